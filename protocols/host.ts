@@ -10,11 +10,11 @@
  *
  * @module skerry/host
  */
-import type { Shape } from './shape.ts';
+import type { Shape } from './building-blocks/shape.ts';
 
-export type { Message } from './message.ts';
+export type { Message } from './building-blocks/message.ts';
 /** Builds the request validators, called shapes, that you pass to `Host.accept`. */
-export * as shape from './shape.ts';
+export * as shape from './building-blocks/shape.ts';
 export type { Shape };
 
 /** The name of a machine, unique within a run: `n1`, `n2` … for servers, `c1`, `c2` … for clients. */

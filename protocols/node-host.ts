@@ -6,6 +6,8 @@
  *
  * @module skerry/node
  */
+
+import { copyMessage, invalidReply, MessageFreezer } from './building-blocks/message.ts';
 import {
   type CallOptions,
   type Clock,
@@ -20,7 +22,6 @@ import {
   type Shape,
   type Wire,
 } from './host.ts';
-import { copyMessage, invalidReply, MessageFreezer } from './message.ts';
 import { Calls, Unhandled } from './node/calls.ts';
 import { CarriedTransport, type HostTransport } from './node/carried.ts';
 import { NodeClock } from './node/clock.ts';

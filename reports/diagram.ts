@@ -11,7 +11,7 @@ import type {
   RunRecord,
   TraceEvent,
   TraceEventOf,
-} from '../sim/index.ts';
+} from '../sim/engine/index.ts';
 import type { Contents } from './words/messages.ts';
 
 export interface Diagram {

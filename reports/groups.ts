@@ -1,7 +1,7 @@
 /** The findings of all scenarios of a command as one list, in which each bug appears once. */
 
-import type { Cause, Severity } from '../sim/index.ts';
-import { protocolsOf } from '../sim/scenario/machines/spec.ts';
+import type { Cause, Severity } from '../sim/engine/index.ts';
+import { protocolsOf } from '../sim/engine/scenario/machines/spec.ts';
 import { conflictingLines } from './requests/table.ts';
 import { expectedIn, isNew, type ReportedFinding, type Result } from './result.ts';
 import { spoken } from './style.ts';

@@ -1,5 +1,5 @@
 /** The reference of scenario files as Markdown, generated from the schema that checks them. */
-import type { FaultPage } from '../sim/index.ts';
+import type { FaultPage } from '../sim/engine/index.ts';
 
 /** The parts of JSON Schema that scenarios use. */
 interface Schema {

@@ -1,5 +1,13 @@
 /** The input of reports, as plain data. */
-import type { Cause, Finding, Nondeterminism, Outcome, Scenario, SeedRequest, Sweep } from '../sim/index.ts';
+import type {
+  Cause,
+  Finding,
+  Nondeterminism,
+  Outcome,
+  Scenario,
+  SeedRequest,
+  Sweep,
+} from '../sim/engine/index.ts';
 
 /** The result of one scenario. */
 export interface Result {

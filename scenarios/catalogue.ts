@@ -1,6 +1,6 @@
 /** Everything built in that scenario files can name. To add a protocol family, list its folder here. */
-import type { Catalogue, Module } from '../sim/index.ts';
-import { createCatalogue } from '../sim/scenario/catalogue/catalogue.ts';
+import type { Catalogue, Module } from '../sim/engine/index.ts';
+import { createCatalogue } from '../sim/engine/scenario/catalogue/catalogue.ts';
 import * as caching from './caching/index.ts';
 import * as clocks from './clocks/index.ts';
 import * as coordination from './coordination/index.ts';

@@ -32,14 +32,7 @@ export { exposing, type Selector, withRole } from './check/invariants/selector.t
 export { defineModel } from './check/models/custom.ts';
 export { illegal, type Model } from './check/models/model.ts';
 export { failed, inconclusive, passed, type Subject, type Verdict, type Violation } from './check/verdict.ts';
-export type { HttpClient } from './http/workload/functions.ts';
-export type { Counterexample, Finding, Outcome, RunRecord, TraceEvent } from './index.ts';
-export { defineScenario, type ScenarioExtension, type ScenarioFile } from './load/define-scenario.ts';
-export { type Loaded, loadScenario } from './load/load.ts';
-export type { TestWorld } from './run/drivers/test-body/test-world.ts';
-export { shrinkFailure } from './runner/shrink.ts';
-export { type SweepResult, sweep } from './runner/sweep.ts';
-export { WorkerPool } from './runner/worker-pool.ts';
+export type { Counterexample, Finding, Outcome, RunRecord, TraceEvent } from './engine/index.ts';
 export type {
   Check,
   Data,
@@ -48,12 +41,19 @@ export type {
   Reader,
   Workload,
   WorkloadContext,
-} from './scenario/catalogue/content.ts';
-export type { Invocation, Reply, Session } from './scenario/catalogue/session.ts';
-export { listStrategies } from './search/seeds.ts';
+} from './engine/scenario/catalogue/content.ts';
+export type { Invocation, Reply, Session } from './engine/scenario/catalogue/session.ts';
+export { listStrategies } from './engine/search/seeds.ts';
+export { defineScenario, type ScenarioExtension, type ScenarioFile } from './sweep/load/define-scenario.ts';
+export { type Loaded, loadScenario } from './sweep/load/load.ts';
+export { shrinkFailure } from './sweep/runner/shrink.ts';
+export { type SweepResult, sweep } from './sweep/runner/sweep.ts';
+export { WorkerPool } from './sweep/runner/worker-pool.ts';
+export type { TestWorld } from './sweep/test-body/test-world.ts';
 export { assertBody, type BodyOptions, type BodyResult, checkBody } from './testing/body.ts';
 export { assertHolds, type CheckOptions, check, SimulationError } from './testing/check.ts';
 export { type CollideOptions, type Collision, collide, type TestRequest } from './testing/collide.ts';
 export { ScenarioError, type ScenarioValue } from './testing/input.ts';
 export type { CheckResult } from './testing/run-test.ts';
 export type { Seeds } from './testing/seeds.ts';
+export type { HttpClient } from './web/http/workload/functions.ts';

@@ -1,4 +1,4 @@
-import type { Violation } from '../sim/index.ts';
+import type { Violation } from '../sim/engine/index.ts';
 import { check, type ScenarioValue } from '../sim/main.ts';
 import { isRelease } from './release.ts';
 

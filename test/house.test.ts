@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import ts from 'typescript';
 import { describe, expect, test } from 'vitest';
-import { filesIn } from '../sim/program-hash.ts';
+import { filesIn } from '../sim/platform/program-hash.ts';
 import { each, isNameOfSomething, lineOf, namesDeclaredIn, type Source, sourceOf } from './house/source.ts';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
@@ -60,8 +60,13 @@ const layers: readonly Layer[] = [
     isPortable: false,
   },
   { name: 'protocols', at: ['protocols/'], mayImport: ['fflate/browser'], isPortable: true },
-  { name: 'sim/source-location', at: ['sim/source-location.ts'], mayImport: [], isPortable: true },
-  { name: 'sim/kernel', at: ['sim/kernel/'], mayImport: ['seedrandom/lib/alea.js'], isPortable: true },
+  { name: 'sim/source-location', at: ['sim/engine/source-location.ts'], mayImport: [], isPortable: true },
+  {
+    name: 'sim/engine/kernel',
+    at: ['sim/engine/kernel/'],
+    mayImport: ['seedrandom/lib/alea.js'],
+    isPortable: true,
+  },
   {
     name: 'sim/check',
     at: ['sim/check/'],
@@ -70,20 +75,25 @@ const layers: readonly Layer[] = [
     isPortable: true,
   },
   {
-    name: 'sim/world',
-    at: ['sim/world/'],
-    mayImport: ['sim/kernel', 'protocols/host.ts', 'protocols/message.ts', '@msgpack/msgpack'],
+    name: 'sim/engine/world',
+    at: ['sim/engine/world/'],
+    mayImport: [
+      'sim/engine/kernel',
+      'protocols/host.ts',
+      'protocols/building-blocks/message.ts',
+      '@msgpack/msgpack',
+    ],
     isPortable: true,
   },
   {
-    name: 'sim/scenario',
-    at: ['sim/scenario/'],
+    name: 'sim/engine/scenario',
+    at: ['sim/engine/scenario/'],
     mayImport: [
-      'sim/kernel',
-      'sim/world',
+      'sim/engine/kernel',
+      'sim/engine/world',
       'sim/check',
       ...interfaces,
-      'protocols/system.ts',
+      'protocols/building-blocks/system.ts',
       'yaml',
       'zod',
       'jsonpath-rfc9535',
@@ -92,42 +102,62 @@ const layers: readonly Layer[] = [
     isPortable: true,
   },
   {
-    name: 'sim/run',
-    at: ['sim/run/'],
-    mayImport: ['sim/kernel', 'sim/world', 'sim/check', 'sim/scenario', ...interfaces],
+    name: 'sim/engine/run',
+    at: ['sim/engine/run/'],
+    mayImport: ['sim/engine/kernel', 'sim/engine/world', 'sim/check', 'sim/engine/scenario', ...interfaces],
     isPortable: true,
   },
   {
-    name: 'sim/races',
-    at: ['sim/races/'],
-    mayImport: ['sim/kernel', 'sim/world', 'sim/check', 'sim/scenario', 'sim/run'],
+    name: 'sim/web/races',
+    at: ['sim/web/races/'],
+    mayImport: [
+      'sim/engine/kernel',
+      'sim/engine/world',
+      'sim/check',
+      'sim/engine/scenario',
+      'sim/engine/run',
+    ],
     mayImportTypes: interfaces,
     isPortable: true,
   },
   {
-    name: 'sim/search',
-    at: ['sim/search/'],
-    mayImport: ['sim/races', 'sim/kernel', 'sim/world', 'sim/check', 'sim/scenario', 'sim/run'],
+    name: 'sim/engine/search',
+    at: ['sim/engine/search/'],
+    mayImport: [
+      'sim/web/races',
+      'sim/engine/kernel',
+      'sim/engine/world',
+      'sim/check',
+      'sim/engine/scenario',
+      'sim/engine/run',
+    ],
     mayImportTypes: interfaces,
     isPortable: true,
   },
   {
-    name: 'sim/explain',
-    at: ['sim/explain/'],
-    mayImport: ['sim/kernel', 'sim/world', 'sim/check', 'sim/scenario', 'sim/run', 'sim/search'],
+    name: 'sim/engine/explain',
+    at: ['sim/engine/explain/'],
+    mayImport: [
+      'sim/engine/kernel',
+      'sim/engine/world',
+      'sim/check',
+      'sim/engine/scenario',
+      'sim/engine/run',
+      'sim/engine/search',
+    ],
     isPortable: true,
   },
   {
     name: 'sim/index',
-    at: ['sim/index.ts'],
+    at: ['sim/engine/index.ts'],
     mayImport: [
-      'sim/kernel',
-      'sim/world',
+      'sim/engine/kernel',
+      'sim/engine/world',
       'sim/check',
-      'sim/scenario',
-      'sim/run',
-      'sim/search',
-      'sim/explain',
+      'sim/engine/scenario',
+      'sim/engine/run',
+      'sim/engine/search',
+      'sim/engine/explain',
     ],
     mayImportTypes: interfaces,
     isPortable: true,
@@ -135,74 +165,81 @@ const layers: readonly Layer[] = [
   {
     name: 'sim/installation',
     at: [
-      'sim/installation.ts',
-      'sim/paths.ts',
-      'sim/private-folder.ts',
-      'sim/program-hash.ts',
-      'sim/shell.ts',
+      'sim/platform/installation.ts',
+      'sim/platform/paths.ts',
+      'sim/platform/private-folder.ts',
+      'sim/platform/program-hash.ts',
+      'sim/platform/shell.ts',
     ],
     mayImport: ['node:'],
     isPortable: false,
   },
   {
     name: 'sim/usage-error',
-    at: ['sim/usage-error.ts'],
-    mayImport: ['sim/scenario', 'node:'],
+    at: ['sim/platform/usage-error.ts'],
+    mayImport: ['sim/engine/scenario', 'node:'],
     isPortable: false,
   },
   {
-    name: 'sim/guards',
-    at: ['sim/guards/'],
-    mayImport: ['sim/kernel', 'sim/installation', 'node:'],
+    name: 'sim/sandbox/guards',
+    at: ['sim/sandbox/guards/'],
+    mayImport: ['sim/engine/kernel', 'sim/installation', 'node:'],
     isPortable: false,
   },
   {
-    name: 'sim/modules',
-    at: ['sim/modules/'],
-    mayImport: ['sim/guards', 'sim/installation', 'node:', 'acorn', 'acorn-walk', 'esbuild'],
-    mayImportTypes: ['sim/scenario', 'sim/search'],
+    name: 'sim/sandbox/modules',
+    at: ['sim/sandbox/modules/'],
+    mayImport: ['sim/sandbox/guards', 'sim/installation', 'node:', 'acorn', 'acorn-walk', 'esbuild'],
+    mayImportTypes: ['sim/engine/scenario', 'sim/engine/search'],
     isPortable: false,
   },
   {
-    name: 'sim/threads',
-    at: ['sim/threads/'],
-    mayImport: ['sim/kernel', 'sim/guards', 'sim/modules', 'sim/installation', 'node:', 'esbuild'],
-    isPortable: false,
-  },
-  {
-    name: 'sim/process',
-    at: ['sim/process/'],
+    name: 'sim/sandbox/threads',
+    at: ['sim/sandbox/threads/'],
     mayImport: [
-      'sim/guards',
-      'sim/modules',
+      'sim/engine/kernel',
+      'sim/sandbox/guards',
+      'sim/sandbox/modules',
+      'sim/installation',
+      'node:',
+      'esbuild',
+    ],
+    isPortable: false,
+  },
+  {
+    name: 'sim/programs/process',
+    at: ['sim/programs/process/'],
+    mayImport: [
+      'sim/sandbox/guards',
+      'sim/sandbox/modules',
       'sim/installation',
       'protocols/assert.ts',
       'protocols/host.ts',
       'protocols/options.ts',
-      'protocols/system.ts',
+      'protocols/building-blocks/system.ts',
       'node:',
     ],
-    mayImportTypes: ['sim/world'],
+    mayImportTypes: ['sim/engine/world'],
     isPortable: false,
   },
   {
-    name: 'sim/services',
-    at: ['sim/services/'],
+    name: 'sim/programs/databases',
+    at: ['sim/programs/databases/'],
     mayImport: [
       'libpg-query',
       '@ioredis/commands',
-      'sim/guards',
-      'sim/modules',
-      'sim/threads',
+      'sim/sandbox/guards',
+      'sim/sandbox/modules',
+      'sim/sandbox/threads',
       'sim/installation',
-      'sim/world',
+      'sim/engine/world',
       'node:',
     ],
-    mayImportTypes: ['sim/scenario', 'protocols/host.ts'],
+    mayImportTypes: ['sim/engine/scenario', 'protocols/host.ts'],
     isPortable: false,
   },
   {
-    name: 'sim/http on Node',
+    name: 'sim/web/http on Node',
     at: [
       /^sim\/http\/client\/(connections|fetch|local-steps|on-machine)\.ts$/,
       /^sim\/http\/servers\/(?!notation)/,
@@ -210,34 +247,34 @@ const layers: readonly Layer[] = [
     mayImport: [
       'jws',
       'letterparser',
-      'sim/world/programs/path-ids.ts',
-      'sim/http',
-      'sim/kernel',
-      'sim/scenario',
-      'sim/guards',
-      'sim/modules',
-      'sim/process',
+      'sim/engine/world/programs/path-ids.ts',
+      'sim/web/http',
+      'sim/engine/kernel',
+      'sim/engine/scenario',
+      'sim/sandbox/guards',
+      'sim/sandbox/modules',
+      'sim/programs/process',
       'node:',
     ],
-    mayImportTypes: ['sim/world', 'protocols/host.ts'],
+    mayImportTypes: ['sim/engine/world', 'protocols/host.ts'],
     isPortable: false,
   },
   {
-    name: 'sim/functions',
-    at: ['sim/functions/'],
-    mayImport: ['sim/check', 'sim/scenario', ...interfaces],
-    mayImportTypes: ['sim/world'],
+    name: 'sim/programs/functions',
+    at: ['sim/programs/functions/'],
+    mayImport: ['sim/check', 'sim/engine/scenario', ...interfaces],
+    mayImportTypes: ['sim/engine/world'],
     isPortable: true,
   },
   {
-    name: 'sim/http',
-    at: ['sim/http/'],
+    name: 'sim/web/http',
+    at: ['sim/web/http/'],
     mayImport: [
       'sim/check',
-      'sim/scenario',
+      'sim/engine/scenario',
       ...interfaces,
       'protocols/assert.ts',
-      'protocols/hash.ts',
+      'protocols/building-blocks/hash.ts',
       'zod',
     ],
     isPortable: true,
@@ -274,11 +311,11 @@ const layers: readonly Layer[] = [
     mayImport: [
       'protocols',
       'sim/check',
-      'sim/http/index.ts',
-      'sim/functions',
-      'sim/world/machines/clock.ts',
+      'sim/web/http/index.ts',
+      'sim/programs/functions',
+      'sim/engine/world/machines/clock.ts',
       ...['catalogue', 'grace', 'key-writes', 'think', 'with-options'].map(
-        (name) => `sim/scenario/catalogue/${name}.ts`,
+        (name) => `sim/engine/scenario/catalogue/${name}.ts`,
       ),
     ],
     mayImportTypes: ['sim/index'],
@@ -291,12 +328,12 @@ const layers: readonly Layer[] = [
     mayImport: [
       ...[
         'reports',
-        'sim/kernel',
+        'sim/engine/kernel',
         'sim/check',
-        'sim/scenario',
-        'sim/run',
-        'sim/search',
-        'sim/explain',
+        'sim/engine/scenario',
+        'sim/engine/run',
+        'sim/engine/search',
+        'sim/engine/explain',
         'scenarios',
         'protocols/clients.ts',
       ],
@@ -311,8 +348,8 @@ const layers: readonly Layer[] = [
     mayImport: [
       'sim/check/collections.ts',
       'sim/source-location',
-      'sim/run/observing/exposed.ts',
-      'sim/scenario/machines/spec.ts',
+      'sim/engine/run/observing/exposed.ts',
+      'sim/engine/scenario/machines/spec.ts',
     ],
     mayImportTypes: ['sim/index'],
     isPortable: true,
@@ -483,7 +520,7 @@ const recoveries = [
   [/\b(select|insert|update|begin)\b/i, /^(sim\/explain|reports)\//, 'a statement has a store and a syntax'],
 ] as const;
 /** The first reads the stack traces of V8, and the second takes the port from an address that a program has given. */
-const parsesLocations = ['sim/source-location.ts', 'sim/process/node-host.ts'];
+const parsesLocations = ['sim/engine/source-location.ts', 'sim/programs/process/node-host.ts'];
 
 const recoversNoFacts: Rule = ({ path, tree }) => {
   const complaints: string[] = [];
@@ -498,9 +535,14 @@ const recoversNoFacts: Rule = ({ path, tree }) => {
 
 const httpWords = /^(https?|urls?|headers|cookies?|graphql|json ?path)$/;
 
-/** What a request or a response means is decided in `sim/http`. The layers that it builds on only pass its results along. */
+/** What a request or a response means is decided in `sim/web/http`. The layers that it builds on only pass its results along. */
 const knowsNoHttp: Rule = ({ path, tree }) => {
-  if (!['sim/kernel', 'sim/world', 'sim/check', 'sim/run'].includes(layerOf(path)?.name ?? '')) return [];
+  if (
+    !['sim/engine/kernel', 'sim/engine/world', 'sim/check', 'sim/engine/run'].includes(
+      layerOf(path)?.name ?? '',
+    )
+  )
+    return [];
   const isHttpName = (name: string) =>
     name.split(/(?<=[a-z])(?=[A-Z])/).some((word) => httpWords.test(word.toLowerCase()));
   const isStatus = (node: ts.Node) => ts.isLiteralExpression(node) && /^[1-5]\d\d$/.test(node.text);
@@ -512,7 +554,8 @@ const knowsNoHttp: Rule = ({ path, tree }) => {
       : ts.isIdentifier(node)
         ? isHttpName(node.text)
         : ts.isStringLiteral(node) && /^(GET|HEAD|POST|PUT|PATCH|DELETE)\b|^https?:/.test(node.text);
-    if (isHttp) complaints.push(`${path}:${lineOf(tree, node)}: ${node.getText(tree)} belongs in sim/http`);
+    if (isHttp)
+      complaints.push(`${path}:${lineOf(tree, node)}: ${node.getText(tree)} belongs in sim/web/http`);
   });
   return complaints;
 };
@@ -628,7 +671,11 @@ describe('each rule detects violations', () => {
   const verdict = (rule: Rule, path: string, text: string) => rule(sourceOf(path, text)).join('\n');
 
   test.each([
-    ['protocols/x.ts', `import { World } from '../sim/world/world.ts';`, 'sim/world/world.ts, of sim/world'],
+    [
+      'protocols/x.ts',
+      `import { World } from '../sim/engine/world/world.ts';`,
+      'sim/engine/world/world.ts, of sim/engine/world',
+    ],
     ['protocols/x.ts', `import { readFile } from 'node:fs/promises';`, '"node:fs/promises"'],
     [
       'protocols/raft/x.ts',
@@ -636,36 +683,56 @@ describe('each rule detects violations', () => {
       'protocols/node-host.ts, of protocols on Node',
     ],
     ['protocols/node/x.ts', `import { z } from 'zod';`, '"zod"'],
-    ['sim/kernel/x.ts', `import seedrandom from 'seedrandom';`, '"seedrandom"'],
-    ['sim/kernel/x.ts', `import type { Host } from '../../protocols/host.ts';`, 'protocols/host.ts'],
-    ['sim/check/x.ts', `type A = import('../world/spec.ts').Fault;`, 'sim/world/spec.ts, of sim/world'],
+    ['sim/engine/kernel/x.ts', `import seedrandom from 'seedrandom';`, '"seedrandom"'],
+    ['sim/engine/kernel/x.ts', `import type { Host } from '../../protocols/host.ts';`, 'protocols/host.ts'],
     [
-      'sim/world/x.ts',
+      'sim/check/x.ts',
+      `type A = import('../world/spec.ts').Fault;`,
+      'sim/engine/world/spec.ts, of sim/engine/world',
+    ],
+    [
+      'sim/engine/world/x.ts',
       `const raft = await import('../../protocols/raft/index.ts');`,
       'protocols/raft/index.ts',
     ],
     [
-      'sim/search/x.ts',
+      'sim/engine/search/x.ts',
       `export { raft } from '../../scenarios/catalogue.ts';`,
       'scenarios/catalogue.ts, of scenarios',
     ],
     [
-      'sim/modules/x.ts',
+      'sim/sandbox/modules/x.ts',
       `import { simulate } from '../search/simulate.ts';`,
-      'more than types from sim/search/simulate.ts',
+      'more than types from sim/engine/search/simulate.ts',
     ],
-    ['sim/run/x.ts', `import type { Sweep } from '../search/sweep-result.ts';`, 'of sim/search'],
-    ['sim/scenario/x.ts', `import type { Outcome } from '../run/outcome.ts';`, 'of sim/run'],
-    ['sim/guards/x.ts', `import { bundle } from '../modules/bundle.ts';`, 'of sim/modules'],
-    ['scenarios/x.ts', `import { Loop } from '../sim/kernel/loop.ts';`, 'sim/kernel/loop.ts, of sim/kernel'],
-    ['reports/x.ts', `import { timeline } from '../sim/index.ts';`, 'more than types from sim/index.ts'],
+    [
+      'sim/engine/run/x.ts',
+      `import type { Sweep } from '../search/sweep-result.ts';`,
+      'of sim/engine/search',
+    ],
+    ['sim/engine/scenario/x.ts', `import type { Outcome } from '../run/outcome.ts';`, 'of sim/engine/run'],
+    ['sim/sandbox/guards/x.ts', `import { bundle } from '../modules/bundle.ts';`, 'of sim/sandbox/modules'],
+    [
+      'scenarios/x.ts',
+      `import { Loop } from '../sim/engine/kernel/loop.ts';`,
+      'sim/engine/kernel/loop.ts, of sim/engine/kernel',
+    ],
+    [
+      'reports/x.ts',
+      `import { timeline } from '../sim/engine/index.ts';`,
+      'more than types from sim/engine/index.ts',
+    ],
     ['reports/x.ts', `import chalk from 'chalk';`, '"chalk"'],
-    ['sim/runner/x.ts', `import { run } from '../cli/run/run.ts';`, 'sim/cli/run/run.ts, of sim/cli'],
-    ['sim/modules/x.ts', `import { sweep } from '../main.ts';`, 'sim/main.ts, of sim/main'],
-    ['sim/run/x.ts', `import { classify } from '../http/responses/classify.ts';`, 'of sim/http'],
-    ['sim/scenario/x.ts', `import type { MockSpec } from '../http/servers/notation.ts';`, 'of sim/http'],
-    ['sim/load/x.ts', `import { sweep } from '../runner/engine.ts';`, 'of sim/runner'],
-    ['sim/load/x.ts', `import '../../scenarios/programs/notes/api.ts';`, 'of example programs'],
+    ['sim/sweep/runner/x.ts', `import { run } from '../cli/run/run.ts';`, 'sim/cli/run/run.ts, of sim/cli'],
+    ['sim/sandbox/modules/x.ts', `import { sweep } from '../main.ts';`, 'sim/main.ts, of sim/main'],
+    ['sim/engine/run/x.ts', `import { classify } from '../http/responses/classify.ts';`, 'of sim/web/http'],
+    [
+      'sim/engine/scenario/x.ts',
+      `import type { MockSpec } from '../http/servers/notation.ts';`,
+      'of sim/web/http',
+    ],
+    ['sim/sweep/load/x.ts', `import { sweep } from '../runner/engine.ts';`, 'of sim/sweep/runner'],
+    ['sim/sweep/load/x.ts', `import '../../scenarios/programs/notes/api.ts';`, 'of example programs'],
     ['scenarios/programs/notes/x.ts', `import '../../../sim/check/index.ts';`, 'of sim/check'],
     ['sim/utils/x.ts', ``, 'belongs to no layer'],
   ])('%s: %s', (path, text, complaint) => {
@@ -674,7 +741,7 @@ describe('each rule detects violations', () => {
 
   test('type imports are allowed where the table says so', () => {
     const text = `import { type Outcome } from '../search/outcome.ts';\nexport type { Scenario } from '../scenario/index.ts';`;
-    expect(verdict(importsWhatItMay, 'sim/modules/x.ts', text)).toBe('');
+    expect(verdict(importsWhatItMay, 'sim/sandbox/modules/x.ts', text)).toBe('');
   });
 
   test.each([
@@ -686,13 +753,13 @@ describe('each rule detects violations', () => {
     ['setTimeout(f, 1)', 'setTimeout'],
     ['const later = { setImmediate };', 'setImmediate'],
   ])('portable layers: %s', (text, what) => {
-    expect(verdict(touchesNothingReal, 'sim/world/x.ts', text)).toContain(`${what} is not available`);
+    expect(verdict(touchesNothingReal, 'sim/engine/world/x.ts', text)).toContain(`${what} is not available`);
     expect(verdict(touchesNothingReal, 'protocols/node/x.ts', text)).toBe('');
   });
 
   test('comments, strings and own names are not violations', () => {
     const text = `// Date.now()\nconst process = 1; process.toFixed(); new Date(0); clock.setTimeout(1); const words = 'Math.random()';`;
-    expect(verdict(touchesNothingReal, 'sim/search/x.ts', text)).toBe('');
+    expect(verdict(touchesNothingReal, 'sim/engine/search/x.ts', text)).toBe('');
   });
 
   test.each(['2 ** x', 'Math.pow(2, 3)', 'a.localeCompare(b)', '(1).toLocaleString()', '1.5 ** 2'])(
@@ -703,7 +770,9 @@ describe('each rule detects violations', () => {
   );
 
   test('integer powers are exact', () => {
-    expect(verdict(computesTheSameEverywhere, 'sim/kernel/x.ts', '2 ** 32; 10n ** BigInt(x);')).toBe('');
+    expect(verdict(computesTheSameEverywhere, 'sim/engine/kernel/x.ts', '2 ** 32; 10n ** BigInt(x);')).toBe(
+      '',
+    );
   });
 
   test.each(['let calls = 0;', 'export let a;', 'const seen = new Map();', 'const queue: number[] = [];'])(
@@ -724,7 +793,7 @@ describe('each rule detects violations', () => {
     "const [method] = operation.title.split(' ');",
     "const isMissing = problem.message.startsWith('there is no');",
   ])('a fact extracted from a sentence: %s', (text) => {
-    expect(verdict(readsNoSentences, 'sim/search/x.ts', text)).toContain('for people');
+    expect(verdict(readsNoSentences, 'sim/engine/search/x.ts', text)).toContain('for people');
     expect(verdict(readsNoSentences, 'reports/x.ts', text)).toBe('');
   });
 
@@ -742,20 +811,22 @@ describe('each rule detects violations', () => {
     "const isRead = method === 'GET';",
     'const { baseUrl } = step;',
   ])('knowledge of HTTP: %s', (text) => {
-    expect(verdict(knowsNoHttp, 'sim/check/x.ts', text)).toContain('belongs in sim/http');
-    expect(verdict(knowsNoHttp, 'sim/http/x.ts', text)).toBe('');
+    expect(verdict(knowsNoHttp, 'sim/check/x.ts', text)).toContain('belongs in sim/web/http');
+    expect(verdict(knowsNoHttp, 'sim/web/http/x.ts', text)).toBe('');
   });
 
   test('a cycle of three layers, and of the files in them', () => {
     const sources = [
-      sourceOf('sim/kernel/a.ts', `import '../world/b.ts';`),
-      sourceOf('sim/world/b.ts', `import { c } from '../search/c.ts';`),
-      sourceOf('sim/search/c.ts', `import type { A } from '../kernel/a.ts';\nimport './d.ts';`),
-      sourceOf('sim/search/d.ts', `const c = await import('./c.ts');`),
+      sourceOf('sim/engine/kernel/a.ts', `import '../world/b.ts';`),
+      sourceOf('sim/engine/world/b.ts', `import { c } from '../search/c.ts';`),
+      sourceOf('sim/engine/search/c.ts', `import type { A } from '../kernel/a.ts';\nimport './d.ts';`),
+      sourceOf('sim/engine/search/d.ts', `const c = await import('./c.ts');`),
     ];
-    expect(cyclesIn(layerGraph(sources))).toEqual([['sim/kernel', 'sim/search', 'sim/world']]);
+    expect(cyclesIn(layerGraph(sources))).toEqual([
+      ['sim/engine/kernel', 'sim/engine/search', 'sim/engine/world'],
+    ]);
     expect(cyclesIn(fileGraph(sources))).toEqual([
-      ['sim/kernel/a.ts', 'sim/search/c.ts', 'sim/search/d.ts', 'sim/world/b.ts'],
+      ['sim/engine/kernel/a.ts', 'sim/engine/search/c.ts', 'sim/engine/search/d.ts', 'sim/engine/world/b.ts'],
     ]);
   });
 });

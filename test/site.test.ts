@@ -11,7 +11,7 @@ import {
   fingerprintOn,
   type OpenOptions,
   pages,
-} from './pages/browser.ts';
+} from './sweep/pages/browser.ts';
 
 const folder = 'tools/site/dist';
 const isBuilt = existsSync(join(folder, 'index.html'));

@@ -78,14 +78,14 @@ async function bundlePackage() {
     entryPoints: {
       ...libraryEntries(),
       skerry: 'sim/cli/main.ts',
-      worker: 'sim/threads/worker.ts',
-      watchdog: 'sim/threads/watchdog.ts',
-      job: 'sim/runner/job.ts',
-      'embedded-worker': 'sim/services/embedded/worker.ts',
-      'migration-job': 'sim/project/migrations/migration-job.ts',
-      'trial-job': 'sim/learn/trial-job.ts',
-      sandbox: 'sim/learn/recording/sandbox.ts',
-      'judging-job': 'sim/histories/judging-job.ts',
+      worker: 'sim/sandbox/threads/worker.ts',
+      watchdog: 'sim/sandbox/threads/watchdog.ts',
+      job: 'sim/sweep/runner/job.ts',
+      'embedded-worker': 'sim/programs/databases/embedded/worker.ts',
+      'migration-job': 'sim/sweep/load/migrations/migration-job.ts',
+      'trial-job': 'sim/init/learn/trial-job.ts',
+      sandbox: 'sim/init/learn/recording/sandbox.ts',
+      'judging-job': 'sim/cli/histories/judging-job.ts',
     },
     // Every thread that simulates needs these packages, and Node takes a quarter of a second to load their 200 files.
     alias: {
@@ -102,7 +102,7 @@ async function bundlePackage() {
         name: 'fast-check for init',
         setup: ({ onResolve }) =>
           onResolve({ filter: /^(fast-check|pure-rand)/ }, ({ importer, path }) =>
-            /sim.learn.|node_modules.fast-check/.test(importer)
+            /sim.init.|node_modules.fast-check/.test(importer)
               ? { path: fileOf(path), sideEffects: false }
               : undefined,
           ),
@@ -158,7 +158,7 @@ async function bundlePage() {
 }
 
 /**
- * The parts from which `sim/pages/page-simulator.ts` bundles a simulator for browsers: the engine, each protocol family, and what
+ * The parts from which `sim/sweep/pages/page-simulator.ts` bundles a simulator for browsers: the engine, each protocol family, and what
  * users' modules import.
  */
 async function bundleSimulator() {
@@ -174,7 +174,7 @@ async function bundleSimulator() {
     plugins: [{ name: 'English only', setup: leaveOutLocales }],
     entryPoints: {
       serve: 'reports/page/simulator/serve.ts',
-      experiments: 'sim/search/simulate.ts',
+      experiments: 'sim/engine/search/simulate.ts',
       main: 'reports/page/simulator/skerry.ts',
       assert,
       host,

@@ -6,8 +6,8 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import type { Option } from '../protocols/options.ts';
 import type { Protocol } from '../protocols/protocol.ts';
 import { catalogue } from '../scenarios/catalogue.ts';
-import { loadScenario } from '../sim/load/load.ts';
-import { formatDuration } from '../sim/scenario/index.ts';
+import { formatDuration } from '../sim/engine/scenario/index.ts';
+import { loadScenario } from '../sim/sweep/load/load.ts';
 
 /** The families that the package exports. */
 export const families = readdirSync('protocols').filter((name) => existsSync(`protocols/${name}/main.ts`));

@@ -71,7 +71,11 @@ async function programWith({ name, edits }) {
   });
   rmSync(folder, { recursive: true, force: true });
   await build({
-    entryPoints: { skerry: 'sim/cli/main.ts', worker: 'sim/threads/worker.ts', job: 'sim/runner/job.ts' },
+    entryPoints: {
+      skerry: 'sim/cli/main.ts',
+      worker: 'sim/sandbox/threads/worker.ts',
+      job: 'sim/sweep/runner/job.ts',
+    },
     outdir: `${folder}/dist`,
     bundle: true,
     splitting: true,

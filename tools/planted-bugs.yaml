@@ -54,7 +54,7 @@
   source: cockroach 54867, 103817
   protocols: [raft]
   edits:
-    - file: protocols/log/route.ts
+    - file: protocols/building-blocks/log/route.ts
       replace: 'this.#host.clock.elapsed() - this.#ledUntil > 2 * this.#requestTimeoutMs'
       with: 'true'
 
@@ -64,7 +64,7 @@
   source: braft 119
   protocols: [raft]
   edits:
-    - file: protocols/journal.ts
+    - file: protocols/building-blocks/journal.ts
       replace: "truncate(this.#file, end);\n    await this.#disk.sync(this.#file);"
       with: 'truncate(this.#file, end);'
 
@@ -163,7 +163,7 @@
   source: camunda/camunda 57393
   protocols: [raft]
   edits:
-    - file: protocols/log/log.ts
+    - file: protocols/building-blocks/log/log.ts
       replace: "while ((this.#configurations.at(-1)?.index ?? 0) > index) this.#configurations.pop();"
       with: ""
 
@@ -291,7 +291,7 @@
   source: databendlabs/openraft 1808
   protocols: [raft]
   edits:
-    - file: protocols/log/log.ts
+    - file: protocols/building-blocks/log/log.ts
       replace: "[this.#entries, this.#sizes, this.#hashes, this.#configurations]"
       with: "[this.#entries, this.#sizes, this.#hashes]"
 
@@ -300,7 +300,7 @@
   source: rabbitmq/ra 637
   protocols: [raft]
   edits:
-    - file: protocols/log/replica.ts
+    - file: protocols/building-blocks/log/replica.ts
       replace: "this.#savedTo = Math.min(this.#savedTo, kept);"
       with: ""
 
@@ -389,7 +389,7 @@
   source: canonical/raft 250
   protocols: [raft]
   edits:
-    - file: protocols/log/replica.ts
+    - file: protocols/building-blocks/log/replica.ts
       replace: "this.#rules.stateInSnapshot(this.#state.save()),"
       with: "this.#rules.stateInSnapshot({ ...this.#state.save(), configuration: this.configuration }),"
 
@@ -724,7 +724,7 @@
   source: pinterest/rocksplicator 520
   protocols: [replication/primary-secondary]
   edits:
-    - file: protocols/log/replica.ts
+    - file: protocols/building-blocks/log/replica.ts
       replace: |-
         this.#state = this.#newState();
               if (lastIndex > 0) this.#state.load(parseSnapshot(this.#snapshot.text).state);

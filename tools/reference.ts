@@ -8,7 +8,7 @@ import { writeFileSync } from 'node:fs';
 import { createGenerator } from 'ts-json-schema-generator';
 import { reference } from '../reports/reference.ts';
 import { catalogue } from '../scenarios/catalogue.ts';
-import { editorJsonSchema, faultPages, scenarioJsonSchema } from '../sim/scenario/index.ts';
+import { editorJsonSchema, faultPages, scenarioJsonSchema } from '../sim/engine/scenario/index.ts';
 import { families, familyPage } from './family-pages.ts';
 
 const schema = scenarioJsonSchema(catalogue);

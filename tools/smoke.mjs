@@ -110,7 +110,7 @@ function checkRace(report) {
 }
 
 function skerry(statuses, ...args) {
-  const pretence = platform ? ['--require', join(repository, 'test/platforms/fixtures/pretend.cjs')] : [];
+  const pretence = platform ? ['--require', join(repository, 'test/platform/fixtures/pretend.cjs')] : [];
   const node = wine ? ['wine', resolve(wine)] : [process.execPath, ...pretence];
   return run(statuses, [...node, 'node_modules/skerry/dist/skerry.js', ...args]);
 }

@@ -5,8 +5,9 @@
  * Each write creates a complete new file and renames it. So it may be repeated after an error: it does not depend on
  * data of an earlier, failed sync.
  */
+
+import type { Disk } from '../host.ts';
 import { CorruptFile, checksum } from './checksum.ts';
-import type { Disk } from './host.ts';
 
 /** Magic, length and checksum, each four bytes, little-endian. */
 const headerBytes = 12;

@@ -1,4 +1,4 @@
-import type { Clock } from './host.ts';
+import type { Clock } from '../host.ts';
 
 /**
  * Lets a task continue in the background. If it rejects, the error becomes an uncaught error of the program, like one

@@ -11,8 +11,8 @@ import {
   type RequestOf,
   TimedOut,
   type Wire,
-} from './host.ts';
-import { duration, type OptionsOf, type OptionTable } from './options.ts';
+} from '../host.ts';
+import { duration, type OptionsOf, type OptionTable } from '../options.ts';
 
 /** The answer to a call, or undefined if it was refused or timed out. Other errors are thrown. */
 export const answerOf = <T>(call: Promise<T>): Promise<T | undefined> => call.catch(ignoreCallError);

@@ -1,4 +1,4 @@
-import { DiskError } from './host.ts';
+import { DiskError } from '../host.ts';
 
 /** Data that was durable has changed. A crash cannot cause this, only a faulty disk or another program. */
 export class CorruptFile extends DiskError {

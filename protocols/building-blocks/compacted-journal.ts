@@ -6,9 +6,9 @@
  * nothing has been added in the meantime, or the new one. The live records are followed by a *seal*, an empty record in a
  * batch of its own: it vouches for them, since damage to the last batch of a journal would go unnoticed.
  */
-import type { Disk } from './host.ts';
+import type { Disk } from '../host.ts';
+import { integer, type OptionTable } from '../options.ts';
 import { Journal } from './journal.ts';
-import { integer, type OptionTable } from './options.ts';
 
 /** Options of every protocol that keeps such a journal. */
 export const compactionOptions = {

@@ -2,9 +2,9 @@
  * One setting for how consistent a replicated store is, for the whole store or a single operation. The levels mean the same in
  * every store; a store that cannot offer one rejects it.
  */
-import { clientKind, type KvClient, type Value } from './clients.ts';
-import { Refused } from './host.ts';
-import type { Option } from './options.ts';
+import { clientKind, type KvClient, type Value } from '../clients.ts';
+import { Refused } from '../host.ts';
+import type { Option } from '../options.ts';
 
 /** What each level guarantees, apart from writes with the level `one`, which no level covers. */
 export const consistencyLevels = {

@@ -1,6 +1,7 @@
 /** A value in memory, and a copy of it on disk. */
+
+import type { Disk } from '../host.ts';
 import { AtomicFile } from './atomic-file.ts';
-import type { Disk } from './host.ts';
 import { decodeJson, encodeJson } from './json.ts';
 
 /** Resolves when the value is durable. */

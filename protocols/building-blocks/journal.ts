@@ -14,8 +14,9 @@
  * USENIX ATC 2020). So `open` rewrites the last batch before it syncs. A journal is unusable after an error; `open` it
  * again.
  */
+
+import type { Disk } from '../host.ts';
 import { CorruptFile, checksum } from './checksum.ts';
-import type { Disk } from './host.ts';
 
 /** Magic, length, bytes durable before the batch (two words), checksum; four bytes each, little-endian. */
 const headerBytes = 20;

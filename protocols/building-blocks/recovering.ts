@@ -1,5 +1,5 @@
 /** Servers that must read their disk before they can answer. */
-import type { Host, HostId, ReplyOf, RequestOf, Wire } from './host.ts';
+import type { Host, HostId, ReplyOf, RequestOf, Wire } from '../host.ts';
 
 /** A handler for each kind of message, given the server. */
 export type Handlers<W extends Wire, S> = {

@@ -1,7 +1,8 @@
 /** What the servers of a store say of themselves, in one reply. */
+
+import { clientKind } from '../clients.ts';
+import type { Host, HostId } from '../host.ts';
 import { answerOf } from './calls.ts';
-import { clientKind } from './clients.ts';
-import type { Host, HostId } from './host.ts';
 
 /** A server's response to a status request. Its statistics cover the time since it last booted. */
 export interface ServerReport {

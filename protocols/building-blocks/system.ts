@@ -4,10 +4,10 @@
  * Protocols choose the names of their machines (`n1`) and rely on them. In a system, the machine `n1` of the part `locks` is
  * called `locks-n1`, and the hosts of that part translate between the two names.
  */
-import { type Clients, type Connect, type ConnectTo, connectTo } from './clients.ts';
-import type { CallOptions, Host, HostId, ReplyOf, RequestOf, Shapes, Wire } from './host.ts';
-import type { OptionValues } from './options.ts';
-import type { Protocol, Role } from './protocol.ts';
+import { type Clients, type Connect, type ConnectTo, connectTo } from '../clients.ts';
+import type { CallOptions, Host, HostId, ReplyOf, RequestOf, Shapes, Wire } from '../host.ts';
+import type { OptionValues } from '../options.ts';
+import type { Protocol, Role } from '../protocol.ts';
 
 /** One protocol of a system. */
 export interface Part {

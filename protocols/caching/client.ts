@@ -2,7 +2,7 @@
  * The clients of a cache cluster: they find the caches for a key, load missing values, write, and remember what they
  * have seen.
  */
-import { Attempts, answerOf, retryPauseMs } from '../calls.ts';
+import { Attempts, answerOf, retryPauseMs } from '../building-blocks/calls.ts';
 import type { KvClient, Value } from '../clients.ts';
 import { type Host, type HostId, Refused, TimedOut } from '../host.ts';
 import { ClientSessions } from '../placement/client-sessions.ts';

@@ -1,10 +1,21 @@
 /** The messages between clients, caches and the store. */
+
+import {
+  count,
+  nothing,
+  nullable,
+  number,
+  object,
+  optional,
+  scalar,
+  text,
+  variants,
+} from '../building-blocks/shape.ts';
 import type { Value } from '../clients.ts';
 import type { Shapes } from '../host.ts';
 import type { OperationId } from '../placement/client-sessions.ts';
 import { operationId } from '../placement/messages.ts';
 import type { View } from '../placement/view.ts';
-import { count, nothing, nullable, number, object, optional, scalar, text, variants } from '../shape.ts';
 import type { EntryInfo, Statistics } from './cache.ts';
 
 export type Operation =

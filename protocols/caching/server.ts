@@ -1,6 +1,6 @@
 /** A cache: it holds entries in memory, grants leases for missing ones, and learns which keys have changed. */
-import { inBackground } from '../background.ts';
-import { answerOf } from '../calls.ts';
+import { inBackground } from '../building-blocks/background.ts';
+import { answerOf } from '../building-blocks/calls.ts';
 import type { Value } from '../clients.ts';
 import { type Host, type HostId, isRefused, Refused } from '../host.ts';
 import { ViewUpdater } from '../placement/directory.ts';

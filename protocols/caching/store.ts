@@ -2,10 +2,11 @@
  * The store behind the caches: a linearizable, durable map on one machine. It numbers its changes, and the version of a
  * key is the number of its last change. It stands for any database, so its journal is not compacted.
  */
+
+import { Journal } from '../building-blocks/journal.ts';
+import { decodeJson, encodeJson } from '../building-blocks/json.ts';
 import type { Value } from '../clients.ts';
 import { type Host, Refused } from '../host.ts';
-import { Journal } from '../journal.ts';
-import { decodeJson, encodeJson } from '../json.ts';
 import { type StoreWire, storeShapes, type Versioned, type Write, type Written } from './messages.ts';
 
 /** The exposed state. */

@@ -1,6 +1,6 @@
-import { AtomicFile } from '../atomic-file.ts';
+import { AtomicFile } from '../building-blocks/atomic-file.ts';
+import { decodeJson, encodeJson } from '../building-blocks/json.ts';
 import type { Disk, Message } from '../host.ts';
-import { decodeJson, encodeJson } from '../json.ts';
 import type { LogicalClock, Reading } from './logical-clock.ts';
 
 /**

@@ -5,7 +5,7 @@
  * Two additions make them safe to run (the paper's §6): messages from too far in the future are ignored, and after a
  * restart the clock continues above every timestamp that may have been used, even if the wall clock has gone back.
  */
-import { count, object } from '../shape.ts';
+import { count, object } from '../building-blocks/shape.ts';
 import type { LogicalClock, Reading } from './logical-clock.ts';
 
 export type HybridTimestamp = {

@@ -1,5 +1,5 @@
 /** Lamport clocks, vector clocks and hybrid logical clocks, and servers that use them for events and messages. */
-import { callAnyServer, type RetryOptions, retryOptions } from '../calls.ts';
+import { callAnyServer, type RetryOptions, retryOptions } from '../building-blocks/calls.ts';
 import { clientKind } from '../clients.ts';
 import type { Host, HostId, Message } from '../host.ts';
 import type { OptionTable } from '../options.ts';

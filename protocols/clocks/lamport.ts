@@ -2,8 +2,9 @@
  * Lamport clocks: if a happened before b, the timestamp of a is less. The converse does not hold. Lamport, *Time,
  * Clocks, and the Ordering of Events in a Distributed System*, CACM 21(7), 1978, pp. 559-560.
  */
+
+import { count } from '../building-blocks/shape.ts';
 import type { HostId } from '../host.ts';
-import { count } from '../shape.ts';
 import type { LogicalClock } from './logical-clock.ts';
 
 /** @param reserve how many timestamps one write to disk covers; a restart skips up to as many */

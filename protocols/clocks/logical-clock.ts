@@ -1,6 +1,7 @@
 /** The rules of a logical clock, as pure functions on its timestamps. */
+
+import type { Shape } from '../building-blocks/shape.ts';
 import type { HostId, Message } from '../host.ts';
-import type { Shape } from '../shape.ts';
 
 /** The wall clock of a server at the time of an event. */
 export interface Reading {

@@ -1,5 +1,5 @@
+import { nothing, object, text } from '../building-blocks/shape.ts';
 import type { Host, Message } from '../host.ts';
-import { nothing, object, text } from '../shape.ts';
 import { DurableClock } from './durable-clock.ts';
 import type { LogicalClock, Reading } from './logical-clock.ts';
 import { type ClockEvent, type ClockView, type ClockWire, recentMax } from './messages.ts';

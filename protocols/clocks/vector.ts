@@ -3,8 +3,9 @@
  * States of Distributed Systems*, 1989, §4-5; Fidge, *Timestamps in Message-Passing Systems That Preserve the Partial
  * Ordering*, 1988.
  */
+
+import { count, record } from '../building-blocks/shape.ts';
 import type { HostId } from '../host.ts';
-import { count, record } from '../shape.ts';
 import type { LogicalClock } from './logical-clock.ts';
 
 /** For each server, how many of its events are known. Servers that are missing count as 0. */

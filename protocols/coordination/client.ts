@@ -1,14 +1,14 @@
 /** The client library of the store. */
-import { answerOf } from '../calls.ts';
+import { answerOf } from '../building-blocks/calls.ts';
+import type { LeaderClient } from '../building-blocks/log/leader-watch.ts';
+import type { StatusClient } from '../building-blocks/status.ts';
 import { clientKind, type KvClient, type Value } from '../clients.ts';
 import { type Host, type HostId, Refused } from '../host.ts';
 import { LeaseClient } from '../locks/client.ts';
 import type { Lock } from '../locks/lock.ts';
 import { soundRules as leaseRules } from '../locks/rules.ts';
-import type { LeaderClient } from '../log/leader-watch.ts';
 import { RaftClient, type RaftWire } from '../raft/index.ts';
 import type { RaftStatus } from '../raft/status.ts';
-import type { StatusClient } from '../status.ts';
 import type {
   Action,
   Changes,

@@ -1,6 +1,6 @@
 /** A configuration store: every client has a copy of the configuration, which follows changes and outlasts a lost connection. */
-import { inBackground } from '../background.ts';
-import { answerOf } from '../calls.ts';
+import { inBackground } from '../building-blocks/background.ts';
+import { answerOf } from '../building-blocks/calls.ts';
 import { clientKind, type Value } from '../clients.ts';
 import { type Clock, Refused } from '../host.ts';
 import type { Coordination } from './client.ts';

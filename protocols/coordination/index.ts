@@ -1,7 +1,8 @@
 /** A coordination service: keys with revisions, transactions, sessions and watches, on Raft. */
+
+import { learnersClient, membersClient } from '../building-blocks/log/members.ts';
+import type { Service } from '../building-blocks/log/state.ts';
 import type { Host, HostId } from '../host.ts';
-import { learnersClient, membersClient } from '../log/members.ts';
-import type { Service } from '../log/state.ts';
 import type { Protocol } from '../protocol.ts';
 import {
   createService,

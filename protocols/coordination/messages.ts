@@ -1,5 +1,5 @@
 /** What clients ask of the store, and what it answers: plain data. */
-import type { Value } from '../clients.ts';
+
 import {
   both,
   count,
@@ -13,7 +13,8 @@ import {
   scalar,
   text,
   variants,
-} from '../shape.ts';
+} from '../building-blocks/shape.ts';
+import type { Value } from '../clients.ts';
 
 /** A key and its value. */
 export type Item = {

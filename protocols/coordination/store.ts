@@ -4,7 +4,7 @@
  *
  * Sessions end at the time that leaders write to the log, so that all replicas delete their keys at the same revision.
  */
-import { hashText, withMember, withoutMember } from '../hash.ts';
+import { hashText, withMember, withoutMember } from '../building-blocks/hash.ts';
 import type { Message } from '../host.ts';
 import type { MachineTime, StateMachine } from '../raft/index.ts';
 import { History, type SavedHistory, type Step } from './history.ts';

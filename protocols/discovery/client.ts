@@ -1,6 +1,6 @@
 /** The client side of every registry: renewals, health checks, and lists that expire. */
-import { inBackground } from '../background.ts';
-import { answerOf } from '../calls.ts';
+import { inBackground } from '../building-blocks/background.ts';
+import { answerOf } from '../building-blocks/calls.ts';
 import { type Host, isCallError } from '../host.ts';
 import type { Backend, Entry } from './backend.ts';
 import { afterCheck, unchecked } from './health.ts';

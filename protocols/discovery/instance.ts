@@ -1,7 +1,7 @@
 /** A machine that provides a service, for simulations: it registers itself, and answers requests. */
-import type { RetryOptions } from '../calls.ts';
+import type { RetryOptions } from '../building-blocks/calls.ts';
+import { count, object } from '../building-blocks/shape.ts';
 import { type Host, isDiskError } from '../host.ts';
-import { count, object } from '../shape.ts';
 import type { DiscoveryClients, Health, Registry } from './registry.ts';
 
 export type InstanceWire = {

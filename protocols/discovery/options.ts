@@ -1,5 +1,5 @@
 /** The options of service discovery, the same on all machines, and the roles of machines. */
-import { retryOptions } from '../calls.ts';
+import { retryOptions } from '../building-blocks/calls.ts';
 import { coordinationOptions } from '../coordination/options.ts';
 import type { HostId } from '../host.ts';
 import { duration, integer, type OptionsOf, type OptionTable } from '../options.ts';

@@ -2,14 +2,14 @@
  * Leader election by majority votes: that of Raft, without a log (Ongaro & Ousterhout, *In Search of an Understandable
  * Consensus Algorithm*, extended version, 2014, §5.2).
  */
-import { answerOf, callAnyServer, retryOptions } from '../calls.ts';
+import { answerOf, callAnyServer, retryOptions } from '../building-blocks/calls.ts';
+import { DurableValue, writeJson } from '../building-blocks/durable-value.ts';
+import { majority } from '../building-blocks/quorum.ts';
+import { count, nothing, object } from '../building-blocks/shape.ts';
 import { clientKind } from '../clients.ts';
-import { DurableValue, writeJson } from '../durable-value.ts';
 import type { Host, HostId, Random } from '../host.ts';
 import { duration, type OptionsOf, type OptionTable } from '../options.ts';
 import type { Protocol } from '../protocol.ts';
-import { majority } from '../quorum.ts';
-import { count, nothing, object } from '../shape.ts';
 import type { VoteView } from './vote.ts';
 
 /** A client for leader election. See `KvClient` for the errors that methods can reject with. */

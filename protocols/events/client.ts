@@ -1,6 +1,7 @@
 /** Producers and consumers of events. */
+
+import { hashText } from '../building-blocks/hash.ts';
 import { clientKind } from '../clients.ts';
-import { hashText } from '../hash.ts';
 import { type Host, type HostId, type Message, Refused } from '../host.ts';
 import { RaftClient, type RaftWire } from '../raft/index.ts';
 import type { Member, Share } from './group.ts';

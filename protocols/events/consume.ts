@@ -1,5 +1,5 @@
 /** A consumer that handles events for as long as its machine is up. */
-import { answerOf, retryPauseMs } from '../calls.ts';
+import { answerOf, retryPauseMs } from '../building-blocks/calls.ts';
 import type { Clock } from '../host.ts';
 import type { Consumer, EventClient } from './client.ts';
 import type { Received } from './machine.ts';

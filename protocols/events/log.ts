@@ -1,6 +1,7 @@
 /** A partitioned log of events with consumer groups. */
+
+import { learnersClient, membersClient } from '../building-blocks/log/members.ts';
 import type { Host, HostId } from '../host.ts';
-import { learnersClient, membersClient } from '../log/members.ts';
 import type { Protocol } from '../protocol.ts';
 import { createService, paperRules, type RaftWire, type Rules, raftServer } from '../raft/index.ts';
 import { eventClient } from './client.ts';

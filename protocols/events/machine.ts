@@ -3,10 +3,21 @@
  * all, and exactly-once execution of retried requests; Kafka's *idempotent producer* numbers its batches for the same purpose
  * (KIP-98).
  */
-import { hashText } from '../hash.ts';
+import { hashText } from '../building-blocks/hash.ts';
+import {
+  anything,
+  count,
+  list,
+  number,
+  object,
+  optional,
+  record,
+  text,
+  tuple,
+  variants,
+} from '../building-blocks/shape.ts';
 import type { Message } from '../host.ts';
 import type { MachineTime, StateMachine } from '../raft/index.ts';
-import { anything, count, list, number, object, optional, record, text, tuple, variants } from '../shape.ts';
 import { Group, type Member, type Offsets, type SavedGroup, type Share } from './group.ts';
 import type { EventRules } from './rules.ts';
 

@@ -3,9 +3,9 @@
  * event could crash in between, and the two would disagree for ever. So it stores the event in the record of the change, and
  * the outbox publishes what has been stored.
  */
-import { inBackground } from '../background.ts';
-import { answerOf, retryPauseMs } from '../calls.ts';
-import { DurableValue, writeJson } from '../durable-value.ts';
+import { inBackground } from '../building-blocks/background.ts';
+import { answerOf, retryPauseMs } from '../building-blocks/calls.ts';
+import { DurableValue, writeJson } from '../building-blocks/durable-value.ts';
 import type { Host } from '../host.ts';
 import type { EventClient } from './client.ts';
 import type { Addressed } from './machine.ts';

@@ -1,5 +1,5 @@
 /** The client of a replicated map. */
-import { callAnyServer } from '../calls.ts';
+import { callAnyServer } from '../building-blocks/calls.ts';
 import { clientKind, type Value } from '../clients.ts';
 import type { Host, HostId } from '../host.ts';
 import type { GossipWire } from './messages.ts';

@@ -1,7 +1,8 @@
 /** The messages between servers, and those from clients. */
+
+import { count, flag, list, object, record, scalar, text } from '../building-blocks/shape.ts';
 import type { Value } from '../clients.ts';
 import type { Shapes } from '../host.ts';
-import { count, flag, list, object, record, scalar, text } from '../shape.ts';
 import type { Entry, Timestamp, VersionVector } from './entries.ts';
 
 /** Which version of a key a server has. */

@@ -2,8 +2,8 @@
  * A server of the map: serves clients from its own copy, and exchanges entries with randomly chosen peers in every round.
  */
 
-import { inBackground } from '../background.ts';
-import type { LogView } from '../compacted-journal.ts';
+import { inBackground } from '../building-blocks/background.ts';
+import type { LogView } from '../building-blocks/compacted-journal.ts';
 import type { Host, HostId } from '../host.ts';
 import { dominates, type Entry, includes, merged, timestampText, type VersionVector } from './entries.ts';
 import { type GossipWire, gossipShapes } from './messages.ts';

@@ -1,7 +1,7 @@
 /** Makes the changes of a replica durable. */
-import { CompactedJournal, type LogView } from '../compacted-journal.ts';
+import { CompactedJournal, type LogView } from '../building-blocks/compacted-journal.ts';
+import { decodeJson, encodeJson } from '../building-blocks/json.ts';
 import type { Disk } from '../host.ts';
-import { decodeJson, encodeJson } from '../json.ts';
 import type { Entry, VersionVector } from './entries.ts';
 
 interface Change {

@@ -1,8 +1,8 @@
 /** Leases worker numbers. Every change of the table is durable before a worker learns of it. */
-import { AtomicFile } from '../atomic-file.ts';
+import { AtomicFile } from '../building-blocks/atomic-file.ts';
+import { decodeJson, encodeJson } from '../building-blocks/json.ts';
+import { count, integer, object, text } from '../building-blocks/shape.ts';
 import { type Host, Refused } from '../host.ts';
-import { decodeJson, encodeJson } from '../json.ts';
-import { count, integer, object, text } from '../shape.ts';
 import { type Grant, LeaseTable, type Row } from './lease-table.ts';
 import type { LeasedIdOptions } from './options.ts';
 import { timeEnd, timeText } from './snowflake.ts';

@@ -1,5 +1,5 @@
 /** Unique ids. */
-import { callAnyServer } from '../calls.ts';
+import { callAnyServer } from '../building-blocks/calls.ts';
 import type { Host, HostId } from '../host.ts';
 import type { Protocol } from '../protocol.ts';
 import { allocator } from './allocator.ts';

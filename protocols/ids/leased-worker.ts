@@ -2,8 +2,9 @@
  * A worker that leases its number and stores nothing. After a restart it gets another number, or the same one with a
  * higher floor.
  */
+
+import { nothing } from '../building-blocks/shape.ts';
 import { type Host, type HostId, isCallError, Refused } from '../host.ts';
-import { nothing } from '../shape.ts';
 import type { AllocatorWire } from './allocator.ts';
 import type { trustedUntil } from './lease-table.ts';
 import type { LeasedIdOptions } from './options.ts';

@@ -1,11 +1,11 @@
 /** Numbers from a counter on one server, one by one or in ranges. */
-import { AtomicFile } from '../atomic-file.ts';
-import { callAnyServer, retryOptions, retryUntilAnswered } from '../calls.ts';
+import { AtomicFile } from '../building-blocks/atomic-file.ts';
+import { callAnyServer, retryOptions, retryUntilAnswered } from '../building-blocks/calls.ts';
+import { decodeJson, encodeJson } from '../building-blocks/json.ts';
+import { integer as integerShape, nothing, object } from '../building-blocks/shape.ts';
 import type { Host, HostId } from '../host.ts';
-import { decodeJson, encodeJson } from '../json.ts';
 import { integer, type OptionsOf, type OptionTable } from '../options.ts';
 import type { Protocol } from '../protocol.ts';
-import { integer as integerShape, nothing, object } from '../shape.ts';
 import type { IdClient } from './id-client.ts';
 import type { IdWire } from './worker.ts';
 

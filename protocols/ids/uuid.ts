@@ -1,8 +1,8 @@
 /** UUIDs of version 7: a time, a counter and random bits (RFC 9562, §5.7 and §6.2, method 1). */
-import { callAnyServer, type RetryOptions, retryOptions } from '../calls.ts';
+import { callAnyServer, type RetryOptions, retryOptions } from '../building-blocks/calls.ts';
+import { nothing } from '../building-blocks/shape.ts';
 import type { Host, HostId } from '../host.ts';
 import type { Protocol } from '../protocol.ts';
-import { nothing } from '../shape.ts';
 import type { IdClient } from './id-client.ts';
 import type { IdWire } from './worker.ts';
 

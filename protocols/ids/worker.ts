@@ -2,10 +2,10 @@
  * A worker whose number is its position in `host.peers`, which never changes. It makes a bound durable before it uses a
  * time, so that it does not depend on the wall clock after a restart.
  */
-import { AtomicFile } from '../atomic-file.ts';
+import { AtomicFile } from '../building-blocks/atomic-file.ts';
+import { decodeJson, encodeJson } from '../building-blocks/json.ts';
+import { nothing } from '../building-blocks/shape.ts';
 import { type Host, Refused } from '../host.ts';
-import { decodeJson, encodeJson } from '../json.ts';
-import { nothing } from '../shape.ts';
 import type { IdOptions } from './options.ts';
 import { encodeId, idEpochMs, type lastSlot, type nextSlot, type Slot, timeText } from './snowflake.ts';
 

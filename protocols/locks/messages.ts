@@ -1,5 +1,5 @@
 /** Messages between lock clients, the servers that keep the locks, and the guarded resource. */
-import { count, flag, integer, nullable, number, object, optional, text } from '../shape.ts';
+import { count, flag, integer, nullable, number, object, optional, text } from '../building-blocks/shape.ts';
 import type { LockInfo } from './lock.ts';
 
 /** Messages are type aliases, because TypeScript does not accept an interface where plain data is required. */

@@ -3,9 +3,9 @@
  * issues no fencing tokens, because the servers agree on no order of acquisitions (Kleppmann 2016). Two clients may
  * each lock a majority if a server's clock jumps, or if a server forgets its locks in a restart.
  */
-import { answerOf } from '../calls.ts';
+import { answerOf } from '../building-blocks/calls.ts';
+import { majority, type QuorumSizes } from '../building-blocks/quorum.ts';
 import { type Host, type HostId, TimedOut } from '../host.ts';
-import { majority, type QuorumSizes } from '../quorum.ts';
 import type { Backend } from './backend.ts';
 import type { LockInfo } from './lock.ts';
 import type { LockWire, OwnedKey } from './messages.ts';

@@ -3,9 +3,9 @@
  * (Kleppmann, *How to do distributed locking*, 2016, "Making the lock safe with fencing"). Writes without a token are
  * accepted until the first one with a token.
  */
-import { AtomicFile } from '../atomic-file.ts';
+import { AtomicFile } from '../building-blocks/atomic-file.ts';
+import { decodeJson, encodeJson } from '../building-blocks/json.ts';
 import { type Host, Refused } from '../host.ts';
-import { decodeJson, encodeJson } from '../json.ts';
 import { type LockWire, resourceWrite, type Write } from './messages.ts';
 
 /** Whether a write with this token is accepted after one with the token `newest`; null means no token. */

@@ -1,8 +1,8 @@
 /** A single server that keeps locks, like a Redis server with a monotonic clock. */
-import { AtomicFile } from '../atomic-file.ts';
+import { AtomicFile } from '../building-blocks/atomic-file.ts';
+import { decodeJson, encodeJson } from '../building-blocks/json.ts';
+import type { QuorumSizes } from '../building-blocks/quorum.ts';
 import { type Clock, type Host, Refused } from '../host.ts';
-import { decodeJson, encodeJson } from '../json.ts';
-import type { QuorumSizes } from '../quorum.ts';
 import { coalesced } from './coalesced.ts';
 import type { LockWire } from './messages.ts';
 import { isNode, type NodeOptions } from './options.ts';

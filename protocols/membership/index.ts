@@ -1,5 +1,5 @@
 /** Group membership and failure detection, as in SWIM. */
-import { callAnyServer } from '../calls.ts';
+import { callAnyServer } from '../building-blocks/calls.ts';
 import { clientKind, type MembersClient } from '../clients.ts';
 import type { Host, HostId } from '../host.ts';
 import type { Protocol } from '../protocol.ts';

@@ -3,12 +3,12 @@
  * (§4.2).
  */
 
-import { AtomicFile } from '../atomic-file.ts';
-import { inBackground } from '../background.ts';
-import { answerOf } from '../calls.ts';
+import { AtomicFile } from '../building-blocks/atomic-file.ts';
+import { inBackground } from '../building-blocks/background.ts';
+import { answerOf } from '../building-blocks/calls.ts';
+import { decodeJson, encodeJson } from '../building-blocks/json.ts';
+import { count, list, nothing, object, oneOf, text } from '../building-blocks/shape.ts';
 import { type Host, type HostId, Refused, type Shapes, TimedOut } from '../host.ts';
-import { decodeJson, encodeJson } from '../json.ts';
-import { count, list, nothing, object, oneOf, text } from '../shape.ts';
 import type { SwimOptions } from './options.ts';
 import { type probingRound, sample } from './probing.ts';
 import {

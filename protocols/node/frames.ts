@@ -5,7 +5,7 @@
  * of all arrays`. In that JSON `{"$": 5}` stands for an array of the next five bytes, and keys that start with `$` are
  * escaped with another `$`.
  */
-import { MessageFreezer } from '../message.ts';
+import { MessageFreezer } from '../building-blocks/message.ts';
 
 /** Increase it with every incompatible change of the format. */
 export const frameVersion = 2;

@@ -1,12 +1,12 @@
 /** Clients of PBFT, which believe only what f + 1 replicas say (Castro & Liskov, 2002, §4.1). */
-import { inBackground } from '../background.ts';
-import { answerOf, retryPauseMs } from '../calls.ts';
+import { inBackground } from '../building-blocks/background.ts';
+import { answerOf, retryPauseMs } from '../building-blocks/calls.ts';
+import { createKvClient, LogClient, type LogRoute } from '../building-blocks/log/client.ts';
+import type { Operation, Query, Result } from '../building-blocks/log/entry.ts';
+import type { LeaderClient } from '../building-blocks/log/leader-watch.ts';
+import { type StatusClient, type StatusWire, statusOf } from '../building-blocks/status.ts';
 import type { KvClient, Value } from '../clients.ts';
 import { type Host, type HostId, type Message, TimedOut } from '../host.ts';
-import { createKvClient, LogClient, type LogRoute } from '../log/client.ts';
-import type { Operation, Query, Result } from '../log/entry.ts';
-import type { LeaderClient } from '../log/leader-watch.ts';
-import { type StatusClient, type StatusWire, statusOf } from '../status.ts';
 import type { Answer, Command, PbftStatus, PbftWire } from './messages.ts';
 import type { PbftOptions } from './options.ts';
 import { faultsOf, reachedBy } from './quorums.ts';

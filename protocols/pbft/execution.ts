@@ -1,9 +1,10 @@
 /** The requests that a replica has executed, and the state that follows from them. */
+
+import { Log } from '../building-blocks/log/log.ts';
+import type { LogRules } from '../building-blocks/log/rules.ts';
+import { parseSnapshot, snapshotText } from '../building-blocks/log/snapshot.ts';
+import { ReplicatedState, type Service } from '../building-blocks/log/state.ts';
 import type { HostId } from '../host.ts';
-import { Log } from '../log/log.ts';
-import type { LogRules } from '../log/rules.ts';
-import { parseSnapshot, snapshotText } from '../log/snapshot.ts';
-import { ReplicatedState, type Service } from '../log/state.ts';
 import type { Answer, Command } from './messages.ts';
 
 /** The text of a request: what the replicas agree on. */

@@ -1,6 +1,7 @@
 /** PBFT: a replicated map that tolerates servers which lie. */
+
+import { keyValues } from '../building-blocks/log/kv.ts';
 import type { Host, HostId } from '../host.ts';
-import { keyValues } from '../log/kv.ts';
 import type { Protocol } from '../protocol.ts';
 import { pbftClient } from './client.ts';
 import type { PbftWire } from './messages.ts';

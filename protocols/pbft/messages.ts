@@ -1,10 +1,21 @@
 /** The messages of PBFT. Replicas know who sent each of them, so that none needs a signature. */
+
+import type { Operation, Query } from '../building-blocks/log/entry.ts';
+import type { Snapshot } from '../building-blocks/log/snapshot.ts';
+import type { StateMachine, Written } from '../building-blocks/log/state.ts';
+import { shapesOf } from '../building-blocks/log/state.ts';
+import {
+  count,
+  flag,
+  list,
+  nullable,
+  object,
+  type Shape,
+  text,
+  tuple,
+  variants,
+} from '../building-blocks/shape.ts';
 import type { HostId, Message } from '../host.ts';
-import type { Operation, Query } from '../log/entry.ts';
-import type { Snapshot } from '../log/snapshot.ts';
-import type { StateMachine, Written } from '../log/state.ts';
-import { shapesOf } from '../log/state.ts';
-import { count, flag, list, nullable, object, type Shape, text, tuple, variants } from '../shape.ts';
 
 export type Command =
   | { readonly kind: 'register' }

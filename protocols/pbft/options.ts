@@ -1,5 +1,5 @@
 /** Options of PBFT. All values are safe, but some are slow. They must be the same on all machines. */
-import { logOptions } from '../log/options.ts';
+import { logOptions } from '../building-blocks/log/options.ts';
 import { duration, integer, type OptionsOf, type OptionTable } from '../options.ts';
 
 export const pbftOptions = {

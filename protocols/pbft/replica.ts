@@ -2,12 +2,12 @@
  * A replica of PBFT (Castro & Liskov, *Practical Byzantine Fault Tolerance*, OSDI 1999; *Practical Byzantine Fault Tolerance and
  * Proactive Recovery*, ACM TOCS 20(4), 2002, §4). Section numbers are those of the second paper.
  */
-import { inBackground } from '../background.ts';
-import { answerOf } from '../calls.ts';
+import { inBackground } from '../building-blocks/background.ts';
+import { answerOf } from '../building-blocks/calls.ts';
+import { parseSnapshot, type Snapshot } from '../building-blocks/log/snapshot.ts';
+import type { Service } from '../building-blocks/log/state.ts';
+import { recovering } from '../building-blocks/recovering.ts';
 import { type Host, type HostId, Refused } from '../host.ts';
-import { parseSnapshot, type Snapshot } from '../log/snapshot.ts';
-import type { Service } from '../log/state.ts';
-import { recovering } from '../recovering.ts';
 import { Execution, requestText } from './execution.ts';
 import {
   type Answer,

@@ -1,5 +1,5 @@
 /** The decisions on which PBFT depends, as a value. `paperRules` is what ships; tests replace single rules to show what they prevent. */
-import { freshness } from '../log/sessions.ts';
+import { freshness } from '../building-blocks/log/sessions.ts';
 import { planNewView } from './new-view.ts';
 import { faultsOf, quorumOf, votesFor } from './quorums.ts';
 

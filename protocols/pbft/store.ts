@@ -2,10 +2,10 @@
  * What a replica must remember after a crash. Otherwise it could vote for two requests with one number, which only a faulty
  * replica does.
  */
-import { inBackground } from '../background.ts';
-import { CompactedJournal } from '../compacted-journal.ts';
+import { inBackground } from '../building-blocks/background.ts';
+import { CompactedJournal } from '../building-blocks/compacted-journal.ts';
+import { decodeJson, encodeJson } from '../building-blocks/json.ts';
 import type { Clock, Host } from '../host.ts';
-import { decodeJson, encodeJson } from '../json.ts';
 import type { ViewChanges, Vote } from './messages.ts';
 
 /** The view that a replica has entered. */

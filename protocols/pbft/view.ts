@@ -1,4 +1,4 @@
-import type { Log } from '../log/log.ts';
+import type { Log } from '../building-blocks/log/log.ts';
 import type { PbftStatus } from './messages.ts';
 
 /** The exposed state of a replica. */

@@ -2,7 +2,7 @@
  * The client of a store whose keys are shared among servers. It finds owners by itself, and learns new views from
  * replies.
  */
-import { Attempts, retryPauseMs } from '../calls.ts';
+import { Attempts, retryPauseMs } from '../building-blocks/calls.ts';
 import type { KvClient, Value } from '../clients.ts';
 import type { Host, HostId } from '../host.ts';
 import { ClientSessions, type OperationId } from './client-sessions.ts';

@@ -3,13 +3,13 @@
  * them.
  */
 
-import { AtomicFile } from '../atomic-file.ts';
-import { inBackground } from '../background.ts';
-import { answerOf } from '../calls.ts';
+import { AtomicFile } from '../building-blocks/atomic-file.ts';
+import { inBackground } from '../building-blocks/background.ts';
+import { answerOf } from '../building-blocks/calls.ts';
+import { decodeJson, encodeJson } from '../building-blocks/json.ts';
+import { count, integer, object, oneOf, text } from '../building-blocks/shape.ts';
 import type { MembersClient } from '../clients.ts';
 import { type Host, type HostId, Refused } from '../host.ts';
-import { decodeJson, encodeJson } from '../json.ts';
-import { count, integer, object, oneOf, text } from '../shape.ts';
 import {
   type Change,
   firstView,

@@ -1,7 +1,8 @@
 /** The messages between clients and the servers that share the keys. */
+
+import { count, list, object, scalar, text, variants } from '../building-blocks/shape.ts';
 import type { Value } from '../clients.ts';
 import type { Shapes } from '../host.ts';
-import { count, list, object, scalar, text, variants } from '../shape.ts';
 import type { OperationId } from './client-sessions.ts';
 import type { View } from './view.ts';
 

@@ -1,5 +1,5 @@
-import { retryOptions } from '../calls.ts';
-import { compactionOptions } from '../compacted-journal.ts';
+import { retryOptions } from '../building-blocks/calls.ts';
+import { compactionOptions } from '../building-blocks/compacted-journal.ts';
 import type { HostId } from '../host.ts';
 import { duration, integer, type OptionsOf, type OptionTable } from '../options.ts';
 

@@ -4,11 +4,11 @@
  * servers and clients know.
  */
 
-import { inBackground } from '../background.ts';
-import { answerOf } from '../calls.ts';
-import { CompactedJournal, type LogView } from '../compacted-journal.ts';
+import { inBackground } from '../building-blocks/background.ts';
+import { answerOf } from '../building-blocks/calls.ts';
+import { CompactedJournal, type LogView } from '../building-blocks/compacted-journal.ts';
+import { decodeJson, encodeJson } from '../building-blocks/json.ts';
 import { type Host, type HostId, Refused, type Sketch } from '../host.ts';
-import { decodeJson, encodeJson } from '../json.ts';
 import { ViewUpdater } from './directory.ts';
 import { hashText } from './hash.ts';
 import {

@@ -1,13 +1,13 @@
 /** Clients of a Raft cluster. */
-import { type Consistency, offeredLevel, type VersionedClient } from '../consistency.ts';
+import { type Consistency, offeredLevel, type VersionedClient } from '../building-blocks/consistency.ts';
+import { LogClient } from '../building-blocks/log/client.ts';
+import type { Operation, Query, Result } from '../building-blocks/log/entry.ts';
+import { followLeaders, type LeaderClient } from '../building-blocks/log/leader-watch.ts';
+import { leveledClient, type MapWire } from '../building-blocks/log/leveled.ts';
+import { LeaderRoute, type RouteOptions } from '../building-blocks/log/route.ts';
+import { tokenAfter } from '../building-blocks/log/token.ts';
+import { type StatusClient, statusOf } from '../building-blocks/status.ts';
 import type { Host, HostId, Message } from '../host.ts';
-import { LogClient } from '../log/client.ts';
-import type { Operation, Query, Result } from '../log/entry.ts';
-import { followLeaders, type LeaderClient } from '../log/leader-watch.ts';
-import { leveledClient, type MapWire } from '../log/leveled.ts';
-import { LeaderRoute, type RouteOptions } from '../log/route.ts';
-import { tokenAfter } from '../log/token.ts';
-import { type StatusClient, statusOf } from '../status.ts';
 import type { RaftWire } from './messages.ts';
 import { offered } from './options.ts';
 import type { RaftStatus } from './status.ts';

@@ -4,9 +4,10 @@
  * have told it, and uses a clock that never jumps. Between two entries, cluster time advances by at most the real time
  * that passed, apart from the drift of the leaders' clocks and a millisecond; it may advance by much less.
  */
+
+import type { Command } from '../building-blocks/log/entry.ts';
+import type { Replica } from '../building-blocks/log/replica.ts';
 import type { Clock } from '../host.ts';
-import type { Command } from '../log/entry.ts';
-import type { Replica } from '../log/replica.ts';
 
 /**
  * The cluster time of a leader.

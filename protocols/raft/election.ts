@@ -1,6 +1,7 @@
 /** Decisions about votes (§5.2, §5.4.1; thesis §4.2.3, §9.6). */
+
+import type { LogEnd } from '../building-blocks/log/log.ts';
 import type { HostId } from '../host.ts';
-import type { LogEnd } from '../log/log.ts';
 import type { VoteRequest } from './messages.ts';
 
 /** What a server has promised: not to take part in an earlier term, and not to vote for anyone else in this one. */

@@ -1,5 +1,5 @@
 /** Raft, as in the extended paper and the thesis: with pre-vote, membership changes, snapshots, client sessions and ReadIndex reads. */
-import { learnersClient, membersClient } from '../log/members.ts';
+import { learnersClient, membersClient } from '../building-blocks/log/members.ts';
 import type { Protocol } from '../protocol.ts';
 import { raftClient } from './client.ts';
 import { type RaftOptions, raftMapOptions } from './options.ts';
@@ -38,8 +38,8 @@ export function raftWith(rules: Partial<Rules>) {
  */
 export const raft = raftWith({});
 
-export type { Entry } from '../log/entry.ts';
-export { createService, type MachineTime, type StateMachine } from '../log/state.ts';
+export type { Entry } from '../building-blocks/log/entry.ts';
+export { createService, type MachineTime, type StateMachine } from '../building-blocks/log/state.ts';
 export { RaftClient, raftClient } from './client.ts';
 export type { RaftWire } from './messages.ts';
 export { type RaftOptions, raftOptions } from './options.ts';

@@ -1,18 +1,28 @@
 /** The messages between servers, and from clients to servers. */
+
+import { type ChangeWire, learnerChangeShapes } from '../building-blocks/log/changes.ts';
+import type { LogWire } from '../building-blocks/log/client.ts';
+import type { Query } from '../building-blocks/log/entry.ts';
+import { type LeaderWatchWire, leaderWatchShapes } from '../building-blocks/log/leader-watch.ts';
+import type { ReadReply } from '../building-blocks/log/leveled.ts';
+import type { LogEnd } from '../building-blocks/log/log.ts';
+import type { Conflict, Stretch } from '../building-blocks/log/replication.ts';
+import type { Relayed } from '../building-blocks/log/route.ts';
+import { logEnd, logShapes, relayed, snapshotPart, stretch } from '../building-blocks/log/shapes.ts';
+import type { SnapshotPart } from '../building-blocks/log/snapshot.ts';
+import { type StateMachine, shapesOf } from '../building-blocks/log/state.ts';
+import {
+  both,
+  count,
+  flag,
+  nothing,
+  number,
+  object,
+  optional,
+  type Shape,
+} from '../building-blocks/shape.ts';
+import type { StatusWire } from '../building-blocks/status.ts';
 import type { Message, Shapes } from '../host.ts';
-import { type ChangeWire, learnerChangeShapes } from '../log/changes.ts';
-import type { LogWire } from '../log/client.ts';
-import type { Query } from '../log/entry.ts';
-import { type LeaderWatchWire, leaderWatchShapes } from '../log/leader-watch.ts';
-import type { ReadReply } from '../log/leveled.ts';
-import type { LogEnd } from '../log/log.ts';
-import type { Conflict, Stretch } from '../log/replication.ts';
-import type { Relayed } from '../log/route.ts';
-import { logEnd, logShapes, relayed, snapshotPart, stretch } from '../log/shapes.ts';
-import type { SnapshotPart } from '../log/snapshot.ts';
-import { type StateMachine, shapesOf } from '../log/state.ts';
-import { both, count, flag, nothing, number, object, optional, type Shape } from '../shape.ts';
-import type { StatusWire } from '../status.ts';
 import type { RaftStatus } from './status.ts';
 
 export interface VoteRequest extends LogEnd {

@@ -1,6 +1,6 @@
 /** Options of Raft. All values are safe, but some are slow. */
-import { meaningsOf } from '../consistency.ts';
-import { logOptions } from '../log/options.ts';
+import { meaningsOf } from '../building-blocks/consistency.ts';
+import { logOptions } from '../building-blocks/log/options.ts';
 import { duration, flag, integer, type OptionsOf, type OptionTable } from '../options.ts';
 
 export const raftOptions = {

@@ -1,6 +1,7 @@
 /** What a leader knows of a follower. */
+
+import { LagMeter } from '../building-blocks/log/lag.ts';
 import type { HostId } from '../host.ts';
-import { LagMeter } from '../log/lag.ts';
 
 /**
  * A follower is *probed* with one message with entries at a time until the leader knows where the logs agree. Then entries are

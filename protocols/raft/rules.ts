@@ -2,13 +2,13 @@
  * The decisions on which Raft's safety and progress depend, as a value. `paperRules` follows the papers, and is what ships;
  * tests replace single rules to show what they prevent (`raftWith({ … })`).
  */
-import type { AtomicFile } from '../atomic-file.ts';
-import { writeJson } from '../durable-value.ts';
-import { isQuorum, mayChange, reachedByQuorum } from '../log/configuration.ts';
-import type { Log, LogEnd } from '../log/log.ts';
-import type { Replica } from '../log/replica.ts';
-import { committedIndex, followerCommit, keptTo } from '../log/replication.ts';
-import { type LogRules, logRules } from '../log/rules.ts';
+import type { AtomicFile } from '../building-blocks/atomic-file.ts';
+import { writeJson } from '../building-blocks/durable-value.ts';
+import { isQuorum, mayChange, reachedByQuorum } from '../building-blocks/log/configuration.ts';
+import type { Log, LogEnd } from '../building-blocks/log/log.ts';
+import type { Replica } from '../building-blocks/log/replica.ts';
+import { committedIndex, followerCommit, keptTo } from '../building-blocks/log/replication.ts';
+import { type LogRules, logRules } from '../building-blocks/log/rules.ts';
 import { clusterTime } from './cluster-time.ts';
 import { decideVote, type Vote } from './election.ts';
 import type { RaftOptions } from './options.ts';

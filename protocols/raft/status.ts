@@ -1,5 +1,5 @@
+import type { Lag } from '../building-blocks/log/lag.ts';
 import type { HostId } from '../host.ts';
-import type { Lag } from '../log/lag.ts';
 
 /** The state of a Raft server (§5.1 of the paper). Every server boots as a follower. */
 export type RaftRole = 'follower' | 'candidate' | 'leader';

@@ -1,11 +1,12 @@
 /** What invariants, reports and operators may see of a server. */
+
+import type { Configuration } from '../building-blocks/log/entry.ts';
+import type { Lag } from '../building-blocks/log/lag.ts';
+import type { Replica } from '../building-blocks/log/replica.ts';
+import type { Countdown } from '../building-blocks/log/silence.ts';
+import { type Live, type ReplicaView, replicaView, updateReplicaView } from '../building-blocks/log/view.ts';
 import type { VoteView } from '../election/vote.ts';
 import type { Host, HostId } from '../host.ts';
-import type { Configuration } from '../log/entry.ts';
-import type { Lag } from '../log/lag.ts';
-import type { Replica } from '../log/replica.ts';
-import type { Countdown } from '../log/silence.ts';
-import { type Live, type ReplicaView, replicaView, updateReplicaView } from '../log/view.ts';
 import type { Vote } from './election.ts';
 import type { Leader } from './leader.ts';
 import type { Progress } from './progress.ts';

@@ -1,11 +1,11 @@
 /** Compresses the messages with which servers synchronize their data (DEFLATE, RFC 1951). */
 // The entry for browsers is plain JavaScript, so it gives the same bytes everywhere.
 import { deflateSync, inflateSync } from 'fflate/browser';
-import { checksum } from '../checksum.ts';
+import { checksum } from '../building-blocks/checksum.ts';
+import { decodeJson, encodeJson } from '../building-blocks/json.ts';
+import { bytes, count, integer, object, type TypeOf } from '../building-blocks/shape.ts';
 import { type Host, type Message, type Shape, type Shapes, TimedOut, type Wire } from '../host.ts';
-import { decodeJson, encodeJson } from '../json.ts';
 import { flag } from '../options.ts';
-import { bytes, count, integer, object, type TypeOf } from '../shape.ts';
 
 export const compressionOptions = {
   compress: flag(

@@ -30,10 +30,15 @@ export {
   type VersionedClient,
   type VersionedRead,
   versionedClients,
-} from '../consistency.ts';
-export type { Lag } from '../log/lag.ts';
-export { type LeaderClient, leaderClients } from '../log/leader-watch.ts';
-export { type ServerReport, type StatusClient, type StoreStatus, statusClients } from '../status.ts';
+} from '../building-blocks/consistency.ts';
+export type { Lag } from '../building-blocks/log/lag.ts';
+export { type LeaderClient, leaderClients } from '../building-blocks/log/leader-watch.ts';
+export {
+  type ServerReport,
+  type StatusClient,
+  type StoreStatus,
+  statusClients,
+} from '../building-blocks/status.ts';
 export { type Dated, type DatedClient, datedClients } from './cap/client.ts';
 export { cap } from './cap/index.ts';
 export type { CapView } from './cap/messages.ts';

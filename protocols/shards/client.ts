@@ -7,15 +7,21 @@
  * 2006, §3; Corbett et al., *Spanner*, OSDI 2012, §4.2.1). If the client crashes, the next one that needs a locked key ends the
  * transaction (Peng & Dabek, *Percolator*, OSDI 2010, §2.2).
  */
-import { inBackground } from '../background.ts';
-import { Attempts, answerOf, retryPauseMs } from '../calls.ts';
+import { inBackground } from '../building-blocks/background.ts';
+import { Attempts, answerOf, retryPauseMs } from '../building-blocks/calls.ts';
+import { followLeaders, type LeaderClient } from '../building-blocks/log/leader-watch.ts';
+import {
+  reportsOf,
+  type ServerReport,
+  type StatusClient,
+  type StoreStatus,
+  sumsOf,
+} from '../building-blocks/status.ts';
 import { clientKind, type KvClient, type Value } from '../clients.ts';
 import { type Host, type HostId, Refused } from '../host.ts';
-import { followLeaders, type LeaderClient } from '../log/leader-watch.ts';
 import { ClientSessions } from '../placement/client-sessions.ts';
 import type { RaftClient, RaftWire } from '../raft/index.ts';
 import type { RaftStatus } from '../raft/status.ts';
-import { reportsOf, type ServerReport, type StatusClient, type StoreStatus, sumsOf } from '../status.ts';
 import { nameOf } from './layout.ts';
 import { ShardMap } from './map.ts';
 import type {

@@ -3,7 +3,7 @@
  * and servers know of the shard map: the old owner stops at the log entry that releases a shard, and only then does the new owner
  * start. Moves are numbered, so that late copies of requests change nothing.
  */
-import { hashText, withMember } from '../hash.ts';
+import { hashText, withMember } from '../building-blocks/hash.ts';
 import type { Message } from '../host.ts';
 import type { StateMachine } from '../raft/index.ts';
 import {

@@ -1,5 +1,5 @@
 /** A key-value store that is divided among several Raft groups, with transactions across them. */
-import { inBackground } from '../background.ts';
+import { inBackground } from '../building-blocks/background.ts';
 import { coordinationServer } from '../coordination/index.ts';
 import type { Host, HostId } from '../host.ts';
 import type { Protocol } from '../protocol.ts';

@@ -1,8 +1,9 @@
 /** Adds servers to the store and removes them. */
+
+import type { ChangeWire } from '../building-blocks/log/changes.ts';
+import { membersClient } from '../building-blocks/log/members.ts';
 import type { MembersClient } from '../clients.ts';
 import { type Host, type HostId, isRefused, Refused, TimedOut } from '../host.ts';
-import type { ChangeWire } from '../log/changes.ts';
-import { membersClient } from '../log/members.ts';
 import { ShardMap } from './map.ts';
 import type { ShardOptions } from './options.ts';
 

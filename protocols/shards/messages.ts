@@ -1,6 +1,5 @@
 /** What clients and servers ask of a group, and what it answers: plain data. */
-import type { Value } from '../clients.ts';
-import type { Message } from '../host.ts';
+
 import {
   anything,
   count,
@@ -15,7 +14,9 @@ import {
   scalar,
   text,
   variants,
-} from '../shape.ts';
+} from '../building-blocks/shape.ts';
+import type { Value } from '../clients.ts';
+import type { Message } from '../host.ts';
 
 /** Expects a value of a key, stores one, or both. Null stands for no value. */
 export type Step = {

@@ -1,5 +1,5 @@
 /** Carries out the moves that the shard map orders. */
-import { answerOf } from '../calls.ts';
+import { answerOf } from '../building-blocks/calls.ts';
 import type { Move, ShardMap } from './map.ts';
 import type { GroupOperation } from './messages.ts';
 import type { SavedShard } from './shard.ts';

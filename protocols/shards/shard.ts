@@ -2,10 +2,10 @@
  * A shard: a part of the keys, and everything that must move with them. It is a participant of transactions, and the first shard
  * of a transaction keeps its decision.
  */
-import { hashText, withMember } from '../hash.ts';
+import { hashText, withMember } from '../building-blocks/hash.ts';
+import { KeyValues } from '../building-blocks/log/kv.ts';
+import { freshness, type SavedSession, Sessions } from '../building-blocks/log/sessions.ts';
 import type { Message } from '../host.ts';
-import { KeyValues } from '../log/kv.ts';
-import { freshness, type SavedSession, Sessions } from '../log/sessions.ts';
 import type {
   Decision,
   Entry,

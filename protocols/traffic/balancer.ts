@@ -1,5 +1,5 @@
 /** Load balancing: which server gets a request. */
-import { answerOf } from '../calls.ts';
+import { answerOf } from '../building-blocks/calls.ts';
 import { type CallOptions, type Host, type HostId, isCallError } from '../host.ts';
 import { rendezvous } from '../placement/rendezvous.ts';
 import type { Call } from './call.ts';

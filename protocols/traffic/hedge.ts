@@ -1,5 +1,5 @@
 /** Hedged requests (Dean & Barroso, *The Tail at Scale*, CACM 2013): a second copy of a slow request. */
-import { Attempts } from '../calls.ts';
+import { Attempts } from '../building-blocks/calls.ts';
 import type { Clock } from '../host.ts';
 import type { Call, Policy } from './call.ts';
 

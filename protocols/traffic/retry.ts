@@ -1,5 +1,5 @@
 /** Retries that do not make an overload worse. */
-import { Attempts } from '../calls.ts';
+import { Attempts } from '../building-blocks/calls.ts';
 import type { Host } from '../host.ts';
 import type { Policy } from './call.ts';
 

@@ -1,8 +1,9 @@
 /** A service with limited capacity, and clients that use every policy of this folder. */
+
+import { nullable, number, object } from '../building-blocks/shape.ts';
 import { clientKind } from '../clients.ts';
 import type { Host, HostId, Sketch } from '../host.ts';
 import type { Protocol } from '../protocol.ts';
-import { nullable, number, object } from '../shape.ts';
 import { Admission, Deadline } from './admission.ts';
 import { Balancer, type StrategyName } from './balancer.ts';
 import { type Policy, through } from './call.ts';

@@ -1,7 +1,7 @@
 /** Rate limits that many clients share. One server keeps them. */
-import { answerOf } from '../calls.ts';
+import { answerOf } from '../building-blocks/calls.ts';
+import { object, text } from '../building-blocks/shape.ts';
 import { type Host, type HostId, Refused } from '../host.ts';
-import { object, text } from '../shape.ts';
 import type { Policy } from './call.ts';
 import { limited, type RateLimit } from './rate-limits.ts';
 

@@ -1,4 +1,4 @@
-import { type RetryOptions, retryUntilAnswered } from '../calls.ts';
+import { type RetryOptions, retryUntilAnswered } from '../building-blocks/calls.ts';
 import { type Clock, type Host, type HostId, isTimedOut, Refused, TimedOut } from '../host.ts';
 import type { ReadWire } from './read.ts';
 

@@ -1,6 +1,7 @@
 /** Transaction ids, and which transactions are finished. */
+
+import { count, list, object, text } from '../building-blocks/shape.ts';
 import type { HostId } from '../host.ts';
-import { count, list, object, text } from '../shape.ts';
 
 /** A position in the order in which one machine assigns transaction ids. */
 export interface Position {

@@ -1,6 +1,7 @@
 /** Reads of the data of a participant or a service. */
+
+import { object, text } from '../building-blocks/shape.ts';
 import { type Message, Refused } from '../host.ts';
-import { object, text } from '../shape.ts';
 
 export type ReadWire = {
   /** From a client: returns the data under a key. */

@@ -1,5 +1,5 @@
 /** The output of `skerry check`: text and JSON. */
-import type { Availability, Budget, CheckerOption, Violation, Witness } from '../../sim/index.ts';
+import type { Availability, Budget, CheckerOption, Violation, Witness } from '../../sim/engine/index.ts';
 import { compact, counted, duration, grouped } from '../numbers.ts';
 import { withoutLineBreaks } from '../printable.ts';
 import { indented, type Style, wrapped } from '../style.ts';

@@ -1,5 +1,5 @@
 /** The output of `skerry analyze compare`: how several implementations do with each kind of fault. */
-import type { ComparisonRow } from '../../sim/index.ts';
+import type { ComparisonRow } from '../../sim/engine/index.ts';
 import { counted, percent, virtual } from '../numbers.ts';
 import { withoutLineBreaks } from '../printable.ts';
 import { type Style, spoken, wrapped } from '../style.ts';

@@ -1,5 +1,5 @@
 /** The output of `skerry cluster drive`: text and JSON. */
-import type { Availability } from '../../sim/index.ts';
+import type { Availability } from '../../sim/engine/index.ts';
 import { counted, duration, grouped } from '../numbers.ts';
 import { withoutLineBreaks } from '../printable.ts';
 import { indented, type Style } from '../style.ts';

@@ -1,5 +1,5 @@
 /** The output of `skerry analyze mutate`: which planted bugs no check noticed, and what would show them. */
-import type { JudgedMutant, Mutation, MutationKind } from '../../sim/index.ts';
+import type { JudgedMutant, Mutation, MutationKind } from '../../sim/engine/index.ts';
 import { counted, grouped } from '../numbers.ts';
 import { withoutLineBreaks } from '../printable.ts';
 import { type Style, wrapped } from '../style.ts';

@@ -6,8 +6,8 @@ import type {
   TraceEventOf,
   UnhealthyProgram,
   Unsupported,
-} from '../../sim/index.ts';
-import { locationText } from '../../sim/source-location.ts';
+} from '../../sim/engine/index.ts';
+import { locationText } from '../../sim/engine/source-location.ts';
 import { counted } from '../numbers.ts';
 import { cut, onOneLine } from '../printable.ts';
 import { type Style, wrapped } from '../style.ts';

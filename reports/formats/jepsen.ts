@@ -1,5 +1,5 @@
 /** The history of a run as Jepsen writes it: EDN, one event per line, for Jepsen's own checkers and `skerry check`. */
-import type { Operation } from '../../sim/index.ts';
+import type { Operation } from '../../sim/engine/index.ts';
 import type { Reporter } from '../style.ts';
 import { runsOf } from './runs.ts';
 

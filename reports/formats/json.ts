@@ -10,7 +10,7 @@ import type {
   Sweep,
   SweepReason,
   Violation,
-} from '../../sim/index.ts';
+} from '../../sim/engine/index.ts';
 import { type FailureGroup, groupFailures } from '../groups.ts';
 import {
   expectedIn,

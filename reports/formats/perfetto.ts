@@ -2,7 +2,7 @@
  * A trace for https://ui.perfetto.dev and chrome://tracing, in the Trace Event Format: a process for each run, and two
  * threads for each machine: what it did, and its messages, connected by arrows.
  */
-import type { TraceEvent } from '../../sim/index.ts';
+import type { TraceEvent } from '../../sim/engine/index.ts';
 import type { Reporter } from '../style.ts';
 import { operationText } from '../words/counterexample.ts';
 import { faultBegan } from '../words/faults.ts';

@@ -2,8 +2,8 @@
  * Recorded runs as time series: how many operations ended how, how long they took, and what servers exposed. The format is
  * OpenMetrics 1.0 with timestamps, which `promtool tsdb create-blocks-from openmetrics` imports. Times are virtual, from 0.
  */
-import type { Operation } from '../../sim/index.ts';
-import { numbersIn } from '../../sim/run/observing/exposed.ts';
+import type { Operation } from '../../sim/engine/index.ts';
+import { numbersIn } from '../../sim/engine/run/observing/exposed.ts';
 import type { Reporter } from '../style.ts';
 import { headText, type Labels, metricText, type Sample, sampleText } from './exposition.ts';
 import { runsOf, type ShownRun } from './runs.ts';

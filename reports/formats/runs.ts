@@ -1,5 +1,5 @@
 /** The recorded runs of a report: those that explain its failures, and the one that `skerry replay` repeated. */
-import type { Finding } from '../../sim/index.ts';
+import type { Finding } from '../../sim/engine/index.ts';
 import type { Report, Result } from '../result.ts';
 
 export interface ShownRun extends Pick<Finding, 'counterexample'> {

@@ -1,6 +1,6 @@
 /** Reads a JSON report back: the inverse of `json.ts`. */
 
-import type { Outcome, RunRecord, Shrunk } from '../../sim/index.ts';
+import type { Outcome, RunRecord, Shrunk } from '../../sim/engine/index.ts';
 import type { ReportedFinding } from '../result.ts';
 import type { JsonFinding, JsonReport, JsonSweep } from './json.ts';
 

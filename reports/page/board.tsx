@@ -1,6 +1,6 @@
 /** The counterexample of a run next to its space-time diagram: every sentence stands at the height of what it describes. */
 import { useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks';
-import type { CounterexampleStep } from '../../sim/index.ts';
+import type { CounterexampleStep } from '../../sim/engine/index.ts';
 import { stepText } from '../words/counterexample.ts';
 import { plainOperation } from '../words/plain.ts';
 import type { PageRun } from './data.ts';

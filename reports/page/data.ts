@@ -1,6 +1,6 @@
 /** What a page contains, as JSON. The page turns it into words and pictures with the same code as all other reports. */
 
-import type { Outcome, RunReason, SweepReason, Violation } from '../../sim/index.ts';
+import type { Outcome, RunReason, SweepReason, Violation } from '../../sim/engine/index.ts';
 import type { CheckReport } from '../commands/check.ts';
 import type { JsonFinding, JsonSweep } from '../formats/json.ts';
 import type { FailureGroup } from '../groups.ts';

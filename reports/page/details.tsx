@@ -1,5 +1,5 @@
 /** One event: what it changed on every machine, what caused it, and what it caused. */
-import type { FileState, TraceEvent } from '../../sim/index.ts';
+import type { FileState, TraceEvent } from '../../sim/engine/index.ts';
 import { traceEventText } from '../words/events.ts';
 import { Contents } from './contents.tsx';
 import type { HostState, RunModel } from './model.ts';

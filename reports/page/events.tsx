@@ -2,7 +2,7 @@
 
 import { useEffect, useMemo, useRef, useState } from 'preact/hooks';
 import { countWhile } from '../../sim/check/collections.ts';
-import type { TraceEvent } from '../../sim/index.ts';
+import type { TraceEvent } from '../../sim/engine/index.ts';
 import { traceEventText } from '../words/events.ts';
 import type { PageRun } from './data.ts';
 import { EventDetails } from './details.tsx';

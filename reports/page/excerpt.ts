@@ -1,6 +1,6 @@
 /** Leaves out parts of long runs, so that a page stays small and a browser can show it. */
 import { countWhile } from '../../sim/check/collections.ts';
-import type { TraceEvent } from '../../sim/index.ts';
+import type { TraceEvent } from '../../sim/engine/index.ts';
 import type { PageRun } from './data.ts';
 
 type Recorded = NonNullable<PageRun['run']>;

@@ -1,6 +1,6 @@
 /** Answers questions about a recorded run: what happened on which machine, and what every machine exposed at any event. */
 import { addTo, getOrCreate } from '../../sim/check/collections.ts';
-import type { FileState, TraceEvent } from '../../sim/index.ts';
+import type { FileState, TraceEvent } from '../../sim/engine/index.ts';
 import type { PageRun } from './data.ts';
 import { type Stretch, stretchesOf, TraceIndex } from './trace.ts';
 

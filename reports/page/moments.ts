@@ -1,6 +1,6 @@
 /** Arranges a small diagram in rows: everything that happened in one event of the loop is one moment. */
 import { getOrCreate } from '../../sim/check/collections.ts';
-import type { CounterexampleStep, RunRecord } from '../../sim/index.ts';
+import type { CounterexampleStep, RunRecord } from '../../sim/engine/index.ts';
 import { type Arrow, diagramOfSteps, hostsMax, type Mark } from '../diagram.ts';
 import type { RunModel } from './model.ts';
 import { type DiagramArrow, type DiagramMark, type DiagramStretch, marksOf, signOfEnd } from './trace.ts';

@@ -1,6 +1,6 @@
 /** The operations of the clients as bars, the longest valid order, and the operation that does not fit. */
 import { useState } from 'preact/hooks';
-import type { Operation, Violation } from '../../sim/index.ts';
+import type { Operation, Violation } from '../../sim/engine/index.ts';
 import type { PageRun } from './data.ts';
 import { short } from './short.ts';
 import { Named, seconds } from './text.tsx';

@@ -1,5 +1,5 @@
 /** The point of no return: how many runs fail if everything after some time is drawn afresh. */
-import type { PointOfNoReturn } from '../../sim/index.ts';
+import type { PointOfNoReturn } from '../../sim/engine/index.ts';
 import { formatPointOfNoReturn } from '../words/point-of-no-return.ts';
 import { seconds } from './text.tsx';
 import { useWidth } from './width.ts';

@@ -1,5 +1,5 @@
 /** How long operations took, and when clients had no success, with the faults in the background. */
-import type { Operation } from '../../sim/index.ts';
+import type { Operation } from '../../sim/engine/index.ts';
 import { span } from '../numbers.ts';
 import { availabilityTexts, clientText, gapText } from '../words/availability.ts';
 import { faultBegan } from '../words/faults.ts';

@@ -1,6 +1,6 @@
 /** Finds what a diagram draws in a whole trace: messages with their sending, and whatever lasts. */
 import { countWhile, upperMedian } from '../../sim/check/collections.ts';
-import type { Operation, TraceEvent, TraceEventOf } from '../../sim/index.ts';
+import type { Operation, TraceEvent, TraceEventOf } from '../../sim/engine/index.ts';
 import { type Arrow, lateFactor } from '../diagram.ts';
 
 export interface DiagramMark {

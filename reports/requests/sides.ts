@@ -1,5 +1,5 @@
 /** Who holds what, and waits for what, in a deadlock or behind a lock. */
-import type { CounterexampleStep, HangEvidence } from '../../sim/index.ts';
+import type { CounterexampleStep, HangEvidence } from '../../sim/engine/index.ts';
 import { counted } from '../numbers.ts';
 
 type EventStep = Extract<CounterexampleStep, { type: 'event' }>;

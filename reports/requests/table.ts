@@ -10,8 +10,8 @@ import type {
   StatementRole,
   TraceEventOf,
   Violation,
-} from '../../sim/index.ts';
-import { locationText } from '../../sim/source-location.ts';
+} from '../../sim/engine/index.ts';
+import { locationText } from '../../sim/engine/source-location.ts';
 import { cut } from '../printable.ts';
 import type { ReportedFinding, SourceExcerpt } from '../result.ts';
 import { answerText, invocationText, stepText } from '../words/counterexample.ts';

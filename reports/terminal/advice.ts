@@ -1,5 +1,5 @@
 /** Advice for scenarios that proved nothing, or did not fail as expected. */
-import type { Outcome, SweepReason } from '../../sim/index.ts';
+import type { Outcome, SweepReason } from '../../sim/engine/index.ts';
 import type { Result } from '../result.ts';
 import { varyingAdvice } from '../words/covered.ts';
 import { initCommand, untestedAdvice } from '../words/routes.ts';

@@ -1,5 +1,5 @@
 /** Violations, and the counterexamples that explain them, in lines. */
-import type { Counterexample, CounterexampleStep, Finding, Violation } from '../../sim/index.ts';
+import type { Counterexample, CounterexampleStep, Finding, Violation } from '../../sim/engine/index.ts';
 import { buildDiagram } from '../diagram.ts';
 import { moment } from '../numbers.ts';
 import { type Explainable, requestTable } from '../requests/table.ts';

@@ -1,5 +1,5 @@
 /** What the runs of a scenario have exercised: text, and the format of lcov. */
-import type { Coverage, FileCoverage } from '../../sim/index.ts';
+import type { Coverage, FileCoverage } from '../../sim/engine/index.ts';
 import { grouped, percent } from '../numbers.ts';
 import type { Report } from '../result.ts';
 import { type Reporter, type Style, wrapped } from '../style.ts';

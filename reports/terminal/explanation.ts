@@ -1,5 +1,5 @@
 /** A failure explained in full, as `skerry replay` and the verbose report show it. */
-import type { Finding } from '../../sim/index.ts';
+import type { Finding } from '../../sim/engine/index.ts';
 import { counted } from '../numbers.ts';
 import type { Replay } from '../result.ts';
 import { indented, type Style, spoken, wrapped } from '../style.ts';

@@ -1,5 +1,5 @@
 /** The short list with which a report ends. */
-import type { Severity } from '../../sim/index.ts';
+import type { Severity } from '../../sim/engine/index.ts';
 import { causeText, type FailureGroup, groupFailures } from '../groups.ts';
 import { counted } from '../numbers.ts';
 import type { Report } from '../result.ts';

@@ -1,5 +1,5 @@
 /** How small a failure became, and which faults it needs. */
-import type { NotShrunkReason, Shrunk } from '../../sim/index.ts';
+import type { NotShrunkReason, Shrunk } from '../../sim/engine/index.ts';
 import { counted, grouped, moment, virtual } from '../numbers.ts';
 import { indented, type Style } from '../style.ts';
 import { faultName } from '../words/faults.ts';

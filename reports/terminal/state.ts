@@ -1,7 +1,7 @@
 /** The state of all machines at a time of a run, and what they had logged. */
 
 import { addTo } from '../../sim/check/collections.ts';
-import type { MachineState, Outcome, TraceEvent, TraceEventOf } from '../../sim/index.ts';
+import type { MachineState, Outcome, TraceEvent, TraceEventOf } from '../../sim/engine/index.ts';
 import { grouped, moment } from '../numbers.ts';
 import { withoutLineBreaks } from '../printable.ts';
 import { type Style, wrapped } from '../style.ts';

@@ -1,7 +1,7 @@
 /** The message of a failing test: what failed, how it came about, and what to type next. */
 
-import type { Finding, Shrunk, Sweep } from '../../sim/index.ts';
-import { locationText } from '../../sim/source-location.ts';
+import type { Finding, Shrunk, Sweep } from '../../sim/engine/index.ts';
+import { locationText } from '../../sim/engine/source-location.ts';
 import { printableLines } from '../printable.ts';
 import type { ReportedFinding } from '../result.ts';
 import { plainStyle } from '../style.ts';

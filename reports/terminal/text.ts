@@ -1,8 +1,8 @@
 /** The default report: one line per scenario, and for unexpected results the explanation and the next command. */
 
-import type { Explored, Nondeterminism, Outcome } from '../../sim/index.ts';
-import { isMaelstromNode, protocolsOf } from '../../sim/scenario/machines/spec.ts';
-import { locationText } from '../../sim/source-location.ts';
+import type { Explored, Nondeterminism, Outcome } from '../../sim/engine/index.ts';
+import { isMaelstromNode, protocolsOf } from '../../sim/engine/scenario/machines/spec.ts';
+import { locationText } from '../../sim/engine/source-location.ts';
 import { compact, counted, duration, formatSeeds, grouped, moment, virtual } from '../numbers.ts';
 import {
   countViolations,

@@ -1,6 +1,6 @@
 /** What happened in a run, line by line: operations, faults, and what machines logged; no packets and timers. */
 
-import type { Outcome, TraceEvent } from '../../sim/index.ts';
+import type { Outcome, TraceEvent } from '../../sim/engine/index.ts';
 import { moment } from '../numbers.ts';
 import type { Style } from '../style.ts';
 import { plainStyle } from '../style.ts';

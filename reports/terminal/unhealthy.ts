@@ -1,5 +1,5 @@
 /** The diagnosis of programs that died or served nobody: what they printed, where they listened, and what to change. */
-import type { Outcome, UnhealthyProgram } from '../../sim/index.ts';
+import type { Outcome, UnhealthyProgram } from '../../sim/engine/index.ts';
 import { printable } from '../printable.ts';
 import { indented, type Style } from '../style.ts';
 

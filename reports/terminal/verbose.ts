@@ -1,7 +1,7 @@
 /** The default report with details below each scenario. */
 
-import type { Outcome } from '../../sim/index.ts';
-import { systemName } from '../../sim/scenario/machines/spec.ts';
+import type { Outcome } from '../../sim/engine/index.ts';
+import { systemName } from '../../sim/engine/scenario/machines/spec.ts';
 import { compact, counted, duration, formatSeeds, grouped, percent, virtual } from '../numbers.ts';
 import type { Result } from '../result.ts';
 import { type Reporter, type Style, wrapped } from '../style.ts';

@@ -1,5 +1,5 @@
 /** What programs have had to do without, in words. */
-import type { Absence, Outcome } from '../../sim/index.ts';
+import type { Absence, Outcome } from '../../sim/engine/index.ts';
 
 const headings: Readonly<Record<Absence['kind'], string>> = {
   addon: 'native addons that were not loaded',

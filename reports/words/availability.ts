@@ -6,7 +6,7 @@ import type {
   GapInRun,
   ServiceByPeriod,
   ServiceLevel,
-} from '../../sim/index.ts';
+} from '../../sim/engine/index.ts';
 import { counted, virtual } from '../numbers.ts';
 import { faultName } from './faults.ts';
 

@@ -1,5 +1,5 @@
 /** The steps of a counterexample in words. */
-import type { CounterexampleStep, Operation, TraceEventOf } from '../../sim/index.ts';
+import type { CounterexampleStep, Operation, TraceEventOf } from '../../sim/engine/index.ts';
 import { counted, span } from '../numbers.ts';
 import { faultBegan, faultEnded, listed } from './faults.ts';
 import { bytesText, fieldsText, lossTexts, messageText } from './messages.ts';

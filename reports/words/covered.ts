@@ -1,5 +1,5 @@
 /** What a sweep with `model: self` has tried, and what it has not. */
-import type { Outcome, RaceCoverage } from '../../sim/index.ts';
+import type { Outcome, RaceCoverage } from '../../sim/engine/index.ts';
 import { counted, duration } from '../numbers.ts';
 import type { Result } from '../result.ts';
 import { abridged, routeLines } from './routes.ts';

@@ -6,7 +6,7 @@ import type {
   Operation,
   SerialEvidence,
   Violation,
-} from '../../sim/index.ts';
+} from '../../sim/engine/index.ts';
 import { counted } from '../numbers.ts';
 import { listed } from './faults.ts';
 import { packageRelativeText } from './locations.ts';

@@ -1,5 +1,11 @@
 /** The faults, operations and random choices of a shrunk run, in words. */
-import type { Decision, FaultOf, PacketDecision, ScriptedOperation, TimedFault } from '../../sim/index.ts';
+import type {
+  Decision,
+  FaultOf,
+  PacketDecision,
+  ScriptedOperation,
+  TimedFault,
+} from '../../sim/engine/index.ts';
 import { counted, span } from '../numbers.ts';
 import { faultName } from './faults.ts';
 

@@ -1,5 +1,5 @@
 /** The marks and arrows of a space-time diagram in words. */
-import type { Operation } from '../../sim/index.ts';
+import type { Operation } from '../../sim/engine/index.ts';
 import type { Arrow, Mark } from '../diagram.ts';
 import { span } from '../numbers.ts';
 import { answerText, invocationText, stepText } from './counterexample.ts';

@@ -1,5 +1,5 @@
 /** How two runs of one seed differed, in words. */
-import type { Difference, Nondeterminism, TraceEvent } from '../../sim/index.ts';
+import type { Difference, Nondeterminism, TraceEvent } from '../../sim/engine/index.ts';
 import { grouped, moment } from '../numbers.ts';
 
 export function differenceText({ fingerprints: [first, second], events }: Difference): string {

@@ -1,5 +1,5 @@
 /** What the embedded engines cannot show, in words. */
-import type { Scenario } from '../../sim/index.ts';
+import type { Scenario } from '../../sim/engine/index.ts';
 
 const limits = {
   postgres:

@@ -1,5 +1,5 @@
 /** Every event of a trace in words, as the subject of its host: `received appendEntries from n2`. */
-import type { TraceEvent, TraceEventOf } from '../../sim/index.ts';
+import type { TraceEvent, TraceEventOf } from '../../sim/engine/index.ts';
 import { lifeText } from '../terminal/state.ts';
 import { faultBegan, faultEnded } from './faults.ts';
 import { lossTexts } from './messages.ts';

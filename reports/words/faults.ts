@@ -7,7 +7,7 @@ import type {
   Ratio,
   Targets,
   TimedFault,
-} from '../../sim/index.ts';
+} from '../../sim/engine/index.ts';
 import { span } from '../numbers.ts';
 
 /** A fault of a script as a noun, with its time: `the pause of c2 at 5.1 s`. */

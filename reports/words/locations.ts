@@ -1,5 +1,5 @@
 /** Places in source code, in words. */
-import type { SourceLocation } from '../../sim/index.ts';
+import type { SourceLocation } from '../../sim/engine/index.ts';
 
 /** The path of a file, which begins with the name of its package if it is in one: `better-auth/dist/api.mjs`. */
 export const packageRelative = (file: string): string => file.replace(/^(.*[\\/])?node_modules[\\/]/, '');

@@ -1,5 +1,5 @@
 /** The figures by which solutions for Maelstrom are graded. */
-import type { Outcome } from '../../sim/index.ts';
+import type { Outcome } from '../../sim/engine/index.ts';
 
 const sum = (outcomes: readonly Outcome[], of: (outcome: Outcome) => number): number =>
   outcomes.reduce((total, outcome) => total + of(outcome), 0);

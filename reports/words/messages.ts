@@ -1,5 +1,5 @@
 /** The contents of messages in a few words: of protocols, HTTP, Redis and Postgres. */
-import type { TraceEventOf } from '../../sim/index.ts';
+import type { TraceEventOf } from '../../sim/engine/index.ts';
 import { counted } from '../numbers.ts';
 import { onOneLine } from '../printable.ts';
 import { valueText } from './values.ts';

@@ -1,5 +1,5 @@
 /** What the comparison with serial runs has left out, in words. */
-import type { Omission, SerialResults } from '../../sim/index.ts';
+import type { Omission, SerialResults } from '../../sim/engine/index.ts';
 import { listed } from './faults.ts';
 
 /** In the order of the report: first what the scenario itself decides. */

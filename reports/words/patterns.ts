@@ -1,5 +1,5 @@
 /** The usual mistakes behind races and hangs, and their usual fixes. `docs/guides/fixes.md` lists them all. */
-import type { Crash, DataStore, Pattern } from '../../sim/index.ts';
+import type { Crash, DataStore, Pattern } from '../../sim/engine/index.ts';
 
 interface Remedy {
   readonly about: string;

@@ -1,5 +1,5 @@
 /** Operations and violations for readers who know neither the protocol nor the names of its functions. */
-import type { Operation, Violation } from '../../sim/index.ts';
+import type { Operation, Violation } from '../../sim/engine/index.ts';
 import { invocationText, operationText } from './counterexample.ts';
 import { listed } from './faults.ts';
 import { valueText } from './values.ts';

@@ -1,5 +1,5 @@
 /** The point of no return of a failure, in words. */
-import type { PointOfNoReturn, RedrawnRuns } from '../../sim/index.ts';
+import type { PointOfNoReturn, RedrawnRuns } from '../../sim/engine/index.ts';
 import { moment } from '../numbers.ts';
 import { traceEventText } from './events.ts';
 

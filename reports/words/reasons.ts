@@ -1,7 +1,7 @@
 /** Why a verdict is inconclusive or unexpected, in words. */
 
-import type { RunReason, SweepReason } from '../../sim/index.ts';
-import { locationText } from '../../sim/source-location.ts';
+import type { RunReason, SweepReason } from '../../sim/engine/index.ts';
+import { locationText } from '../../sim/engine/source-location.ts';
 import { counted, duration, grouped, moment, percent, virtual } from '../numbers.ts';
 import { idleFieldsText } from './covered.ts';
 import { untestedText } from './routes.ts';

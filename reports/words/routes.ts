@@ -1,5 +1,5 @@
 /** What a sweep has done about the routes of a service. */
-import type { Interruption, RouteRow, Sweep } from '../../sim/index.ts';
+import type { Interruption, RouteRow, Sweep } from '../../sim/engine/index.ts';
 import { counted } from '../numbers.ts';
 import type { Result } from '../result.ts';
 

@@ -1,5 +1,5 @@
 /** SQL statements and Redis commands in words. */
-import type { TraceEventOf } from '../../sim/index.ts';
+import type { TraceEventOf } from '../../sim/engine/index.ts';
 import { moment } from '../numbers.ts';
 import { cut } from '../printable.ts';
 import { packageRelativeText } from './locations.ts';

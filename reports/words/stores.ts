@@ -1,5 +1,5 @@
 /** What happens inside stores, in words: keys that expire, the writes of scripts, and the messages that are sent to subscribers. */
-import type { CounterexampleStep, TraceEventOf } from '../../sim/index.ts';
+import type { CounterexampleStep, TraceEventOf } from '../../sim/engine/index.ts';
 import { counted, span } from '../numbers.ts';
 import { cut } from '../printable.ts';
 import { listed } from './faults.ts';

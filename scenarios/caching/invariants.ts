@@ -23,7 +23,7 @@ import {
   type Verdict,
   where,
 } from '../../sim/check/index.ts';
-import type { Check } from '../../sim/index.ts';
+import type { Check } from '../../sim/engine/index.ts';
 
 // Servers of other protocols expose maps as `stored`.
 const storeOf = where(exposing<StoreView>('stored'), ({ stored }) => Array.isArray(stored));

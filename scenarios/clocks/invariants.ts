@@ -17,9 +17,9 @@ import {
   type Violation,
   vectorClockProblem,
 } from '../../sim/check/index.ts';
-import type { Check } from '../../sim/index.ts';
-import { withOptions } from '../../sim/scenario/catalogue/with-options.ts';
-import { epochUs } from '../../sim/world/machines/clock.ts';
+import type { Check } from '../../sim/engine/index.ts';
+import { withOptions } from '../../sim/engine/scenario/catalogue/with-options.ts';
+import { epochUs } from '../../sim/engine/world/machines/clock.ts';
 
 /** The order of timestamps, by clock. A machine exposes the name of its clock together with its timestamps. */
 const orders: Readonly<Record<string, { isLess(left: unknown, right: unknown): boolean }>> = {

@@ -1,7 +1,7 @@
 /** Clients that change a configuration, and look at their copies of it. */
 import { configurationClients } from '../../protocols/coordination/main.ts';
 import { failed, inconclusive, type Operation, passed, shownByOperations } from '../../sim/check/index.ts';
-import type { Check, Workload } from '../../sim/index.ts';
+import type { Check, Workload } from '../../sim/engine/index.ts';
 import { createWorkload, repeatedly } from '../general/workload.ts';
 
 /** The answer to a `look`: the copy of a client, and the time since it was certainly the latest configuration. */

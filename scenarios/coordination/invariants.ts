@@ -17,7 +17,7 @@ import {
   sometimes,
   withRole,
 } from '../../sim/check/index.ts';
-import type { Check } from '../../sim/index.ts';
+import type { Check } from '../../sim/engine/index.ts';
 import { ofCurrentLeader } from '../general/current-leader.ts';
 import { stateMachine } from '../general/log-servers.ts';
 import { watchComplete } from './watch-check.ts';

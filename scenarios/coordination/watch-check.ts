@@ -8,7 +8,7 @@ import {
   passed,
   shownByOperations,
 } from '../../sim/check/index.ts';
-import type { Check } from '../../sim/index.ts';
+import type { Check } from '../../sim/engine/index.ts';
 import type { Step, Transacted, Watched } from './workload.ts';
 
 /** A change that some client knows of, because it made it or a watch delivered it. */

@@ -11,8 +11,8 @@ import {
   sometimes,
   withRole,
 } from '../../sim/check/index.ts';
-import type { Check } from '../../sim/index.ts';
-import { withOptions } from '../../sim/scenario/catalogue/with-options.ts';
+import type { Check } from '../../sim/engine/index.ts';
+import { withOptions } from '../../sim/engine/scenario/catalogue/with-options.ts';
 import type { CallerView } from './workload.ts';
 
 const callerIn = withRole<CallerView>('caller');

@@ -1,6 +1,7 @@
 /** Rules of an election whose violation clients seldom notice. */
+
+import { majority } from '../../protocols/building-blocks/quorum.ts';
 import type { ElectionView } from '../../protocols/election/main.ts';
-import { majority } from '../../protocols/quorum.ts';
 import { always, exposing, shownByStates, sometimesOver } from '../../sim/check/index.ts';
 
 const voter = exposing<ElectionView>('voted');

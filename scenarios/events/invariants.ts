@@ -1,6 +1,6 @@
 /** Invariants about event logs. */
 import { eventLog } from '../../sim/check/index.ts';
-import type { Check } from '../../sim/index.ts';
+import type { Check } from '../../sim/engine/index.ts';
 
 const kept: Check = {
   name: 'event-log',

@@ -18,7 +18,7 @@ import {
   sometimes,
   withRole,
 } from '../../sim/check/index.ts';
-import type { Check } from '../../sim/index.ts';
+import type { Check } from '../../sim/engine/index.ts';
 import { stateMachine } from '../general/log-servers.ts';
 
 const anyServer = exposing<ShopView | DepotView | RaftView>('role');

@@ -1,6 +1,7 @@
 /** Correct, but on a single disk. */
+
+import { Journal } from '../../protocols/building-blocks/journal.ts';
 import type { Value } from '../../protocols/clients.ts';
-import { Journal } from '../../protocols/journal.ts';
 import { singleServerStore } from './single-server.ts';
 
 export const oneCopy = singleServerStore(

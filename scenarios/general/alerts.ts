@@ -7,7 +7,7 @@ import {
   shownByStates,
   type Violation,
 } from '../../sim/check/index.ts';
-import type { Check, OptionValues } from '../../sim/index.ts';
+import type { Check, OptionValues } from '../../sim/engine/index.ts';
 
 const name = 'alerts';
 const unitsUs: Readonly<Record<string, number>> = { ms: 1_000, s: 1_000_000, m: 60_000_000 };

@@ -17,8 +17,8 @@ import {
   shownByOperations,
   type Verdict,
 } from '../../sim/check/index.ts';
-import type { Check } from '../../sim/index.ts';
-import { grace } from '../../sim/scenario/catalogue/grace.ts';
+import type { Check } from '../../sim/engine/index.ts';
+import { grace } from '../../sim/engine/scenario/catalogue/grace.ts';
 
 const isLinearizable: Check = {
   name: 'linearizable',
@@ -73,7 +73,7 @@ const isSeriallyEquivalent: Check = {
     'The system gives the same answers, and ends in the same state, as if it got the operations one at a time.',
   kind: 'history',
   fits: ({ model }) => model === 'self',
-  // It takes further runs, which `sim/races` performs.
+  // It takes further runs, which `sim/web/races` performs.
   judge: () => passed,
 };
 

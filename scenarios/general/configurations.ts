@@ -1,5 +1,5 @@
 /** How the configurations of a replicated log may follow each other. */
-import { majority } from '../../protocols/quorum.ts';
+import { majority } from '../../protocols/building-blocks/quorum.ts';
 import { always, shownByStates } from '../../sim/check/index.ts';
 import { leadership, logServer } from './log-servers.ts';
 

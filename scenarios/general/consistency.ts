@@ -1,6 +1,6 @@
 /** Consistency models weaker than linearizability as checks of finished histories. */
 import { checkers, inconclusive, kv, type Operation } from '../../sim/check/index.ts';
-import type { Check } from '../../sim/index.ts';
+import type { Check } from '../../sim/engine/index.ts';
 
 export const consistencyChecks: readonly Check[] = [...checkers.values()]
   .filter(({ kind }) => kind === 'consistency')

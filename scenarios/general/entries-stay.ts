@@ -1,4 +1,4 @@
-import type { ReplicaView } from '../../protocols/log/view.ts';
+import type { ReplicaView } from '../../protocols/building-blocks/log/view.ts';
 import { always, type Invariant, shownByStates, wordsOf } from '../../sim/check/index.ts';
 import { type LogServer, leadership, logServer } from './log-servers.ts';
 

@@ -8,7 +8,7 @@ import {
   neverDecreases,
   type Watcher,
 } from '../../sim/check/index.ts';
-import type { Check } from '../../sim/index.ts';
+import type { Check } from '../../sim/engine/index.ts';
 
 const fields: Option = {
   type: 'text',

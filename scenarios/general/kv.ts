@@ -1,8 +1,12 @@
 /** Clients that read and write a few keys. */
 import { type KvClient, kvClients, type Value } from '../../protocols/clients.ts';
 import { duration, integer } from '../../protocols/options.ts';
-import type { Workload } from '../../sim/index.ts';
-import { operateOnKeys, preservingWrites, writesOption } from '../../sim/scenario/catalogue/key-writes.ts';
+import type { Workload } from '../../sim/engine/index.ts';
+import {
+  operateOnKeys,
+  preservingWrites,
+  writesOption,
+} from '../../sim/engine/scenario/catalogue/key-writes.ts';
 import { createWorkload, nothing, percentage, readingKeys, weight, writesUntil } from './workload.ts';
 
 export const kv = createWorkload({

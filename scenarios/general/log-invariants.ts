@@ -10,7 +10,7 @@ import {
   logMatching,
   stateMachineSafety,
 } from '../../sim/check/index.ts';
-import type { Check } from '../../sim/index.ts';
+import type { Check } from '../../sim/engine/index.ts';
 import { entriesStay } from './entries-stay.ts';
 import { leadership, replicatedLog } from './log-servers.ts';
 import { followersCatchUp } from './replicas.ts';

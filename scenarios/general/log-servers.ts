@@ -1,4 +1,4 @@
-/** How invariants read the servers of the protocols that are built on the replicated log of `protocols/log`. */
+/** How invariants read the servers of the protocols that are built on the replicated log of `protocols/building-blocks/log`. */
 import type { ElectionView } from '../../protocols/election/main.ts';
 import type { RaftView } from '../../protocols/raft/index.ts';
 import type { PrimarySecondaryView } from '../../protocols/replication/main.ts';

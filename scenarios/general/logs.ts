@@ -1,10 +1,10 @@
 /** Checks for protocols that compact their logs. */
-import type { LogView } from '../../protocols/compacted-journal.ts';
+import type { LogView } from '../../protocols/building-blocks/compacted-journal.ts';
 import type { GossipView } from '../../protocols/gossip/main.ts';
 import { integer } from '../../protocols/options.ts';
 import { always, exposing, select, shownByStates, sometimes } from '../../sim/check/index.ts';
-import type { Check } from '../../sim/index.ts';
-import { withOptions } from '../../sim/scenario/catalogue/with-options.ts';
+import type { Check } from '../../sim/engine/index.ts';
+import { withOptions } from '../../sim/engine/scenario/catalogue/with-options.ts';
 
 /** Many programs expose their log in this way. */
 const exposedLog = select(

@@ -7,7 +7,7 @@ import {
   passed,
   shownByOperations,
 } from '../../sim/check/index.ts';
-import type { Check } from '../../sim/index.ts';
+import type { Check } from '../../sim/engine/index.ts';
 import { settleOption, withQuietReads } from './quiet-reads.ts';
 
 const end = ({ return: position }: Operation): number => position ?? Number.POSITIVE_INFINITY;

@@ -8,7 +8,7 @@ import {
   shownByOperations,
   type Verdict,
 } from '../../sim/check/index.ts';
-import type { Check, Workload } from '../../sim/index.ts';
+import type { Check, Workload } from '../../sim/engine/index.ts';
 
 /** An operation adds `amount` to the total called `name`, which the reads of `key` return. */
 interface Effect {

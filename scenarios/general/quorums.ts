@@ -1,5 +1,5 @@
 /** Whether quorums overlap, for all protocols whose machines expose them. */
-import type { QuorumSizes } from '../../protocols/quorum.ts';
+import type { QuorumSizes } from '../../protocols/building-blocks/quorum.ts';
 import type { LeaderlessView, PrimarySecondaryView } from '../../protocols/replication/main.ts';
 import {
   exposing,
@@ -9,7 +9,7 @@ import {
   select,
   successiveQuorumsMeet,
 } from '../../sim/check/index.ts';
-import type { Check } from '../../sim/index.ts';
+import type { Check } from '../../sim/engine/index.ts';
 import { configurationsOverlap } from './configurations.ts';
 
 const name = 'quorums-intersect';

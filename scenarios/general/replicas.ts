@@ -1,6 +1,6 @@
-/** Invariants about all protocols that are built on the replicated log of `protocols/log`. */
-import type { Configuration } from '../../protocols/log/entry.ts';
-import type { ReplicaView } from '../../protocols/log/view.ts';
+/** Invariants about all protocols that are built on the replicated log of `protocols/building-blocks/log`. */
+import type { Configuration } from '../../protocols/building-blocks/log/entry.ts';
+import type { ReplicaView } from '../../protocols/building-blocks/log/view.ts';
 import { duration } from '../../protocols/options.ts';
 import {
   always,
@@ -13,8 +13,8 @@ import {
   shownByStates,
   sometimes,
 } from '../../sim/check/index.ts';
-import type { Check, OperatorView } from '../../sim/index.ts';
-import { withOptions } from '../../sim/scenario/catalogue/with-options.ts';
+import type { Check, OperatorView } from '../../sim/engine/index.ts';
+import { withOptions } from '../../sim/engine/scenario/catalogue/with-options.ts';
 import { type LogServer, leadership, logServer } from './log-servers.ts';
 
 const snapshotInstalled: Check = sometimes(

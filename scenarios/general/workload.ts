@@ -2,8 +2,15 @@
 
 import type { Host } from '../../protocols/host.ts';
 import { duration, integer, type OptionsOf, type OptionTable } from '../../protocols/options.ts';
-import type { FinalReads, Invocation, Reply, Session, Workload, WorkloadContext } from '../../sim/index.ts';
-import { think } from '../../sim/scenario/catalogue/think.ts';
+import type {
+  FinalReads,
+  Invocation,
+  Reply,
+  Session,
+  Workload,
+  WorkloadContext,
+} from '../../sim/engine/index.ts';
+import { think } from '../../sim/engine/scenario/catalogue/think.ts';
 import type { Ledger } from './promises.ts';
 
 /** Performs and records one operation. Resolves with undefined unless it was ok. */

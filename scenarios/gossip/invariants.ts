@@ -11,7 +11,7 @@ import {
   type TableEntry,
   where,
 } from '../../sim/check/index.ts';
-import type { Check } from '../../sim/index.ts';
+import type { Check } from '../../sim/engine/index.ts';
 
 const gossiper = exposing<GossipView>('entries');
 const revision = select(gossiper, (view) => view.revision);

@@ -12,7 +12,7 @@ import {
   uniqueIds,
   withRole,
 } from '../../sim/check/index.ts';
-import type { Check } from '../../sim/index.ts';
+import type { Check } from '../../sim/engine/index.ts';
 
 const workerIn = withRole<LeasedIdView>('worker', 'number');
 const allocatorIn = exposing<AllocatorView>('boundOf');

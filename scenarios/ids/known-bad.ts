@@ -1,10 +1,10 @@
 /** Generators of ids with one bug each, all of which lead to duplicate ids. */
-import type { AtomicFile } from '../../protocols/atomic-file.ts';
+import type { AtomicFile } from '../../protocols/building-blocks/atomic-file.ts';
+import { encodeJson } from '../../protocols/building-blocks/json.ts';
 import { leasedSnowflakeWith, snowflakeWith } from '../../protocols/ids/index.ts';
 import { counterWith, rangesWith } from '../../protocols/ids/ranges.ts';
 import { beginning, nextSlot } from '../../protocols/ids/snowflake.ts';
 import { uuidWith } from '../../protocols/ids/uuid.ts';
-import { encodeJson } from '../../protocols/json.ts';
 import { variant } from '../general/variant.ts';
 
 /** Does not wait for the write. */

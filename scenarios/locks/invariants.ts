@@ -15,8 +15,8 @@ import {
   sometimesOver,
   withRole,
 } from '../../sim/check/index.ts';
-import type { Check } from '../../sim/index.ts';
-import { withOptions } from '../../sim/scenario/catalogue/with-options.ts';
+import type { Check } from '../../sim/engine/index.ts';
+import { withOptions } from '../../sim/engine/scenario/catalogue/with-options.ts';
 import { ofCurrentLeader } from '../general/current-leader.ts';
 import { holderNamed, lockKept, lockTaken, lockUsable } from './kept-invariant.ts';
 import { changesStored } from './stored-invariant.ts';

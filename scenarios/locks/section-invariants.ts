@@ -1,7 +1,7 @@
 /** Invariants about critical sections on one machine. */
 import type { SectionsView } from '../../protocols/locks/local/sections.ts';
 import { always, type CoveragePoint, shownByStates, sometimes, withRole } from '../../sim/check/index.ts';
-import type { Check } from '../../sim/index.ts';
+import type { Check } from '../../sim/engine/index.ts';
 
 const sections = withRole<SectionsView>('sections');
 

@@ -1,6 +1,6 @@
+import { majority } from '../../protocols/building-blocks/quorum.ts';
 import { isAhead, type Position } from '../../protocols/locks/replicated/failover.ts';
 import type { ReplicatedView } from '../../protocols/locks/replicated/server.ts';
-import { majority } from '../../protocols/quorum.ts';
 import { always, exposing, shownByStates, where } from '../../sim/check/index.ts';
 
 // Servers of other protocols expose something else as `stored`.

@@ -3,7 +3,7 @@ import type { Host } from '../../protocols/host.ts';
 import { notFair } from '../../protocols/locks/lock.ts';
 import { type Lock, type LockOptions, lockClients } from '../../protocols/locks/main.ts';
 import { duration, flag, integer } from '../../protocols/options.ts';
-import type { Reply } from '../../sim/index.ts';
+import type { Reply } from '../../sim/engine/index.ts';
 import { createWorkload, percentage } from '../general/workload.ts';
 
 /** The state that a client exposes: its locks, and its work under them. */

@@ -18,7 +18,7 @@ import {
   type Verdict,
 } from '../../sim/check/index.ts';
 import { same } from '../../sim/check/plain.ts';
-import type { Check, Workload } from '../../sim/index.ts';
+import type { Check, Workload } from '../../sim/engine/index.ts';
 import { hasMessages, quietMs } from './messages.ts';
 
 const of =

@@ -2,7 +2,7 @@
  * The services that Maelstrom offers to nodes (its doc/services.md): `lin-kv`, `seq-kv`, `lww-kv` and `lin-tso`. They run on
  * one machine, and keep their data when it crashes.
  */
-import { DurableValue, writeJson } from '../../protocols/durable-value.ts';
+import { DurableValue, writeJson } from '../../protocols/building-blocks/durable-value.ts';
 import type { Host } from '../../protocols/host.ts';
 import { same } from '../../sim/check/plain.ts';
 import type { Body, Envelope, MaelstromWire } from './messages.ts';

@@ -4,8 +4,8 @@
  */
 import type { Host } from '../../protocols/host.ts';
 import { integer, type OptionTable } from '../../protocols/options.ts';
-import type { Invocation, Reader, Reply, Workload, WorkloadContext } from '../../sim/index.ts';
-import { think } from '../../sim/scenario/catalogue/think.ts';
+import type { Invocation, Reader, Reply, Workload, WorkloadContext } from '../../sim/engine/index.ts';
+import { think } from '../../sim/engine/scenario/catalogue/think.ts';
 import { deadline } from '../general/workload.ts';
 import { type Request, requestClients } from './clients.ts';
 import { hasMessages, type Messages, quietMs } from './messages.ts';

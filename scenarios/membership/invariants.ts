@@ -12,7 +12,7 @@ import {
   tableNeverGoesBack,
   viewsConverge,
 } from '../../sim/check/index.ts';
-import type { Check } from '../../sim/index.ts';
+import type { Check } from '../../sim/engine/index.ts';
 
 const swimMember = exposing<SwimView>('members', 'isMember');
 const revision = select(swimMember, (view) => view.revision);

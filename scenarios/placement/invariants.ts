@@ -11,7 +11,7 @@ import {
   shownByStates,
   sometimes,
 } from '../../sim/check/index.ts';
-import type { Check } from '../../sim/index.ts';
+import type { Check } from '../../sim/engine/index.ts';
 
 const keysOf = select(exposing<ServerView>('keys'), ({ keys }) => keys);
 

@@ -1,9 +1,9 @@
 /** What clients do in scenarios with `machines`, and what is guaranteed there. */
 import { programClients } from '../../protocols/clients.ts';
-import { grantsLocks, keepsLeases } from '../../sim/functions/checks.ts';
-import { createMutexWorkload } from '../../sim/functions/workloads.ts';
-import { httpChecks, httpMachineKinds, httpWorkload, patientAnswers } from '../../sim/http/index.ts';
-import type { Workload } from '../../sim/index.ts';
+import type { Workload } from '../../sim/engine/index.ts';
+import { grantsLocks, keepsLeases } from '../../sim/programs/functions/checks.ts';
+import { createMutexWorkload } from '../../sim/programs/functions/workloads.ts';
+import { httpChecks, httpMachineKinds, httpWorkload, patientAnswers } from '../../sim/web/http/index.ts';
 
 const none: Workload = {
   name: 'none',

@@ -1,6 +1,6 @@
 /** What is particular to Raft. Its safety properties are in ../general/log-invariants.ts. */
 import { always, shownByStates, sometimes } from '../../sim/check/index.ts';
-import type { Check } from '../../sim/index.ts';
+import type { Check } from '../../sim/engine/index.ts';
 import { raftServer } from '../general/log-servers.ts';
 
 import { readsConfirmed, repliesCurrent } from './replies.ts';

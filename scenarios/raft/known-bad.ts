@@ -1,5 +1,5 @@
 /** Raft with one mistake each, which the checks must find. */
-import { majority } from '../../protocols/quorum.ts';
+import { majority } from '../../protocols/building-blocks/quorum.ts';
 import { paperRules, raftWith } from '../../protocols/raft/index.ts';
 import { variant } from '../general/variant.ts';
 

@@ -1,4 +1,4 @@
-import { reachedByQuorum } from '../../protocols/log/configuration.ts';
+import { reachedByQuorum } from '../../protocols/building-blocks/log/configuration.ts';
 import type { RaftView } from '../../protocols/raft/index.ts';
 import { always, perMachine, shownByStates } from '../../sim/check/index.ts';
 import { raftServer } from '../general/log-servers.ts';

@@ -1,7 +1,7 @@
 /** Invariants about stores that detect partitions. */
 import type { CapView } from '../../protocols/replication/main.ts';
 import { exposing, sometimes, sometimesOver } from '../../sim/check/index.ts';
-import type { Check } from '../../sim/index.ts';
+import type { Check } from '../../sim/engine/index.ts';
 
 const server = exposing<CapView>('mode');
 

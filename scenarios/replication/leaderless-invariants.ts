@@ -1,5 +1,5 @@
 /** Invariants about leaderless replication. */
-import { majority } from '../../protocols/quorum.ts';
+import { majority } from '../../protocols/building-blocks/quorum.ts';
 import type { LeaderlessView, MultiPrimaryView } from '../../protocols/replication/main.ts';
 import {
   always,
@@ -17,7 +17,7 @@ import {
   sometimes,
   tableNeverGoesBack,
 } from '../../sim/check/index.ts';
-import type { Check } from '../../sim/index.ts';
+import type { Check } from '../../sim/engine/index.ts';
 import { settleOption, withQuietReads } from '../general/quiet-reads.ts';
 
 /** What the servers of leaderless and multi-primary stores have in common. */

@@ -1,7 +1,7 @@
 /** Invariants about stores in which every server accepts writes. */
 import type { MultiPrimaryView } from '../../protocols/replication/main.ts';
 import { exposing, sometimes, sometimesOver } from '../../sim/check/index.ts';
-import type { Check } from '../../sim/index.ts';
+import type { Check } from '../../sim/engine/index.ts';
 import { updatesKept } from './updates-kept.ts';
 
 const primary = exposing<MultiPrimaryView>('received');

@@ -1,6 +1,6 @@
 import { integer } from '../../protocols/options.ts';
 import { objectsClients } from '../../protocols/replication/main.ts';
-import type { Invocation, Reply } from '../../sim/index.ts';
+import type { Invocation, Reply } from '../../sim/engine/index.ts';
 import {
   createWorkload,
   nothing,

@@ -1,9 +1,9 @@
 /** Clients of a store whose primary is replaced by an operator. */
-import { answerOf } from '../../protocols/calls.ts';
+import { answerOf } from '../../protocols/building-blocks/calls.ts';
 import type { Host, HostId } from '../../protocols/host.ts';
 import { duration } from '../../protocols/options.ts';
 import { type PrimaryClient, primaryClients } from '../../protocols/replication/main.ts';
-import type { Workload, WorkloadContext } from '../../sim/index.ts';
+import type { Workload, WorkloadContext } from '../../sim/engine/index.ts';
 import { kv } from '../general/kv.ts';
 
 /** The operator notices within this time that there is no primary. */

@@ -1,6 +1,6 @@
 /** What is particular to a primary and its secondaries. The invariants of their log are in ../general/log-invariants.ts. */
 import { always, shownByStates, sometimes } from '../../sim/check/index.ts';
-import type { Check } from '../../sim/index.ts';
+import type { Check } from '../../sim/engine/index.ts';
 import { entriesStay } from '../general/entries-stay.ts';
 import { primaryOrSecondary } from '../general/log-servers.ts';
 

@@ -1,5 +1,5 @@
 import { type SiblingsClient, siblingsClients } from '../../protocols/replication/main.ts';
-import type { Invocation, Value } from '../../sim/index.ts';
+import type { Invocation, Value } from '../../sim/engine/index.ts';
 import {
   createWorkload,
   percentage,

@@ -8,7 +8,7 @@ import {
   shownByOperations,
   type Verdict,
 } from '../../sim/check/index.ts';
-import type { Check } from '../../sim/index.ts';
+import type { Check } from '../../sim/engine/index.ts';
 import { settleOption, withQuietReads } from '../general/quiet-reads.ts';
 
 const reads = ['sum', 'elements', 'fields'];

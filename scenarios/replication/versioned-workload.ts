@@ -1,13 +1,14 @@
 /** Clients that pass versions from one operation to the next. */
-import type { KvClient } from '../../protocols/clients.ts';
+
 import {
   type Version,
   type VersionedClient,
   type VersionedRead,
   versionedClients,
-} from '../../protocols/consistency.ts';
+} from '../../protocols/building-blocks/consistency.ts';
+import type { KvClient } from '../../protocols/clients.ts';
 import type { Host } from '../../protocols/host.ts';
-import type { Workload, WorkloadContext } from '../../sim/index.ts';
+import type { Workload, WorkloadContext } from '../../sim/engine/index.ts';
 import { kv } from '../general/kv.ts';
 
 export const versioned: Workload<VersionedClient> = {

@@ -1,5 +1,5 @@
 /** Sharded stores with one bug each. */
-import { answerOf } from '../../protocols/calls.ts';
+import { answerOf } from '../../protocols/building-blocks/calls.ts';
 import { shardsWith } from '../../protocols/shards/index.ts';
 import { variant } from '../general/variant.ts';
 

@@ -3,7 +3,7 @@ import { traffic, workClients } from '../../protocols/traffic/main.ts';
 import { trafficWith } from '../../protocols/traffic/service.ts';
 import { groupBy } from '../../sim/check/collections.ts';
 import { failed, inconclusive, passed, shownByOperations } from '../../sim/check/index.ts';
-import type { Check } from '../../sim/index.ts';
+import type { Check } from '../../sim/engine/index.ts';
 import { variant } from '../general/variant.ts';
 import { createWorkload, nothing, repeatedly } from '../general/workload.ts';
 

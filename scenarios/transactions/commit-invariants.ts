@@ -11,8 +11,8 @@ import {
   shownByStates,
   sumConserved,
 } from '../../sim/check/index.ts';
-import type { Check } from '../../sim/index.ts';
-import { withOptions } from '../../sim/scenario/catalogue/with-options.ts';
+import type { Check } from '../../sim/engine/index.ts';
+import { withOptions } from '../../sim/engine/scenario/catalogue/with-options.ts';
 import { ballotsOf, committer, moneyGained } from './selectors.ts';
 
 /** Clients count as participants that decide: all of them must learn the same outcome. */

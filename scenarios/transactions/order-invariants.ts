@@ -15,7 +15,7 @@ import {
   type Verdict,
   where,
 } from '../../sim/check/index.ts';
-import type { Check } from '../../sim/index.ts';
+import type { Check } from '../../sim/engine/index.ts';
 import { orderIsolation } from './order-isolation.ts';
 import { ballotsOf, orderService } from './selectors.ts';
 

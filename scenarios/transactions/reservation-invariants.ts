@@ -14,7 +14,7 @@ import {
   type Violation,
   withRole,
 } from '../../sim/check/index.ts';
-import type { Check } from '../../sim/index.ts';
+import type { Check } from '../../sim/engine/index.ts';
 import { ballotsOf, committer, moneyGained } from './selectors.ts';
 
 const cancelledForGood = always(

@@ -1,7 +1,7 @@
 /** Invariants about sagas. */
 import type { ServiceView } from '../../protocols/transactions/booking/items.ts';
 import { exposing, type Sagas, sagaOrder, sagasEnd, select } from '../../sim/check/index.ts';
-import type { Check } from '../../sim/index.ts';
+import type { Check } from '../../sim/engine/index.ts';
 
 const planOf = (saga: string) => saga.slice(saga.lastIndexOf('/') + 1).split(':');
 

@@ -12,7 +12,7 @@ import {
   passed,
   select,
 } from '../../sim/check/index.ts';
-import type { Check } from '../../sim/index.ts';
+import type { Check } from '../../sim/engine/index.ts';
 import { stateMachine } from '../general/log-servers.ts';
 import { orderService } from './selectors.ts';
 

@@ -1,14 +1,14 @@
 /** Parses option values. Errors say what was expected. */
 import { availableParallelism } from 'node:os';
-import { joinPath } from '../paths.ts';
-import { nearest } from '../scenario/nearest.ts';
-import { parseDuration } from '../scenario/notation/units.ts';
-import { removalHint } from '../scenario/removed.ts';
-import type { SeedChoice, Shard } from '../search/seeds.ts';
-import { UsageError } from '../usage-error.ts';
+import { nearest } from '../engine/scenario/nearest.ts';
+import { parseDuration } from '../engine/scenario/notation/units.ts';
+import { removalHint } from '../engine/scenario/removed.ts';
+import type { SeedChoice, Shard } from '../engine/search/seeds.ts';
+import { joinPath } from '../platform/paths.ts';
+import { UsageError } from '../platform/usage-error.ts';
 import { commitVariables, currentCommit } from './commit.ts';
 
-export { shellWord } from '../shell.ts';
+export { shellWord } from '../platform/shell.ts';
 
 /** The number of seeds without --seed and --seeds, besides the pinned ones. */
 export const seedsDefault = 20;

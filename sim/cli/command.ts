@@ -1,6 +1,7 @@
 /** What a command is, and the arguments it receives. */
-import type { JobRunner } from '../runner/worker-pool.ts';
-import { UsageError } from '../usage-error.ts';
+
+import { UsageError } from '../platform/usage-error.ts';
+import type { JobRunner } from '../sweep/runner/worker-pool.ts';
 import { near, quoted } from './arguments.ts';
 import type { ExitCode } from './exit.ts';
 import type { Terminal } from './terminal/terminal.ts';

@@ -1,7 +1,7 @@
 /** Reports bugs in skerry itself. */
 import { existsSync, readFileSync } from 'node:fs';
 import { SourceMap } from 'node:module';
-import { version } from '../installation.ts';
+import { version } from '../platform/installation.ts';
 import type { Terminal } from './terminal/terminal.ts';
 
 /** Prints a stack trace and asks for a report. */

@@ -4,8 +4,8 @@ import { realpathSync } from 'node:fs';
 import module from 'node:module';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { version } from '../installation.ts';
-import { privateFolder } from '../private-folder.ts';
+import { version } from '../platform/installation.ts';
+import { privateFolder } from '../platform/private-folder.ts';
 
 const argv = process.argv.slice(2);
 

@@ -1,6 +1,7 @@
 /** The options and errors of commands that use a queue. */
-import { QueueError } from '../runner/queue/redis.ts';
-import { UsageError } from '../usage-error.ts';
+
+import { UsageError } from '../platform/usage-error.ts';
+import { QueueError } from '../sweep/runner/queue/redis.ts';
 import { quoted } from './arguments.ts';
 
 /** @param before what precedes the address on the command line */

@@ -1,6 +1,6 @@
 /** yargs says what is wrong with a command line; this adds what to type instead. */
-import { nearest } from '../scenario/nearest.ts';
-import { UsageError } from '../usage-error.ts';
+import { nearest } from '../engine/scenario/nearest.ts';
+import { UsageError } from '../platform/usage-error.ts';
 import { near, quoted, replacementOf } from './arguments.ts';
 import { type Command, missingValue } from './command.ts';
 import { type CommandTable, commands } from './commands.ts';

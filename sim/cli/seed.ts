@@ -2,8 +2,8 @@
  * Checks the option `--seed`. This is separate from `arguments.ts`, because it loads the search strategies, which most
  * commands do not need.
  */
-import { describeUnknownStrategy } from '../search/seed.ts';
-import { UsageError } from '../usage-error.ts';
+import { describeUnknownStrategy } from '../engine/search/seed.ts';
+import { UsageError } from '../platform/usage-error.ts';
 
 /**
  * The value of `--seed`.

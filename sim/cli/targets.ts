@@ -3,11 +3,11 @@ import { existsSync } from 'node:fs';
 import { readdir } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { distinctBy } from '../check/collections.ts';
-import type { Problem } from '../index.ts';
-import { type Loaded, loadScenario } from '../load/load.ts';
-import { builtInScenarios, defaultScenario, findScenarios } from '../load/scenario-files.ts';
-import { joinPath } from '../paths.ts';
-import { badScenarios, UsageError } from '../usage-error.ts';
+import type { Problem } from '../engine/index.ts';
+import { joinPath } from '../platform/paths.ts';
+import { badScenarios, UsageError } from '../platform/usage-error.ts';
+import { type Loaded, loadScenario } from '../sweep/load/load.ts';
+import { builtInScenarios, defaultScenario, findScenarios } from '../sweep/load/scenario-files.ts';
 import { near } from './arguments.ts';
 
 /** `--set network.loss=5%`. */

@@ -2,10 +2,10 @@
 
 import { existsSync } from 'node:fs';
 import { haveAllSucceeded, tryData, tryLines } from '../../reports/commands/try.ts';
-import { version } from '../installation.ts';
-import { defaultScenario } from '../load/scenario-files.ts';
-import { masked } from '../project/secrets/secrets.ts';
-import { UsageError } from '../usage-error.ts';
+import { version } from '../platform/installation.ts';
+import { UsageError } from '../platform/usage-error.ts';
+import { masked } from '../programs/secrets/secrets.ts';
+import { defaultScenario } from '../sweep/load/scenario-files.ts';
 import type { Command, CommandContext, ParsedArgs } from './command.ts';
 import { type ExitCode, exitCodes } from './exit.ts';
 import { jsonOption } from './options.ts';
@@ -42,7 +42,7 @@ async function tryOnce(given: ParsedArgs, { terminal }: CommandContext): Promise
   const [file] = await scenarioFiles(isNamed ? [first] : []);
   if (file === undefined)
     throw new UsageError(`${first} is not a scenario`, 'Name the scenario that extends it.');
-  const { tryRequests } = await import('../runner/try/try.ts');
+  const { tryRequests } = await import('../sweep/runner/try/try.ts');
   const report = masked(await tryRequests(file, isNamed ? rest : given.positional));
   const { palette, columns } = terminal;
   if (given.text('reporter') === 'json')

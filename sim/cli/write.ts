@@ -1,7 +1,7 @@
 import { dirname } from 'node:path';
-import { writeWhole, writeWithFolder } from '../modules/whole-file.ts';
-import { masked } from '../project/secrets/secrets.ts';
-import { unwritable } from '../usage-error.ts';
+import { unwritable } from '../platform/usage-error.ts';
+import { masked } from '../programs/secrets/secrets.ts';
+import { writeWhole, writeWithFolder } from '../sandbox/modules/whole-file.ts';
 
 /** Writes a file that the user has asked for. `what` names its contents in the error, such as `the report`. */
 export async function writeInto(path: string, text: string | Iterable<string>, what: string): Promise<void> {

@@ -1,9 +1,11 @@
 /** The engine without content: what scenarios and reports build upon. */
-export type { Value } from '../protocols/clients.ts';
-export type { Ratio } from '../protocols/host.ts';
-export type { OptionTable, OptionValues } from '../protocols/options.ts';
-export type { Protocol } from '../protocols/protocol.ts';
-export * from './check/index.ts';
+export type { Value } from '../../protocols/clients.ts';
+export type { Ratio } from '../../protocols/host.ts';
+export type { OptionTable, OptionValues } from '../../protocols/options.ts';
+export type { Protocol } from '../../protocols/protocol.ts';
+export * from '../check/index.ts';
+export { bodyDriver } from '../sweep/test-body/body-driver.ts';
+export type { InjectedFault, TestWorld } from '../sweep/test-body/test-world.ts';
 export type { CounterexampleStep, PacketEventType, StatementRole } from './explain/candidates.ts';
 export {
   buildCounterexample,
@@ -13,8 +15,6 @@ export * from './explain/finding.ts';
 export type { Pattern } from './explain/patterns.ts';
 export * from './explain/point-of-no-return.ts';
 export { Choices } from './kernel/choices.ts';
-export { bodyDriver } from './run/drivers/test-body/body-driver.ts';
-export type { InjectedFault, TestWorld } from './run/drivers/test-body/test-world.ts';
 export type { RunReason } from './run/judging/reason.ts';
 export type { Probe } from './run/observing/probe.ts';
 export * from './run/outcome.ts';

@@ -6,8 +6,8 @@ import { relativePath, withSlashes } from './paths.ts';
 /** True in tests. The published package is bundled into `dist`, with all files in one folder. */
 export const runsFromSource: boolean = import.meta.url.endsWith('.ts');
 
-/** The folder of package.json: the parent of both `sim` and `dist`. */
-export const packageRoot = new URL('../', import.meta.url);
+/** The folder of package.json. */
+export const packageRoot = new URL(runsFromSource ? '../../' : '../', import.meta.url);
 
 /** A file or folder of the package as messages name it: relative to the working directory, if it can be reached from there. */
 export function shippedPath(name: string): string {

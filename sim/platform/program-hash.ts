@@ -3,17 +3,7 @@ import { createHash } from 'node:crypto';
 import { readdir, readFile } from 'node:fs/promises';
 import { packageRoot, runsFromSource } from './installation.ts';
 
-const sources = [
-  'protocols/',
-  'scenarios/',
-  'sim/check/',
-  'sim/http/',
-  'sim/kernel/',
-  'sim/run/',
-  'sim/scenario/',
-  'sim/search/',
-  'sim/world/',
-];
+const sources = ['protocols/', 'scenarios/', 'sim/check/', 'sim/engine/', 'sim/web/http/'];
 
 let known: Promise<string> | undefined;
 

@@ -1,7 +1,7 @@
 /** A user error: it is explained, without a stack trace. */
 import { existsSync } from 'node:fs';
 import { dirname } from 'node:path';
-import { type Problem, problemLines } from './scenario/problem.ts';
+import { type Problem, problemLines } from '../engine/scenario/problem.ts';
 
 export class UsageError extends Error {
   override readonly name = 'UsageError';

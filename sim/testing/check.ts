@@ -1,7 +1,7 @@
 /** Runs scenarios in tests: `check` returns the result, `assertHolds` throws if it is not as expected. */
 
 import type { SuggestedCommand } from '../../reports/index.ts';
-import { masked } from '../project/secrets/secrets.ts';
+import { masked } from '../programs/secrets/secrets.ts';
 import { callingLocation, type TestLocation } from './commands.ts';
 import { type InputOptions, loadInput, type ScenarioValue } from './input.ts';
 import { type CheckResult, runTest, type TestOptions } from './run-test.ts';

@@ -1,12 +1,12 @@
 /** Commands that repeat a failing test, in the syntax of the current test runner. */
 
 import { printableLines, traceLines } from '../../reports/index.ts';
-import { framesOf, stackHere, whereIn } from '../guards/nondeterminism.ts';
-import type { Outcome } from '../index.ts';
-import { isInPackage } from '../paths.ts';
-import { masked } from '../project/secrets/secrets.ts';
-import { shellWord, withVariable } from '../shell.ts';
-import { locationText } from '../source-location.ts';
+import type { Outcome } from '../engine/index.ts';
+import { locationText } from '../engine/source-location.ts';
+import { isInPackage } from '../platform/paths.ts';
+import { shellWord, withVariable } from '../platform/shell.ts';
+import { masked } from '../programs/secrets/secrets.ts';
+import { framesOf, stackHere, whereIn } from '../sandbox/guards/nondeterminism.ts';
 
 /** The location of a test. */
 export interface TestLocation {

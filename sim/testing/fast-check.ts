@@ -16,7 +16,7 @@ import {
   numbered,
   type Protocol,
   type WrittenScenario,
-} from '../index.ts';
+} from '../engine/index.ts';
 import {
   type DrawnKind,
   drawnKinds,

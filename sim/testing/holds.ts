@@ -1,10 +1,10 @@
 /** The predicate that runs a generated scenario. */
 import * as fc from 'fast-check';
 import { reasonText } from '../../reports/index.ts';
-import { readFailure } from '../findings/failure-file.ts';
-import type { Outcome } from '../index.ts';
-import { seedsBetween } from '../search/seeds.ts';
-import { withVariable } from '../shell.ts';
+import type { Outcome } from '../engine/index.ts';
+import { seedsBetween } from '../engine/search/seeds.ts';
+import { withVariable } from '../platform/shell.ts';
+import { readFailure } from '../sweep/findings/failure-file.ts';
 import { type CheckOptions, throwUnlessOk } from './check.ts';
 import { callingLocation, identifyTest, testCommand } from './commands.ts';
 import { type Input, loadInput, type ScenarioValue } from './input.ts';

@@ -3,15 +3,15 @@
  * So its module is loaded again for each incarnation, as if the test had named it.
  */
 import { fileURLToPath } from 'node:url';
-import type { Protocol } from '../index.ts';
-import { packageRoot } from '../installation.ts';
-import { loadCatalogue } from '../load/catalogue.ts';
-import { perIncarnation } from '../load/incarnations.ts';
-import { loadModule } from '../modules/modules.ts';
-import { originOf } from '../modules/origin.ts';
-import { SourceFiles } from '../modules/sources.ts';
-import { names } from '../modules/syntax.ts';
-import { validateModule } from '../scenario/catalogue/validation.ts';
+import type { Protocol } from '../engine/index.ts';
+import { validateModule } from '../engine/scenario/catalogue/validation.ts';
+import { packageRoot } from '../platform/installation.ts';
+import { loadModule } from '../sandbox/modules/modules.ts';
+import { originOf } from '../sandbox/modules/origin.ts';
+import { SourceFiles } from '../sandbox/modules/sources.ts';
+import { names } from '../sandbox/modules/syntax.ts';
+import { loadCatalogue } from '../sweep/load/catalogue.ts';
+import { perIncarnation } from '../sweep/load/incarnations.ts';
 
 const ofSkerry = ['dist/', 'protocols/', 'scenarios/'].map((folder) =>
   fileURLToPath(new URL(folder, packageRoot)),

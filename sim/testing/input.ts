@@ -14,17 +14,17 @@ import {
   programsOf,
   type Workload,
   withModule,
-} from '../index.ts';
-import { loadCatalogue, type Resolved } from '../load/catalogue.ts';
-import type { ScenarioExtension } from '../load/define-scenario.ts';
-import { withBases } from '../load/drafts.ts';
-import { createLoaded, type Loaded, loadScenario } from '../load/load.ts';
-import { ModuleError } from '../modules/module-error.ts';
-import { withEngineOverride } from '../project/engine-override.ts';
-import { masked } from '../project/secrets/secrets.ts';
-import { withEntries } from '../scenario/catalogue/catalogue.ts';
-import { readValue } from '../scenario/notation/source.ts';
-import { problemLines } from '../scenario/problem.ts';
+} from '../engine/index.ts';
+import { withEntries } from '../engine/scenario/catalogue/catalogue.ts';
+import { readValue } from '../engine/scenario/notation/source.ts';
+import { problemLines } from '../engine/scenario/problem.ts';
+import { masked } from '../programs/secrets/secrets.ts';
+import { ModuleError } from '../sandbox/modules/module-error.ts';
+import { loadCatalogue, type Resolved } from '../sweep/load/catalogue.ts';
+import type { ScenarioExtension } from '../sweep/load/define-scenario.ts';
+import { withBases } from '../sweep/load/drafts.ts';
+import { withEngineOverride } from '../sweep/load/engine-override.ts';
+import { createLoaded, type Loaded, loadScenario } from '../sweep/load/load.ts';
 import { withOwnVariables } from './imported-protocol.ts';
 
 /** One operation of a client, as a scenario file writes it. */

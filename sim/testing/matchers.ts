@@ -15,7 +15,7 @@ import {
   type TestWorld,
   type Verdict,
   type Violation,
-} from '../index.ts';
+} from '../engine/index.ts';
 import { type CheckOptions, checkAt } from './check.ts';
 import type { TestLocation } from './commands.ts';
 import type { ScenarioValue } from './input.ts';

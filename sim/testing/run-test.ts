@@ -20,7 +20,6 @@ import {
 import { adviceOn } from '../../reports/terminal/advice.ts';
 import { renameText } from '../../reports/terminal/findings.ts';
 import { engineLimits } from '../../reports/words/engines.ts';
-import { isUnexpected, looksTolerated } from '../findings/identity.ts';
 import {
   type Finding,
   type Nondeterminism,
@@ -28,16 +27,17 @@ import {
   type Sweep,
   testHostId,
   type Violation,
-} from '../index.ts';
-import { loadBaseline } from '../load/baseline.ts';
-import { ModuleError } from '../modules/module-error.ts';
-import { masked } from '../project/secrets/secrets.ts';
-import { seedCommand } from '../runner/examine.ts';
-import { runFully } from '../runner/one-run.ts';
-import { callingThread } from '../runner/perform.ts';
-import { type Plan, runScenarios } from '../runner/scenarios.ts';
-import { withWorkerPool } from '../runner/worker-pool.ts';
-import { withVariable } from '../shell.ts';
+} from '../engine/index.ts';
+import { withVariable } from '../platform/shell.ts';
+import { masked } from '../programs/secrets/secrets.ts';
+import { ModuleError } from '../sandbox/modules/module-error.ts';
+import { isUnexpected, looksTolerated } from '../sweep/findings/identity.ts';
+import { loadBaseline } from '../sweep/load/baseline.ts';
+import { seedCommand } from '../sweep/runner/examine.ts';
+import { runFully } from '../sweep/runner/one-run.ts';
+import { callingThread } from '../sweep/runner/perform.ts';
+import { type Plan, runScenarios } from '../sweep/runner/scenarios.ts';
+import { withWorkerPool } from '../sweep/runner/worker-pool.ts';
 import { identifyTest, showTrace, type TestLocation, testCommand } from './commands.ts';
 import { warnOfSharedVariables } from './imported-protocol.ts';
 import { type Input, ScenarioError } from './input.ts';

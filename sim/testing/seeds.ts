@@ -1,7 +1,7 @@
 /** The seeds of a test: those in its code, unless environment variables override them. */
 
-import { type Scenario, seedsBetween } from '../index.ts';
-import { describeUnknownStrategy } from '../search/seed.ts';
+import { type Scenario, seedsBetween } from '../engine/index.ts';
+import { describeUnknownStrategy } from '../engine/search/seed.ts';
 
 /**
  * The seeds to run, given as a count (`200` means seeds 1 to 200), a range (`'5..80'`) or a list.

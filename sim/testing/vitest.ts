@@ -8,8 +8,8 @@
  * @module skerry/vitest
  */
 import { expect, type TestContext, test } from 'vitest';
-import type { Model, TestWorld } from '../index.ts';
-import { near } from '../modules/module-error.ts';
+import type { Model, TestWorld } from '../engine/index.ts';
+import { near } from '../sandbox/modules/module-error.ts';
 import { assertBodyAt, type BodyOptions } from './body.ts';
 import type { CheckOptions } from './check.ts';
 import { callingLocation } from './commands.ts';

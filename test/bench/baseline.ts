@@ -1,5 +1,5 @@
 /** The minimum for any discrete-event simulator: take the next event, draw a delay, schedule another event. */
-import { EventQueue } from '../../sim/kernel/event-queue.ts';
+import { EventQueue } from '../../sim/engine/kernel/event-queue.ts';
 import { processorMs, type Subject } from './measure.ts';
 
 const pending = 200;

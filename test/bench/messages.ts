@@ -1,6 +1,6 @@
 /** Hosts that ping random peers, each with a fixed number of pings in flight. Requests and replies both count. */
 import type { Host, HostId } from '../../protocols/host.ts';
-import type { NetworkSpec } from '../../sim/world/spec.ts';
+import type { NetworkSpec } from '../../sim/engine/world/spec.ts';
 import type { Subject } from './measure.ts';
 import { runFor } from './worlds.ts';
 

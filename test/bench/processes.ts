@@ -7,10 +7,10 @@ import { join, resolve } from 'node:path';
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import type { Host } from '../../protocols/host.ts';
-import { runGuarded } from '../../sim/harness/guarded.ts';
-import { loadScenario } from '../../sim/load/load.ts';
-import { loadProgram } from '../../sim/process/process.ts';
-import type { ProcessHost } from '../../sim/world/programs/process-host.ts';
+import type { ProcessHost } from '../../sim/engine/world/programs/process-host.ts';
+import { loadProgram } from '../../sim/programs/process/process.ts';
+import { runGuarded } from '../../sim/sandbox/harness/guarded.ts';
+import { loadScenario } from '../../sim/sweep/load/load.ts';
 import { runFor } from './worlds.ts';
 
 const surroundings = { argv: ['/program.js'], env: {} };

@@ -1,8 +1,8 @@
 /** Whole runs of scenarios, with their checks. */
 import { readFileSync } from 'node:fs';
 import { catalogue } from '../../scenarios/catalogue.ts';
-import { makePump } from '../../sim/guards/pump.ts';
-import { parseScenario, type Scenario, simulate } from '../../sim/index.ts';
+import { parseScenario, type Scenario, simulate } from '../../sim/engine/index.ts';
+import { makePump } from '../../sim/sandbox/guards/pump.ts';
 import { processorMs, type Subject } from './measure.ts';
 
 const busyText = `

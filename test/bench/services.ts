@@ -4,11 +4,11 @@ import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { ServiceSpec } from '../../sim/scenario/machines/spec.ts';
-import { kinds } from '../../sim/services/kinds.ts';
-import { serverAccount } from '../../sim/services/real/temporary.ts';
-import { Workspace } from '../../sim/services/real/workspace.ts';
-import { Standalone } from '../../sim/services/standalone.ts';
+import type { DatabaseSpec } from '../../sim/engine/scenario/machines/spec.ts';
+import { kinds } from '../../sim/programs/databases/kinds.ts';
+import { serverAccount } from '../../sim/programs/databases/real/temporary.ts';
+import { Workspace } from '../../sim/programs/databases/real/workspace.ts';
+import { Standalone } from '../../sim/programs/databases/standalone.ts';
 
 /** The same files, no network, and what the server prints when it is ready. */
 const plain = {
@@ -61,7 +61,7 @@ export async function services(runs: number): Promise<void> {
   for (const service of ['postgres', 'redis'] as const) {
     const { dialect, installed } = kinds[service];
     const engine = installed();
-    const spec: ServiceSpec = { kind: 'service', service, init: [], settings: {} };
+    const spec: DatabaseSpec = { kind: 'service', service, init: [], settings: {} };
     const image = engine.emptyImage(spec);
     const simulatedMs = await msEach(runs, () => {
       const instance = engine.instantiate(image, spec);

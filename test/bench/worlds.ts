@@ -1,10 +1,10 @@
 /** Runs a world for a short real time and counts the work it did. */
 import type { AnyProgram } from '../../protocols/host.ts';
-import { makePump } from '../../sim/guards/pump.ts';
-import { Choices } from '../../sim/kernel/choices.ts';
-import { limitsDefault } from '../../sim/kernel/loop.ts';
-import type { NetworkSpec } from '../../sim/world/spec.ts';
-import { World, type WorldMachine } from '../../sim/world/world.ts';
+import { Choices } from '../../sim/engine/kernel/choices.ts';
+import { limitsDefault } from '../../sim/engine/kernel/loop.ts';
+import type { NetworkSpec } from '../../sim/engine/world/spec.ts';
+import { World, type WorldMachine } from '../../sim/engine/world/world.ts';
+import { makePump } from '../../sim/sandbox/guards/pump.ts';
 import { processorMs, type Round } from './measure.ts';
 
 const instant = { dist: 'constant', valueUs: 100 } as const;

@@ -8,7 +8,7 @@ import type {
   Verdict,
   Violation,
 } from '../../sim/check/index.ts';
-import type { Check } from '../../sim/scenario/catalogue/content.ts';
+import type { Check } from '../../sim/engine/scenario/catalogue/content.ts';
 import { violationsOf } from './violations.ts';
 
 /**

@@ -12,8 +12,8 @@ import { currentCommit } from '../../sim/cli/commit.ts';
 import { exitCodes, worst } from '../../sim/cli/exit.ts';
 import { checkSeed } from '../../sim/cli/seed.ts';
 import { progressLine, type Standing, timeLeftMs } from '../../sim/cli/terminal/progress.ts';
-import { seedsOf } from '../../sim/search/seeds.ts';
-import { UsageError } from '../../sim/usage-error.ts';
+import { seedsOf } from '../../sim/engine/search/seeds.ts';
+import { UsageError } from '../../sim/platform/usage-error.ts';
 
 describe('seeds', () => {
   test.each([

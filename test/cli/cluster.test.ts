@@ -6,6 +6,8 @@ import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { catalogue } from '../../scenarios/catalogue.ts';
+import { drive } from '../../sim/cli/real/drive.ts';
+import { optionValues } from '../../sim/cli/real/protocol.ts';
 import {
   checkers,
   type History,
@@ -13,9 +15,7 @@ import {
   historyOf,
   type OptionTable,
   overlap,
-} from '../../sim/index.ts';
-import { drive } from '../../sim/real/drive.ts';
-import { optionValues } from '../../sim/real/protocol.ts';
+} from '../../sim/engine/index.ts';
 import { isRelease, sample } from '../release.ts';
 import { Cluster, idsOf } from './cluster.ts';
 import { workplace } from './skerry.ts';

@@ -3,7 +3,7 @@ import type { ChildProcess } from 'node:child_process';
 import { EventEmitter, once } from 'node:events';
 import { get } from 'node:http';
 import type { Socket } from 'node:net';
-import type { Untyped } from '../../sim/process/node-library.ts';
+import type { Untyped } from '../../sim/sandbox/modules/node-internals.ts';
 
 export class DebuggerClient extends EventEmitter {
   readonly #socket: Socket;

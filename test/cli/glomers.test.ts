@@ -5,7 +5,7 @@ import { releaseTest, sample } from '../release.ts';
 import { workplace } from './skerry.ts';
 
 const { skerry, write } = workplace();
-const solutions = fileURLToPath(new URL('../process/fixtures/glomers.cjs', import.meta.url));
+const solutions = fileURLToPath(new URL('../programs/process/fixtures/glomers.cjs', import.meta.url));
 
 function run(solution: string, isWrong: boolean, flags: string, ...more: string[]) {
   write('node.cjs', `require(${JSON.stringify(solutions)})('${solution}', ${isWrong});`);

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { catalogue } from '../../scenarios/catalogue.ts';
-import { faultPages, parseScenario } from '../../sim/index.ts';
+import { faultPages, parseScenario } from '../../sim/engine/index.ts';
 import { scenario } from './skerry.ts';
 
 describe('the examples of skerry list work in a scenario file', () => {

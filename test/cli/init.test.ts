@@ -4,10 +4,10 @@ import { readFileSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { parse } from 'yaml';
-import { environmentOf } from '../../sim/project/reading/environment.ts';
+import { environmentOf } from '../../sim/init/reading/environment.ts';
 import { hasPackages, inPackages } from '../packages/installed.ts';
+import { hasServers } from '../programs/databases/servers.ts';
 import { releaseTest } from '../release.ts';
-import { hasServers } from '../services/servers.ts';
 import { skerryIn, workplace } from './skerry.ts';
 
 const { folder, write, start } = workplace('built');

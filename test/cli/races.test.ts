@@ -3,8 +3,8 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, test } from 'vitest';
+import { hasServers, withoutServers } from '../programs/databases/servers.ts';
 import { isRelease, releaseTest } from '../release.ts';
-import { hasServers, withoutServers } from '../services/servers.ts';
 import { failureIn, workplace } from './skerry.ts';
 
 const { folder, write, skerry, reported, start } = workplace();
@@ -82,7 +82,7 @@ describe.skipIf(!hasServers)(`a lost update in Redis (${withoutServers})`, () =>
   });
 });
 
-// `test/http/races.test.ts` tries a cache without a real server.
+// `test/web/http/races.test.ts` tries a cache without a real server.
 if (isRelease)
   describe.skipIf(!hasServers)(`a service with a read (${withoutServers})`, () => {
     const run = (handler: string) => {

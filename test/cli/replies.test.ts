@@ -2,8 +2,8 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
+import { hasServers, withoutServers } from '../programs/databases/servers.ts';
 import { isRelease } from '../release.ts';
-import { hasServers, withoutServers } from '../services/servers.ts';
 import { failureIn, workplace } from './skerry.ts';
 
 const here = workplace('built');

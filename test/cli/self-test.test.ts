@@ -3,7 +3,7 @@
 import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { knownNodes } from '../../sim/installation.ts';
+import { knownNodes } from '../../sim/platform/installation.ts';
 import { releaseTest } from '../release.ts';
 import { fixture, scenario, workplace } from './skerry.ts';
 

@@ -15,8 +15,8 @@ import {
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, onTestFinished, test } from 'vitest';
+import { hasServers, withoutServers } from '../programs/databases/servers.ts';
 import { releaseTest, sample } from '../release.ts';
-import { hasServers, withoutServers } from '../services/servers.ts';
 import { main } from './skerry.ts';
 
 const scenario = `schema: 1

@@ -11,7 +11,7 @@ import { afterAll, beforeAll } from 'vitest';
 import type { JsonReport } from '../../reports/formats/json.ts';
 import { program } from '../../sim/cli/program.ts';
 import { openTerminal } from '../../sim/cli/terminal/terminal.ts';
-import type { JobRunner, WorkerPool } from '../../sim/runner/worker-pool.ts';
+import type { JobRunner, WorkerPool } from '../../sim/sweep/runner/worker-pool.ts';
 import { v8Flags } from '../v8-flags.ts';
 
 /** The built program. */

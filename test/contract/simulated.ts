@@ -1,10 +1,10 @@
 /** Runs the contract tests in the simulator, on a network that duplicates and reorders messages but loses none. */
 
-import { makePump } from '../../sim/guards/pump.ts';
-import { Choices } from '../../sim/kernel/choices.ts';
-import { limitsDefault } from '../../sim/kernel/loop.ts';
-import type { WorldMachine, WorldSpec } from '../../sim/world/world.ts';
-import { World } from '../../sim/world/world.ts';
+import { Choices } from '../../sim/engine/kernel/choices.ts';
+import { limitsDefault } from '../../sim/engine/kernel/loop.ts';
+import type { WorldMachine, WorldSpec } from '../../sim/engine/world/world.ts';
+import { World } from '../../sim/engine/world/world.ts';
+import { makePump } from '../../sim/sandbox/guards/pump.ts';
 import type { Control, Lab, LooseHost, Main, Pausables, Servers } from './lab.ts';
 
 export const spec: WorldSpec = {

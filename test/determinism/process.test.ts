@@ -1,7 +1,7 @@
 /** Within one process, a scenario and a seed always give the same run. */
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { sweep } from '../../sim/runner/sweep.ts';
-import { WorkerPool } from '../../sim/runner/worker-pool.ts';
+import { sweep } from '../../sim/sweep/runner/sweep.ts';
+import { WorkerPool } from '../../sim/sweep/runner/worker-pool.ts';
 import { releaseTest, sample } from '../release.ts';
 import { essence, loadedNamed, outcomeOf, scenarioNames, shortened } from './runs.ts';
 

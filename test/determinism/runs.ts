@@ -1,10 +1,10 @@
 /** Runs of built-in scenarios, and how to compare them. */
 import { fileURLToPath } from 'node:url';
 import { catalogue } from '../../scenarios/catalogue.ts';
-import { makePump } from '../../sim/guards/pump.ts';
-import type { RunOptions, Scenario, TraceEventOf } from '../../sim/index.ts';
-import { type Outcome, simulate } from '../../sim/index.ts';
-import { type Loaded, loadScenario } from '../../sim/load/load.ts';
+import type { RunOptions, Scenario, TraceEventOf } from '../../sim/engine/index.ts';
+import { type Outcome, simulate } from '../../sim/engine/index.ts';
+import { makePump } from '../../sim/sandbox/guards/pump.ts';
+import { type Loaded, loadScenario } from '../../sim/sweep/load/load.ts';
 
 export const root = fileURLToPath(new URL('../../', import.meta.url));
 

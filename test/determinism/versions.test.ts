@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { describe, expect, test } from 'vitest';
-import { seedsBetween } from '../../sim/search/seeds.ts';
+import { seedsBetween } from '../../sim/engine/search/seeds.ts';
 import { nodeOfVersion } from '../node-versions.ts';
 import { isRelease, sample } from '../release.ts';
 import { essence, loadedNamed, outcomeOf, root, scenarioNames, shortened } from './runs.ts';

@@ -1,7 +1,7 @@
 /** Reading source locations from stack traces. */
 
 import { expect, test } from 'vitest';
-import { parseStack } from '../sim/source-location.ts';
+import { parseStack } from '../../sim/engine/source-location.ts';
 
 test.each([
   ['read (/app/store.ts:12:7)', '/app/store.ts'],

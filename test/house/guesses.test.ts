@@ -1,11 +1,17 @@
-/** The code that starts and learns a service guesses from words in one place only: the table in `sim/project/guesses.ts`. */
+/** The code that starts and learns a service guesses from words in one place only: the table in `sim/web/guesses.ts`. */
 import { readFileSync } from 'node:fs';
 import ts from 'typescript';
 import { expect, test } from 'vitest';
-import { filesIn } from '../../sim/program-hash.ts';
+import { filesIn } from '../../sim/platform/program-hash.ts';
 import { each, lineOf, type Source, sourceOf } from './source.ts';
 
-const folders = ['sim/learn/', 'sim/routes/', 'sim/project/reading/', 'sim/project/draft/', 'sim/cli/init/'];
+const folders = [
+  'sim/init/learn/',
+  'sim/web/routes/',
+  'sim/init/reading/',
+  'sim/init/draft/',
+  'sim/cli/init/',
+];
 
 /** Facts about named frameworks and packages, and the rules for privacy, which nobody may switch off. */
 const exemptFiles = [
@@ -71,9 +77,7 @@ function guessesIn({ path, tree }: Source): string[] {
       .match(/[a-z]{3,}/g);
     const word = words?.find((other) => !exemptWords.includes(other));
     if (word !== undefined && !ts.findAncestor(node, isExempt))
-      complaints.push(
-        `${path}:${lineOf(tree, node)}: a guess about "${word}" belongs in sim/project/guesses.ts`,
-      );
+      complaints.push(`${path}:${lineOf(tree, node)}: a guess about "${word}" belongs in sim/web/guesses.ts`);
   });
   return complaints;
 }
@@ -82,7 +86,7 @@ test('no regular expression outside the table guesses from words', async () => {
   const paths = (await Promise.all(folders.map((folder) => filesIn(folder))))
     .flat()
     .filter((path) => !exemptFiles.some((part) => path.includes(part)));
-  expect(paths).toContain('sim/learn/learner.ts');
+  expect(paths).toContain('sim/init/learn/learner.ts');
   const sources = paths.map((path) =>
     sourceOf(path, readFileSync(new URL(`../../${path}`, import.meta.url), 'utf8')),
   );
@@ -91,7 +95,7 @@ test('no regular expression outside the table guesses from words', async () => {
 
 test.each(['/coupon|voucher/i.test(name)', "new RegExp('^coupon')"])('the rule notices %s', (text) => {
   expect(guessesIn(sourceOf('sim/a.ts', text))).toEqual([
-    'sim/a.ts:1: a guess about "coupon" belongs in sim/project/guesses.ts',
+    'sim/a.ts:1: a guess about "coupon" belongs in sim/web/guesses.ts',
   ]);
 });
 

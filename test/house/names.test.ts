@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import ts from 'typescript';
 import { describe, expect, test } from 'vitest';
-import { filesIn } from '../../sim/program-hash.ts';
+import { filesIn } from '../../sim/platform/program-hash.ts';
 import { each, lineOf, type Source, sourceOf } from './source.ts';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));

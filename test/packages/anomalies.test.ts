@@ -1,8 +1,8 @@
 /** Anomalies that real servers show under load also occur in simulations, and their fixes hold. The same program runs against both. */
 import { describe, expect, test } from 'vitest';
 import { assertBody } from '../../sim/main.ts';
+import { hasServers, withoutServers } from '../programs/databases/servers.ts';
 import { sample } from '../release.ts';
-import { hasServers, withoutServers } from '../services/servers.ts';
 import { hasPackages, inPackages, withoutPackages } from './installed.ts';
 
 const rounds = 40;

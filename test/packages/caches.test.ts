@@ -3,9 +3,9 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import { check, type ScenarioValue } from '../../sim/main.ts';
+import { hasServers, withoutServers } from '../programs/databases/servers.ts';
 import { releaseTest, sample } from '../release.ts';
 import { fencesOf, wording } from '../reports/fences.ts';
-import { hasServers, withoutServers } from '../services/servers.ts';
 import { hasPackages, inPackages, withoutPackages } from './installed.ts';
 
 const show = 'GET /price';

@@ -1,7 +1,7 @@
 /** Tracking and undoing changes in the embedded engines. */
 import { describe, test } from 'vitest';
-import { postgresSteps, redisSteps } from '../services/changes.ts';
-import { inSteps } from '../world/tracked.ts';
+import { inSteps } from '../engine/world/tracked.ts';
+import { postgresSteps, redisSteps } from '../programs/databases/changes.ts';
 import { hasPackages, inPackages, withoutPackages } from './installed.ts';
 
 describe.skipIf(!hasPackages)(`changes (${withoutPackages})`, () => {

@@ -4,7 +4,7 @@ import { basename } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { statementText } from '../../reports/words/statements.ts';
 import { assertBody, checkBody, type TestWorld } from '../../sim/main.ts';
-import { hasServers, withoutServers } from '../services/servers.ts';
+import { hasServers, withoutServers } from '../programs/databases/servers.ts';
 import { hasPackages, hasPrisma, inPackages, withoutPackages, withoutPrisma } from './installed.ts';
 
 const init = inPackages('transfers/schema.sql');

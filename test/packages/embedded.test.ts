@@ -4,13 +4,13 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, onTestFinished, test } from 'vitest';
-import { loadScenario } from '../../sim/load/load.ts';
+import type { DatabaseSpec } from '../../sim/engine/scenario/machines/spec.ts';
 import { check } from '../../sim/main.ts';
-import type { ServiceSpec } from '../../sim/scenario/machines/spec.ts';
-import { embeddedEngine } from '../../sim/services/embedded/engine.ts';
-import { ImageBuilder } from '../../sim/services/init.ts';
-import { kinds } from '../../sim/services/kinds.ts';
-import { Standalone } from '../../sim/services/standalone.ts';
+import { embeddedEngine } from '../../sim/programs/databases/embedded/engine.ts';
+import { ImageBuilder } from '../../sim/programs/databases/init.ts';
+import { kinds } from '../../sim/programs/databases/kinds.ts';
+import { Standalone } from '../../sim/programs/databases/standalone.ts';
+import { loadScenario } from '../../sim/sweep/load/load.ts';
 import { main } from '../cli/skerry.ts';
 import { releaseTest } from '../release.ts';
 import { hasPackages, inPackages, withoutPackages } from './installed.ts';
@@ -18,8 +18,8 @@ import { hasPackages, inPackages, withoutPackages } from './installed.ts';
 const timeout = 300_000;
 
 /** A fresh service outside a world. */
-async function fresh(service: ServiceSpec['service'], changes: Partial<ServiceSpec> = {}, script?: string) {
-  const spec: ServiceSpec = {
+async function fresh(service: DatabaseSpec['service'], changes: Partial<DatabaseSpec> = {}, script?: string) {
+  const spec: DatabaseSpec = {
     kind: 'service',
     service,
     engine: 'embedded',

@@ -5,9 +5,9 @@ import { cpSync, mkdirSync, readdirSync, readFileSync, rmSync, symlinkSync } fro
 import { delimiter, join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { main, oneProcessor, workplace } from '../cli/skerry.ts';
+import { hasServers, withoutServers } from '../programs/databases/servers.ts';
 import { isRelease, releaseTest } from '../release.ts';
 import { commandsOf, fencesOf, wording } from '../reports/fences.ts';
-import { hasServers, withoutServers } from '../services/servers.ts';
 import { hasPackages, inPackages, withoutPackages } from './installed.ts';
 
 const jsonIn = (file: string) => JSON.parse(readFileSync(file, 'utf8'));

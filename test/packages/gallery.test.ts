@@ -1,8 +1,8 @@
 /** Each case of the gallery fails as its scenario expects, and its fix passes under the same faults. */
 import { describe, expect, test } from 'vitest';
 import { type CheckOptions, check } from '../../sim/main.ts';
+import { hasServers, withoutServers } from '../programs/databases/servers.ts';
 import { isRelease, sample } from '../release.ts';
-import { hasServers, withoutServers } from '../services/servers.ts';
 import { hasPackages, hasPrisma, inPackages, withoutPackages, withoutPrisma } from './installed.ts';
 
 /** The scenario that fails, that of its fix, and what the violation must name. */

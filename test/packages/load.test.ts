@@ -2,12 +2,12 @@
 
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
+import { asRegression } from '../../sim/engine/scenario/regression.ts';
 import { check, type ScenarioValue } from '../../sim/main.ts';
-import { asRegression } from '../../sim/scenario/regression.ts';
 import { loadInput } from '../../sim/testing/input.ts';
+import { hasServers, withoutServers } from '../programs/databases/servers.ts';
 import { releaseTest, sample } from '../release.ts';
 import { fencesOf, wording } from '../reports/fences.ts';
-import { hasServers, withoutServers } from '../services/servers.ts';
 import { hasPackages, inPackages, withoutPackages } from './installed.ts';
 
 const pages = [

@@ -1,10 +1,10 @@
 /** Published packages that ask much of the loader. */
 import { describe, expect, test } from 'vitest';
 import { assertBody } from '../../sim/main.ts';
-import { runFully } from '../../sim/runner/one-run.ts';
-import { callingThread } from '../../sim/runner/perform.ts';
+import { runFully } from '../../sim/sweep/runner/one-run.ts';
+import { callingThread } from '../../sim/sweep/runner/perform.ts';
 import { loadInput } from '../../sim/testing/input.ts';
-import { printedBy } from '../process/projects.ts';
+import { printedBy } from '../programs/process/projects.ts';
 import { releaseTest } from '../release.ts';
 import { hasPackages, inPackages, withoutPackages } from './installed.ts';
 

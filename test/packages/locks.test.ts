@@ -2,8 +2,8 @@
 
 import { describe, expect, test } from 'vitest';
 import { check, type ScenarioValue } from '../../sim/main.ts';
+import { hasServers, withoutServers } from '../programs/databases/servers.ts';
 import { sample } from '../release.ts';
-import { hasServers, withoutServers } from '../services/servers.ts';
 import { hasPackages, inPackages, withoutPackages } from './installed.ts';
 
 async function kindsWith(

@@ -1,8 +1,8 @@
 /** Replication can announce a commit before it is visible. The same pair of queries shows that on a real, busy server. */
 import { describe, expect, test } from 'vitest';
-import { buildCounterexample } from '../../sim/index.ts';
-import { followed } from '../process/followed.ts';
-import { hasServers, withoutServers } from '../services/servers.ts';
+import { buildCounterexample } from '../../sim/engine/index.ts';
+import { hasServers, withoutServers } from '../programs/databases/servers.ts';
+import { followed } from '../programs/process/followed.ts';
 import { hasPackages, inPackages, withoutPackages } from './installed.ts';
 
 const schema = `

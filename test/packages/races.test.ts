@@ -3,14 +3,14 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import { violationText } from '../../reports/terminal/counterexample.ts';
 import { headlineOf } from '../../reports/words/crashes.ts';
-import { buildCounterexample } from '../../sim/explain/counterexample.ts';
+import { buildCounterexample } from '../../sim/engine/explain/counterexample.ts';
 import type { Outcome, ScenarioValue } from '../../sim/main.ts';
-import { runFully } from '../../sim/runner/one-run.ts';
-import { callingThread } from '../../sim/runner/perform.ts';
+import { runFully } from '../../sim/sweep/runner/one-run.ts';
+import { callingThread } from '../../sim/sweep/runner/perform.ts';
 import { loadInput } from '../../sim/testing/input.ts';
+import { hasServers, withoutServers } from '../programs/databases/servers.ts';
 import { isRelease, releaseTest, sample } from '../release.ts';
 import { fencesOf, wording } from '../reports/fences.ts';
-import { hasServers, withoutServers } from '../services/servers.ts';
 import { hasPackages, hasPrisma, inPackages, withoutPackages, withoutPrisma } from './installed.ts';
 import {
   type Aftermath,
@@ -61,7 +61,7 @@ function rightIn({ record }: Outcome, races: readonly RaceCase[]): string[] {
 }
 
 test('every page has a case', () => {
-  // `test/http/servers/deployments.test.ts` has the case for dropped requests, and `load.test.ts` and `caches.test.ts` those of the other pages.
+  // `test/web/http/servers/deployments.test.ts` has the case for dropped requests, and `load.test.ts` and `caches.test.ts` those of the other pages.
   const others = [
     'dropped requests',
     'pool deadlock',

@@ -1,13 +1,13 @@
 /** How `skerry init` finds the routes of real frameworks. */
 
 import { describe, expect, test } from 'vitest';
-import { runGuarded } from '../../sim/harness/guarded.ts';
-import { parsed, type Received } from '../../sim/http/messages.ts';
-import { loadScenario } from '../../sim/load/load.ts';
-import { RouteFinder } from '../../sim/routes/finder.ts';
-import { type ServiceRoute, titleOf } from '../../sim/routes/route.ts';
-import type { Driver } from '../../sim/run/driver.ts';
-import { bodyDriver } from '../../sim/run/drivers/test-body/body-driver.ts';
+import type { Driver } from '../../sim/engine/run/driver.ts';
+import { runGuarded } from '../../sim/sandbox/harness/guarded.ts';
+import { loadScenario } from '../../sim/sweep/load/load.ts';
+import { bodyDriver } from '../../sim/sweep/test-body/body-driver.ts';
+import { parsed, type Received } from '../../sim/web/http/messages.ts';
+import { RouteFinder } from '../../sim/web/routes/finder.ts';
+import { type ServiceRoute, titleOf } from '../../sim/web/routes/route.ts';
 import { releaseTest } from '../release.ts';
 import { hasPackages, inPackages, withoutPackages } from './installed.ts';
 
@@ -48,7 +48,7 @@ const routesOf = async (...command: string[]): Promise<Record<string, ServiceRou
   Object.fromEntries((await findIn(...command)).routes.map((route) => [titleOf(route), route]));
 
 describe.skipIf(!hasPackages)(`the routes of a running program (${withoutPackages})`, () => {
-  // `test/learn/learning.test.ts` reads the routes of Express, too.
+  // `test/init/learn/learning.test.ts` reads the routes of Express, too.
   for (const name of ['express', 'express-4'])
     releaseTest(
       `${name} has nested routers, a document with a wrong base, and a hidden sign-up`,

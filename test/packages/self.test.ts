@@ -2,9 +2,9 @@
 
 import { describe, expect, test } from 'vitest';
 import { check, type ScenarioValue } from '../../sim/main.ts';
-import { projectOf } from '../process/projects.ts';
+import { hasServers, withoutServers } from '../programs/databases/servers.ts';
+import { projectOf } from '../programs/process/projects.ts';
 import { releaseTest } from '../release.ts';
-import { hasServers, withoutServers } from '../services/servers.ts';
 import { hasPackages, inPackages, withoutPackages } from './installed.ts';
 
 const scenario = (name: string): ScenarioValue => ({ extends: inPackages(`seats/${name}.yaml`) });

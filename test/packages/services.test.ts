@@ -2,8 +2,8 @@
 
 import { describe, expect, test } from 'vitest';
 import { assertBody, type BodyOptions, check, type TestWorld } from '../../sim/main.ts';
+import { hasServers, withoutServers } from '../programs/databases/servers.ts';
 import { isRelease, releaseTest } from '../release.ts';
-import { hasServers, withoutServers } from '../services/servers.ts';
 import { hasPackages, inPackages, withoutPackages } from './installed.ts';
 
 const file = (name: string) => inPackages(`transfers/${name}`);

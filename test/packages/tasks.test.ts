@@ -1,8 +1,8 @@
 /** Statements belong to the request that has asked for them, through pools, queues and pipelines. */
 import { describe, expect, test } from 'vitest';
-import { followed } from '../process/followed.ts';
+import { hasServers, withoutServers } from '../programs/databases/servers.ts';
+import { followed } from '../programs/process/followed.ts';
 import { sample } from '../release.ts';
-import { hasServers, withoutServers } from '../services/servers.ts';
 import { hasPackages, hasPrisma, inPackages, withoutPackages, withoutPrisma } from './installed.ts';
 
 const init = inPackages('transfers/schema.sql');

@@ -12,8 +12,8 @@ import {
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
-import { isPrivateFile, privateFolder } from '../sim/private-folder.ts';
-import { cachedFile } from '../sim/services/real/cache.ts';
+import { isPrivateFile, privateFolder } from '../../sim/platform/private-folder.ts';
+import { cachedFile } from '../../sim/programs/databases/real/cache.ts';
 
 function scratch(): string {
   const folder = realpathSync(mkdtempSync(join(tmpdir(), 'skerry-private-')));

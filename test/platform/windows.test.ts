@@ -2,10 +2,10 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { posix, win32 } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { isInPackage, relativePath, withSlashes } from '../../sim/paths.ts';
-import { derive, NodeLibrary } from '../../sim/process/node-library.ts';
-import { linuxPart } from '../../sim/process/system/linux.ts';
-import { shellWord, withVariable } from '../../sim/shell.ts';
+import { isInPackage, relativePath, withSlashes } from '../../sim/platform/paths.ts';
+import { shellWord, withVariable } from '../../sim/platform/shell.ts';
+import { derive, NodeLibrary } from '../../sim/programs/process/node-library.ts';
+import { linuxPart } from '../../sim/programs/process/system/linux.ts';
 
 function pretendWindows(): void {
   const real = Object.getOwnPropertyDescriptor(process, 'platform')!;

@@ -1,9 +1,9 @@
 /** `run` takes the commands that projects start their programs with. */
 import { join, relative } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { launchesOf } from '../../sim/project/commands/launches.ts';
-import { withRunPath } from '../../sim/scenario/machines/command.ts';
-import { printedBy, projectOf, simulated } from '../process/projects.ts';
+import { withRunPath } from '../../sim/engine/scenario/machines/command.ts';
+import { launchesOf } from '../../sim/programs/commands/launches.ts';
+import { printedBy, projectOf, simulated } from './process/projects.ts';
 
 const workspace = {
   'package.json': {

@@ -1,9 +1,9 @@
 /** Executes one transaction in a simulated world, optionally with a crash at any point. */
 import { type Host, type HostId, isRefused } from '../../protocols/host.ts';
 import type { Protocol } from '../../protocols/protocol.ts';
-import type { Check, Violation } from '../../sim/index.ts';
-import type { Storage } from '../../sim/world/spec.ts';
-import { type LooseHost, ms, run, seconds, worldOf } from '../world/fixture.ts';
+import type { Check, Violation } from '../../sim/engine/index.ts';
+import type { Storage } from '../../sim/engine/world/spec.ts';
+import { type LooseHost, ms, run, seconds, worldOf } from '../engine/world/fixture.ts';
 
 type Program = (host: LooseHost) => void | Promise<void>;
 

@@ -5,7 +5,7 @@ import { fileURLToPath } from 'node:url';
 import { Worker } from 'node:worker_threads';
 import { build } from 'esbuild';
 import { expect, test } from 'vitest';
-import { inBackground } from '../../protocols/background.ts';
+import { inBackground } from '../../protocols/building-blocks/background.ts';
 import { DiskError, isDiskError, isRefused, isTimedOut, Refused } from '../../protocols/host.ts';
 import { Unhandled } from '../../protocols/node/calls.ts';
 import { encodeFrame, type Frame } from '../../protocols/node/frames.ts';

@@ -11,6 +11,8 @@ import type { AnyProgram, HostId } from '../../protocols/host.ts';
 import { type NodeHost, nodeHost } from '../../protocols/node-host.ts';
 import { catalogue } from '../../scenarios/catalogue.ts';
 import { combined } from '../../sim/check/verdict.ts';
+import { Load } from '../../sim/cli/real/load.ts';
+import { optionValues } from '../../sim/cli/real/protocol.ts';
 import {
   type Check,
   epochUs,
@@ -24,9 +26,7 @@ import {
   type Verdict,
   type Violation,
   type WorkloadContext,
-} from '../../sim/index.ts';
-import { Load } from '../../sim/real/load.ts';
-import { optionValues } from '../../sim/real/protocol.ts';
+} from '../../sim/engine/index.ts';
 import { idsOf } from '../cli/cluster.ts';
 import { freePorts } from '../contract/node.ts';
 import { startPacedClock } from '../contract/paced-clock.ts';

@@ -2,8 +2,8 @@
 import type { AnyProgram, Host, Message } from '../../protocols/host.ts';
 import type { Protocol } from '../../protocols/protocol.ts';
 import { catalogue } from '../../scenarios/catalogue.ts';
-import { makePump } from '../../sim/guards/pump.ts';
-import { parseScenario, simulate } from '../../sim/index.ts';
+import { parseScenario, simulate } from '../../sim/engine/index.ts';
+import { makePump } from '../../sim/sandbox/guards/pump.ts';
 
 export interface Seen {
   /** By role: every kind that its program handles. */

@@ -7,7 +7,7 @@ import { expect } from 'vitest';
 import { plainPalette } from '../../reports/palette.ts';
 import { resultText } from '../../reports/terminal/text.ts';
 import { catalogue } from '../../scenarios/catalogue.ts';
-import { buildFinding, judgeSweep, shrink, type Trial } from '../../sim/index.ts';
+import { buildFinding, judgeSweep, shrink, type Trial } from '../../sim/engine/index.ts';
 import { loadedNamed, outcomeOf } from '../determinism/runs.ts';
 import { transcript } from '../transcripts/transcript.ts';
 import { failingRun } from '../zoo/pins.ts';

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { type Report, reporters } from '../../reports/index.ts';
 import { plainPalette } from '../../reports/palette.ts';
 import { coverageLines } from '../../reports/terminal/coverage.ts';
-import type { Coverage } from '../../sim/index.ts';
+import type { Coverage } from '../../sim/engine/index.ts';
 
 const coverage: Coverage = {
   operations: [{ f: 'get', ok: 1200, fail: 0, info: 3 }],

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { omissionLines, unusedIgnoreLines } from '../../reports/words/omissions.ts';
 import { check, type ScenarioValue } from '../../sim/main.ts';
-import { projectOf } from '../process/projects.ts';
+import { projectOf } from '../programs/process/projects.ts';
 
 const program = () =>
   join(

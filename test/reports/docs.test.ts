@@ -22,8 +22,8 @@ import { oneProcessor, skerryIn } from '../cli/skerry.ts';
 import { freePorts } from '../contract/node.ts';
 import { docstringExamples } from '../docstrings.ts';
 import { hasPackages, inPackages } from '../packages/installed.ts';
+import { hasServers } from '../programs/databases/servers.ts';
 import { isRelease, releaseTest } from '../release.ts';
-import { hasServers } from '../services/servers.ts';
 import { commandsOf, fencesOf, fits, shape, writeFences } from './fences.ts';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));

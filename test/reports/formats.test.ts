@@ -3,7 +3,7 @@ import { beforeAll, expect, test } from 'vitest';
 import { type Report, reporters } from '../../reports/index.ts';
 import { plainPalette } from '../../reports/palette.ts';
 import { catalogue } from '../../scenarios/catalogue.ts';
-import { buildFinding, judgeSweep, readHistory } from '../../sim/index.ts';
+import { buildFinding, judgeSweep, readHistory } from '../../sim/engine/index.ts';
 import { loadedNamed } from '../determinism/runs.ts';
 import { failingRun } from '../zoo/pins.ts';
 

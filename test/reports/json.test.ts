@@ -3,7 +3,7 @@ import { Ajv } from 'ajv';
 import { describe, expect, test } from 'vitest';
 import type { Result } from '../../reports/index.ts';
 import { catalogue } from '../../scenarios/catalogue.ts';
-import { buildFinding, judgeSweep } from '../../sim/index.ts';
+import { buildFinding, judgeSweep } from '../../sim/engine/index.ts';
 import { loadedNamed } from '../determinism/runs.ts';
 import { transcript } from '../transcripts/transcript.ts';
 import { failingRun } from '../zoo/pins.ts';

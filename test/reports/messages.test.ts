@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { buildDiagram } from '../../reports/diagram.ts';
 import { onOneLine } from '../../reports/printable.ts';
 import { messageText } from '../../reports/words/messages.ts';
-import { buildCounterexample, buildFinding } from '../../sim/index.ts';
+import { buildCounterexample, buildFinding } from '../../sim/engine/index.ts';
 import { loadedNamed } from '../determinism/runs.ts';
 import { failingRun } from '../zoo/pins.ts';
 

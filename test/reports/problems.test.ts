@@ -1,7 +1,7 @@
 /** How problems with scenarios are worded. */
-import { formatProblem } from '../../sim/index.ts';
-import { parse } from '../scenario/fixture.ts';
-import { mistakes } from '../scenario/mistakes.ts';
+import { formatProblem } from '../../sim/engine/index.ts';
+import { parse } from '../engine/scenario/fixture.ts';
+import { mistakes } from '../engine/scenario/mistakes.ts';
 import { transcript } from '../transcripts/transcript.ts';
 
 transcript('reports/problems', ([group = '']) => {

@@ -4,8 +4,8 @@ import { diagramOfSteps } from '../../reports/diagram.ts';
 import { stepText } from '../../reports/words/counterexample.ts';
 import { arrowText } from '../../reports/words/diagram.ts';
 import { failed } from '../../sim/check/index.ts';
-import { buildCounterexample } from '../../sim/index.ts';
-import { checkOf, runOf } from '../run/fixture.ts';
+import { buildCounterexample } from '../../sim/engine/index.ts';
+import { checkOf, runOf } from '../engine/run/fixture.ts';
 
 /** c1 retries a write once. c2 sends so many other messages that the diagram has to choose. */
 async function explained(...faults: string[]) {

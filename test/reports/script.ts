@@ -11,8 +11,8 @@ import {
   type Outcome,
   parseOdds,
   type Scenario,
-} from '../../sim/index.ts';
-import { shortForm } from '../../sim/scenario/machines/spec.ts';
+} from '../../sim/engine/index.ts';
+import { shortForm } from '../../sim/engine/scenario/machines/spec.ts';
 
 type Draft = {
   name: string;

@@ -4,10 +4,10 @@ import { expect, test } from 'vitest';
 import { plainStyle } from '../../reports/style.ts';
 import { counterexampleLines, violationText } from '../../reports/terminal/counterexample.ts';
 import { omissionLines } from '../../reports/words/omissions.ts';
-import { buildCounterexample, type Outcome } from '../../sim/index.ts';
-import type { Call } from '../../sim/races/experiment.ts';
-import { violationOf } from '../../sim/races/violation.ts';
-import { access, call, judged, row, seen } from '../races/observations.ts';
+import { buildCounterexample, type Outcome } from '../../sim/engine/index.ts';
+import type { Call } from '../../sim/web/races/experiment.ts';
+import { violationOf } from '../../sim/web/races/violation.ts';
+import { access, call, judged, row, seen } from '../web/races/observations.ts';
 
 const booking = (client: number): Call => {
   const times = { call: client, return: 9 + client, callUs: 1_000, returnUs: 8_000 + 1_000 * client };

@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { stateText } from '../../reports/index.ts';
 import { plainPalette } from '../../reports/palette.ts';
-import type { MachineState, Outcome } from '../../sim/index.ts';
+import type { MachineState, Outcome } from '../../sim/engine/index.ts';
 
 const host = (name: string, state?: unknown, more: Partial<MachineState> = {}): MachineState =>
   ({ host: name, isServer: true, isUp: true, isPaused: false, boots: 1, state, ...more }) as MachineState;

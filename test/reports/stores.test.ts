@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { plainStyle } from '../../reports/style.ts';
 import { counterexampleLines } from '../../reports/terminal/counterexample.ts';
-import { buildCounterexample, type Outcome, type Violation } from '../../sim/index.ts';
+import { buildCounterexample, type Outcome, type Violation } from '../../sim/engine/index.ts';
 
 const command = (client: string, text: string, result: string, facts: object = {}) => ({
   ...{ type: 'statement', stage: 'done', host: 'cache', store: 'redis', reads: [], writes: [] },

@@ -2,7 +2,7 @@
 
 import { expect, test } from 'vitest';
 import { startUpLines } from '../../reports/terminal/unhealthy.ts';
-import type { UnhealthyProgram } from '../../sim/index.ts';
+import type { UnhealthyProgram } from '../../sim/engine/index.ts';
 
 const textOf = (facts: Partial<UnhealthyProgram>) =>
   startUpLines([

@@ -4,9 +4,9 @@ import { decisionTexts } from '../../reports/words/decisions.ts';
 import { faultBegan, faultEnded, faultName } from '../../reports/words/faults.ts';
 import { plainContradiction, plainOperation } from '../../reports/words/plain.ts';
 import { valueText } from '../../reports/words/values.ts';
-import type { Fault, Operation, TraceEvent } from '../../sim/index.ts';
-import { historyOf, kv, linearizable } from '../../sim/index.ts';
-import { faultKinds } from '../../sim/scenario/index.ts';
+import type { Fault, Operation, TraceEvent } from '../../sim/engine/index.ts';
+import { historyOf, kv, linearizable } from '../../sim/engine/index.ts';
+import { faultKinds } from '../../sim/engine/scenario/index.ts';
 
 const never = [0, 1] as const;
 const noDelay = { dist: 'constant', valueUs: 0 } as const;

@@ -1,7 +1,7 @@
 /** The invariants about caches. */
 import { describe, expect, test } from 'vitest';
 import { cachingChecks, freshAfterInvalidation } from '../../scenarios/caching/invariants.ts';
-import { type HistoryEvent, historyOf } from '../../sim/index.ts';
+import { type HistoryEvent, historyOf } from '../../sim/engine/index.ts';
 import { alwaysNamed, finallyNamed, hostsIn } from '../check/watched.ts';
 
 const cache = (cached: object, ...loading: string[]) => ({

@@ -1,7 +1,7 @@
 /** A stale set: a value that arrives late stays in the cache forever, unless its lease is invalid. */
 
 import { expect, test } from 'vitest';
-import { shortForm } from '../../sim/scenario/machines/spec.ts';
+import { shortForm } from '../../sim/engine/scenario/machines/spec.ts';
 import { loadedNamed, logged, recorded } from '../determinism/runs.ts';
 
 const loaded = await loadedNamed('presets/stale-set');

@@ -2,7 +2,7 @@
 import { describe, expect, test } from 'vitest';
 import type { ClockEvent, ClockView } from '../../protocols/clocks/messages.ts';
 import { clockChecks } from '../../scenarios/clocks/invariants.ts';
-import { epochUs } from '../../sim/index.ts';
+import { epochUs } from '../../sim/engine/index.ts';
 
 /** Builds what hosts expose, event by event, and returns the first violation. */
 class Shown {

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { catalogue } from '../../scenarios/catalogue.ts';
-import { parseScenario } from '../../sim/index.ts';
+import { parseScenario } from '../../sim/engine/index.ts';
 import { outcomeOf } from '../determinism/runs.ts';
 
 test('clients of few-values write the same values again', async () => {

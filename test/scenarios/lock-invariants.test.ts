@@ -8,7 +8,7 @@ import {
 } from '../../scenarios/locks/invariants.ts';
 import { holderNamed, lockKept, lockTaken, lockUsable } from '../../scenarios/locks/kept-invariant.ts';
 import { sectionsAreExclusive } from '../../scenarios/locks/section-invariants.ts';
-import type { Invariant, Observation, Subject } from '../../sim/index.ts';
+import type { Invariant, Observation, Subject } from '../../sim/engine/index.ts';
 import { alwaysNamed, cameIn, hostsIn, sometimesNamed } from '../check/watched.ts';
 
 /** What the violations are about, if hosts expose these states one after another. */

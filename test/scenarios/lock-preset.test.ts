@@ -4,7 +4,7 @@
  */
 
 import { expect, test } from 'vitest';
-import { shortForm } from '../../sim/scenario/machines/spec.ts';
+import { shortForm } from '../../sim/engine/scenario/machines/spec.ts';
 import { loadedNamed, outcomeOf, recorded } from '../determinism/runs.ts';
 import { failingRun } from '../zoo/pins.ts';
 

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { orderChecks } from '../../scenarios/transactions/order-invariants.ts';
-import type { Observation } from '../../sim/index.ts';
+import type { Observation } from '../../sim/engine/index.ts';
 
 const order = { customer: 1, number: 7, product: 2, quantity: 3 };
 const names = ['inventory', 'payments', 'orders', 'notifications'] as const;

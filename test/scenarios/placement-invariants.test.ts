@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { movesOnlyWhereNeeded, placementChecks } from '../../scenarios/placement/invariants.ts';
-import type { Invariant, Subject } from '../../sim/index.ts';
+import type { Invariant, Subject } from '../../sim/engine/index.ts';
 import { alwaysNamed } from '../check/watched.ts';
 
 /** What all violations are about. */

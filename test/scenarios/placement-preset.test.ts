@@ -1,7 +1,7 @@
 /** Two views of one ring: a key has two owners, unless the new one asks the old one first. */
 
 import { expect, test } from 'vitest';
-import { shortForm } from '../../sim/scenario/machines/spec.ts';
+import { shortForm } from '../../sim/engine/scenario/machines/spec.ts';
 import { loadedNamed, recorded } from '../determinism/runs.ts';
 
 const loaded = await loadedNamed('presets/outdated-ring');

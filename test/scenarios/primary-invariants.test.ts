@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { replicatedLogChecks } from '../../scenarios/general/log-invariants.ts';
 import { primaryChecks } from '../../scenarios/replication/primary-invariants.ts';
-import type { Observation } from '../../sim/index.ts';
+import type { Observation } from '../../sim/engine/index.ts';
 
 const checks = [...replicatedLogChecks, ...primaryChecks];
 

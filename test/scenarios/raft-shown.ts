@@ -6,7 +6,7 @@ import { Progress } from '../../protocols/raft/progress.ts';
 import { Statistics } from '../../protocols/raft/status.ts';
 import { replicatedLogChecks } from '../../scenarios/general/log-invariants.ts';
 import { raftChecks } from '../../scenarios/raft/invariants.ts';
-import type { Check, Observation, Violation } from '../../sim/index.ts';
+import type { Check, Observation, Violation } from '../../sim/engine/index.ts';
 
 type Invariant = Extract<Check, { kind: 'always' }>;
 

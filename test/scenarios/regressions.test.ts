@@ -4,11 +4,11 @@ import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
 import type { AnyProgram, Host } from '../../protocols/host.ts';
 import { catalogue } from '../../scenarios/catalogue.ts';
-import { makePump } from '../../sim/guards/pump.ts';
-import { type Protocol, simulate } from '../../sim/index.ts';
-import { type Loaded, loadScenario } from '../../sim/load/load.ts';
-import { findScenarios } from '../../sim/load/scenario-files.ts';
-import { systemName } from '../../sim/scenario/machines/spec.ts';
+import { type Protocol, simulate } from '../../sim/engine/index.ts';
+import { systemName } from '../../sim/engine/scenario/machines/spec.ts';
+import { makePump } from '../../sim/sandbox/guards/pump.ts';
+import { type Loaded, loadScenario } from '../../sim/sweep/load/load.ts';
+import { findScenarios } from '../../sim/sweep/load/scenario-files.ts';
 import { logged } from '../determinism/runs.ts';
 
 const folder = fileURLToPath(new URL('../../scenarios/regressions', import.meta.url));

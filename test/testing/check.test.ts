@@ -7,15 +7,15 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { reasonText } from '../../reports/index.ts';
 import { violationText } from '../../reports/terminal/counterexample.ts';
 import { failed, kv } from '../../sim/check/index.ts';
-import { readFailure } from '../../sim/findings/failure-file.ts';
-import { historyOf } from '../../sim/index.ts';
+import { historyOf } from '../../sim/engine/index.ts';
+import { readFailure } from '../../sim/sweep/findings/failure-file.ts';
 import { assertHolds, check, SimulationError } from '../../sim/testing/check.ts';
 import { testCommand } from '../../sim/testing/commands.ts';
 import { ScenarioError, type ScenarioValue } from '../../sim/testing/input.ts';
 import type { CheckResult } from '../../sim/testing/run-test.ts';
 import { releaseTest } from '../release.ts';
 import '../../sim/testing/vitest.ts';
-import { checkOf } from '../run/fixture.ts';
+import { checkOf } from '../engine/run/fixture.ts';
 import { forgetfulPair } from './forgetful.ts';
 
 const put = (client: string, at: string, value: number) => ({ client, at, f: 'put', key: 'x', value });

@@ -2,10 +2,10 @@
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { assertBody, type CollideOptions, collide } from '../../sim/main.ts';
-import { interleavings } from '../../sim/races/targeted.ts';
-import { scheduleOf } from '../../sim/run/drivers/test-body/test-requests.ts';
-import { projectOf } from '../process/projects.ts';
-import { hasServers } from '../services/servers.ts';
+import { scheduleOf } from '../../sim/sweep/test-body/test-requests.ts';
+import { interleavings } from '../../sim/web/races/targeted.ts';
+import { hasServers } from '../programs/databases/servers.ts';
+import { projectOf } from '../programs/process/projects.ts';
 
 const api = `
   import * as fs from 'node:fs/promises';

@@ -8,8 +8,8 @@ import type { Protocol } from '../../protocols/protocol.ts';
 import { raft } from '../../protocols/raft/index.ts';
 import { catalogue } from '../../scenarios/catalogue.ts';
 import { starterProtocol } from '../../sim/cli/init/starter.ts';
-import { readScenario, type Workload } from '../../sim/index.ts';
-import { loadModule } from '../../sim/modules/modules.ts';
+import { readScenario, type Workload } from '../../sim/engine/index.ts';
+import { loadModule } from '../../sim/sandbox/modules/modules.ts';
 import type { SimulationError } from '../../sim/testing/check.ts';
 import {
   type FaultLine,

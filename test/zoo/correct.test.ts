@@ -1,7 +1,7 @@
 /** Correct protocols pass, in runs that do enough to prove something. */
 import { describe, expect, test } from 'vitest';
-import { isOpen } from '../../sim/scenario/open.ts';
-import { seedsOf } from '../../sim/search/seeds.ts';
+import { isOpen } from '../../sim/engine/scenario/open.ts';
+import { seedsOf } from '../../sim/engine/search/seeds.ts';
 import { correctToRun, isLong, seedsOf as seedCount, sweepOver } from './zoo.ts';
 
 const seeds = seedCount(2000, 1);

@@ -1,9 +1,9 @@
 /** For every kind of fault, some protocol fails with it and passes without it. */
 
 import { describe, expect, test } from 'vitest';
-import { faultKinds, type Scenario } from '../../sim/index.ts';
-import { loadFromValue } from '../../sim/load/load.ts';
-import { withoutOpenSettings } from '../../sim/scenario/open.ts';
+import { faultKinds, type Scenario } from '../../sim/engine/index.ts';
+import { withoutOpenSettings } from '../../sim/engine/scenario/open.ts';
+import { loadFromValue } from '../../sim/sweep/load/load.ts';
 import { pinnedRun } from './pins.ts';
 import { judged, loadedIn, seedsOf, seedsTo, sweepOver } from './zoo.ts';
 

@@ -1,8 +1,8 @@
 /** The bug of every known-bad protocol is found, by the expected check. */
 
 import { describe, expect, test } from 'vitest';
-import { buildCounterexample } from '../../sim/index.ts';
-import { systemName } from '../../sim/scenario/machines/spec.ts';
+import { buildCounterexample } from '../../sim/engine/index.ts';
+import { systemName } from '../../sim/engine/scenario/machines/spec.ts';
 import { pinnedRun } from './pins.ts';
 import { judged, knownBad, knownBadToFind, seedsOf, seedsTo, sweepOver } from './zoo.ts';
 

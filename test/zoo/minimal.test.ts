@@ -1,11 +1,11 @@
 /** A scenario needs only a protocol and a workload: the defaults ask of each protocol what it can deliver. */
 import { expect, test } from 'vitest';
 import { catalogue, families } from '../../scenarios/catalogue.ts';
-import { makePump } from '../../sim/guards/pump.ts';
-import { type Outcome, parseScenario, type Scenario, simulate } from '../../sim/index.ts';
-import { Choices } from '../../sim/kernel/choices.ts';
-import { drawSettings } from '../../sim/run/settings/draw.ts';
-import { isOpen } from '../../sim/scenario/open.ts';
+import { type Outcome, parseScenario, type Scenario, simulate } from '../../sim/engine/index.ts';
+import { Choices } from '../../sim/engine/kernel/choices.ts';
+import { drawSettings } from '../../sim/engine/run/settings/draw.ts';
+import { isOpen } from '../../sim/engine/scenario/open.ts';
+import { makePump } from '../../sim/sandbox/guards/pump.ts';
 
 function minimal(protocol: string, more = ''): Scenario {
   const text = `schema: 1\nname: minimal\nprotocol: ${protocol}\n${more}`;

@@ -1,7 +1,7 @@
 /** The known bugs outside the zoo, and what happens when a pin is stale. */
 
 import { expect, test } from 'vitest';
-import { shortForm } from '../../sim/scenario/machines/spec.ts';
+import { shortForm } from '../../sim/engine/scenario/machines/spec.ts';
 import { loadedNamed } from '../determinism/runs.ts';
 import { failingRun, pinnedRun } from './pins.ts';
 import { loadedIn } from './zoo.ts';

@@ -3,10 +3,10 @@
  * for the run that they need, and merely start with the pin. `npm run pins` writes what they find into the scenario files.
  */
 import { readFileSync, writeFileSync } from 'node:fs';
-import { runGuarded } from '../../sim/harness/guarded.ts';
-import type { Outcome } from '../../sim/index.ts';
-import type { Loaded } from '../../sim/load/load.ts';
-import { seedsToFailure } from '../../sim/search/seeds.ts';
+import type { Outcome } from '../../sim/engine/index.ts';
+import { seedsToFailure } from '../../sim/engine/search/seeds.ts';
+import { runGuarded } from '../../sim/sandbox/harness/guarded.ts';
+import type { Loaded } from '../../sim/sweep/load/load.ts';
 
 type Subject = Pick<Loaded, 'name' | 'file' | 'scenario' | 'catalogue'>;
 

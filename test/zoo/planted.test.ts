@@ -3,7 +3,7 @@
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { parse } from 'yaml';
-import { systemName } from '../../sim/scenario/machines/spec.ts';
+import { systemName } from '../../sim/engine/scenario/machines/spec.ts';
 import { root } from '../determinism/runs.ts';
 import { correct } from './zoo.ts';
 

@@ -2,8 +2,8 @@
 
 import { expect, test } from 'vitest';
 import { catalogue } from '../../scenarios/catalogue.ts';
-import { shrink, type Trial } from '../../sim/index.ts';
-import { shortForm, systemName } from '../../sim/scenario/machines/spec.ts';
+import { shrink, type Trial } from '../../sim/engine/index.ts';
+import { shortForm, systemName } from '../../sim/engine/scenario/machines/spec.ts';
 import { outcomeOf } from '../determinism/runs.ts';
 import { failingRun } from './pins.ts';
 import { correct, environment, isLong, knownBad, share } from './zoo.ts';

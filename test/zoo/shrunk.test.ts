@@ -2,11 +2,11 @@
 
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { makePump } from '../../sim/guards/pump.ts';
-import { shrink, simulate, type Trial } from '../../sim/index.ts';
-import type { Loaded } from '../../sim/load/load.ts';
-import { shortForm, systemName } from '../../sim/scenario/machines/spec.ts';
-import { toScript } from '../../sim/search/shrink/script.ts';
+import { shrink, simulate, type Trial } from '../../sim/engine/index.ts';
+import { shortForm, systemName } from '../../sim/engine/scenario/machines/spec.ts';
+import { toScript } from '../../sim/engine/search/shrink/script.ts';
+import { makePump } from '../../sim/sandbox/guards/pump.ts';
+import type { Loaded } from '../../sim/sweep/load/load.ts';
 import { loadedNamed, outcomeOf, shortened } from '../determinism/runs.ts';
 import { releaseTest, sample } from '../release.ts';
 import { failingRun } from './pins.ts';

@@ -1,6 +1,6 @@
 /** Raft under all kinds of faults, with a random selection for each seed. */
 import { expect, test } from 'vitest';
-import { faultKinds } from '../../sim/index.ts';
+import { faultKinds } from '../../sim/engine/index.ts';
 import { loadedNamed } from '../determinism/runs.ts';
 import { seedsOf, seedsTo, sweepOver } from './zoo.ts';
 

@@ -8,19 +8,20 @@ import { cp, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import type { AtomicFile } from '../../protocols/atomic-file.ts';
+import type { AtomicFile } from '../../protocols/building-blocks/atomic-file.ts';
+import type { Journal } from '../../protocols/building-blocks/journal.ts';
 import type { Host } from '../../protocols/host.ts';
-import type { Journal } from '../../protocols/journal.ts';
 import type { Protocol } from '../../protocols/protocol.ts';
 import { catalogue } from '../../scenarios/catalogue.ts';
-import { makePump } from '../../sim/guards/pump.ts';
-import { Choices, simulate, World } from '../../sim/index.ts';
-import { loadModule } from '../../sim/modules/modules.ts';
-import { systemName } from '../../sim/scenario/machines/spec.ts';
+import { Choices, simulate, World } from '../../sim/engine/index.ts';
+import { systemName } from '../../sim/engine/scenario/machines/spec.ts';
+import { makePump } from '../../sim/sandbox/guards/pump.ts';
+import { loadModule } from '../../sim/sandbox/modules/modules.ts';
 import { spec } from '../contract/simulated.ts';
 import { root } from '../determinism/runs.ts';
 import { correct, seedsTo } from './zoo.ts';
 
+const blocks = 'building-blocks';
 type File = 'journal.ts' | 'atomic-file.ts';
 
 interface SyncLine {
@@ -44,7 +45,7 @@ const needed: Readonly<Record<string, string>> = {
 const neededAfterDeath = ['Journal.open: sync', 'Journal.open: syncNames', 'AtomicFile.read: syncNames'];
 /**
  * Matters on disks that keep later writes and lose earlier ones, and for journals that are rewritten. Tested by
- * `test/protocols/journal.test.ts` and `test/protocols/compacted-journal.test.ts`.
+ * `test/protocols/building-blocks/journal.test.ts` and `test/protocols/building-blocks/compacted-journal.test.ts`.
  */
 const neededElsewhere = ['Journal.#cut: sync', 'Journal.rename: syncNames'];
 
@@ -92,13 +93,13 @@ describe('data that a process found after a crash survives a power failure', () 
   };
 
   test.each(['journal.ts', 'atomic-file.ts'] as const)('%s as it ships', async (file) => {
-    const { exports } = await loadModule(join(root, 'protocols', file));
+    const { exports } = await loadModule(join(root, 'protocols', blocks, file));
     for (const seed of seedsTo(200)) expect(await livesOf(seed, exports, life[file])).not.toBe('forgot');
   });
 
   test.each(neededAfterDeath)('not without %s', async (name) => {
     const { file } = syncLines.find((line) => line.name === name)!;
-    const module = await protocolsWithout(name, file);
+    const module = await protocolsWithout(name, join(blocks, file));
     const ends: unknown[] = [];
     for (const seed of seedsTo(200)) ends.push(await livesOf(seed, module, life[file]));
     expect(ends).toContain('forgot');
@@ -139,7 +140,7 @@ async function protocolsWithout(name: string, path: string): Promise<Readonly<Re
   const { file, at } = syncLines.find((line) => line.name === name)!;
   const copy = await mkdtemp(join(folder, 'protocols-'));
   await cp(join(root, 'protocols'), copy, { recursive: true });
-  await writeFile(join(copy, file), linesOf(file).toSpliced(at, 1).join('\n'));
+  await writeFile(join(copy, blocks, file), linesOf(file).toSpliced(at, 1).join('\n'));
   return (await loadModule(join(copy, path))).exports;
 }
 
@@ -156,5 +157,5 @@ function syncLinesOf(file: File): SyncLine[] {
 }
 
 function linesOf(file: File): string[] {
-  return readFileSync(join(root, 'protocols', file), 'utf8').split('\n');
+  return readFileSync(join(root, 'protocols', blocks, file), 'utf8').split('\n');
 }

@@ -1,10 +1,10 @@
 /** The scenarios of known-bad protocols and of correct ones, and sweeps over them. */
 import { readdirSync } from 'node:fs';
-import { makePump } from '../../sim/guards/pump.ts';
-import { judgeSweep, type Outcome, type Sweep, simulate } from '../../sim/index.ts';
-import type { Loaded } from '../../sim/load/load.ts';
-import { sweep } from '../../sim/runner/sweep.ts';
-import { WorkerPool } from '../../sim/runner/worker-pool.ts';
+import { judgeSweep, type Outcome, type Sweep, simulate } from '../../sim/engine/index.ts';
+import { makePump } from '../../sim/sandbox/guards/pump.ts';
+import type { Loaded } from '../../sim/sweep/load/load.ts';
+import { sweep } from '../../sim/sweep/runner/sweep.ts';
+import { WorkerPool } from '../../sim/sweep/runner/worker-pool.ts';
 import { loadedNamed, root } from '../determinism/runs.ts';
 import { isRelease } from '../release.ts';
 

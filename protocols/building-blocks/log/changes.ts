@@ -1,5 +1,5 @@
 /** How a leader changes the members of its cluster, one server at a time (Ongaro's thesis, §4.1 and §4.2.1). */
-import type { Clock, HostId } from '../host.ts';
+import type { Clock, HostId } from '../../host.ts';
 import { count, object, oneOf, text } from '../shape.ts';
 import { CatchUp, type CatchUpStatus } from './catch-up.ts';
 import { type Change, changed, type mayChange } from './configuration.ts';

@@ -1,6 +1,6 @@
 /** The client's half of exactly-once execution (Ongaro & Ousterhout, §8; thesis §6.3): sessions, and retries within them. */
-import type { KvClient, Value } from '../clients.ts';
-import { isTimedOut, Refused, TimedOut } from '../host.ts';
+import type { KvClient, Value } from '../../clients.ts';
+import { isTimedOut, Refused, TimedOut } from '../../host.ts';
 import type { Operation, Result } from './entry.ts';
 import type { KvOperation } from './kv.ts';
 import type { Unknown } from './requests.ts';

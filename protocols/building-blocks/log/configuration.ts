@@ -1,5 +1,5 @@
 /** Cluster membership, which changes by one server at a time (thesis §4). */
-import type { HostId } from '../host.ts';
+import type { HostId } from '../../host.ts';
 import { majority, reachedByMajority } from '../quorum.ts';
 import type { Configuration, Members } from './entry.ts';
 import type { Replica } from './replica.ts';

@@ -1,5 +1,5 @@
 /** The contents of a replicated log: plain data that never changes. */
-import type { HostId, Message } from '../host.ts';
+import type { HostId, Message } from '../../host.ts';
 
 /** An operation of the state machine, its result, and a query. The log does not look inside them. */
 export type Operation = Message;

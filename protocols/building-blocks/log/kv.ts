@@ -1,7 +1,7 @@
 /** A map from keys to values, as a state machine. */
-import type { Value } from '../clients.ts';
+import type { Value } from '../../clients.ts';
+import type { Message } from '../../host.ts';
 import { hashText, withMember, withoutMember } from '../hash.ts';
-import type { Message } from '../host.ts';
 import { object, scalar, text, variants } from '../shape.ts';
 import { createService, type Service, type StateMachine } from './state.ts';
 

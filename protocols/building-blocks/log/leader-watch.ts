@@ -1,9 +1,9 @@
 /** How clients learn of a new leader (or primary) without a failed request. */
 
+import { clientKind } from '../../clients.ts';
+import type { Clock, Host, HostId } from '../../host.ts';
 import { inBackground } from '../background.ts';
 import { answerOf, retryPauseMs } from '../calls.ts';
-import { clientKind } from '../clients.ts';
-import type { Clock, Host, HostId } from '../host.ts';
 import { count, object } from '../shape.ts';
 import type { LeaderRoute, RouteOptions } from './route.ts';
 

@@ -1,7 +1,7 @@
 /** Clients of a replicated map that choose the consistency of each operation. */
-import type { Value } from '../clients.ts';
+import type { Value } from '../../clients.ts';
+import { type Host, type HostId, type Message, Refused } from '../../host.ts';
 import { type Consistency, type LeveledClient, offeredLevel, type VersionedClient } from '../consistency.ts';
-import { type Host, type HostId, type Message, Refused } from '../host.ts';
 import { createKvClient, LogClient, type LogWire } from './client.ts';
 import type { KvOperation } from './kv.ts';
 import { followLeaders, type LeaderClient, type LeaderWatchWire } from './leader-watch.ts';

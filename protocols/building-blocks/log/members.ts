@@ -1,6 +1,6 @@
 /** Adds and removes servers of a running cluster (thesis §4). */
-import type { LearnersClient, MembersClient } from '../clients.ts';
-import { type Host, type HostId, isRefused, TimedOut } from '../host.ts';
+import type { LearnersClient, MembersClient } from '../../clients.ts';
+import { type Host, type HostId, isRefused, TimedOut } from '../../host.ts';
 import type { ChangeWire } from './changes.ts';
 import type { Change } from './configuration.ts';
 import { LeaderRoute, type RouteOptions } from './route.ts';

@@ -1,5 +1,5 @@
 /** Options that all protocols with a replicated log have in common. */
-import { duration, integer, type OptionsOf, type OptionTable } from '../options.ts';
+import { duration, integer, type OptionsOf, type OptionTable } from '../../options.ts';
 
 export const logOptions = {
   sessionsMax: integer(

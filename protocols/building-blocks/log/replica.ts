@@ -1,6 +1,7 @@
 /** One copy of a replicated log, in memory and on disk, with the state that follows from it. */
+
+import { type Disk, type HostId, Refused } from '../../host.ts';
 import { CompactedJournal } from '../compacted-journal.ts';
-import { type Disk, type HostId, Refused } from '../host.ts';
 import { type Configuration, decodeEntry, type Entry, encodeEntry } from './entry.ts';
 import { Log } from './log.ts';
 import type { LogOptions } from './options.ts';

@@ -12,7 +12,7 @@ import {
   type RequestOf,
   TimedOut,
   type Wire,
-} from '../host.ts';
+} from '../../host.ts';
 import type { LogOptions } from './options.ts';
 
 /** Part of every client request. */

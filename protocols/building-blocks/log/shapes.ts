@@ -1,5 +1,5 @@
 /** The shapes of messages that all protocols with a replicated log share. */
-import type { Message } from '../host.ts';
+import type { Message } from '../../host.ts';
 import {
   anything,
   count,

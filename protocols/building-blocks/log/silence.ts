@@ -1,5 +1,5 @@
 /** Timeouts of followers that wait for a leader. */
-import type { Clock, Sketch } from '../host.ts';
+import type { Clock, Sketch } from '../../host.ts';
 
 export type Countdown = () => NonNullable<Sketch['timer']>;
 

@@ -1,5 +1,5 @@
 /** What pages draw of a replica: the end of its log, and its values if it stores any. */
-import type { Message, Sketch } from '../host.ts';
+import type { Message, Sketch } from '../../host.ts';
 import type { Command } from './entry.ts';
 import { KeyValues, type KvOperation } from './kv.ts';
 import type { Replica } from './replica.ts';

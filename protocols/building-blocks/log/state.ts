@@ -1,6 +1,7 @@
 /** What a replicated log drives: a state machine of any kind, and what the log itself needs to remember. */
+
+import { type HostId, isRefused, type Message } from '../../host.ts';
 import { hashText, withMember } from '../hash.ts';
-import { type HostId, isRefused, type Message } from '../host.ts';
 import { anything, object, type Shape } from '../shape.ts';
 import {
   type Command,

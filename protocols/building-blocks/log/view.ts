@@ -1,5 +1,5 @@
 /** What invariants, reports and operators may see of a replica. */
-import type { Sketch } from '../host.ts';
+import type { Sketch } from '../../host.ts';
 import type { Log } from './log.ts';
 import type { Replica } from './replica.ts';
 import { sketchOf } from './sketch.ts';

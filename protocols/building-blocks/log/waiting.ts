@@ -1,5 +1,5 @@
 /** Queries that wait until the state machine has something to answer, so that clients need not ask again and again. */
-import type { Clock } from '../host.ts';
+import type { Clock } from '../../host.ts';
 import type { Query } from './entry.ts';
 import type { StateMachine } from './state.ts';
 

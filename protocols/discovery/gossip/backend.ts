@@ -1,4 +1,4 @@
-import { callAnyServer, retryUntilAnswered } from '../../calls.ts';
+import { callAnyServer, retryUntilAnswered } from '../../building-blocks/calls.ts';
 import type { Host, HostId } from '../../host.ts';
 import type { Backend } from '../backend.ts';
 import type { GossipDiscoveryOptions } from '../options.ts';

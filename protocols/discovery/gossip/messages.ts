@@ -1,6 +1,17 @@
 /** The messages between servers of the registry, and those of its clients. */
+
+import {
+  count,
+  flag,
+  nothing,
+  nullable,
+  number,
+  object,
+  oneOf,
+  record,
+  text,
+} from '../../building-blocks/shape.ts';
 import type { Shapes } from '../../host.ts';
-import { count, flag, nothing, nullable, number, object, oneOf, record, text } from '../../shape.ts';
 import type { Entry, Lease } from '../backend.ts';
 
 /** When a server answered, by its own clock. Valid until the server restarts. */

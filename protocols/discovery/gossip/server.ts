@@ -2,8 +2,8 @@
  * A server of a registry without a leader. Instances renew their registrations at any server, and the servers ask each other for
  * what they know. Each machine counts a lease from before it asked, so that no delay prolongs it.
  */
-import { inBackground } from '../../background.ts';
-import { answerOf } from '../../calls.ts';
+import { inBackground } from '../../building-blocks/background.ts';
+import { answerOf } from '../../building-blocks/calls.ts';
 import { type Host, Refused } from '../../host.ts';
 import { sample } from '../../membership/probing.ts';
 import { type GossipDiscoveryOptions, isNode } from '../options.ts';

@@ -1,8 +1,9 @@
 /** Ships orders. An event that is repeated has no further effect. */
+
+import { Journal } from '../../building-blocks/journal.ts';
+import { decodeJson, encodeJson } from '../../building-blocks/json.ts';
+import { recovering } from '../../building-blocks/recovering.ts';
 import type { Host } from '../../host.ts';
-import { Journal } from '../../journal.ts';
-import { decodeJson, encodeJson } from '../../json.ts';
-import { recovering } from '../../recovering.ts';
 import { type Shipment, type ShippingWire, shippingShapes } from './messages.ts';
 import type { ShippingRules } from './rules.ts';
 

@@ -1,5 +1,5 @@
 /** Orders that are shipped: one service reacts to the events of another. */
-import { retryUntilAnswered } from '../../calls.ts';
+import { retryUntilAnswered } from '../../building-blocks/calls.ts';
 import { clientKind } from '../../clients.ts';
 import type { Host, HostId } from '../../host.ts';
 import { duration, integer, type OptionsOf, type OptionTable } from '../../options.ts';

@@ -1,4 +1,4 @@
-import { count, flag, nothing, object, text } from '../../shape.ts';
+import { count, flag, nothing, object, text } from '../../building-blocks/shape.ts';
 
 /** An order in the `shipping` protocol. Its id serves as an idempotency key. */
 export type Order = {

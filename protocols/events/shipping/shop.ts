@@ -1,8 +1,9 @@
 /** Stores orders, and announces each by an event. */
+
+import { Journal } from '../../building-blocks/journal.ts';
+import { decodeJson, encodeJson } from '../../building-blocks/json.ts';
+import { recovering } from '../../building-blocks/recovering.ts';
 import type { Host } from '../../host.ts';
-import { Journal } from '../../journal.ts';
-import { decodeJson, encodeJson } from '../../json.ts';
-import { recovering } from '../../recovering.ts';
 import type { EventClient } from '../client.ts';
 import { Outbox } from '../outbox.ts';
 import { type Order, type ShippingWire, shippingShapes } from './messages.ts';

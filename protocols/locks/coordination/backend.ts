@@ -1,4 +1,4 @@
-import { answerOf } from '../../calls.ts';
+import { answerOf } from '../../building-blocks/calls.ts';
 import type { Coordination } from '../../coordination/client.ts';
 import type { Action, Item } from '../../coordination/messages.ts';
 import { Compacted } from '../../coordination/watch.ts';

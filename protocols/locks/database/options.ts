@@ -1,4 +1,4 @@
-import { retryOptions } from '../../calls.ts';
+import { retryOptions } from '../../building-blocks/calls.ts';
 import { duration, integer, type OptionsOf, type OptionTable } from '../../options.ts';
 
 export const databaseOptions = {

@@ -1,4 +1,4 @@
-import { answerOf, retryPauseMs } from '../../calls.ts';
+import { answerOf, retryPauseMs } from '../../building-blocks/calls.ts';
 import { type Host, type HostId, isRefused, Refused } from '../../host.ts';
 import type { Protocol } from '../../protocol.ts';
 import type { BankClient } from '../../transactions/bank/client.ts';

@@ -1,7 +1,7 @@
 /** A database on one server. Transactions lock rows with `SELECT … FOR UPDATE`, and keep them until they end. */
-import { DurableValue, writeJson } from '../../durable-value.ts';
+import { DurableValue, writeJson } from '../../building-blocks/durable-value.ts';
+import { nothing, number, object, record, text } from '../../building-blocks/shape.ts';
 import { type Host, Refused } from '../../host.ts';
-import { nothing, number, object, record, text } from '../../shape.ts';
 import type { DatabaseOptions } from './options.ts';
 import { type DeadlockRules, RowLocks } from './row-locks.ts';
 

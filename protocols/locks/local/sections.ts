@@ -2,8 +2,9 @@
  * A machine whose tasks share counters and update them in critical sections. Each update reads first and writes later,
  * so that every other task can run in between.
  */
+
+import { integer, list, object, text } from '../../building-blocks/shape.ts';
 import { type Host, type HostId, isCallError, TimedOut } from '../../host.ts';
-import { integer, list, object, text } from '../../shape.ts';
 import type { LockClient, SectionClient } from '../lock.ts';
 import type { LocalOptions } from '../options.ts';
 import type { LockRules } from '../rules.ts';

@@ -1,4 +1,4 @@
-import { answerOf } from '../../calls.ts';
+import { answerOf } from '../../building-blocks/calls.ts';
 import type { Host, HostId } from '../../host.ts';
 import { RaftClient, type RaftOptions, type RaftWire } from '../../raft/index.ts';
 import type { Backend } from '../backend.ts';

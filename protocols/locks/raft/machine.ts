@@ -5,10 +5,10 @@
  * increases, like the sequencers of Chubby (Burrows, OSDI 2006, §2.4).
  */
 
-import { hashText } from '../../hash.ts';
+import { hashText } from '../../building-blocks/hash.ts';
+import { object, text, variants } from '../../building-blocks/shape.ts';
 import type { Message } from '../../host.ts';
 import type { MachineTime, StateMachine } from '../../raft/index.ts';
-import { object, text, variants } from '../../shape.ts';
 import { type AcquireRequest, lockRequests, type OwnedKey, type RenewRequest } from '../messages.ts';
 import type { LockRules } from '../rules.ts';
 import { LockTable, type TableState } from '../table.ts';

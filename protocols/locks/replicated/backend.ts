@@ -1,4 +1,4 @@
-import { answerOf } from '../../calls.ts';
+import { answerOf } from '../../building-blocks/calls.ts';
 import {
   type Host,
   type HostId,

@@ -1,5 +1,5 @@
 /** The decisions of replication and failover. */
-import { majority, type QuorumSizes } from '../../quorum.ts';
+import { majority, type QuorumSizes } from '../../building-blocks/quorum.ts';
 
 /** A position in the history of changes. Each epoch has one primary, which puts its changes in order. */
 export type Position = {

@@ -1,6 +1,16 @@
 /** Messages between the replicated servers, their sentinel, and clients. */
+
+import {
+  count,
+  list,
+  nothing,
+  nullable,
+  number,
+  object,
+  text,
+  variants,
+} from '../../building-blocks/shape.ts';
 import type { ReplyOf, RequestOf, Shapes } from '../../host.ts';
-import { count, list, nothing, nullable, number, object, text, variants } from '../../shape.ts';
 import { type LockRequests, type LockWire, lockRequests } from '../messages.ts';
 import type { TableState } from '../table.ts';
 import type { Position } from './failover.ts';

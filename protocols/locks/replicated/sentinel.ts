@@ -5,10 +5,10 @@
  * down.
  */
 
-import { AtomicFile } from '../../atomic-file.ts';
-import { answerOf } from '../../calls.ts';
+import { AtomicFile } from '../../building-blocks/atomic-file.ts';
+import { answerOf } from '../../building-blocks/calls.ts';
+import { decodeJson, encodeJson } from '../../building-blocks/json.ts';
 import type { Host, HostId } from '../../host.ts';
-import { decodeJson, encodeJson } from '../../json.ts';
 import { isNode, isSentinel, type ReplicatedOptions } from '../options.ts';
 import { nextPrimary } from './failover.ts';
 import type { ReplicatedWire, Status } from './messages.ts';

@@ -3,12 +3,12 @@
  * small because few keys are locked at a time.
  */
 
-import { AtomicFile } from '../../atomic-file.ts';
-import { inBackground } from '../../background.ts';
-import { answerOf } from '../../calls.ts';
+import { AtomicFile } from '../../building-blocks/atomic-file.ts';
+import { inBackground } from '../../building-blocks/background.ts';
+import { answerOf } from '../../building-blocks/calls.ts';
+import { decodeJson, encodeJson } from '../../building-blocks/json.ts';
+import { majority, type QuorumSizes } from '../../building-blocks/quorum.ts';
 import { type Host, type HostId, isRefused, Refused, type ReplyOf, TimedOut } from '../../host.ts';
-import { decodeJson, encodeJson } from '../../json.ts';
-import { majority, type QuorumSizes } from '../../quorum.ts';
 import { coalesced } from '../coalesced.ts';
 import type { LockRequests } from '../messages.ts';
 import { isNode, type ReplicatedOptions } from '../options.ts';

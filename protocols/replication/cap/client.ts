@@ -1,10 +1,10 @@
-import { inBackground } from '../../background.ts';
-import { answerOf } from '../../calls.ts';
+import { inBackground } from '../../building-blocks/background.ts';
+import { answerOf } from '../../building-blocks/calls.ts';
+import type { Version, VersionedClient, VersionedRead } from '../../building-blocks/consistency.ts';
+import type { LeaderClient } from '../../building-blocks/log/leader-watch.ts';
+import { reportsOf, type ServerReport, type StatusClient } from '../../building-blocks/status.ts';
 import { clientKind, type MembersClient, type Value } from '../../clients.ts';
-import type { Version, VersionedClient, VersionedRead } from '../../consistency.ts';
 import { type Host, type HostId, Refused, TimedOut } from '../../host.ts';
-import type { LeaderClient } from '../../log/leader-watch.ts';
-import { reportsOf, type ServerReport, type StatusClient } from '../../status.ts';
 import type { SiblingsClient } from '../leaderless/client.ts';
 import type { ObjectsClient } from '../multi-primary/client.ts';
 import type { CapView, CapWire, Mode } from './messages.ts';

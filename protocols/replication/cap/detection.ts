@@ -1,6 +1,6 @@
 /** How a server finds out which other servers are reachable. */
-import { inBackground } from '../../background.ts';
-import { answerOf } from '../../calls.ts';
+import { inBackground } from '../../building-blocks/background.ts';
+import { answerOf } from '../../building-blocks/calls.ts';
 import type { Host, HostId } from '../../host.ts';
 import { swim } from '../../membership/index.ts';
 import type { SwimWire } from '../../membership/member.ts';

@@ -1,6 +1,6 @@
-import { inBackground } from '../../background.ts';
+import { inBackground } from '../../building-blocks/background.ts';
+import { nothing } from '../../building-blocks/shape.ts';
 import { type Host, type HostId, type Program, Refused } from '../../host.ts';
-import { nothing } from '../../shape.ts';
 import { createDetector, type Detector } from './detection.ts';
 import type { CapView, CapWire, Mode } from './messages.ts';
 import type { CapOptions } from './options.ts';

@@ -1,13 +1,13 @@
 /** The stores behind the strategies. */
-import { answerOf, type RetryOptions } from '../../calls.ts';
+import { answerOf, type RetryOptions } from '../../building-blocks/calls.ts';
+import type { VersionedClient, VersionedRead } from '../../building-blocks/consistency.ts';
+import type { LeaderClient } from '../../building-blocks/log/leader-watch.ts';
+import { majority } from '../../building-blocks/quorum.ts';
+import type { ServerReport, StatusClient, StatusWire } from '../../building-blocks/status.ts';
 import type { MembersClient } from '../../clients.ts';
-import type { VersionedClient, VersionedRead } from '../../consistency.ts';
 import type { AnyProgram, Host, HostId } from '../../host.ts';
-import type { LeaderClient } from '../../log/leader-watch.ts';
 import { defaultsOf } from '../../options.ts';
-import { majority } from '../../quorum.ts';
 import { raft } from '../../raft/index.ts';
-import type { ServerReport, StatusClient, StatusWire } from '../../status.ts';
 import type { SiblingsClient } from '../leaderless/client.ts';
 import type { ObjectsClient } from '../multi-primary/client.ts';
 import { multiPrimary } from '../multi-primary/index.ts';

@@ -3,9 +3,10 @@
  * semilattice with `merge` as its join (Shapiro et al., *Conflict-free Replicated Data Types*, SSS 2011). Replicas
  * that have merged the same versions, in any order and any number of times, therefore have the same state.
  */
+
+import type { Shape } from '../../building-blocks/shape.ts';
 import type { Value } from '../../clients.ts';
 import type { HostId } from '../../host.ts';
-import type { Shape } from '../../shape.ts';
 
 /** Identifies one write. Stamps of a key are ordered by time, then by writer, then by count. */
 export interface Stamp {

@@ -5,8 +5,9 @@
  * server coordinates them. The merge is that of the multi-value register in Almeida, Shoker & Baquero, *Delta State
  * Replicated Data Types* (JPDC 2018, §7.3).
  */
+
+import { count, list, object, record, type Shape, scalar, text } from '../../building-blocks/shape.ts';
 import type { Value } from '../../clients.ts';
-import { count, list, object, record, type Shape, scalar, text } from '../../shape.ts';
 import { hasAll, hasSeen, joined, withSeen } from './context.ts';
 import type { Context, Resolution, Seen, Sibling, SiblingsState } from './resolution.ts';
 

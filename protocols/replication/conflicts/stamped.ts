@@ -1,5 +1,5 @@
 /** Resolutions that keep a single version and choose it by its stamp. */
-import { count, number, object, type Shape, scalar, text } from '../../shape.ts';
+import { count, number, object, type Shape, scalar, text } from '../../building-blocks/shape.ts';
 import { compareStamps, type Resolution, type Seen, type Stamp, type StampedState } from './resolution.ts';
 
 const stamp = object({ time: number, writer: text, count });

@@ -1,6 +1,6 @@
 /** Replica synchronization (*Dynamo*, §4.7): replicas compare the hash trees of the ranges that they share. */
-import { answerOf } from '../../calls.ts';
-import { hashText } from '../../hash.ts';
+import { answerOf } from '../../building-blocks/calls.ts';
+import { hashText } from '../../building-blocks/hash.ts';
 import { type HostId, TimedOut } from '../../host.ts';
 import type { State } from '../conflicts/resolution.ts';
 import { repeat, type ServerContext, storeHere } from './context.ts';

@@ -1,12 +1,12 @@
-import { callAnyServer } from '../../calls.ts';
-import { clientKind, type Value } from '../../clients.ts';
+import { callAnyServer } from '../../building-blocks/calls.ts';
 import {
   type OperationOptions,
   offeredLevel,
   type Version,
   type VersionedClient,
   type VersionedRead,
-} from '../../consistency.ts';
+} from '../../building-blocks/consistency.ts';
+import { clientKind, type Value } from '../../clients.ts';
 import { type Host, type HostId, isTimedOut, Refused, type ReplyOf, type RequestOf } from '../../host.ts';
 import { nothingSeen } from '../conflicts/context.ts';
 import type { Context, Found, Resolution, Seen } from '../conflicts/resolution.ts';

@@ -1,7 +1,7 @@
 /** The members of a leaderless store, and which of them store what. Plain data, the same on every server. */
-import { hashText } from '../../hash.ts';
+import { hashText } from '../../building-blocks/hash.ts';
+import type { Change } from '../../building-blocks/log/configuration.ts';
 import type { HostId } from '../../host.ts';
-import type { Change } from '../../log/configuration.ts';
 
 export interface Configuration {
   /** Counts the changes. */

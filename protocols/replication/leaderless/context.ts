@@ -1,4 +1,4 @@
-import { inBackground } from '../../background.ts';
+import { inBackground } from '../../building-blocks/background.ts';
 import { type Host, type HostId, Refused, type ReplyOf, type RequestOf } from '../../host.ts';
 import type { Resolution, State } from '../conflicts/resolution.ts';
 import type { LeaderlessWire, PeerWire } from './messages.ts';

@@ -1,5 +1,5 @@
-import { inBackground } from '../../background.ts';
-import { answerOf } from '../../calls.ts';
+import { inBackground } from '../../building-blocks/background.ts';
+import { answerOf } from '../../building-blocks/calls.ts';
 import { type HostId, isCallError, Refused, TimedOut } from '../../host.ts';
 import { nothingSeen } from '../conflicts/context.ts';
 import {

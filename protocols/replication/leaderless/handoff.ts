@@ -1,4 +1,4 @@
-import { answerOf } from '../../calls.ts';
+import { answerOf } from '../../building-blocks/calls.ts';
 import type { HostId } from '../../host.ts';
 import { repeat, type ServerContext } from './context.ts';
 

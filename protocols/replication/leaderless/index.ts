@@ -1,8 +1,8 @@
+import { membersClient } from '../../building-blocks/log/members.ts';
+import { statusOf } from '../../building-blocks/status.ts';
 import type { Host, HostId } from '../../host.ts';
-import { membersClient } from '../../log/members.ts';
 import { settled } from '../../options.ts';
 import type { Protocol } from '../../protocol.ts';
-import { statusOf } from '../../status.ts';
 import type { Resolution } from '../conflicts/resolution.ts';
 import { siblingsBy } from '../conflicts/siblings.ts';
 import { firstWriteWins, lastWriteWins } from '../conflicts/stamped.ts';

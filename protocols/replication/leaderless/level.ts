@@ -1,5 +1,5 @@
 /** Consistency levels, as in Cassandra: how many replicas must answer. */
-import { majority } from '../../quorum.ts';
+import { majority } from '../../building-blocks/quorum.ts';
 
 const counts = ['one', 'quorum', 'all'] as const;
 const regional = ['local-quorum', 'each-quorum'] as const;

@@ -4,11 +4,11 @@
  * Shvartsman, *Distributed Computing* 23, 2010). A server refuses requests that rely on another membership than it knows, so that no
  * operation can use the old replicas alone once the new ones have begun to read.
  */
-import { inBackground } from '../../background.ts';
-import { answerOf } from '../../calls.ts';
+import { inBackground } from '../../building-blocks/background.ts';
+import { answerOf } from '../../building-blocks/calls.ts';
+import type { ChangeReply } from '../../building-blocks/log/changes.ts';
+import { majority } from '../../building-blocks/quorum.ts';
 import { type HostId, type RequestOf, TimedOut } from '../../host.ts';
-import type { ChangeReply } from '../../log/changes.ts';
-import { majority } from '../../quorum.ts';
 import { synchronize, type Trees } from './anti-entropy.ts';
 import { keptRanges, type Membership, stageOf, storedRanges, successorOf } from './configuration.ts';
 import { demandsOf } from './consistency.ts';

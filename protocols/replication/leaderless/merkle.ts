@@ -3,7 +3,7 @@
  * and then only descend into subtrees whose hashes differ. The hash of a leaf is the sum of the hashes of its keys,
  * so that the cost of a change does not depend on their number. Inner hashes are computed on demand.
  */
-import { hashText, withMember, withoutMember } from '../../hash.ts';
+import { hashText, withMember, withoutMember } from '../../building-blocks/hash.ts';
 
 /** Children of each inner node. */
 const arity = 8;

@@ -1,6 +1,6 @@
 /** Messages between the clients and servers of a leaderless store. */
-import type { HostId, ReplyOf, RequestOf, Shapes, Wire } from '../../host.ts';
-import { type ChangeWire, changeShapes } from '../../log/changes.ts';
+
+import { type ChangeWire, changeShapes } from '../../building-blocks/log/changes.ts';
 import {
   count,
   integer,
@@ -12,8 +12,9 @@ import {
   type Shape,
   text,
   tuple,
-} from '../../shape.ts';
-import type { StatusWire } from '../../status.ts';
+} from '../../building-blocks/shape.ts';
+import type { StatusWire } from '../../building-blocks/status.ts';
+import type { HostId, ReplyOf, RequestOf, Shapes, Wire } from '../../host.ts';
 import type { Found, Resolution, Seen, Stamp, State } from '../conflicts/resolution.ts';
 import type { Configuration, Membership } from './configuration.ts';
 import { type LeaderlessLevel, offered } from './level.ts';

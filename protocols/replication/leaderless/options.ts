@@ -1,6 +1,6 @@
-import { retryOptions } from '../../calls.ts';
-import { compactionOptions } from '../../compacted-journal.ts';
-import { consistencyOption } from '../../consistency.ts';
+import { retryOptions } from '../../building-blocks/calls.ts';
+import { compactionOptions } from '../../building-blocks/compacted-journal.ts';
+import { consistencyOption } from '../../building-blocks/consistency.ts';
 import { duration, flag, integer, type OptionsOf, type OptionTable } from '../../options.ts';
 import { levels, offered } from './level.ts';
 

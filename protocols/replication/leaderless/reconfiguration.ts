@@ -2,9 +2,9 @@
  * The members of a configuration agree on the one that replaces it, by single-decree Paxos (Lamport, *Paxos Made Simple*, 2001; as in RAMBO:
  * Lynch & Shvartsman, DISC 2002). Once a majority has accepted a successor, no other one can be chosen.
  */
-import { DurableValue, writeJson } from '../../durable-value.ts';
+import { DurableValue, writeJson } from '../../building-blocks/durable-value.ts';
+import { majority } from '../../building-blocks/quorum.ts';
 import { TimedOut } from '../../host.ts';
-import { majority } from '../../quorum.ts';
 import type { Configuration } from './configuration.ts';
 import type { ServerContext } from './context.ts';
 import type { Acceptance, Ballot, Vote } from './messages.ts';

@@ -1,6 +1,7 @@
 /** Regions: groups of machines that are close to each other, and may fail together. */
+
+import { majority } from '../../building-blocks/quorum.ts';
 import type { HostId } from '../../host.ts';
-import { majority } from '../../quorum.ts';
 import { answersNeeded, type Level } from './level.ts';
 
 /** So many of these servers have to answer. */

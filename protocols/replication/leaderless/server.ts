@@ -1,6 +1,6 @@
+import type { QuorumSizes } from '../../building-blocks/quorum.ts';
+import { type Handlers, recovering } from '../../building-blocks/recovering.ts';
 import { type Host, type HostId, type Program, Refused, type RequestOf } from '../../host.ts';
-import type { QuorumSizes } from '../../quorum.ts';
-import { type Handlers, recovering } from '../../recovering.ts';
 import type { Resolution } from '../conflicts/resolution.ts';
 import { digestOf, startAntiEntropy, storeAll, Trees } from './anti-entropy.ts';
 import { demandsOf } from './consistency.ts';

@@ -1,6 +1,6 @@
-import { CompactedJournal, type LogView } from '../../compacted-journal.ts';
+import { CompactedJournal, type LogView } from '../../building-blocks/compacted-journal.ts';
+import { decodeJson, encodeJson } from '../../building-blocks/json.ts';
 import type { Disk, HostId } from '../../host.ts';
-import { decodeJson, encodeJson } from '../../json.ts';
 import { isSameState, type Resolution, type State } from '../conflicts/resolution.ts';
 import { type Membership, rangeOf } from './configuration.ts';
 

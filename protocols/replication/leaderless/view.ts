@@ -1,6 +1,6 @@
-import type { LogView } from '../../compacted-journal.ts';
+import type { LogView } from '../../building-blocks/compacted-journal.ts';
+import type { QuorumSizes } from '../../building-blocks/quorum.ts';
 import type { HostId, Sketch } from '../../host.ts';
-import type { QuorumSizes } from '../../quorum.ts';
 
 /** The state that a `leaderless` server exposes. Everything except `reported`, `rounds` and the statistics is durable. */
 export interface LeaderlessView {

@@ -1,13 +1,13 @@
-import { Attempts, retryPauseMs } from '../../calls.ts';
-import { clientKind, type Value } from '../../clients.ts';
+import { Attempts, retryPauseMs } from '../../building-blocks/calls.ts';
 import {
   type OperationOptions,
   offeredLevel,
   type Version,
   type VersionedClient,
-} from '../../consistency.ts';
+} from '../../building-blocks/consistency.ts';
+import { type StatusClient, statusOf } from '../../building-blocks/status.ts';
+import { clientKind, type Value } from '../../clients.ts';
 import { type Host, type HostId, isTimedOut, Refused, type ReplyOf, type RequestOf } from '../../host.ts';
-import { type StatusClient, statusOf } from '../../status.ts';
 import { nothingSeen } from '../conflicts/context.ts';
 import type { Context } from '../conflicts/resolution.ts';
 import type { SiblingsClient } from '../leaderless/client.ts';

@@ -1,5 +1,5 @@
-import type { LogView } from '../../compacted-journal.ts';
-import { hashText, withMember, withoutMember } from '../../hash.ts';
+import type { LogView } from '../../building-blocks/compacted-journal.ts';
+import { hashText, withMember, withoutMember } from '../../building-blocks/hash.ts';
 import type { Disk } from '../../host.ts';
 import type { Resolution, SiblingsState, State } from '../conflicts/resolution.ts';
 import { keepSiblings } from '../conflicts/siblings.ts';

@@ -2,7 +2,7 @@
  * The members of a store with several primaries. They are part of its data, so that any primary can change them, even during a partition.
  * Of a concurrent addition and removal of the same server, the addition wins.
  */
-import { callAnyServer } from '../../calls.ts';
+import { callAnyServer } from '../../building-blocks/calls.ts';
 import type { MembersClient } from '../../clients.ts';
 import { type Host, type HostId, Refused } from '../../host.ts';
 import type { MultiPrimaryWire } from './messages.ts';

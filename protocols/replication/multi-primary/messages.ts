@@ -1,7 +1,8 @@
 /** Messages between the clients and primaries of a store. */
+
+import { count, list, nothing, object, oneOf, optional, record, text } from '../../building-blocks/shape.ts';
+import type { StatusWire } from '../../building-blocks/status.ts';
 import type { HostId, Shapes } from '../../host.ts';
-import { count, list, nothing, object, oneOf, optional, record, text } from '../../shape.ts';
-import type { StatusWire } from '../../status.ts';
 import type { Context, SiblingsState, Stamp } from '../conflicts/resolution.ts';
 import { keepSiblings } from '../conflicts/siblings.ts';
 import { type Part, type PartName, type Type, types } from './parts.ts';

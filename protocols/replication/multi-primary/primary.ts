@@ -1,8 +1,8 @@
-import { inBackground } from '../../background.ts';
-import { answerOf } from '../../calls.ts';
-import type { LogView } from '../../compacted-journal.ts';
+import { inBackground } from '../../building-blocks/background.ts';
+import { answerOf } from '../../building-blocks/calls.ts';
+import type { LogView } from '../../building-blocks/compacted-journal.ts';
+import { recovering } from '../../building-blocks/recovering.ts';
 import { type Host, type HostId, type Program, Refused, type RequestOf, TimedOut } from '../../host.ts';
-import { recovering } from '../../recovering.ts';
 import { compressing } from '../compression.ts';
 import { hasAll, nothingSeen } from '../conflicts/context.ts';
 import { type SiblingsState, type Stamp, writerOf } from '../conflicts/resolution.ts';

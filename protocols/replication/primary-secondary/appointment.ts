@@ -2,9 +2,9 @@
  * An operator makes a server primary. If there is a primary, it hands over: it stops accepting writes until the other server has all
  * of them, and steps down (as in Ongaro's thesis on Raft, §3.10). Otherwise it is a failover like any other.
  */
-import { answerOf } from '../../calls.ts';
+import { answerOf } from '../../building-blocks/calls.ts';
+import { mayCampaign } from '../../building-blocks/log/configuration.ts';
 import { type HostId, Refused, TimedOut } from '../../host.ts';
-import { mayCampaign } from '../../log/configuration.ts';
 import { type CoordinatorContext, failOver } from './coordinator.ts';
 
 /** What the appointed server does, besides what it does in a failover. */

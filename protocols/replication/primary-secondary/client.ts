@@ -1,11 +1,12 @@
 /** Clients of a primary and its secondaries. */
+
+import type { VersionedClient } from '../../building-blocks/consistency.ts';
+import type { LeaderClient } from '../../building-blocks/log/leader-watch.ts';
+import { leveledClient } from '../../building-blocks/log/leveled.ts';
+import { LeaderRoute } from '../../building-blocks/log/route.ts';
+import { type StoreStatus, statusOf } from '../../building-blocks/status.ts';
 import { clientKind } from '../../clients.ts';
-import type { VersionedClient } from '../../consistency.ts';
 import type { Host, HostId } from '../../host.ts';
-import type { LeaderClient } from '../../log/leader-watch.ts';
-import { leveledClient } from '../../log/leveled.ts';
-import { LeaderRoute } from '../../log/route.ts';
-import { type StoreStatus, statusOf } from '../../status.ts';
 import type { PrimarySecondaryWire } from './messages.ts';
 import { effective, offeredTo, type PrimarySecondaryOptions, usualLevel } from './options.ts';
 import type { Rules } from './rules.ts';

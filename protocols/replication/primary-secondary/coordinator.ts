@@ -2,11 +2,11 @@
  * A failover, coordinated by the first secondary that misses the primary: it asks whether others miss the primary as well, has
  * enough of them promise a new epoch, and makes the one with the freshest log primary.
  */
-import { answerOf } from '../../calls.ts';
+import { answerOf } from '../../building-blocks/calls.ts';
+import { configurationsInForce } from '../../building-blocks/log/configuration.ts';
+import type { LogEnd } from '../../building-blocks/log/log.ts';
+import type { Replica } from '../../building-blocks/log/replica.ts';
 import type { HostId, ReplyOf } from '../../host.ts';
-import { configurationsInForce } from '../../log/configuration.ts';
-import type { LogEnd } from '../../log/log.ts';
-import type { Replica } from '../../log/replica.ts';
 import type { Members, PrimarySecondaryWire } from './messages.ts';
 import type { PrimaryContext } from './primary.ts';
 

@@ -2,8 +2,9 @@
  * Decisions of a failover: which server becomes primary (Oki & Liskov, *Viewstamped Replication*, PODC 1988; Liskov & Cowling,
  * *Viewstamped Replication Revisited*, 2012, §4.2).
  */
+
+import type { LogEnd } from '../../building-blocks/log/log.ts';
 import type { HostId } from '../../host.ts';
-import type { LogEnd } from '../../log/log.ts';
 import type { Members } from './messages.ts';
 
 /**

@@ -1,6 +1,7 @@
 /** A map on a primary and its secondaries, with automatic failover. */
+
+import { membersClient } from '../../building-blocks/log/members.ts';
 import type { Host, HostId } from '../../host.ts';
-import { membersClient } from '../../log/members.ts';
 import type { Protocol } from '../../protocol.ts';
 import { primarySecondaryClient } from './client.ts';
 import type { PrimarySecondaryWire } from './messages.ts';

@@ -1,16 +1,17 @@
 /** The messages between servers, and from clients to servers. */
+
+import { type ChangeWire, changeShapes } from '../../building-blocks/log/changes.ts';
+import type { LogWire } from '../../building-blocks/log/client.ts';
+import { keyValueShapes } from '../../building-blocks/log/kv.ts';
+import { type LeaderWatchWire, leaderWatchShapes } from '../../building-blocks/log/leader-watch.ts';
+import type { ReadReply, ReadRequest } from '../../building-blocks/log/leveled.ts';
+import type { LogEnd } from '../../building-blocks/log/log.ts';
+import type { Conflict, Stretch } from '../../building-blocks/log/replication.ts';
+import { logShapes, relayed, snapshotPart, stretch } from '../../building-blocks/log/shapes.ts';
+import type { SnapshotPart } from '../../building-blocks/log/snapshot.ts';
+import { count, nothing, object, optional, text } from '../../building-blocks/shape.ts';
+import type { StatusWire } from '../../building-blocks/status.ts';
 import type { HostId, Shapes } from '../../host.ts';
-import { type ChangeWire, changeShapes } from '../../log/changes.ts';
-import type { LogWire } from '../../log/client.ts';
-import { keyValueShapes } from '../../log/kv.ts';
-import { type LeaderWatchWire, leaderWatchShapes } from '../../log/leader-watch.ts';
-import type { ReadReply, ReadRequest } from '../../log/leveled.ts';
-import type { LogEnd } from '../../log/log.ts';
-import type { Conflict, Stretch } from '../../log/replication.ts';
-import { logShapes, relayed, snapshotPart, stretch } from '../../log/shapes.ts';
-import type { SnapshotPart } from '../../log/snapshot.ts';
-import { count, nothing, object, optional, text } from '../../shape.ts';
-import type { StatusWire } from '../../status.ts';
 import type { ServerStatus } from './statistics.ts';
 
 interface EpochRequest {

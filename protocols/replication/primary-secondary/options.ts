@@ -1,6 +1,6 @@
 /** Options of a primary and its secondaries. */
-import { type Consistency, consistencyOption } from '../../consistency.ts';
-import { logOptions } from '../../log/options.ts';
+import { type Consistency, consistencyOption } from '../../building-blocks/consistency.ts';
+import { logOptions } from '../../building-blocks/log/options.ts';
 import { duration, integer, type OptionsOf, type OptionTable, settled } from '../../options.ts';
 import { compressionOptions } from '../compression.ts';
 

@@ -1,8 +1,9 @@
 /** What a primary knows of a secondary. */
+
+import { LagMeter } from '../../building-blocks/log/lag.ts';
+import type { Log } from '../../building-blocks/log/log.ts';
+import { backUpTo } from '../../building-blocks/log/replication.ts';
 import type { HostId } from '../../host.ts';
-import { LagMeter } from '../../log/lag.ts';
-import type { Log } from '../../log/log.ts';
-import { backUpTo } from '../../log/replication.ts';
 import type { ReplicateReply, ReplicateRequest } from './messages.ts';
 
 /**

@@ -3,7 +3,7 @@
  * epoch, at least one has stored each acknowledged write (Oki & Liskov, *Viewstamped Replication*, PODC 1988; Gifford,
  * *Weighted Voting for Replicated Data*, SOSP 1979).
  */
-import { majority } from '../../quorum.ts';
+import { majority } from '../../building-blocks/quorum.ts';
 import type { PrimarySecondaryOptions } from './options.ts';
 
 export interface Quorums {

@@ -2,13 +2,13 @@
  * The decisions on which safety depends, as a value. `soundRules` is what ships; tests replace single rules to show what they
  * prevent (`primarySecondaryWith({ … })`).
  */
-import type { AtomicFile } from '../../atomic-file.ts';
-import { writeJson } from '../../durable-value.ts';
-import { configurationsInForce, mayChange } from '../../log/configuration.ts';
-import type { Configuration } from '../../log/entry.ts';
-import type { Replica } from '../../log/replica.ts';
-import { type LogRules, logRules } from '../../log/rules.ts';
-import { tokenAfter } from '../../log/token.ts';
+import type { AtomicFile } from '../../building-blocks/atomic-file.ts';
+import { writeJson } from '../../building-blocks/durable-value.ts';
+import { configurationsInForce, mayChange } from '../../building-blocks/log/configuration.ts';
+import type { Configuration } from '../../building-blocks/log/entry.ts';
+import type { Replica } from '../../building-blocks/log/replica.ts';
+import { type LogRules, logRules } from '../../building-blocks/log/rules.ts';
+import { tokenAfter } from '../../building-blocks/log/token.ts';
 import { electorate, freshest, isStale, type Pledge } from './failover.ts';
 import { leaseMs } from './lease.ts';
 import { quorumsOf } from './quorums.ts';

@@ -1,8 +1,15 @@
 /** A server's work while it follows a primary: storing entries, and removing those that the primary does not have. */
+
+import type { Replica } from '../../building-blocks/log/replica.ts';
+import {
+  type Conflict,
+  conflictAt,
+  followerCommit,
+  keptTo,
+  noConflict,
+} from '../../building-blocks/log/replication.ts';
+import { IncomingSnapshot } from '../../building-blocks/log/snapshot.ts';
 import type { Host } from '../../host.ts';
-import type { Replica } from '../../log/replica.ts';
-import { type Conflict, conflictAt, followerCommit, keptTo, noConflict } from '../../log/replication.ts';
-import { IncomingSnapshot } from '../../log/snapshot.ts';
 import type {
   InstallReply,
   InstallRequest,

@@ -2,8 +2,8 @@
  * What a secondary can conclude about its log after it has compacted a part of it. Unlike in Raft, committed entries are not
  * final: an asynchronous failover may lose some.
  */
-import type { Log, LogEnd } from '../../log/log.ts';
-import { afterStart, type Stretch } from '../../log/replication.ts';
+import type { Log, LogEnd } from '../../building-blocks/log/log.ts';
+import { afterStart, type Stretch } from '../../building-blocks/log/replication.ts';
 
 /** A secondary's log, and how far it is known to be equal to that of its primary. */
 export interface Known {

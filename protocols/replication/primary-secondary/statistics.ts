@@ -1,5 +1,5 @@
+import type { Lag } from '../../building-blocks/log/lag.ts';
 import type { HostId } from '../../host.ts';
-import type { Lag } from '../../log/lag.ts';
 
 /** A server's response to a status request. */
 export interface ServerStatus {

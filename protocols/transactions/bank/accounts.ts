@@ -1,5 +1,5 @@
+import { list, number, object, text } from '../../building-blocks/shape.ts';
 import { type HostId, Refused } from '../../host.ts';
-import { list, number, object, text } from '../../shape.ts';
 import type { ParticipantState } from '../commitment/state.ts';
 
 /** Adds an amount, which may be negative, to the balance of one account. */

@@ -1,5 +1,5 @@
+import { count, object, optional, text } from '../../building-blocks/shape.ts';
 import { Refused } from '../../host.ts';
-import { count, object, optional, text } from '../../shape.ts';
 import type { StepsView } from '../saga/service.ts';
 import type { ServiceState, StepContext } from '../saga/state.ts';
 

@@ -1,7 +1,17 @@
 /** Messages between the coordinator, participants and clients of a commit protocol. */
 
+import {
+  anything,
+  list,
+  nothing,
+  object,
+  oneOf,
+  optional,
+  record,
+  type Shape,
+  text,
+} from '../../building-blocks/shape.ts';
 import type { HostId, Message, Shapes } from '../../host.ts';
-import { anything, list, nothing, object, oneOf, optional, record, type Shape, text } from '../../shape.ts';
 import { type Horizon, horizonShape } from '../ids.ts';
 import { type ReadWire, readShape } from '../read.ts';
 

@@ -1,5 +1,5 @@
 /** The options of commit protocols. They affect performance and availability, but never safety. */
-import { compactionOptions } from '../../compacted-journal.ts';
+import { compactionOptions } from '../../building-blocks/compacted-journal.ts';
 import { duration, integer, type OptionsOf, type OptionTable } from '../../options.ts';
 
 export const commitOptions = {

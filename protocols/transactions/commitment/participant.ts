@@ -1,9 +1,9 @@
-import { inBackground } from '../../background.ts';
-import { answerOf } from '../../calls.ts';
-import { CompactedJournal } from '../../compacted-journal.ts';
+import { inBackground } from '../../building-blocks/background.ts';
+import { answerOf } from '../../building-blocks/calls.ts';
+import { CompactedJournal } from '../../building-blocks/compacted-journal.ts';
+import { decodeJson, encodeJson } from '../../building-blocks/json.ts';
+import { recovering } from '../../building-blocks/recovering.ts';
 import { type Host, type HostId, isRefused, type Message, type RequestOf, type Shape } from '../../host.ts';
-import { decodeJson, encodeJson } from '../../json.ts';
-import { recovering } from '../../recovering.ts';
 import { answerRead } from '../read.ts';
 import {
   type CommitWire,

@@ -2,7 +2,7 @@
  * The decisions on which atomic commitment depends. Only `paperRules` ship; tests and known-bad protocols replace one
  * of them (`twoPhaseCommitWith({ … })`).
  */
-import type { CompactedJournal } from '../../compacted-journal.ts';
+import type { CompactedJournal } from '../../building-blocks/compacted-journal.ts';
 import type { HostId } from '../../host.ts';
 import type { Decision, Outcome, Stage, Vote } from './messages.ts';
 import type { CoordinatorRecord, Prepared } from './records.ts';

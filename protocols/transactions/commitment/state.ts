@@ -1,5 +1,5 @@
+import type { Shape } from '../../building-blocks/shape.ts';
 import type { Message } from '../../host.ts';
-import type { Shape } from '../../shape.ts';
 
 /**
  * Defines a participant's data and the changes that transactions can make to it. See `createTwoPhaseCommit` for an example.

@@ -1,4 +1,4 @@
-import type { LogView } from '../../compacted-journal.ts';
+import type { LogView } from '../../building-blocks/compacted-journal.ts';
 import type { HostId } from '../../host.ts';
 import type { Decision, Vote } from './messages.ts';
 

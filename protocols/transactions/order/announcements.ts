@@ -1,6 +1,6 @@
+import type { Shape } from '../../building-blocks/shape.ts';
 import type { Outbox } from '../../events/outbox.ts';
 import type { Message } from '../../host.ts';
-import type { Shape } from '../../shape.ts';
 import type { ServiceState } from '../saga/state.ts';
 import { type Order, orderShape } from './order.ts';
 

@@ -1,4 +1,4 @@
-import type { RetryOptions } from '../../calls.ts';
+import type { RetryOptions } from '../../building-blocks/calls.ts';
 import { clientKind } from '../../clients.ts';
 import { type Host, type HostId, Refused } from '../../host.ts';
 import { singleServerLock } from '../../locks/index.ts';

@@ -1,5 +1,5 @@
+import { count, object, type Shape } from '../../building-blocks/shape.ts';
 import type { HostId } from '../../host.ts';
-import { count, object, type Shape } from '../../shape.ts';
 import type { Step } from '../saga/messages.ts';
 
 /** An order is identified by its customer and number. */

@@ -1,5 +1,5 @@
 /** The four services that take part in an order, as services of a saga and as participants of a transaction. */
-import { flag, object, optional, type Shape } from '../../shape.ts';
+import { flag, object, optional, type Shape } from '../../building-blocks/shape.ts';
 import type { ParticipantState } from '../commitment/state.ts';
 import type { ServiceState } from '../saga/state.ts';
 import { Holdings, type HoldingsRules } from './holdings.ts';

@@ -1,7 +1,7 @@
+import { count, object } from '../../building-blocks/shape.ts';
 import type { EventClient } from '../../events/client.ts';
 import { consume } from '../../events/consume.ts';
 import { type Host, type HostId, Refused } from '../../host.ts';
-import { count, object } from '../../shape.ts';
 import type { SagaWire } from '../saga/messages.ts';
 import { createdTopic } from './announcements.ts';
 import type { Order } from './order.ts';

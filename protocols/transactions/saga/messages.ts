@@ -1,6 +1,5 @@
 /** Messages between the orchestrator, services and clients of a saga. */
 
-import type { HostId, Message, Shapes } from '../../host.ts';
 import {
   anything,
   count,
@@ -14,7 +13,8 @@ import {
   record,
   type Shape,
   text,
-} from '../../shape.ts';
+} from '../../building-blocks/shape.ts';
+import type { HostId, Message, Shapes } from '../../host.ts';
 import { type Horizon, horizonShape } from '../ids.ts';
 import { type ReadWire, readShape } from '../read.ts';
 

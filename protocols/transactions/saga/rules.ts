@@ -2,7 +2,7 @@
  * The decisions on which the guarantees of sagas depend. Only `paperRules` ship; tests and known-bad protocols
  * replace one of them (`sagaWith({ … })`).
  */
-import type { CompactedJournal } from '../../compacted-journal.ts';
+import type { CompactedJournal } from '../../building-blocks/compacted-journal.ts';
 import type { StepState } from './records.ts';
 
 export interface Rules {

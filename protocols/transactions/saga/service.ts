@@ -1,8 +1,8 @@
-import { CompactedJournal, type LogView } from '../../compacted-journal.ts';
+import { CompactedJournal, type LogView } from '../../building-blocks/compacted-journal.ts';
+import { decodeJson, encodeJson } from '../../building-blocks/json.ts';
+import { recovering } from '../../building-blocks/recovering.ts';
+import type { Shape } from '../../building-blocks/shape.ts';
 import { clockResolutionMs, type Host, isRefused, type Message, Refused, type Timer } from '../../host.ts';
-import { decodeJson, encodeJson } from '../../json.ts';
-import { recovering } from '../../recovering.ts';
-import type { Shape } from '../../shape.ts';
 import type { Horizon } from '../ids.ts';
 import { answerRead } from '../read.ts';
 import { type SagaWire, type StepAnswer, serviceShapes } from './messages.ts';

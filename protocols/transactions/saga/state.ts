@@ -1,6 +1,6 @@
+import type { MachineTime } from '../../building-blocks/log/state.ts';
+import type { Shape } from '../../building-blocks/shape.ts';
 import type { Message } from '../../host.ts';
-import type { MachineTime } from '../../log/state.ts';
-import type { Shape } from '../../shape.ts';
 import type { Results } from './messages.ts';
 
 /** The step that a service executes or compensates. */

@@ -2,7 +2,7 @@
  * What can be done to a run by hand. Every action becomes an entry of the scenario's script, which takes effect no earlier than the
  * action. Running that scenario again therefore repeats the past, and changes only the future.
  */
-import type { Fault, Scenario, ScriptedOperation, TimedFault } from '../../../sim/index.ts';
+import type { Fault, Scenario, ScriptedOperation, TimedFault } from '../../../sim/engine/index.ts';
 import { span } from '../../numbers.ts';
 import { listed } from '../../words/faults.ts';
 import { plainRequest } from '../../words/plain.ts';

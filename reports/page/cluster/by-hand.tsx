@@ -2,7 +2,7 @@
 
 import type { ComponentChildren } from 'preact';
 import { useState } from 'preact/hooks';
-import { protocolsOf } from '../../../sim/scenario/machines/spec.ts';
+import { protocolsOf } from '../../../sim/engine/scenario/machines/spec.ts';
 import { spoken } from '../../style.ts';
 import type { PageRun } from '../data.ts';
 import { readRoute, writeRoute } from '../route.ts';

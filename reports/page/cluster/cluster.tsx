@@ -1,7 +1,7 @@
 /** The cluster view: a stage, a timeline and panels, and the means to interfere. */
 import type { ComponentChildren } from 'preact';
 import { useEffect, useMemo, useState } from 'preact/hooks';
-import type { Operation } from '../../../sim/index.ts';
+import type { Operation } from '../../../sim/engine/index.ts';
 import { branched, type Controls, type Editing } from './actions.ts';
 import type { Branch } from './branch.ts';
 import { ByHand } from './by-hand.tsx';

@@ -1,6 +1,6 @@
 /** The messages of a recorded run, as they travel. */
 import { addTo, countWhile } from '../../../sim/check/collections.ts';
-import type { LossReason, TraceEvent, TraceEventOf } from '../../../sim/index.ts';
+import type { LossReason, TraceEvent, TraceEventOf } from '../../../sim/engine/index.ts';
 import { messageName } from '../../words/messages.ts';
 import { short } from '../short.ts';
 import { TraceIndex } from '../trace.ts';

@@ -1,5 +1,5 @@
 /** Decides what to draw of a machine, from the state that it exposes and from its sketch. */
-import type { SketchChange } from '../../../sim/index.ts';
+import type { SketchChange } from '../../../sim/engine/index.ts';
 import { short } from '../short.ts';
 
 export type State = Readonly<Record<string, unknown>>;

@@ -1,6 +1,6 @@
 /** A recorded run that can be looked at at any time. The cluster view is a function of this, and of a time. */
 import { countWhile } from '../../../sim/check/collections.ts';
-import type { FaultFacts, Operation, TraceEvent, Violation } from '../../../sim/index.ts';
+import type { FaultFacts, Operation, TraceEvent, Violation } from '../../../sim/engine/index.ts';
 import type { PageRun } from '../data.ts';
 import type { TimedAction } from './actions.ts';
 import { Flights, middleOf } from './flights.ts';

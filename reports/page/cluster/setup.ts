@@ -1,5 +1,5 @@
 /** What a page needs to simulate a run, and to offer what can be done to it. */
-import type { Scenario } from '../../../sim/index.ts';
+import type { Scenario } from '../../../sim/engine/index.ts';
 
 export interface PageSetup {
   readonly name: string;

@@ -1,6 +1,6 @@
 /** The picture of the cluster. Machines are buttons; links and messages are painted behind and in front of them. */
 import { useLayoutEffect, useMemo, useRef } from 'preact/hooks';
-import type { FaultFacts } from '../../../sim/index.ts';
+import type { FaultFacts } from '../../../sim/engine/index.ts';
 import { span } from '../../numbers.ts';
 import { useSize } from '../width.ts';
 import { isCrowd, layOut, type Place } from './layout.ts';

@@ -1,5 +1,5 @@
 /** Short texts for the stage and its panels. */
-import type { TraceEvent } from '../../../sim/index.ts';
+import type { TraceEvent } from '../../../sim/engine/index.ts';
 import { traceEventText } from '../../words/events.ts';
 import { plainOperation, plainRequest } from '../../words/plain.ts';
 import { short } from '../short.ts';

@@ -1,4 +1,4 @@
-/** A lesson as plain data. `sim/pages/lessons/lesson-file.ts` reads it from Markdown, and docs/guides/teaching.md describes that. */
+/** A lesson as plain data. `sim/sweep/pages/lessons/lesson-file.ts` reads it from Markdown, and docs/guides/teaching.md describes that. */
 import type { Tool } from '../cluster/actions.ts';
 import type { PageSetup } from '../cluster/setup.ts';
 

@@ -1,11 +1,11 @@
 /** Runs a scenario together with what was done by hand. */
-import { buildFinding } from '../../../sim/explain/finding.ts';
-import type { Outcome } from '../../../sim/run/outcome.ts';
-import type { Catalogue } from '../../../sim/scenario/catalogue/catalogue.ts';
-import { formatScenario } from '../../../sim/scenario/notation/write.ts';
-import { nothingRequired } from '../../../sim/scenario/regression.ts';
-import type { Scenario } from '../../../sim/scenario/scenario.ts';
-import { toScript } from '../../../sim/search/shrink/script.ts';
+import { buildFinding } from '../../../sim/engine/explain/finding.ts';
+import type { Outcome } from '../../../sim/engine/run/outcome.ts';
+import type { Catalogue } from '../../../sim/engine/scenario/catalogue/catalogue.ts';
+import { formatScenario } from '../../../sim/engine/scenario/notation/write.ts';
+import { nothingRequired } from '../../../sim/engine/scenario/regression.ts';
+import type { Scenario } from '../../../sim/engine/scenario/scenario.ts';
+import { toScript } from '../../../sim/engine/search/shrink/script.ts';
 import { jsonFinding } from '../../formats/json.ts';
 import { withActions } from '../cluster/actions.ts';
 import type { PageRun, SimulationRequest } from '../data.ts';

@@ -3,8 +3,8 @@
  * left, in the order of the rejections. So when our own rejection is reported, everything has run, and all others have been
  * reported, too.
  */
-import { Heartbeat } from '../../../sim/kernel/heartbeat.ts';
-import type { Pump } from '../../../sim/kernel/loop.ts';
+import { Heartbeat } from '../../../sim/engine/kernel/heartbeat.ts';
+import type { Pump } from '../../../sim/engine/kernel/loop.ts';
 
 /** The reason of a promise that is rejected on purpose. */
 class Quiet {

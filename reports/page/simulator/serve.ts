@@ -1,12 +1,12 @@
 /** The simulator inside the page, in a worker: runs a scenario with a seed, and answers with everything that happened. */
-import type { Catalogue } from '../../../sim/scenario/catalogue/catalogue.ts';
-import { simulateWorld } from '../../../sim/search/single-world.ts';
+import type { Catalogue } from '../../../sim/engine/scenario/catalogue/catalogue.ts';
+import { simulateWorld } from '../../../sim/engine/search/single-world.ts';
 import type { SimulationReply, SimulationRequest } from '../data.ts';
 import { PlaygroundBranches } from './branches.ts';
 import { refuseGlobals } from './globals.ts';
 import { browserPump } from './pump.ts';
 
-export { createCatalogue, withModule } from '../../../sim/scenario/catalogue/catalogue.ts';
+export { createCatalogue, withModule } from '../../../sim/engine/scenario/catalogue/catalogue.ts';
 
 // Before users' modules are loaded, because they may keep copies.
 const throwIfRefused = refuseGlobals();

@@ -1,15 +1,15 @@
 /** `skerry analyze compare`: how protocols, or the values of an option, do with each kind of fault. */
 
 import { comparisonText } from '../../../reports/index.ts';
-import { byFault, comparisonRow, type Outcome, type Variant } from '../../index.ts';
-import { version } from '../../installation.ts';
-import type { Loaded } from '../../load/load.ts';
-import { blamed } from '../../runner/blame.ts';
-import { sweep } from '../../runner/sweep.ts';
-import { WorkerPool } from '../../runner/worker-pool.ts';
-import { systemOf } from '../../scenario/machines/system.ts';
-import { seedsOf } from '../../search/seeds.ts';
-import { UsageError } from '../../usage-error.ts';
+import { byFault, comparisonRow, type Outcome, type Variant } from '../../engine/index.ts';
+import { systemOf } from '../../engine/scenario/machines/system.ts';
+import { seedsOf } from '../../engine/search/seeds.ts';
+import { version } from '../../platform/installation.ts';
+import { UsageError } from '../../platform/usage-error.ts';
+import type { Loaded } from '../../sweep/load/load.ts';
+import { blamed } from '../../sweep/runner/blame.ts';
+import { sweep } from '../../sweep/runner/sweep.ts';
+import { WorkerPool } from '../../sweep/runner/worker-pool.ts';
 import { jobCount, seedChoice, seedsDefault } from '../arguments.ts';
 import type { Command, CommandContext, ParsedArgs } from '../command.ts';
 import { type ExitCode, exitCodes } from '../exit.ts';

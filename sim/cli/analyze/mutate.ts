@@ -1,13 +1,13 @@
 /** `skerry analyze mutate`: finds out which bugs the scenarios of a protocol would miss. */
 
 import { mutationText } from '../../../reports/index.ts';
-import { version } from '../../installation.ts';
-import type { Loaded } from '../../load/load.ts';
-import { type MutationProgress, mutateModule } from '../../runner/mutation/mutate.ts';
-import { systemName, unnamed } from '../../scenario/machines/spec.ts';
-import { seedsOf } from '../../search/seeds.ts';
-import { shellArguments } from '../../shell.ts';
-import { UsageError } from '../../usage-error.ts';
+import { systemName, unnamed } from '../../engine/scenario/machines/spec.ts';
+import { seedsOf } from '../../engine/search/seeds.ts';
+import { version } from '../../platform/installation.ts';
+import { shellArguments } from '../../platform/shell.ts';
+import { UsageError } from '../../platform/usage-error.ts';
+import type { Loaded } from '../../sweep/load/load.ts';
+import { type MutationProgress, mutateModule } from '../../sweep/runner/mutation/mutate.ts';
 import { jobCount, milliseconds, seedChoice } from '../arguments.ts';
 import type { Command, CommandContext, ParsedArgs } from '../command.ts';
 import { codeOfVerdict, type ExitCode, exitCodes } from '../exit.ts';

@@ -4,12 +4,12 @@ import { printable } from '../../../reports/printable.ts';
 import { checkers, checkersFor } from '../../check/checkers.ts';
 import { formats } from '../../check/formats/detect.ts';
 import { operationLine } from '../../check/formats/write.ts';
-import type { Judged } from '../../histories/judged.ts';
-import { judgeFile } from '../../histories/judging.ts';
-import { UsageError } from '../../usage-error.ts';
+import { UsageError } from '../../platform/usage-error.ts';
 import { milliseconds, reporting, sentence, shellWord } from '../arguments.ts';
 import type { Command, CommandContext, ParsedArgs } from '../command.ts';
 import { codeOfVerdict, type ExitCode } from '../exit.ts';
+import type { Judged } from '../histories/judged.ts';
+import { judgeFile } from '../histories/judging.ts';
 import type { ProgressLine } from '../terminal/progress.ts';
 import { writeInto } from '../write.ts';
 import { checkerOptions, givenOptions, sameSettings } from './options.ts';
@@ -115,7 +115,7 @@ async function checkCommand(given: ParsedArgs, context: CommandContext): Promise
   }
   for (const { reporter, path: file } of output.files) {
     if (reporter === 'html') {
-      const { historyPage } = await import('../../pages/page.ts');
+      const { historyPage } = await import('../../sweep/pages/page.ts');
       await writeInto(file, historyPage(report), 'the page');
       context.terminal.say(`page: ${file}`);
     } else {

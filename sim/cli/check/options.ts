@@ -1,8 +1,8 @@
 /** Turns the options of all checkers into options of `skerry check`. */
 import { checkerOptionText } from '../../../reports/commands/check.ts';
 import { type Checker, type CheckerOption, checkers } from '../../check/checkers.ts';
-import { parseDuration } from '../../scenario/notation/units.ts';
-import { UsageError } from '../../usage-error.ts';
+import { parseDuration } from '../../engine/scenario/notation/units.ts';
+import { UsageError } from '../../platform/usage-error.ts';
 import { near, quoted, sentence, shellWord } from '../arguments.ts';
 import type { OptionSpec, ParsedArgs } from '../command.ts';
 

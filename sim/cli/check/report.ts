@@ -3,13 +3,13 @@
 import type { CheckReport } from '../../../reports/commands/check.ts';
 import { type Checker, checkers } from '../../check/checkers.ts';
 import { formatFinding } from '../../check/formats/findings.ts';
-import { checkerFrom, isModelFile } from '../../histories/checkers.ts';
-import type { Judged } from '../../histories/judged.ts';
-import { version } from '../../installation.ts';
-import { ModuleError } from '../../modules/module-error.ts';
-import { formatProblem } from '../../scenario/problem.ts';
-import { UsageError } from '../../usage-error.ts';
+import { formatProblem } from '../../engine/scenario/problem.ts';
+import { version } from '../../platform/installation.ts';
+import { UsageError } from '../../platform/usage-error.ts';
+import { ModuleError } from '../../sandbox/modules/module-error.ts';
 import { near, quoted } from '../arguments.ts';
+import { checkerFrom, isModelFile } from '../histories/checkers.ts';
+import type { Judged } from '../histories/judged.ts';
 
 /**
  * A checker by name, or one for the model in a module.

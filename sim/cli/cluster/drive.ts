@@ -8,17 +8,17 @@ import {
   listed,
   type OptionValues,
   type Workload,
-} from '../../index.ts';
-import { version } from '../../installation.ts';
-import { type Abouts, type Driven, drive as start } from '../../real/drive.ts';
-import { LineFile } from '../../real/line-file.ts';
-import type { LoadFigures } from '../../real/load.ts';
-import type { Chosen } from '../../real/protocol.ts';
-import { UsageError, unwritable } from '../../usage-error.ts';
+} from '../../engine/index.ts';
+import { version } from '../../platform/installation.ts';
+import { UsageError, unwritable } from '../../platform/usage-error.ts';
 import { milliseconds, quoted, sentence, shellWord } from '../arguments.ts';
 import type { Command, CommandContext, ParsedArgs } from '../command.ts';
 import { type ExitCode, exitCodes, worst } from '../exit.ts';
 import { jsonOption, serversOption } from '../options.ts';
+import { type Abouts, type Driven, drive as start } from '../real/drive.ts';
+import { LineFile } from '../real/line-file.ts';
+import type { LoadFigures } from '../real/load.ts';
+import type { Chosen } from '../real/protocol.ts';
 import type { Terminal } from '../terminal/terminal.ts';
 import { loadSecurity, securityOptions } from './security.ts';
 import { parseOptionValues, parseServers, protocolNamed } from './servers.ts';

@@ -3,7 +3,7 @@ import { readFile } from 'node:fs/promises';
 import { createSecureContext } from 'node:tls';
 import { secretLengthMin } from '../../../protocols/node/handshake.ts';
 import type { TlsOptions } from '../../../protocols/node-host.ts';
-import { fileTrouble, UsageError } from '../../usage-error.ts';
+import { fileTrouble, UsageError } from '../../platform/usage-error.ts';
 import type { Command, ParsedArgs } from '../command.ts';
 
 export const securityOptions: Command['options'] = {

@@ -1,5 +1,5 @@
 /** The log of a server: text or JSON lines. */
-import { toJson } from '../../run/observing/exposed.ts';
+import { toJson } from '../../engine/run/observing/exposed.ts';
 import type { Terminal } from '../terminal/terminal.ts';
 
 export interface ServerLog {

@@ -8,11 +8,11 @@ import {
   type Protocol,
   roleOf,
   type Workload,
-} from '../../index.ts';
-import { ModuleError } from '../../modules/module-error.ts';
-import { type Chosen, chooseProtocol, optionValues } from '../../real/protocol.ts';
-import { badScenarios, UsageError } from '../../usage-error.ts';
+} from '../../engine/index.ts';
+import { badScenarios, UsageError } from '../../platform/usage-error.ts';
+import { ModuleError } from '../../sandbox/modules/module-error.ts';
 import { quoted, sentence } from '../arguments.ts';
+import { type Chosen, chooseProtocol, optionValues } from '../real/protocol.ts';
 
 export interface Address {
   readonly host: string;

@@ -1,7 +1,7 @@
 /** `skerry cluster work`: performs runs for `skerry run --queue`. */
 import { counted } from '../../../reports/index.ts';
-import { type WorkerRefusal, workForQueue } from '../../runner/queue/worker.ts';
-import { badScenarios, UsageError } from '../../usage-error.ts';
+import { badScenarios, UsageError } from '../../platform/usage-error.ts';
+import { type WorkerRefusal, workForQueue } from '../../sweep/runner/queue/worker.ts';
 import { jobCount } from '../arguments.ts';
 import type { Command, CommandContext, ParsedArgs } from '../command.ts';
 import { type ExitCode, exitCodes } from '../exit.ts';

@@ -1,7 +1,7 @@
 /** Checkers by name, and models in modules of users. */
-import { type Checker, checkers, modelChecker } from '../check/checkers.ts';
-import type { Model } from '../check/models/model.ts';
-import { ModuleError, near } from '../modules/module-error.ts';
+import { type Checker, checkers, modelChecker } from '../../check/checkers.ts';
+import type { Model } from '../../check/models/model.ts';
+import { ModuleError, near } from '../../sandbox/modules/module-error.ts';
 
 /** Whether a name is a path: `./bank.ts`. */
 export const isModelFile = (name: string): boolean => /\.[cm]?[jt]s$/.test(name) || /^\.{0,2}\//.test(name);
@@ -16,8 +16,8 @@ export async function checkerFrom(name: string): Promise<Checker> {
   if (known !== undefined) return known;
   if (!isModelFile(name)) throw new RangeError(`there is no checker "${name}"`);
   // The loader is imported on first use: only users' modules need it, and it takes longer to load than most of skerry.
-  const { loadModule } = await import('../modules/modules.ts');
-  const { watchLoading } = await import('../harness/this-thread.ts');
+  const { loadModule } = await import('../../sandbox/modules/modules.ts');
+  const { watchLoading } = await import('../../sandbox/harness/this-thread.ts');
   const { exports, file } = await loadModule(name, { wanted: ['default'], watch: watchLoading });
   const wrong = problemIn(exports.default);
   if (wrong === undefined) return modelChecker(exports.default as Model);

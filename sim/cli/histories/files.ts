@@ -4,7 +4,7 @@ import { open, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { pipeline, Readable } from 'node:stream';
 import { TextDecoder } from 'node:util';
-import { UsageError } from '../usage-error.ts';
+import { UsageError } from '../../platform/usage-error.ts';
 
 export interface HistoryPlace {
   /** The file, or `-` for standard input. */

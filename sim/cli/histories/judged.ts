@@ -1,9 +1,9 @@
 /** What `judging.ts` and its worker exchange. */
-import type { CheckViolation } from '../../reports/commands/check.ts';
-import type { Availability } from '../check/availability.ts';
-import type { CheckerVerdict } from '../check/checkers.ts';
-import type { HistoryProblem } from '../check/formats/findings.ts';
-import type { Budget } from '../check/verdict.ts';
+import type { CheckViolation } from '../../../reports/commands/check.ts';
+import type { Availability } from '../../check/availability.ts';
+import type { CheckerVerdict } from '../../check/checkers.ts';
+import type { HistoryProblem } from '../../check/formats/findings.ts';
+import type { Budget } from '../../check/verdict.ts';
 import type { HistoryPlace } from './files.ts';
 
 /** Why the checker cannot judge a history. */

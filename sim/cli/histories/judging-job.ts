@@ -1,15 +1,15 @@
 /** Reads a history and judges it: the job of the worker in `judging.ts`. */
-import type { CheckViolation } from '../../reports/commands/check.ts';
-import { measureAvailability } from '../check/availability.ts';
-import type { Checker, CheckerVerdict } from '../check/checkers.ts';
-import { HistoryReader, type RecordedHistory } from '../check/formats/read.ts';
-import { HistoryError, type Operation } from '../check/history.ts';
-import type { Violation } from '../check/verdict.ts';
-import { witnessesOf } from '../check/witnesses.ts';
-import { whereOf } from '../guards/nondeterminism.ts';
-import { locationText } from '../source-location.ts';
-import type { JobContext } from '../threads/job.ts';
-import { UsageError } from '../usage-error.ts';
+import type { CheckViolation } from '../../../reports/commands/check.ts';
+import { measureAvailability } from '../../check/availability.ts';
+import type { Checker, CheckerVerdict } from '../../check/checkers.ts';
+import { HistoryReader, type RecordedHistory } from '../../check/formats/read.ts';
+import { HistoryError, type Operation } from '../../check/history.ts';
+import type { Violation } from '../../check/verdict.ts';
+import { witnessesOf } from '../../check/witnesses.ts';
+import { locationText } from '../../engine/source-location.ts';
+import { UsageError } from '../../platform/usage-error.ts';
+import { whereOf } from '../../sandbox/guards/nondeterminism.ts';
+import type { JobContext } from '../../sandbox/threads/job.ts';
 import { checkerFrom, isModelFile } from './checkers.ts';
 import { readText } from './files.ts';
 import { type Complaint, type Judged, type JudgingJob, type JudgingReply, progressAt } from './judged.ts';

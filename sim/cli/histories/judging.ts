@@ -1,6 +1,6 @@
 /** Judges the history in a file: in a worker if it is large, so that it can be watched and interrupted. */
-import type { Budget, Violation } from '../check/verdict.ts';
-import { runsFromSource } from '../installation.ts';
+import type { Budget, Violation } from '../../check/verdict.ts';
+import { runsFromSource } from '../../platform/installation.ts';
 import { checkerFrom, isModelFile } from './checkers.ts';
 import { findHistory, type HistoryPlace } from './files.ts';
 import { type Judged, type JudgingJob, type JudgingReply, progressAt } from './judged.ts';
@@ -86,7 +86,7 @@ async function judgeInWorker(
   signal: AbortSignal | undefined,
 ): Promise<JudgingReply> {
   const { place, budgetMs } = job;
-  const { Workers, WorkerError } = await import('../threads/workers.ts');
+  const { Workers, WorkerError } = await import('../../sandbox/threads/workers.ts');
   const ending = new AbortController();
   const end = () => ending.abort();
   let timer = budgetMs === undefined ? undefined : setTimeout(end, budgetMs + graceMs);

@@ -2,8 +2,6 @@
 import { existsSync, realpathSync } from 'node:fs';
 import { mkdir, stat, writeFile } from 'node:fs/promises';
 import { basename, dirname, resolve, sep } from 'node:path';
-import { defaultScenario } from '../../load/scenario-files.ts';
-import { joinPath, relativePath, withSlashes } from '../../paths.ts';
 import {
   asRelative,
   isFile,
@@ -12,10 +10,12 @@ import {
   programOf,
   schemaLine,
   startProgram,
-} from '../../project/reading/scripts.ts';
-import { serviceFolders } from '../../project/reading/workspaces.ts';
-import { shellWord } from '../../shell.ts';
-import { UsageError, unwritable } from '../../usage-error.ts';
+} from '../../init/reading/scripts.ts';
+import { serviceFolders } from '../../init/reading/workspaces.ts';
+import { joinPath, relativePath, withSlashes } from '../../platform/paths.ts';
+import { shellWord } from '../../platform/shell.ts';
+import { UsageError, unwritable } from '../../platform/usage-error.ts';
+import { defaultScenario } from '../../sweep/load/scenario-files.ts';
 import { milliseconds, quoted } from '../arguments.ts';
 import type { Command, CommandContext, ParsedArgs } from '../command.ts';
 import { type ExitCode, exitCodes } from '../exit.ts';

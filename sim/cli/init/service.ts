@@ -1,26 +1,26 @@
 /** `skerry init` for an existing service: shows how learning goes, and says what to do next. */
 
 import { engineLimit } from '../../../reports/words/engines.ts';
-import { shippedPath } from '../../installation.ts';
+import { embeddedIn, obstacleTo } from '../../init/draft/engines.ts';
 import {
   type LearningListener,
   type LearningOptions,
   learnService,
   readService,
   writeDraft,
-} from '../../learn/service.ts';
-import { loadScenario } from '../../load/load.ts';
-import { defaultScenario } from '../../load/scenario-files.ts';
-import { joinPath } from '../../paths.ts';
-import { embeddedIn, obstacleTo } from '../../project/draft/engines.ts';
-import type { Database } from '../../project/reading/environment.ts';
-import type { NodeCommand } from '../../project/reading/scripts.ts';
-import { noteProject } from '../../project/secrets/secrets.ts';
-import { isWrite } from '../../routes/route.ts';
-import { containerCommands } from '../../services/container.ts';
-import { commandsToInstall } from '../../services/embedded/engine.ts';
-import { shellWord } from '../../shell.ts';
-import { badScenarios, type UsageError } from '../../usage-error.ts';
+} from '../../init/learn/service.ts';
+import type { Database } from '../../init/reading/environment.ts';
+import type { NodeCommand } from '../../init/reading/scripts.ts';
+import { shippedPath } from '../../platform/installation.ts';
+import { joinPath } from '../../platform/paths.ts';
+import { shellWord } from '../../platform/shell.ts';
+import { badScenarios, type UsageError } from '../../platform/usage-error.ts';
+import { containerCommands } from '../../programs/databases/container.ts';
+import { commandsToInstall } from '../../programs/databases/embedded/engine.ts';
+import { noteProject } from '../../programs/secrets/secrets.ts';
+import { loadScenario } from '../../sweep/load/load.ts';
+import { defaultScenario } from '../../sweep/load/scenario-files.ts';
+import { isWrite } from '../../web/routes/route.ts';
 import { type ExitCode, exitCodes } from '../exit.ts';
 import type { Terminal } from '../terminal/terminal.ts';
 import { summaryOf } from './summary.ts';

@@ -6,17 +6,17 @@ import { startUpLines } from '../../../reports/terminal/unhealthy.ts';
 import { absenceLines } from '../../../reports/words/absences.ts';
 import { unsentLines } from '../../../reports/words/covered.ts';
 import { troubleLines } from '../../../reports/words/trouble.ts';
-import { asRequest, asWritten } from '../../http/requests/local-steps.ts';
-import type { RouteCoverage } from '../../learn/coverage.ts';
-import type { LearntRequest, ServiceKnowledge, SignIn } from '../../learn/knowledge.ts';
-import { featureName } from '../../learn/requests/names.ts';
-import { cureLines, listOf } from '../../learn/scenario/text.ts';
-import type { LearntService } from '../../learn/service.ts';
-import type { TrialResult } from '../../learn/trial.ts';
-import { mockText } from '../../project/draft/mocks.ts';
-import { guesses } from '../../project/guesses.ts';
-import { isFile, workerScript } from '../../project/reading/scripts.ts';
-import { isWrite, titleOf } from '../../routes/route.ts';
+import { mockText } from '../../init/draft/mocks.ts';
+import type { RouteCoverage } from '../../init/learn/coverage.ts';
+import type { LearntRequest, ServiceKnowledge, SignIn } from '../../init/learn/knowledge.ts';
+import { featureName } from '../../init/learn/requests/names.ts';
+import { cureLines, listOf } from '../../init/learn/scenario/text.ts';
+import type { LearntService } from '../../init/learn/service.ts';
+import type { TrialResult } from '../../init/learn/trial.ts';
+import { isFile, workerScript } from '../../init/reading/scripts.ts';
+import { guesses } from '../../web/guesses.ts';
+import { asRequest, asWritten } from '../../web/http/requests/local-steps.ts';
+import { isWrite, titleOf } from '../../web/routes/route.ts';
 import type { Terminal } from '../terminal/terminal.ts';
 
 /** About this many left-out routes are shown with their responses. */

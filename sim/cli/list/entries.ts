@@ -13,9 +13,9 @@ import {
   type Protocol,
   targetsAbout,
   type Workload,
-} from '../../index.ts';
-import { loadScenario } from '../../load/load.ts';
-import { type BuiltInScenario, builtInScenarios } from '../../load/scenario-files.ts';
+} from '../../engine/index.ts';
+import { loadScenario } from '../../sweep/load/load.ts';
+import { type BuiltInScenario, builtInScenarios } from '../../sweep/load/scenario-files.ts';
 import { dashed } from '../check/options.ts';
 import { allReporters } from '../terminal/output.ts';
 

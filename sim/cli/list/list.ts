@@ -1,7 +1,7 @@
 /** `skerry list`: everything that is built in, from an overview down to the page of one entry. */
 import { groupBy } from '../../check/collections.ts';
-import { listed } from '../../index.ts';
-import { UsageError } from '../../usage-error.ts';
+import { listed } from '../../engine/index.ts';
+import { UsageError } from '../../platform/usage-error.ts';
 import { near, quoted } from '../arguments.ts';
 import type { Command, CommandContext, ParsedArgs } from '../command.ts';
 import { type ExitCode, exitCodes } from '../exit.ts';

@@ -2,9 +2,9 @@
 import { existsSync } from 'node:fs';
 import { basename } from 'node:path';
 import { createInterface } from 'node:readline';
-import { writeWithFolder } from '../../modules/whole-file.ts';
-import { faultKinds } from '../../scenario/faults/kinds.ts';
-import { UsageError, unwritable } from '../../usage-error.ts';
+import { faultKinds } from '../../engine/scenario/faults/kinds.ts';
+import { UsageError, unwritable } from '../../platform/usage-error.ts';
+import { writeWithFolder } from '../../sandbox/modules/whole-file.ts';
 import { parseOptionValues, protocolNamed } from '../cluster/servers.ts';
 import type { Command, CommandContext, ParsedArgs } from '../command.ts';
 import { type ExitCode, exitCodes } from '../exit.ts';
@@ -132,7 +132,7 @@ async function testCommand(given: ParsedArgs, context: CommandContext): Promise<
 /** Runs until Maelstrom closes the standard input. */
 async function nodeCommand(given: ParsedArgs, { terminal, signal }: CommandContext): Promise<ExitCode> {
   given.atMost(1);
-  const { runMaelstromNode } = await import('../../real/maelstrom.ts');
+  const { runMaelstromNode } = await import('../real/maelstrom.ts');
   const usage = 'skerry maelstrom node raft';
   const { protocol } = await protocolNamed(given.positional[0], usage);
   if (protocol.clients.kv === undefined) {

@@ -3,10 +3,10 @@ import { dirname } from 'node:path';
 import { catalogue } from '../../../scenarios/catalogue.ts';
 import { serviceHost } from '../../../scenarios/maelstrom/services.ts';
 import { isolationLevels } from '../../check/index.ts';
-import { relativePath } from '../../paths.ts';
-import { faultKinds } from '../../scenario/faults/kinds.ts';
-import { numbered } from '../../scenario/hosts.ts';
-import { UsageError } from '../../usage-error.ts';
+import { faultKinds } from '../../engine/scenario/faults/kinds.ts';
+import { numbered } from '../../engine/scenario/hosts.ts';
+import { relativePath } from '../../platform/paths.ts';
+import { UsageError } from '../../platform/usage-error.ts';
 import { near, quoted } from '../arguments.ts';
 import type { ParsedArgs } from '../command.ts';
 

@@ -3,9 +3,9 @@ import { randomInt } from 'node:crypto';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { Host, HostId } from '../../protocols/host.ts';
-import { type NodeHost, type NodeHostOptions, nodeHost } from '../../protocols/node-host.ts';
-import type { Availability } from '../check/availability.ts';
+import type { Host, HostId } from '../../../protocols/host.ts';
+import { type NodeHost, type NodeHostOptions, nodeHost } from '../../../protocols/node-host.ts';
+import type { Availability } from '../../check/availability.ts';
 import {
   type HistoryEvent,
   inOrder,
@@ -13,7 +13,7 @@ import {
   type Protocol,
   type Workload,
   type WorkloadContext,
-} from '../index.ts';
+} from '../../engine/index.ts';
 import { Load, type LoadEnd, type LoadFigures } from './load.ts';
 import { askAbout, type ServerAbout } from './operator.ts';
 

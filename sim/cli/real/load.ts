@@ -1,8 +1,8 @@
 /** Counts the operations of real clients, limits them, and knows when they are finished. */
-import type { Host, HostId } from '../../protocols/host.ts';
-import { measureAvailability } from '../check/availability.ts';
-import type { Availability, HistoryEvent, Invocation, Reply, Session } from '../index.ts';
-import { Recorder } from '../run/observing/recorder.ts';
+import type { Host, HostId } from '../../../protocols/host.ts';
+import { measureAvailability } from '../../check/availability.ts';
+import type { Availability, HistoryEvent, Invocation, Reply, Session } from '../../engine/index.ts';
+import { Recorder } from '../../engine/run/observing/recorder.ts';
 
 /** Why the load ended: all operations were done, the time was up, the clients had finished, or nothing made progress. */
 export type LoadEnd = 'operations' | 'duration' | 'workload' | 'stalled' | 'interrupted';

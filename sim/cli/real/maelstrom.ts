@@ -5,11 +5,11 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { KvClient, Value } from '../../protocols/clients.ts';
-import { type AnyProgram, type HostId, isRefused } from '../../protocols/host.ts';
-import { type Carrier, nodeHost } from '../../protocols/node-host.ts';
-import type { Body, Envelope } from '../../scenarios/maelstrom/messages.ts';
-import { inOrder, type OptionValues, type Protocol } from '../index.ts';
+import type { KvClient, Value } from '../../../protocols/clients.ts';
+import { type AnyProgram, type HostId, isRefused } from '../../../protocols/host.ts';
+import { type Carrier, nodeHost } from '../../../protocols/node-host.ts';
+import type { Body, Envelope } from '../../../scenarios/maelstrom/messages.ts';
+import { inOrder, type OptionValues, type Protocol } from '../../engine/index.ts';
 
 export interface MaelstromNode {
   readonly protocol: Protocol;

@@ -4,11 +4,11 @@
  */
 import { once } from 'node:events';
 import { createServer } from 'node:http';
-import { type Host, isRefused, type ReplyOf, type RequestOf, type Wire } from '../../protocols/host.ts';
-import type { NodeHostCounters } from '../../protocols/node-host.ts';
-import { headText, metricText, sampleText } from '../../reports/formats/exposition.ts';
-import { getOrCreate } from '../check/collections.ts';
-import { numbersIn, textsIn } from '../run/observing/exposed.ts';
+import { type Host, isRefused, type ReplyOf, type RequestOf, type Wire } from '../../../protocols/host.ts';
+import type { NodeHostCounters } from '../../../protocols/node-host.ts';
+import { headText, metricText, sampleText } from '../../../reports/formats/exposition.ts';
+import { getOrCreate } from '../../check/collections.ts';
+import { numbersIn, textsIn } from '../../engine/run/observing/exposed.ts';
 
 type Outcome = 'ok' | 'refused' | 'failed';
 

@@ -1,8 +1,8 @@
 /** Requests that every server answers, whatever its protocol: what it runs, and its exposed state. */
-import { type CallOptions, type Host, type HostId, shape } from '../../protocols/host.ts';
-import { Unhandled } from '../../protocols/node/calls.ts';
-import type { OptionValues } from '../index.ts';
-import { toJson } from '../run/observing/exposed.ts';
+import { type CallOptions, type Host, type HostId, shape } from '../../../protocols/host.ts';
+import { Unhandled } from '../../../protocols/node/calls.ts';
+import type { OptionValues } from '../../engine/index.ts';
+import { toJson } from '../../engine/run/observing/exposed.ts';
 
 /** What a server runs. */
 export interface ServerAbout {

@@ -1,12 +1,18 @@
 /** Protocols and their options as command-line arguments. */
 
-import { type Catalogue, hintFor, type OptionTable, type OptionValues, type Protocol } from '../index.ts';
-import { loadCatalogue } from '../load/catalogue.ts';
-import { loadScenario } from '../load/load.ts';
-import { ModuleError } from '../modules/module-error.ts';
-import { shortForm, systemName, unnamed } from '../scenario/machines/spec.ts';
-import { systemOf } from '../scenario/machines/system.ts';
-import { readOptions } from '../scenario/notation/options.ts';
+import {
+  type Catalogue,
+  hintFor,
+  type OptionTable,
+  type OptionValues,
+  type Protocol,
+} from '../../engine/index.ts';
+import { shortForm, systemName, unnamed } from '../../engine/scenario/machines/spec.ts';
+import { systemOf } from '../../engine/scenario/machines/system.ts';
+import { readOptions } from '../../engine/scenario/notation/options.ts';
+import { ModuleError } from '../../sandbox/modules/module-error.ts';
+import { loadCatalogue } from '../../sweep/load/catalogue.ts';
+import { loadScenario } from '../../sweep/load/load.ts';
 
 /** A protocol, with the catalogue that includes its module. */
 export interface Chosen {

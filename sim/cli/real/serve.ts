@@ -1,7 +1,7 @@
 /** Runs one server of a protocol on real sockets, files and timers. */
-import { type AnyProgram, type Host, type HostId, isDiskError } from '../../protocols/host.ts';
-import { type NodeHostOptions, nodeHost, type UncaughtDuring } from '../../protocols/node-host.ts';
-import { inOrder, type OptionValues, type Protocol } from '../index.ts';
+import { type AnyProgram, type Host, type HostId, isDiskError } from '../../../protocols/host.ts';
+import { type NodeHostOptions, nodeHost, type UncaughtDuring } from '../../../protocols/node-host.ts';
+import { inOrder, type OptionValues, type Protocol } from '../../engine/index.ts';
 import { lockFolder } from './folder-lock.ts';
 import { claimFolder } from './folder-owner.ts';
 import { ServerMetrics, serveMetrics } from './metrics.ts';

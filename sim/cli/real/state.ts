@@ -2,8 +2,8 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { Host, HostId } from '../../protocols/host.ts';
-import { type NodeHostOptions, nodeHost } from '../../protocols/node-host.ts';
+import type { Host, HostId } from '../../../protocols/host.ts';
+import { type NodeHostOptions, nodeHost } from '../../../protocols/node-host.ts';
 import { askState, type Silence } from './operator.ts';
 
 export type StateAnswer = { readonly json: string } | Silence;

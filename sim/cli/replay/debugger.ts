@@ -1,8 +1,8 @@
 /** Makes an attached debugger stop in the user's code, rather than somewhere inside the simulator. */
 import { type Debugger, Session } from 'node:inspector';
 import { fileURLToPath } from 'node:url';
-import { unguarded } from '../../guards/guards.ts';
-import { isInPackage } from '../../paths.ts';
+import { isInPackage } from '../../platform/paths.ts';
+import { unguarded } from '../../sandbox/guards/guards.ts';
 
 /** V8 reports at most this many places for breakpoints at once. */
 const locationsMax = 1000;

@@ -1,24 +1,24 @@
 /** The failure that a command names, as a failure file or as a scenario and a seed. */
 import { existsSync } from 'node:fs';
 import { notShrunkLines } from '../../../reports/index.ts';
-import { FailureFileError } from '../../findings/failure-file.ts';
-import { version } from '../../installation.ts';
-import { expectsFailure, loadFailure, loadScenario } from '../../load/load.ts';
-import { ModuleError, near } from '../../modules/module-error.ts';
-import { engineOverride } from '../../project/engine-override.ts';
-import { blamed } from '../../runner/blame.ts';
+import { version } from '../../platform/installation.ts';
+import { shellArguments, shellWord } from '../../platform/shell.ts';
+import { badScenarios, UsageError } from '../../platform/usage-error.ts';
+import { ModuleError, near } from '../../sandbox/modules/module-error.ts';
+import { FailureFileError } from '../../sweep/findings/failure-file.ts';
+import { engineOverride } from '../../sweep/load/engine-override.ts';
+import { expectsFailure, loadFailure, loadScenario } from '../../sweep/load/load.ts';
+import { blamed } from '../../sweep/runner/blame.ts';
 import {
   dependsOnOtherNode,
   envChangesSince,
   failingRun,
   type NamedRun,
   type ReproduceOptions,
-} from '../../runner/reproduce.ts';
-import { shrinkFailure } from '../../runner/shrink.ts';
-import { findFailingSeed } from '../../runner/sweep.ts';
-import type { JobRunner } from '../../runner/worker-pool.ts';
-import { shellArguments, shellWord } from '../../shell.ts';
-import { badScenarios, UsageError } from '../../usage-error.ts';
+} from '../../sweep/runner/reproduce.ts';
+import { shrinkFailure } from '../../sweep/runner/shrink.ts';
+import { findFailingSeed } from '../../sweep/runner/sweep.ts';
+import type { JobRunner } from '../../sweep/runner/worker-pool.ts';
 import type { CommandContext } from '../command.ts';
 import { oneScenario } from '../targets.ts';
 import { type ShrinkCost, scenarioWords, shrinkingLine } from '../terminal/shrinking.ts';

@@ -1,12 +1,12 @@
 /** `skerry replay --inspect`: performs one run in this thread, where a debugger can stop it. */
 import inspector from 'node:inspector';
 import { logLines, moment } from '../../../reports/index.ts';
-import { unguarded } from '../../guards/guards.ts';
-import { runGuarded } from '../../harness/guarded.ts';
-import type { Outcome, TraceEvent } from '../../index.ts';
-import type { Loaded } from '../../load/load.ts';
-import type { Moment } from '../../run/observing/probe.ts';
-import { UsageError } from '../../usage-error.ts';
+import type { Outcome, TraceEvent } from '../../engine/index.ts';
+import type { Moment } from '../../engine/run/observing/probe.ts';
+import { UsageError } from '../../platform/usage-error.ts';
+import { unguarded } from '../../sandbox/guards/guards.ts';
+import { runGuarded } from '../../sandbox/harness/guarded.ts';
+import type { Loaded } from '../../sweep/load/load.ts';
 import { milliseconds } from '../arguments.ts';
 import type { CommandContext } from '../command.ts';
 import { pauseInUserCode } from './debugger.ts';

@@ -8,23 +8,23 @@ import {
   stateText,
   statusOf,
 } from '../../../reports/index.ts';
-import { readFailure, saveFailure } from '../../findings/failure-file.ts';
-import { identify } from '../../findings/identity.ts';
-import { sourcesOf } from '../../findings/sources.ts';
-import { buildFinding, judgeSweep, operationLine } from '../../index.ts';
-import type { Loaded } from '../../load/load.ts';
-import { masked } from '../../project/secrets/secrets.ts';
-import { findPointOfNoReturn } from '../../runner/point-of-no-return.ts';
-import { withReplies } from '../../runner/recorded-services.ts';
+import { buildFinding, judgeSweep, operationLine } from '../../engine/index.ts';
+import { fileTrouble, UsageError } from '../../platform/usage-error.ts';
+import { masked } from '../../programs/secrets/secrets.ts';
+import { readFailure, saveFailure } from '../../sweep/findings/failure-file.ts';
+import { identify } from '../../sweep/findings/identity.ts';
+import { sourcesOf } from '../../sweep/findings/sources.ts';
+import type { Loaded } from '../../sweep/load/load.ts';
+import { findPointOfNoReturn } from '../../sweep/runner/point-of-no-return.ts';
+import { withReplies } from '../../sweep/runner/recorded-replies.ts';
 import {
   type NamedRun,
   type ReproduceOptions,
   type Reproduction,
   reproduce,
   runOnce,
-} from '../../runner/reproduce.ts';
-import { withWorkerPool } from '../../runner/worker-pool.ts';
-import { fileTrouble, UsageError } from '../../usage-error.ts';
+} from '../../sweep/runner/reproduce.ts';
+import { withWorkerPool } from '../../sweep/runner/worker-pool.ts';
 import { milliseconds, shellWord } from '../arguments.ts';
 import type { Command, CommandContext, ParsedArgs } from '../command.ts';
 import { codeOf, type ExitCode, exitCodes } from '../exit.ts';
@@ -299,7 +299,7 @@ async function pointOfNoReturn(
 
 /** A replay's page shows its one run, even if that passes. */
 const pageOf = async (loaded: Loaded, finding: ReportedFinding): Promise<string> =>
-  (await import('../../pages/page.ts')).findingPage(loaded, finding);
+  (await import('../../sweep/pages/page.ts')).findingPage(loaded, finding);
 
 /** Prints the logs, and writes the files, that the options ask for. */
 async function lookInside(

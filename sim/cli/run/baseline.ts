@@ -1,12 +1,12 @@
 /** What a command says about the baseline as a whole. */
 import { type Report, type Result, statusOf } from '../../../reports/index.ts';
 import type { BaselineEntry } from '../../../reports/result.ts';
-import type { Baseline } from '../../findings/baseline.ts';
-import { planRequests, stepsOf } from '../../http/requests/plan.ts';
-import { isSelected, selects } from '../../http/requests/routes.ts';
-import type { Scenario } from '../../index.ts';
-import { near } from '../../modules/module-error.ts';
-import { isLimited } from '../../races/sweep.ts';
+import type { Scenario } from '../../engine/index.ts';
+import { near } from '../../sandbox/modules/module-error.ts';
+import type { Baseline } from '../../sweep/findings/baseline.ts';
+import { planRequests, stepsOf } from '../../web/http/requests/plan.ts';
+import { isSelected, selects } from '../../web/http/requests/routes.ts';
+import { isLimited } from '../../web/races/sweep.ts';
 
 /** The accepted findings that did not occur, although a sweep of their scenario, or of their route, has run to its end. */
 export function absentFrom(results: readonly Result[], baseline: Baseline): Pick<Report, 'absent'> {

@@ -1,7 +1,7 @@
 /** `skerry run --dry-run`: finds errors in scenario files without running them. */
 import { counted } from '../../../reports/index.ts';
-import { loadScenario } from '../../load/load.ts';
-import { problemLines } from '../../scenario/problem.ts';
+import { problemLines } from '../../engine/scenario/problem.ts';
+import { loadScenario } from '../../sweep/load/load.ts';
 import type { CommandContext, ParsedArgs } from '../command.ts';
 import { type ExitCode, exitCodes } from '../exit.ts';
 import { scenarioFiles } from '../targets.ts';

@@ -1,11 +1,11 @@
 /** `--route` and `--changed`. */
 import { counted } from '../../../reports/index.ts';
-import { lineOf, selects, titleOf } from '../../http/requests/routes.ts';
-import type { Loaded } from '../../load/load.ts';
-import { near as nearPath } from '../../modules/module-error.ts';
-import { hasRoutes } from '../../routes/table.ts';
-import { affectedSince, limitedTo, requestsOf } from '../../runner/limit.ts';
-import { UsageError } from '../../usage-error.ts';
+import { UsageError } from '../../platform/usage-error.ts';
+import { near as nearPath } from '../../sandbox/modules/module-error.ts';
+import type { Loaded } from '../../sweep/load/load.ts';
+import { affectedSince, limitedTo, requestsOf } from '../../sweep/runner/limit.ts';
+import { lineOf, selects, titleOf } from '../../web/http/requests/routes.ts';
+import { hasRoutes } from '../../web/routes/table.ts';
 import { near, quoted } from '../arguments.ts';
 import type { Terminal } from '../terminal/terminal.ts';
 

@@ -1,11 +1,11 @@
 /** `skerry merge`: combines several reports into one. */
 import { type ReportedFinding, type Result, statusOf } from '../../../reports/index.ts';
-import { saveFailure } from '../../findings/failure-file.ts';
-import { loadBaseline } from '../../load/baseline.ts';
-import { type Loaded, loadFromValue } from '../../load/load.ts';
-import { ModuleError } from '../../modules/module-error.ts';
-import { mergeReports } from '../../runner/merge.ts';
-import { badScenarios, UsageError } from '../../usage-error.ts';
+import { badScenarios, UsageError } from '../../platform/usage-error.ts';
+import { ModuleError } from '../../sandbox/modules/module-error.ts';
+import { saveFailure } from '../../sweep/findings/failure-file.ts';
+import { loadBaseline } from '../../sweep/load/baseline.ts';
+import { type Loaded, loadFromValue } from '../../sweep/load/load.ts';
+import { mergeReports } from '../../sweep/runner/merge.ts';
 import { shellWord } from '../arguments.ts';
 import type { Command, CommandContext, ParsedArgs } from '../command.ts';
 import { codeOf, type ExitCode, exitCodes, exitCodesHelp, worst } from '../exit.ts';

@@ -1,11 +1,11 @@
 /** `skerry run`: scenarios, each with many seeds. */
 import { counted, type Result, reporters, statusOf } from '../../../reports/index.ts';
-import { loadBaseline } from '../../load/baseline.ts';
-import type { Shrinking } from '../../runner/examine.ts';
-import { Journal } from '../../runner/journal.ts';
-import { failingRun } from '../../runner/reproduce.ts';
-import { type JobRunner, WorkerPool } from '../../runner/worker-pool.ts';
-import { UsageError, unwritable } from '../../usage-error.ts';
+import { UsageError, unwritable } from '../../platform/usage-error.ts';
+import { loadBaseline } from '../../sweep/load/baseline.ts';
+import type { Shrinking } from '../../sweep/runner/examine.ts';
+import { Journal } from '../../sweep/runner/journal.ts';
+import { failingRun } from '../../sweep/runner/reproduce.ts';
+import { type JobRunner, WorkerPool } from '../../sweep/runner/worker-pool.ts';
 import {
   jobCount,
   milliseconds,
@@ -208,7 +208,7 @@ async function openQueue(
   if (coverage) throw new UsageError('coverage cannot be measured with --queue', 'Leave out one of them.');
   const [{ queueTrouble, queueUrl }, { QueueRunner }] = await Promise.all([
     import('../queue.ts'),
-    import('../../runner/queue/sender.ts'),
+    import('../../sweep/runner/queue/sender.ts'),
   ]);
   const url = queueUrl(text, '--queue');
   let isTold = false;

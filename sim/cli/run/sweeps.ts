@@ -2,19 +2,19 @@
 
 import { dirname, resolve } from 'node:path';
 import { notShrunkLines, printable, type Result, violationText } from '../../../reports/index.ts';
-import type { SeedRequest } from '../../index.ts';
-import type { Loaded } from '../../load/load.ts';
-import { Deadline } from '../../runner/deadline.ts';
-import { seedCommand } from '../../runner/examine.ts';
+import type { SeedRequest } from '../../engine/index.ts';
+import { seedsOf } from '../../engine/search/seeds.ts';
+import { shellWord } from '../../platform/shell.ts';
+import { fileTrouble } from '../../platform/usage-error.ts';
+import type { Loaded } from '../../sweep/load/load.ts';
+import { Deadline } from '../../sweep/runner/deadline.ts';
+import { seedCommand } from '../../sweep/runner/examine.ts';
 import {
   type Plan as RunnerPlan,
   runScenarios,
   type ScenarioListener,
   type Target,
-} from '../../runner/scenarios.ts';
-import { seedsOf } from '../../search/seeds.ts';
-import { shellWord } from '../../shell.ts';
-import { fileTrouble } from '../../usage-error.ts';
+} from '../../sweep/runner/scenarios.ts';
 import type { CommandContext } from '../command.ts';
 import { Progress, Tally } from '../terminal/progress.ts';
 import { scenarioWords, shrinkingLine } from '../terminal/shrinking.ts';

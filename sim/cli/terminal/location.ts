@@ -4,8 +4,8 @@ import { isAbsolute } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { conflictingLines } from '../../../reports/requests/table.ts';
 import { expectedIn, type Result } from '../../../reports/result.ts';
-import type { Outcome, SourceLocation } from '../../index.ts';
-import { relativePath } from '../../paths.ts';
+import type { Outcome, SourceLocation } from '../../engine/index.ts';
+import { relativePath } from '../../platform/paths.ts';
 
 type Location = NonNullable<Result['location']>;
 

@@ -10,10 +10,10 @@ import {
   statusOf,
   withoutLineBreaks,
 } from '../../../reports/index.ts';
-import { version } from '../../installation.ts';
-import type { Loaded } from '../../load/load.ts';
-import type { LoadedResult } from '../../pages/page.ts';
-import { masked } from '../../project/secrets/secrets.ts';
+import { version } from '../../platform/installation.ts';
+import { masked } from '../../programs/secrets/secrets.ts';
+import type { Loaded } from '../../sweep/load/load.ts';
+import type { LoadedResult } from '../../sweep/pages/page.ts';
 import { pageDefault, reporting } from '../arguments.ts';
 import type { OptionSpec, ParsedArgs } from '../command.ts';
 import { writeInto } from '../write.ts';
@@ -105,7 +105,7 @@ export class ResultPrinter {
    */
   async end(
     about: Partial<Pick<Report, 'isMerged' | 'wallMs' | 'absent' | 'interruption'>> = {},
-    page = async () => (await import('../../pages/page.ts')).sweepPage(this.#pageResults),
+    page = async () => (await import('../../sweep/pages/page.ts')).sweepPage(this.#pageResults),
   ): Promise<readonly Result[]> {
     const report: Report = {
       version: version(),

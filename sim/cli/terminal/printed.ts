@@ -1,10 +1,10 @@
 /** Shows what the machines of a protocol printed with `console.log` in one run, with the time and machine of each line. */
 import { counted, logLines } from '../../../reports/index.ts';
-import type { Outcome } from '../../index.ts';
-import type { Loaded } from '../../load/load.ts';
-import { runFully } from '../../runner/one-run.ts';
-import type { JobRunner } from '../../runner/worker-pool.ts';
-import { shellArguments } from '../../shell.ts';
+import type { Outcome } from '../../engine/index.ts';
+import { shellArguments } from '../../platform/shell.ts';
+import type { Loaded } from '../../sweep/load/load.ts';
+import { runFully } from '../../sweep/runner/one-run.ts';
+import type { JobRunner } from '../../sweep/runner/worker-pool.ts';
 import type { Terminal } from './terminal.ts';
 
 /** For a sweep with several seeds, only the last lines are shown, up to this many. */

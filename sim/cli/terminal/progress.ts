@@ -1,6 +1,6 @@
 /** The progress of a sweep on standard error: one line that is rewritten, or a line every ten seconds without a terminal. */
 import { compact, counted, duration, grouped } from '../../../reports/numbers.ts';
-import type { Outcome } from '../../index.ts';
+import type { Outcome } from '../../engine/index.ts';
 import type { Terminal } from './terminal.ts';
 
 const redrawMs = 100;

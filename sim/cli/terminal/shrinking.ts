@@ -3,10 +3,10 @@
  * without a terminal.
  */
 import { counted } from '../../../reports/index.ts';
-import type { ShrinkBudget, ShrinkProgress } from '../../index.ts';
-import type { Loaded } from '../../load/load.ts';
-import { shellArguments } from '../../shell.ts';
-import { UsageError } from '../../usage-error.ts';
+import type { ShrinkBudget, ShrinkProgress } from '../../engine/index.ts';
+import { shellArguments } from '../../platform/shell.ts';
+import { UsageError } from '../../platform/usage-error.ts';
+import type { Loaded } from '../../sweep/load/load.ts';
 import { milliseconds, quoted } from '../arguments.ts';
 import type { Terminal } from './terminal.ts';
 

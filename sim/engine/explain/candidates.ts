@@ -1,6 +1,6 @@
 /** The steps that a counterexample could have, each with a score: events, operations, packets, and the start of the recovery phase. */
-import { addTo, upperMedian } from '../check/collections.ts';
-import type { Conflict, Operation, Subject, Violation } from '../check/index.ts';
+import { addTo, upperMedian } from '../../check/collections.ts';
+import type { Conflict, Operation, Subject, Violation } from '../../check/index.ts';
 import type { Tape } from '../kernel/choices.ts';
 import type { SourceLocation } from '../source-location.ts';
 import type { NamedValue, TraceEvent, TraceEventOf } from '../world/events.ts';

@@ -1,5 +1,5 @@
 /** Causality between the events of a trace. */
-import { addTo } from '../check/collections.ts';
+import { addTo } from '../../check/collections.ts';
 import type { TraceEvent } from '../world/events.ts';
 
 /**

@@ -2,8 +2,8 @@
  * The story of a cluster of programs. Few programs log their decisions, so their messages have to tell it: those that the operations in
  * evidence have caused, and those that faults have kept from arriving in time.
  */
-import { addTo, upperMedian } from '../check/collections.ts';
-import type { Operation } from '../check/index.ts';
+import { addTo, upperMedian } from '../../check/collections.ts';
+import type { Operation } from '../../check/index.ts';
 import type { TraceEvent, TraceEventOf } from '../world/events.ts';
 import type { Candidate } from './candidates.ts';
 import type { Scene } from './scene.ts';
@@ -84,7 +84,7 @@ class Flow {
     const all = [...last.values()].sort((left, right) => left.seq - right.seq);
     const delays = all.map((event) => this.underWayUs(event));
     this.#lateUs = Math.max(reactionUsMax, lateFactor * upperMedian(delays));
-    // Operations and statements already say what has reached a client of HTTP or a service in time.
+    // Operations and statements already say what has reached a client of HTTP or a database in time.
     const isToldAnyway = ({ from, to, content }: Passage) =>
       [from, to].some(
         (host) => services.has(host) || (clients.has(host) && /^([A-Z]+ \S+ )?HTTP\/1/.test(content!)),

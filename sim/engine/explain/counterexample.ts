@@ -1,5 +1,5 @@
 /** Explains a failure: selects, from the record of a run, the few events that show how the violation came about. */
-import { addTo } from '../check/collections.ts';
+import { addTo } from '../../check/collections.ts';
 import type { Outcome } from '../run/outcome.ts';
 import { type Candidate, type CounterexampleStep, candidatesIn, score } from './candidates.ts';
 import { isRoutine, messageCandidates, withoutStrays } from './cluster.ts';
@@ -25,7 +25,7 @@ export interface Counterexample {
   readonly pattern?: Pattern;
   /**
    * The steps in chronological order, ending with the violation. There are about 12, plus up to 16 statements executed by
-   * services. With these come the keys of theirs that have expired, and the arrivals of the messages that they have published.
+   * databases. With these come the keys of theirs that have expired, and the arrivals of the messages that they have published.
    *
    * For a shrunk run, the steps include every operation and fault, unless there are more than 20 operations or 24 faults. For a
    * cluster, they also include the end of each fault and up to 36 logged events or printed lines. If its machines run programs, they

@@ -1,5 +1,5 @@
 /** The steps that explain a crash: the request whose code has failed, those that ran next to it, and the faults. */
-import type { Crash } from '../check/index.ts';
+import type { Crash } from '../../check/index.ts';
 import { type Candidate, eventStep } from './candidates.ts';
 import { deadlockIn } from './deadlock.ts';
 import { operationStep, staysInRace } from './race.ts';

@@ -1,5 +1,5 @@
 /** The steps that explain a hang or a leak: the request that waits, the one that holds what it waits for, and the faults. */
-import type { HangEvidence, LeakEvidence } from '../check/index.ts';
+import type { HangEvidence, LeakEvidence } from '../../check/index.ts';
 import type { RunRecord } from '../run/outcome.ts';
 import type { TraceEventOf } from '../world/events.ts';
 import { type Candidate, eventStep, type StatementRole } from './candidates.ts';

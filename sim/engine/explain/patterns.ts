@@ -1,6 +1,6 @@
 /** Names the mistake behind a violation, from the statements that conflict. The name only selects advice; it never decides a verdict. */
 
-import type { DeploymentMistake, SerialEvidence, Violation } from '../check/index.ts';
+import type { DeploymentMistake, SerialEvidence, Violation } from '../../check/index.ts';
 import type { TraceEventOf } from '../world/events.ts';
 import { intersect } from '../world/programs/footprints.ts';
 import type { CounterexampleStep, StatementRole } from './candidates.ts';

@@ -1,7 +1,7 @@
 /** The steps that explain a violation of `serial-equivalence`: its operations, and what the servers did during the suspects. */
 
-import { groupBy } from '../check/collections.ts';
-import type { Conflict, Operation, SerialEvidence, Violation } from '../check/index.ts';
+import { groupBy } from '../../check/collections.ts';
+import type { Conflict, Operation, SerialEvidence, Violation } from '../../check/index.ts';
 import type { TraceEvent, TraceEventOf } from '../world/events.ts';
 import { type Candidate, eventStep, type StatementRole } from './candidates.ts';
 import { deadlockIn } from './deadlock.ts';

@@ -1,5 +1,5 @@
 /** Chooses which of the requests around a crash or a hang are shown. */
-import type { History, InvolvedRequest } from '../check/index.ts';
+import type { History, InvolvedRequest } from '../../check/index.ts';
 import type { TraceEventOf } from '../world/events.ts';
 import { intersect } from '../world/programs/footprints.ts';
 import type { Candidate } from './candidates.ts';

@@ -1,5 +1,5 @@
 /** What a violation is about: its operations, machines and names, the moments that matter, and its causal past. */
-import type { Operation, Subject, Violation } from '../check/index.ts';
+import type { Operation, Subject, Violation } from '../../check/index.ts';
 import type { Tape } from '../kernel/choices.ts';
 import type { RunRecord } from '../run/outcome.ts';
 import type { Necessity } from '../search/shrink/shrink.ts';

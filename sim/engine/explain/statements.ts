@@ -1,6 +1,6 @@
 /** Selects the SQL statements and Redis commands of a counterexample. */
 
-import { groupBy } from '../check/collections.ts';
+import { groupBy } from '../../check/collections.ts';
 import type { TraceEventOf } from '../world/events.ts';
 import { intersect } from '../world/programs/footprints.ts';
 import type { Candidate } from './candidates.ts';
@@ -20,8 +20,8 @@ export function statementsAround(chosen: readonly Candidate[], scene: Scene): Ca
   const traced = scene.trace.filter((event) => event.type === 'statement');
   const sent = withoutScriptLoading(withoutFailedLookups(traced));
   const telling = tellingStatements(sent, scene);
-  const ofServices = sent.filter(({ connection, unanswered }) => connection !== undefined && !unanswered);
-  const others = scene.options.isMissing === true ? withoutRetries(ofServices) : ofServices;
+  const ofDatabases = sent.filter(({ connection, unanswered }) => connection !== undefined && !unanswered);
+  const others = scene.options.isMissing === true ? withoutRetries(ofDatabases) : ofDatabases;
   const all =
     telling.length > 0
       ? telling

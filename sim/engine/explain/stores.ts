@@ -1,5 +1,5 @@
 /** Adds to the statements of a counterexample what the stores have done about them: keys that expired, and messages to subscribers. */
-import { groupBy } from '../check/collections.ts';
+import { groupBy } from '../../check/collections.ts';
 import type { TraceEvent, TraceEventOf } from '../world/events.ts';
 import type { Candidate } from './candidates.ts';
 import type { Scene } from './scene.ts';

@@ -8,7 +8,7 @@ import { type EventHandle, EventQueue } from './event-queue.ts';
 import type { Heartbeat } from './heartbeat.ts';
 import { invariant } from './invariant.ts';
 
-/** How a JavaScript runtime runs promise reactions between two events. `sim/guards/pump.ts` has the one for Node. */
+/** How a JavaScript runtime runs promise reactions between two events. `sim/sandbox/guards/pump.ts` has the one for Node. */
 export interface Pump {
   /**
    * Runs all promise reactions and next-ticks before it returns. It only works when called from a macrotask, outside

@@ -1,6 +1,6 @@
 /** Builds the parts of a run, and connects them. */
-import type { AnyProgram, Host } from '../../protocols/host.ts';
-import type { Violation } from '../check/index.ts';
+import type { AnyProgram, Host } from '../../../protocols/host.ts';
+import type { Violation } from '../../check/index.ts';
 import { Choices, type ChoicesOptions } from '../kernel/choices.ts';
 import { limitsDefault } from '../kernel/loop.ts';
 import type { Catalogue } from '../scenario/catalogue/catalogue.ts';
@@ -201,7 +201,7 @@ export function finishedRun(run: Run): FinishedRun {
     faultTimeline: { faults: [...faults, ...run.world.programs.disturbances.periods], endUs },
     shutdowns: run.world.machines.some(({ shutdowns }) => shutdowns.length > 0) ? shutdownsOf(run) : [],
     forwarded: undisturbedRequests(run),
-    keptConnections: run.world.machines.flatMap(({ service }) => service?.keptConnections() ?? []),
+    keptConnections: run.world.machines.flatMap(({ database }) => database?.keptConnections() ?? []),
     locks: run.locks,
     workload,
     model: model === undefined ? undefined : catalogue.models.get(model),

@@ -1,6 +1,6 @@
 /** A driver tells the clients of a run what to do. `drivers/` has those for workloads, scripts and test bodies. */
-import type { AnyProgram } from '../../protocols/host.ts';
-import type { Route, Verdict, Violation } from '../check/index.ts';
+import type { AnyProgram } from '../../../protocols/host.ts';
+import type { Route, Verdict, Violation } from '../../check/index.ts';
 import type { Catalogue } from '../scenario/catalogue/catalogue.ts';
 import type { ConfiguredWorkload, Doubt, SetUpFailure } from '../scenario/catalogue/content.ts';
 import type { System } from '../scenario/machines/system.ts';

@@ -1,7 +1,7 @@
 /** The results of runs, as plain data. */
 
-import type { HostId, Sketch } from '../../protocols/host.ts';
-import type { Availability, ClientGap, History, Violation } from '../check/index.ts';
+import type { HostId, Sketch } from '../../../protocols/host.ts';
+import type { Availability, ClientGap, History, Violation } from '../../check/index.ts';
 import type { Tape } from '../kernel/choices.ts';
 import type { Interruption } from '../scenario/interruption.ts';
 import type { PremiseStep } from '../scenario/premise.ts';

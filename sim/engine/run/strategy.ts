@@ -1,5 +1,5 @@
-/** What a search can change about a run. The strategies themselves are in `sim/search/strategies`. */
-import type { LockLog } from '../check/index.ts';
+/** What a search can change about a run. The strategies themselves are in `sim/engine/search/strategies`. */
+import type { LockLog } from '../../check/index.ts';
 import type { Choices, ChoicesOptions, Odds, Tape } from '../kernel/choices.ts';
 import type { Scenario } from '../scenario/index.ts';
 import type { Faults } from '../world/faults/faults.ts';

@@ -1,6 +1,6 @@
 /** The values that seeds may draw for a role or an option, besides its default, according to what the protocol declares. */
-import type { Option, OptionValues } from '../../protocols/options.ts';
-import type { Role } from '../../protocols/protocol.ts';
+import type { Option, OptionValues } from '../../../protocols/options.ts';
+import type { Role } from '../../../protocols/protocol.ts';
 
 /**
  * The numbers of machines of a role. Most failures need no more than three (Yuan et al., *Simple Testing Can Prevent Most Critical

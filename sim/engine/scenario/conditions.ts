@@ -1,5 +1,5 @@
 /** Conditions that make a run harder without being faults, and how to remove them. */
-import type { Ratio } from '../../protocols/host.ts';
+import type { Ratio } from '../../../protocols/host.ts';
 import type { LinkSpec } from '../world/spec.ts';
 import type { Scenario } from './index.ts';
 import { withoutMachineFaults } from './machines/spec.ts';

@@ -1,5 +1,5 @@
 /** The machines that the sections of a scenario name. */
-import type { HostId } from '../../protocols/host.ts';
+import type { HostId } from '../../../protocols/host.ts';
 import type { Fault } from '../world/spec.ts';
 import { hostsOf } from './hosts.ts';
 import type { System } from './machines/system.ts';

@@ -1,7 +1,7 @@
 /** Names the machines of a run, and tells the role of a server by its name. Nothing else does either. */
-import type { HostId } from '../../protocols/host.ts';
-import type { Protocol, Role } from '../../protocols/protocol.ts';
-import { groupBy } from '../check/collections.ts';
+import type { HostId } from '../../../protocols/host.ts';
+import type { Protocol, Role } from '../../../protocols/protocol.ts';
+import { groupBy } from '../../check/collections.ts';
 import type { World } from '../world/world.ts';
 import type { Scenario } from './scenario.ts';
 

@@ -1,4 +1,4 @@
-/** The section `invariants`: queries and functions about the data of services. */
+/** The section `invariants`: queries and functions about the data of databases. */
 import { z } from 'zod';
 import type { Catalogue } from './catalogue/catalogue.ts';
 import { machineKindOf } from './machines/section.ts';
@@ -65,7 +65,7 @@ export const invariants = z
     'Named conditions that the data in your services must satisfy, such as `{ no overdraft: select * from accounts where balance < 0 }`.',
   );
 
-/** The services that a query without `service` could mean. */
+/** The databases that a query without `service` could mean. */
 export const postgresPrimaries = (machines: Machines): string[] =>
   entriesOf(machines, 'service').flatMap(([name, { service, replicaOf }]) =>
     service === 'postgres' && replicaOf === undefined ? [name] : [],

@@ -1,5 +1,5 @@
 /** Which settings vary between seeds: those that a file leaves open, and those for which it asks. `run/settings/draw.ts` has their values. */
-import type { OptionTable } from '../../protocols/options.ts';
+import type { OptionTable } from '../../../protocols/options.ts';
 import { allowsFault } from '../world/faults/permissions.ts';
 import { alternativesOf, countsOf } from './alternatives.ts';
 import type { Catalogue } from './catalogue/catalogue.ts';

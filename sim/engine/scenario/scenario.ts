@@ -1,7 +1,7 @@
 /** A scenario as plain data, with all defaults filled in. `schema.ts` describes how files write it. */
 
-import type { HostId, Ratio } from '../../protocols/host.ts';
-import type { OptionValues } from '../../protocols/options.ts';
+import type { HostId, Ratio } from '../../../protocols/host.ts';
+import type { OptionValues } from '../../../protocols/options.ts';
 import type {
   BuggifySpec,
   ClockSpec,
@@ -58,7 +58,7 @@ export interface Scenario {
   /** The settings that each seed draws anew. This object has the values of the file, or their defaults. */
   readonly varied?: readonly VariedSetting[];
   readonly checks: readonly CheckSpec[];
-  /** What must hold for the data of services, by name. */
+  /** What must hold for the data of databases, by name. */
   readonly invariants?: Readonly<Record<string, InvariantSpec>>;
   /** Seeds that run first, before any others. */
   readonly seeds: readonly string[];

@@ -2,7 +2,7 @@
  * Settings that only apply to the safety phase. A protocol must be safe under any latency and load, but it can only be expected to make
  * progress once they are moderate (Dwork, Lynch and Stockmeyer, *Consensus in the Presence of Partial Synchrony*, JACM 1988).
  */
-import { duration } from '../../protocols/options.ts';
+import { duration } from '../../../protocols/options.ts';
 import { scenarioFile } from './notation/schema.ts';
 import type { Scenario } from './scenario.ts';
 

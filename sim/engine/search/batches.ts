@@ -1,5 +1,5 @@
 /** Decides which seeds a sweep runs next. The choice depends only on the batches before, and so never on the workers. */
-import { hasLostService } from '../run/judging/reason.ts';
+import { hasLostDatabase } from '../run/judging/reason.ts';
 import type { AskedSeeds, SeedBatch } from '../run/method.ts';
 import type { Outcome } from '../run/outcome.ts';
 import type { Scenario } from '../scenario/index.ts';
@@ -38,7 +38,7 @@ const batchSeedsMax = 4096;
 
 /** Whether a sweep with this plan stops at an outcome. */
 export function endsSweep(scenario: Scenario, plan: Omit<SeedPlan, 'seeds'>, outcome: Outcome): boolean {
-  if (hasLostService(outcome.reasons)) return true;
+  if (hasLostDatabase(outcome.reasons)) return true;
   if (plan.bail && (outcome.nondeterminismSource ?? outcome.unsupported) !== undefined) return true;
   const stopsAtFailure = plan.bail === true || plan.untilFailure === true;
   return stopsAtFailure && outcome.verdict === 'failed' && !isTolerated(scenario, plan, outcome);

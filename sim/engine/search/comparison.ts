@@ -1,5 +1,5 @@
 /** Compares implementations: the same clients, and one kind of fault at a time. */
-import type { ServiceByPeriod } from '../check/index.ts';
+import type { ServiceByPeriod } from '../../check/index.ts';
 import type { Outcome } from '../run/outcome.ts';
 import type { Catalogue } from '../scenario/catalogue/catalogue.ts';
 import type { Scenario } from '../scenario/index.ts';

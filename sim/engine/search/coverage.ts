@@ -1,7 +1,7 @@
 /** What runs have exercised: operations, faults, and lines of the user's modules. */
 
-import type { HostId } from '../../protocols/host.ts';
-import { groupBy } from '../check/collections.ts';
+import type { HostId } from '../../../protocols/host.ts';
+import { groupBy } from '../../check/collections.ts';
 import type { RunRecord } from '../run/outcome.ts';
 import type { FaultKind } from '../world/spec.ts';
 

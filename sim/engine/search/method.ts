@@ -1,4 +1,4 @@
-import { raceMethodOf } from '../races/sweep.ts';
+import { raceMethodOf } from '../../web/races/sweep.ts';
 import type { SearchMethod } from '../run/method.ts';
 import type { Scenario } from '../scenario/index.ts';
 

@@ -1,7 +1,7 @@
 /** Runs a seed that is given as text, with the strategy that it names. */
 
+import { type RaceHooks, runExperiments, withOneAtATime } from '../../web/races/run.ts';
 import type { Pump } from '../kernel/loop.ts';
-import { type RaceHooks, runExperiments, withOneAtATime } from '../races/run.ts';
 import type { RunControls, RunHooks } from '../run/options.ts';
 import type { Outcome } from '../run/outcome.ts';
 import type { Catalogue } from '../scenario/catalogue/catalogue.ts';

@@ -1,4 +1,4 @@
-/** Runs a seed that takes a single world, with the strategy that it names. Pages that need no more than this leave `sim/races` out. */
+/** Runs a seed that takes a single world, with the strategy that it names. Pages that need no more than this leave `sim/web/races` out. */
 
 import type { Pump } from '../kernel/loop.ts';
 import type { RunControls, RunHooks } from '../run/options.ts';

@@ -1,6 +1,6 @@
 /** Numbers that describe single runs, and how they are distributed over the seeds of a sweep. */
-import { getOrCreate } from '../check/collections.ts';
-import type { ServiceByPeriod, ServiceLevel } from '../check/index.ts';
+import { getOrCreate } from '../../check/collections.ts';
+import type { ServiceByPeriod, ServiceLevel } from '../../check/index.ts';
 import type { Outcome } from '../run/outcome.ts';
 import { Histogram } from './distribution.ts';
 import type { GapOfSeed, Percentiles, SweepAvailability } from './sweep-result.ts';

@@ -1,7 +1,7 @@
 /** The results of sweeps, as plain data. */
 
-import type { Availability } from '../check/index.ts';
-import type { LostPremise } from '../races/premise.ts';
+import type { Availability } from '../../check/index.ts';
+import type { LostPremise } from '../../web/races/premise.ts';
 import type { RunReason } from '../run/judging/reason.ts';
 import type { GapInRun, Outcome } from '../run/outcome.ts';
 import type { FaultKind } from '../world/spec.ts';

@@ -1,7 +1,7 @@
 /** Combines the runs of a scenario into one verdict. */
 
-import type { Violation } from '../check/index.ts';
-import { hasLostService } from '../run/judging/reason.ts';
+import type { Violation } from '../../check/index.ts';
+import { hasLostDatabase } from '../run/judging/reason.ts';
 import type { Outcome } from '../run/outcome.ts';
 import type { Scenario } from '../scenario/index.ts';
 import { isMaelstromNode, protocolsOf } from '../scenario/machines/spec.ts';
@@ -95,7 +95,8 @@ function despiteAccepted(
 
 function abortedReasons(outcomes: readonly Outcome[]): SweepReason[] {
   const aborted = outcomes.filter(
-    ({ isAborted, verdict, reasons }) => (isAborted || hasLostService(reasons)) && verdict === 'inconclusive',
+    ({ isAborted, verdict, reasons }) =>
+      (isAborted || hasLostDatabase(reasons)) && verdict === 'inconclusive',
   );
   if (aborted.length === 0) return [];
   const { seed, reasons } = aborted[0]!;

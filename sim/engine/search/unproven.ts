@@ -1,7 +1,7 @@
 /** What the runs of a sweep must have shown, all together, before it can pass. */
-import { replicaOf } from '../races/experiment.ts';
-import { lostPremise } from '../races/premise.ts';
-import { isLimited } from '../races/sweep.ts';
+import { replicaOf } from '../../web/races/experiment.ts';
+import { lostPremise } from '../../web/races/premise.ts';
+import { isLimited } from '../../web/races/sweep.ts';
 import { sumOfCounts } from '../run/observing/exercised.ts';
 import type { KindCounts, Outcome } from '../run/outcome.ts';
 import type { Scenario } from '../scenario/index.ts';

@@ -1,5 +1,5 @@
 /** Passes each event of the loop to the machine, the network stack or the task that it is meant for. */
-import { isDiskError } from '../../protocols/host.ts';
+import { isDiskError } from '../../../protocols/host.ts';
 import type { EventHandle, EventQueue } from '../kernel/event-queue.ts';
 import type { EventHandler } from '../kernel/loop.ts';
 import type { PendingDiskOperation } from './disk/host-disk.ts';

@@ -1,6 +1,6 @@
 /** The trace of a run: a plain object for everything that happens in a world. Only reports turn it into words. */
 
-import type { DiskErrorCode, HostId } from '../../protocols/host.ts';
+import type { DiskErrorCode, HostId } from '../../../protocols/host.ts';
 import type { SourceLocation } from '../source-location.ts';
 import type { LostName } from './disk/directory.ts';
 import type { LossReason, PacketRole, SocketFacts } from './network/packet.ts';
@@ -48,7 +48,7 @@ export interface NamedValue {
 export interface StatementFacts extends StatementFootprint {
   /** The machine that has sent the statement. */
   readonly client: HostId;
-  /** Numbers the connections of the service from 1. Absent for files and calls, and if the service has not accepted the connection. */
+  /** Numbers the connections of the database from 1. Absent for files and calls, and if the database has not accepted the connection. */
   readonly connection?: number;
   /** `wait`: the statement has to wait, for example for a lock. It appears again when it is done. */
   readonly stage: 'wait' | 'done';
@@ -57,7 +57,7 @@ export interface StatementFacts extends StatementFootprint {
   /** In short: `UPDATE 1`, `(id: 1, n: 5)`, `ERROR 40P01: deadlock detected`. */
   readonly result?: string;
   readonly isError?: true;
-  /** The code of the error that a service has sent. For Postgres, this is the SQLSTATE. */
+  /** The code of the error that a database has sent. For Postgres, this is the SQLSTATE. */
   readonly errorCode?: string;
   /** For SQL: the values by which it picks or inserts rows, and those of the first rows that it returns. */
   readonly values?: readonly NamedValue[];
@@ -76,7 +76,7 @@ export interface StatementFacts extends StatementFootprint {
    * logical replication has sent a change since.
    */
   readonly overlapsFromUs?: number;
-  /** Set if a request still waits for the result when the run ends. `isForgotten`: the service no longer knows of the connection. */
+  /** Set if a request still waits for the result when the run ends. `isForgotten`: the database no longer knows of the connection. */
   readonly unanswered?: { readonly sinceUs: number; readonly isForgotten: boolean };
   /** The request or the background work that has caused it. */
   readonly task: Task;
@@ -88,7 +88,7 @@ export interface StatementFacts extends StatementFootprint {
   readonly where?: SourceLocation;
 }
 
-/** What a service sends to a client without being asked. It appears when it is sent, and again when the client's program reads it. */
+/** What a database sends to a client without being asked. It appears when it is sent, and again when the client's program reads it. */
 export interface PushFacts {
   readonly stage: 'sent' | 'received';
   /** A message that was published in Redis, a notification of Postgres, or a change in its logical replication. */

@@ -1,5 +1,5 @@
 /** Tells everyone who watches a world what happens in it: the code that runs it, the trace, and the subscribers. */
-import type { HostId } from '../../protocols/host.ts';
+import type { HostId } from '../../../protocols/host.ts';
 import type { Loop } from '../kernel/loop.ts';
 import type {
   HostEventFields,

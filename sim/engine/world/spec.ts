@@ -3,7 +3,7 @@
  * shrunk and written to a file. Durations are whole microseconds, probabilities ratios of whole numbers, so that no
  * floating point decides anything.
  */
-import type { HostId, Ratio } from '../../protocols/host.ts';
+import type { HostId, Ratio } from '../../../protocols/host.ts';
 
 /** A distribution of durations. */
 export type Distribution =

@@ -3,8 +3,8 @@
  * happens in it follows from its specification, the programs and the seed.
  */
 
-import type { AnyProgram, HostId } from '../../protocols/host.ts';
-import { MessageFreezer } from '../../protocols/message.ts';
+import { MessageFreezer } from '../../../protocols/building-blocks/message.ts';
+import type { AnyProgram, HostId } from '../../../protocols/host.ts';
 import type { Choices } from '../kernel/choices.ts';
 import { Fingerprint } from '../kernel/fingerprint.ts';
 import { type Limits, Loop, type Pump, type Stop } from '../kernel/loop.ts';
@@ -24,8 +24,8 @@ import { Links } from './network/link.ts';
 import { Network } from './network/network.ts';
 import type { NetworkContext } from './network/wire.ts';
 import { Observers, type RunObserver } from './observers.ts';
+import type { DatabaseServer } from './programs/database-server.ts';
 import { SharedRunState } from './programs/run-state.ts';
-import type { Service } from './programs/service.ts';
 import type { MessageReader } from './sockets/bytes.ts';
 import type { BuggifySpec, ClockSpec, DiskSpec, NetworkSpec } from './spec.ts';
 
@@ -61,10 +61,10 @@ export interface WorldMachine {
   readonly sharesDisk?: boolean;
 }
 
-/** The program of a service. Its machine boots at time 0. */
-export type ServiceProgram = AnyProgram & {
+/** The program of a database. Its machine boots at time 0. */
+export type AttachedProgram = AnyProgram & {
   /** Called once, when the world is built. A mock has nothing to query, and returns undefined. */
-  attach(machine: Machine, world: World): Service | undefined;
+  attach(machine: Machine, world: World): DatabaseServer | undefined;
 };
 
 export type WorldObserver = RunObserver<Machine>;
@@ -147,9 +147,9 @@ export class World implements WorldContext, NetworkContext {
     this.clientMachines = inRole('client');
     for (const machine of this.machines) {
       this.#setClock(machine, spec.clocks);
-      const program = machines[machine.index]!.program as Partial<ServiceProgram>;
-      machine.service = program.attach?.(machine, this);
-      // A service is ready at once, before anything can reach it.
+      const program = machines[machine.index]!.program as Partial<AttachedProgram>;
+      machine.database = program.attach?.(machine, this);
+      // A database is ready at once, before anything can reach it.
       const bootUs = program.attach === undefined ? choices.below(bootUsMax, `${machine.id} boot`) : 0;
       machine.schedule(bootUs, eventKind.boot, undefined);
     }
@@ -197,9 +197,9 @@ export class World implements WorldContext, NetworkContext {
     this.disks.latencies = createLatencies(disk);
   }
 
-  /** Ends the servers of services. The world cannot run afterwards. */
+  /** Ends the servers of databases. The world cannot run afterwards. */
   release(): void {
-    for (const { service } of this.machines) service?.release();
+    for (const { database } of this.machines) database?.release();
     for (const database of this.programs.sqlite.all) database.release();
   }
 

@@ -1,5 +1,5 @@
 /** Finds out by experiment what prepares the database of a service. */
-import { problemLines } from '../../scenario/problem.ts';
+import { problemLines } from '../../engine/scenario/problem.ts';
 import type { ServiceProject } from '../reading/project.ts';
 import type { StartResult, TriedDraft } from './tried.ts';
 

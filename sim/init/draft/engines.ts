@@ -1,8 +1,8 @@
 /** Gives a database the embedded engine if its real server cannot run on this computer. */
-import type { DataMap } from '../../scenario/notation/source.ts';
-import { ServiceError } from '../../services/engine.ts';
-import { kinds } from '../../services/kinds.ts';
-import { engineOverride } from '../engine-override.ts';
+import type { DataMap } from '../../engine/scenario/notation/source.ts';
+import { DatabaseError } from '../../programs/databases/engine.ts';
+import { kinds } from '../../programs/databases/kinds.ts';
+import { engineOverride } from '../../sweep/load/engine-override.ts';
 import type { Database } from '../reading/environment.ts';
 import type { ServiceProject } from '../reading/project.ts';
 
@@ -27,12 +27,12 @@ export const embeddedIn = ({ databases }: ServiceProject): Database[] =>
   databases.filter(({ isEmbedded }) => (engineOverride() ? engineOverride() === 'embedded' : isEmbedded));
 
 /** Why the real server of a database cannot run on this computer. */
-export function obstacleTo({ service }: Database): ServiceError | undefined {
+export function obstacleTo({ service }: Database): DatabaseError | undefined {
   try {
     kinds[service].installed();
     return undefined;
   } catch (error) {
-    if (error instanceof ServiceError) return error;
+    if (error instanceof DatabaseError) return error;
     throw error;
   }
 }

@@ -1,8 +1,9 @@
 /** Adds mocks for the outside hosts and mail servers that a service calls during its trial. */
-import { mailConnectionEvent } from '../../http/servers/mock.ts';
-import { placesOf } from '../../http/servers/openid.ts';
-import type { Absence } from '../../world/programs/absences.ts';
-import type { World } from '../../world/world.ts';
+
+import type { Absence } from '../../engine/world/programs/absences.ts';
+import type { World } from '../../engine/world/world.ts';
+import { mailConnectionEvent } from '../../web/http/servers/mock.ts';
+import { placesOf } from '../../web/http/servers/openid.ts';
 
 /** What the runs of a trial have shown. */
 export interface OutsideCalls {

@@ -1,6 +1,6 @@
 /** Gives a program what it lacks to start or to answer at all: variables, tables, a database, or another address, name or user for one. */
-import { problemLines } from '../../scenario/problem.ts';
-import { guesses } from '../guesses.ts';
+import { problemLines } from '../../engine/scenario/problem.ts';
+import { guesses } from '../../web/guesses.ts';
 import { preparations } from '../reading/databases.ts';
 import {
   type Database,

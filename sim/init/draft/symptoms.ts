@@ -1,7 +1,7 @@
 /** Watches a trial for the facts that explain why a service fails as a whole. */
-import type { Access } from '../../world/programs/accesses.ts';
-import type { World } from '../../world/world.ts';
-import { guesses } from '../guesses.ts';
+import type { Access } from '../../engine/world/programs/accesses.ts';
+import type { World } from '../../engine/world/world.ts';
+import { guesses } from '../../web/guesses.ts';
 
 /** An address at which a program has found nothing. */
 export interface Unreached {

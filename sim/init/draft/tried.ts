@@ -1,7 +1,7 @@
 /** What has happened when a draft of a scenario was tried. */
 import type { Trouble } from '../../../reports/words/trouble.ts';
-import type { UnhealthyProgram, Unsupported } from '../../run/outcome.ts';
-import type { Problem } from '../../scenario/problem.ts';
+import type { UnhealthyProgram, Unsupported } from '../../engine/run/outcome.ts';
+import type { Problem } from '../../engine/scenario/problem.ts';
 import type { ServiceProject } from '../reading/project.ts';
 import type { Symptoms } from './symptoms.ts';
 

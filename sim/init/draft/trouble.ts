@@ -1,7 +1,7 @@
 /** Finds the one cause for which a service does not start or nearly all its routes fail, and the change to its machines that cures it. */
 import type { Trouble } from '../../../reports/words/trouble.ts';
-import { isCommand } from '../../scenario/machines/command.ts';
-import { guesses } from '../guesses.ts';
+import { isCommand } from '../../engine/scenario/machines/command.ts';
+import { guesses } from '../../web/guesses.ts';
 import {
   type Database,
   plausibleValue,

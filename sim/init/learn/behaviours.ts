@@ -5,9 +5,9 @@
  */
 
 import { isDeepStrictEqual } from 'node:util';
-import type { FullStep } from '../http/requests/notation.ts';
-import { guesses } from '../project/guesses.ts';
-import { isWrite } from '../routes/route.ts';
+import { guesses } from '../../web/guesses.ts';
+import type { FullStep } from '../../web/http/requests/notation.ts';
+import { isWrite } from '../../web/routes/route.ts';
 import type { LearntRequest, RouteFeature, SentField, ServiceKnowledge } from './knowledge.ts';
 import { withFields } from './requests/fields.ts';
 import { featureName, freeName } from './requests/names.ts';

@@ -1,9 +1,9 @@
 /** Which routes of a service work, and why the others are left out. */
 
-import type { FullStep } from '../http/requests/notation.ts';
-import { planRequests } from '../http/requests/plan.ts';
-import { lineOf, routesFor } from '../http/requests/routes.ts';
-import { isWrite, type ServiceRoute, titleOf } from '../routes/route.ts';
+import type { FullStep } from '../../web/http/requests/notation.ts';
+import { planRequests } from '../../web/http/requests/plan.ts';
+import { lineOf, routesFor } from '../../web/http/requests/routes.ts';
+import { isWrite, type ServiceRoute, titleOf } from '../../web/routes/route.ts';
 import { isReadEverywhere } from './behaviours.ts';
 import type { Obstacle, ServiceKnowledge } from './knowledge.ts';
 import { isLogout } from './requests/names.ts';

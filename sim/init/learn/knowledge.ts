@@ -1,6 +1,6 @@
 /** What has been learnt about a service. It is plain data, so learning can go on in another run or another worker. */
-import type { FullStep, SetUpStep } from '../http/requests/notation.ts';
-import type { ServiceRoute } from '../routes/route.ts';
+import type { FullStep, SetUpStep } from '../../web/http/requests/notation.ts';
+import type { ServiceRoute } from '../../web/routes/route.ts';
 
 export interface ServiceKnowledge {
   routes: ServiceRoute[];

@@ -2,15 +2,16 @@
  * Works out a request for each route. One request may create what others need, so the learner goes over the routes until nothing new
  * works (after Atlidakis et al., *RESTler: Stateful REST API Fuzzing*, ICSE 2019, §III).
  */
-import { CookieJar } from '../http/client/cookies.ts';
-import type { Received } from '../http/messages.ts';
-import { staysOnClient } from '../http/requests/local-steps.ts';
-import type { FullStep } from '../http/requests/notation.ts';
-import { find } from '../http/responses/captures.ts';
-import { fillJson, variablesIn } from '../http/template.ts';
-import { guesses } from '../project/guesses.ts';
-import { shapeOf } from '../routes/paths.ts';
-import { isWrite, type ServiceRoute, titleOf } from '../routes/route.ts';
+
+import { guesses } from '../../web/guesses.ts';
+import { CookieJar } from '../../web/http/client/cookies.ts';
+import type { Received } from '../../web/http/messages.ts';
+import { staysOnClient } from '../../web/http/requests/local-steps.ts';
+import type { FullStep } from '../../web/http/requests/notation.ts';
+import { find } from '../../web/http/responses/captures.ts';
+import { fillJson, variablesIn } from '../../web/http/template.ts';
+import { shapeOf } from '../../web/routes/paths.ts';
+import { isWrite, type ServiceRoute, titleOf } from '../../web/routes/route.ts';
 import { BehaviourSearch } from './behaviours.ts';
 import type { LearntRequest } from './knowledge.ts';
 import { isLasting } from './rehearsal.ts';

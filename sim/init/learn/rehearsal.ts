@@ -1,6 +1,6 @@
 /** Repeats what was learnt in a new run, without watching the program. A request may have owed its success to an earlier attempt, or to the seed. */
-import { find } from '../http/responses/captures.ts';
-import { isWrite, titleOf } from '../routes/route.ts';
+import { find } from '../../web/http/responses/captures.ts';
+import { isWrite, titleOf } from '../../web/routes/route.ts';
 import type { LearntRequest, Obstacle } from './knowledge.ts';
 import { isLogout, isRemoval } from './requests/names.ts';
 import { afterAnotherWrite } from './requests/preconditions.ts';

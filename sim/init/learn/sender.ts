@@ -2,18 +2,18 @@
 
 import { writeSync } from 'node:fs';
 import { debuglog, stripVTControlCharacters } from 'node:util';
-import { programClients } from '../../protocols/clients.ts';
-import { unguarded } from '../guards/guards.ts';
-import { CookieJar } from '../http/client/cookies.ts';
-import { listens, type Sender, send } from '../http/client/exchange.ts';
-import { bodyText, type Outgoing } from '../http/messages.ts';
-import { masked } from '../project/secrets/secrets.ts';
-import type { TestWorld } from '../run/drivers/test-body/test-world.ts';
-import type { Machine } from '../world/machines/machine.ts';
-import { type Access, guessRoute } from '../world/programs/accesses.ts';
-import { trackChanges } from '../world/programs/changes.ts';
-import { changedBy, intersect, isSql } from '../world/programs/footprints.ts';
-import type { World } from '../world/world.ts';
+import { programClients } from '../../../protocols/clients.ts';
+import type { Machine } from '../../engine/world/machines/machine.ts';
+import { type Access, guessRoute } from '../../engine/world/programs/accesses.ts';
+import { trackChanges } from '../../engine/world/programs/changes.ts';
+import { changedBy, intersect, isSql } from '../../engine/world/programs/footprints.ts';
+import type { World } from '../../engine/world/world.ts';
+import { masked } from '../../programs/secrets/secrets.ts';
+import { unguarded } from '../../sandbox/guards/guards.ts';
+import type { TestWorld } from '../../sweep/test-body/test-world.ts';
+import { CookieJar } from '../../web/http/client/cookies.ts';
+import { listens, type Sender, send } from '../../web/http/client/exchange.ts';
+import { bodyText, type Outgoing } from '../../web/http/messages.ts';
 import { hasWorked, plainText, type Reaction } from './requests/reaction.ts';
 import type { ReadWatcher } from './requests/reads.ts';
 
@@ -131,13 +131,13 @@ export class RequestSender {
   /** The connections that earlier requests still hold. */
   get #borrowed() {
     return this.#simulated.machines
-      .flatMap(({ service }) => service?.connections() ?? [])
+      .flatMap(({ database }) => database?.connections() ?? [])
       .filter(({ isBorrowed, task }) => isBorrowed && task.operation !== undefined);
   }
 
   /** Those of them that are idle although their requests have been answered. */
   get #kept() {
-    return this.#simulated.machines.flatMap(({ service }) => service?.keptConnections() ?? []);
+    return this.#simulated.machines.flatMap(({ database }) => database?.keptConnections() ?? []);
   }
 
   async #asClient<T>(use: (sender: Sender) => Promise<T>, jar = new CookieJar()): Promise<T> {

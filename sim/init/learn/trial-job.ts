@@ -1,8 +1,8 @@
 /** The job of the worker in which `skerry init` tries the service of a draft. */
 
-import { loadScenario } from '../load/load.ts';
-import { ModuleError } from '../modules/module-error.ts';
-import type { JobContext } from '../threads/job.ts';
+import { ModuleError } from '../../sandbox/modules/module-error.ts';
+import type { JobContext } from '../../sandbox/threads/job.ts';
+import { loadScenario } from '../../sweep/load/load.ts';
 import { ServiceTrial, type TrialPlan, type TrialResult } from './trial.ts';
 
 export interface TrialJob extends TrialPlan {

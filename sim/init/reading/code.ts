@@ -2,8 +2,8 @@
 import { dirname } from 'node:path';
 import { type AnyNode, parse } from 'acorn';
 import { full } from 'acorn-walk';
-import { SourceFiles } from '../../modules/sources.ts';
-import { isInPackage } from '../../paths.ts';
+import { isInPackage } from '../../platform/paths.ts';
+import { SourceFiles } from '../../sandbox/modules/sources.ts';
 
 export class Code {
   /** The specifiers of the packages that the program imports. */

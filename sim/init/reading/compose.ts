@@ -3,9 +3,9 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { basename, dirname, resolve } from 'node:path';
 import { parseEnv } from 'node:util';
 import { parse } from 'yaml';
-import { joinPath, relativePath } from '../../paths.ts';
-import { UsageError } from '../../usage-error.ts';
-import { guesses } from '../guesses.ts';
+import { joinPath, relativePath } from '../../platform/paths.ts';
+import { UsageError } from '../../platform/usage-error.ts';
+import { guesses } from '../../web/guesses.ts';
 import { type EnvironmentVariables, enclosingFolders, isFile } from './scripts.ts';
 
 export interface Container {

@@ -1,8 +1,8 @@
 /** Finds out which databases a project uses, and what prepares them. */
 
 import { existsSync, readdirSync, statSync } from 'node:fs';
-import { foldersBelow, manifestIn } from '../commands/files.ts';
-import { guesses } from '../guesses.ts';
+import { foldersBelow, manifestIn } from '../../programs/commands/files.ts';
+import { guesses } from '../../web/guesses.ts';
 import type { Code } from './code.ts';
 import type { Container } from './compose.ts';
 import { type Database, settingOf, usualDatabases } from './environment.ts';

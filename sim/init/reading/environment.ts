@@ -1,6 +1,6 @@
 /** The environment variables that lead a program to simulated databases. */
 
-import { databaseSettings, guesses, suggestedBy, variableValues } from '../guesses.ts';
+import { databaseSettings, guesses, suggestedBy, variableValues } from '../../web/guesses.ts';
 import type { EnvironmentVariables } from './scripts.ts';
 
 export interface Database {

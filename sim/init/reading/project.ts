@@ -2,9 +2,9 @@
 
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { UsageError } from '../../usage-error.ts';
-import { foldersBelow } from '../commands/files.ts';
-import { guesses } from '../guesses.ts';
+import { UsageError } from '../../platform/usage-error.ts';
+import { foldersBelow } from '../../programs/commands/files.ts';
+import { guesses } from '../../web/guesses.ts';
 import { Code } from './code.ts';
 import { exampleVariables, readContainers } from './compose.ts';
 import { findDatabases } from './databases.ts';

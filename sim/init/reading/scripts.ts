@@ -1,15 +1,15 @@
 /** Chooses the scripts of a package.json that start a service, and that prepare its database. */
 import { existsSync, realpathSync } from 'node:fs';
 import { dirname, isAbsolute } from 'node:path';
-import { isInPackage, relativePath } from '../../paths.ts';
-import { preloadsOf } from '../../process/node-arguments.ts';
-import type { NodeLaunch } from '../../process/process.ts';
-import { shellWord } from '../../shell.ts';
-import { UsageError } from '../../usage-error.ts';
-import { foldersBelow, isFile, manifestIn, sourceOf, textIn } from '../commands/files.ts';
-import { launchesOf } from '../commands/launches.ts';
-import { CommandError, NeedsShell } from '../commands/shell.ts';
-import { type Guess, guesses } from '../guesses.ts';
+import { isInPackage, relativePath } from '../../platform/paths.ts';
+import { shellWord } from '../../platform/shell.ts';
+import { UsageError } from '../../platform/usage-error.ts';
+import { foldersBelow, isFile, manifestIn, sourceOf, textIn } from '../../programs/commands/files.ts';
+import { launchesOf } from '../../programs/commands/launches.ts';
+import { CommandError, NeedsShell } from '../../programs/commands/shell.ts';
+import { preloadsOf } from '../../programs/process/node-arguments.ts';
+import type { NodeLaunch } from '../../programs/process/process.ts';
+import { type Guess, guesses } from '../../web/guesses.ts';
 
 export { isFile };
 

@@ -1,7 +1,7 @@
 /** Finds the services in a repository with several packages. */
 import { readdirSync } from 'node:fs';
-import { textIn } from '../commands/files.ts';
-import { guesses } from '../guesses.ts';
+import { textIn } from '../../programs/commands/files.ts';
+import { guesses } from '../../web/guesses.ts';
 
 const framework = /"(express|fastify|koa|hono|restify|@hapi\/hapi|@nestjs\/core)"\s*:/;
 

@@ -9,11 +9,11 @@ import {
   statSync,
 } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
-import { near } from '../../modules/module-error.ts';
-import { foldersFrom, Resolver } from '../../modules/resolver.ts';
-import { joinPath, relativePath } from '../../paths.ts';
-import type { Untyped } from '../../process/node-library.ts';
-import { hintFor, nearest } from '../../scenario/nearest.ts';
+import { hintFor, nearest } from '../../engine/scenario/nearest.ts';
+import { joinPath, relativePath } from '../../platform/paths.ts';
+import { near } from '../../sandbox/modules/module-error.ts';
+import type { Untyped } from '../../sandbox/modules/node-internals.ts';
+import { foldersFrom, Resolver } from '../../sandbox/modules/resolver.ts';
 import { CommandError } from './shell.ts';
 
 export const isFile = (path: string): boolean => existsSync(path) && statSync(path).isFile();

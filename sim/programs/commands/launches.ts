@@ -4,13 +4,13 @@ import { realpathSync, statSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
 import { parseEnv } from 'node:util';
 import { quote } from 'shell-quote';
-import { near } from '../../modules/module-error.ts';
-import { relativePath } from '../../paths.ts';
-import { parseNodeArguments } from '../../process/node-arguments.ts';
-import type { NodeLaunch } from '../../process/process.ts';
-import { isCommand } from '../../scenario/machines/command.ts';
-import { hintFor } from '../../scenario/nearest.ts';
-import type { Absence } from '../../world/programs/absences.ts';
+import { isCommand } from '../../engine/scenario/machines/command.ts';
+import { hintFor } from '../../engine/scenario/nearest.ts';
+import type { Absence } from '../../engine/world/programs/absences.ts';
+import { relativePath } from '../../platform/paths.ts';
+import { near } from '../../sandbox/modules/module-error.ts';
+import { parseNodeArguments } from '../process/node-arguments.ts';
+import type { NodeLaunch } from '../process/process.ts';
 import { noteEnvFile } from '../secrets/secrets.ts';
 import {
   installedTool,

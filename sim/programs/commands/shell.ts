@@ -1,6 +1,6 @@
 /** Expands the words of a command line as a shell would. No shell is ever started. */
 import { type ParseEntry, parse, quote } from 'shell-quote';
-import { splitLine } from '../../process/children/shell.ts';
+import { splitLine } from '../process/children/shell.ts';
 
 export type ShellVariables = Readonly<Record<string, string>>;
 

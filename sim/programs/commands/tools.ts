@@ -1,8 +1,8 @@
 /** The tools that cannot run as they are, because they compile code or start native programs, and what runs in their place. */
 import { readdirSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
-import { near } from '../../modules/module-error.ts';
-import { relativePath } from '../../paths.ts';
+import { relativePath } from '../../platform/paths.ts';
+import { near } from '../../sandbox/modules/module-error.ts';
 import { isFile, isFolder, jsonIn, manifestIn, moduleAt, textIn } from './files.ts';
 import { afterOptions, CommandError, takeOption } from './shell.ts';
 

@@ -1,19 +1,19 @@
 /** Joins the connections of a server to the sockets of its machine. */
-import type { ServiceSpec } from '../scenario/machines/spec.ts';
-import type { ProcessHost } from '../world/programs/process-host.ts';
-import type { Endpoint, StreamSocket } from '../world/sockets/api.ts';
+import type { DatabaseSpec } from '../../engine/scenario/machines/spec.ts';
+import type { ProcessHost } from '../../engine/world/programs/process-host.ts';
+import type { Endpoint, StreamSocket } from '../../engine/world/sockets/api.ts';
 import type { Dialect } from './dialect.ts';
-import { type Peer, type Server, type ServerConnection, ServiceError, ServiceLimit } from './engine.ts';
+import { DatabaseError, DatabaseLimit, type Peer, type Server, type ServerConnection } from './engine.ts';
 import { ConnectionObserver, type ObservedServer } from './observer.ts';
 
 export interface Wiring extends ObservedServer {
   readonly server: Server;
-  readonly spec: ServiceSpec;
+  readonly spec: DatabaseSpec;
   /** Those of all connections of the run so far. */
   readonly observers: ConnectionObserver[];
   /**
    * Runs a task that calls the server; every call must happen in one. Afterwards the server's next deadline is
-   * scheduled. A `ServiceError` ends the run.
+   * scheduled. A `DatabaseError` ends the run.
    */
   drive(task: () => void): void;
   /** Called whenever the server may have done something for a client. */
@@ -137,13 +137,13 @@ function namingRequest(bytes: Uint8Array, client: string, task: () => void): voi
   try {
     task();
   } catch (error) {
-    if (!(error instanceof ServiceError) || error instanceof ServiceLimit) throw error;
+    if (!(error instanceof DatabaseError) || error instanceof DatabaseLimit) throw error;
     const words =
       Buffer.from(bytes)
         .toString('latin1')
         .replace(framing, '')
         .match(/[ -~]{3,}/g) ?? [];
     const request = words.join(' ').replace(/\s+/g, ' ').slice(0, 200);
-    throw new ServiceError(`after ${client} sent "${request}", ${error.message}`, error.hint);
+    throw new DatabaseError(`after ${client} sent "${request}", ${error.message}`, error.hint);
   }
 }

@@ -1,8 +1,8 @@
 /** The container that ships with skerry, for computers that cannot run the real servers. */
-import { shippedPath } from '../installation.ts';
-import { installRootOf } from '../modules/package-manager.ts';
-import { relativePath, withSlashes } from '../paths.ts';
-import { shellWord } from '../shell.ts';
+import { shippedPath } from '../../platform/installation.ts';
+import { relativePath, withSlashes } from '../../platform/paths.ts';
+import { shellWord } from '../../platform/shell.ts';
+import { installRootOf } from '../../sandbox/modules/package-manager.ts';
 
 /** The commands that build the container and run the project's scenario in it. They work in POSIX shells and in PowerShell. */
 export function containerCommands(folder = '.'): string[] {

@@ -1,8 +1,8 @@
-/** What differs between the kinds of service, whichever engine runs them: their wire protocols and their scripts. */
+/** What differs between the kinds of database, whichever engine runs them: their wire protocols and their scripts. */
 
-import type { ServiceSpec } from '../scenario/machines/spec.ts';
-import type { PushFacts, StatementFacts } from '../world/events.ts';
-import type { Access, AccessOrigin, StatementFootprint } from '../world/programs/accesses.ts';
+import type { DatabaseSpec } from '../../engine/scenario/machines/spec.ts';
+import type { PushFacts, StatementFacts } from '../../engine/world/events.ts';
+import type { Access, AccessOrigin, StatementFootprint } from '../../engine/world/programs/accesses.ts';
 
 export interface Dialect {
   readonly port: number;
@@ -12,39 +12,39 @@ export interface Dialect {
    * The server's settings for TCP keepalive: the idle time and the interval between probes in milliseconds, and the
    * number of probes.
    */
-  keepAlive(spec: ServiceSpec): readonly [number | undefined, number, number];
+  keepAlive(spec: DatabaseSpec): readonly [number | undefined, number, number];
   /** Settings for the server that runs `init`. */
   readonly preparationSettings: Readonly<Record<string, string>>;
   /** The endings of the files that `init` takes from a folder. */
   readonly scriptEnding: string;
-  /** Variables that tell a migration program where the service is. */
-  environment(name: string, spec: ServiceSpec): Record<string, string>;
-  /** The statements that create the user and the database of a service. They run in a session that names neither. */
-  setUp(spec: ServiceSpec): string[];
+  /** Variables that tell a migration program where the database is. */
+  environment(name: string, spec: DatabaseSpec): Record<string, string>;
+  /** The statements that create the user and the database of a database. They run in a session that names neither. */
+  setUp(spec: DatabaseSpec): string[];
   /** @throws ScriptError */
   split(script: string): ScriptStatement[];
   /** Begins a session. The client sends nothing until it gets a request. */
-  client(spec: ServiceSpec, send: (bytes: Uint8Array) => void): Client;
+  client(spec: DatabaseSpec, send: (bytes: Uint8Array) => void): Client;
   /** Loads what decoders need to understand statements. */
   load(): Promise<void>;
   /** Follows a connection from its first byte on. */
   decoder(listener: StatementListener): Decoder;
-  /** A statement that makes each sequence skip this many numbers. Absent if the service has no sequences. */
+  /** A statement that makes each sequence skip this many numbers. Absent if the database has no sequences. */
   advanceSequences?(count: number): string;
-  /** The server's processes that hold or await the lock for which one of them waits. Absent if the service has no locks. */
+  /** The server's processes that hold or await the lock for which one of them waits. Absent if the database has no locks. */
   blockersOf?(query: (text: string) => unknown, processId: number): number[];
-  /** Everything that the service stores, as plain data that is equal for equal contents. */
+  /** Everything that the database stores, as plain data that is equal for equal contents. */
   contents(query: (text: string, parameters?: readonly unknown[]) => unknown): Record<string, unknown>;
 }
 
-export interface ServiceRequest {
+export interface DatabaseRequest {
   readonly text: string;
   readonly parameters?: readonly unknown[];
   /** The rows for `COPY … FROM stdin`. */
   readonly input?: string;
 }
 
-export interface ScriptStatement extends ServiceRequest {
+export interface ScriptStatement extends DatabaseRequest {
   /** The line of the script at which the statement begins, from 1. */
   readonly line: number;
 }
@@ -72,7 +72,7 @@ export type Done = (result: unknown) => void;
 
 /** A minimal client. Requests are answered in order. */
 export interface Client {
-  request(request: ServiceRequest, done: Done): void;
+  request(request: DatabaseRequest, done: Done): void;
   received(bytes: Buffer): void;
   /** Fails the requests that are left. */
   closed(): void;

@@ -1,22 +1,22 @@
-/** What runs a service. The rest of this folder knows servers only through these interfaces. */
-import type { ServiceSpec } from '../scenario/machines/spec.ts';
-import type { Endpoint } from '../world/sockets/api.ts';
+/** What runs a database. The rest of this folder knows servers only through these interfaces. */
+import type { DatabaseSpec } from '../../engine/scenario/machines/spec.ts';
+import type { Endpoint } from '../../engine/world/sockets/api.ts';
 
-export interface ServiceEngine {
+export interface DatabaseEngine {
   /** The server and its version: `Postgres 15.14`. */
   readonly title: string;
   /** The path of the server's program, if it is an installed one. */
   readonly command?: string;
   /** The files of a server that has never run. */
-  emptyImage(spec: ServiceSpec): Image;
-  /** Gives a service its own copy of an image. */
-  instantiate(image: Image, spec: ServiceSpec): Instance;
+  emptyImage(spec: DatabaseSpec): Image;
+  /** Gives a database its own copy of an image. */
+  instantiate(image: Image, spec: DatabaseSpec): Instance;
 }
 
 /** Files by relative path; null is a folder, and comes before what it contains. */
 export type Image = ReadonlyMap<string, Uint8Array | null>;
 
-/** The data of one service in one run. It outlives the servers that use it, one at a time. */
+/** The data of one database in one run. It outlives the servers that use it, one at a time. */
 export interface Instance {
   /** The server does nothing until `advance` is called. */
   start(environment: ServerEnvironment): Server;
@@ -76,7 +76,7 @@ export interface ServerEnvironment {
 
 /**
  * A server as a synchronous function of bytes and time. Each method, including those of its connections, lets it run until it can only
- * wait, then calls the peers, and may throw a `ServiceError`. Peers may call the server again.
+ * wait, then calls the peers, and may throw a `DatabaseError`. Peers may call the server again.
  */
 export interface Server {
   /** When the server wants `advance` to be called, by the monotonic clock; Infinity for never. */
@@ -108,9 +108,9 @@ export interface Peer {
   busy?(isBusy: boolean): void;
 }
 
-/** A service cannot be simulated any further. The message is meant for the user. */
-export class ServiceError extends Error {
-  override readonly name = 'ServiceError';
+/** A database cannot be simulated any further. The message is meant for the user. */
+export class DatabaseError extends Error {
+  override readonly name = 'DatabaseError';
   /** What the user can do about the error. */
   readonly hint: string | undefined;
   constructor(message: string, hint?: string) {
@@ -120,7 +120,7 @@ export class ServiceError extends Error {
 }
 
 /** A server is asked for something that is not simulated. The run ends as unsupported. */
-export class ServiceLimit extends ServiceError {
+export class DatabaseLimit extends DatabaseError {
   /** What is not supported, worded to follow "needs": `pg_sleep with engine: embedded`. */
   readonly capability: string;
   constructor(capability: string, instead: string, message = `${capability} is not supported`) {
@@ -130,7 +130,7 @@ export class ServiceLimit extends ServiceError {
 }
 
 /** An embedded engine is asked for something that it is known to get wrong. */
-export class EmbeddedLimit extends ServiceLimit {
+export class EmbeddedLimit extends DatabaseLimit {
   /** @param what the unsupported feature, worded to follow "needs" */
   constructor(
     what: string,

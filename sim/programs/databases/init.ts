@@ -1,12 +1,12 @@
-/** Runs the `init` of a service. The result is an image, from which every run starts. */
+/** Runs the `init` of a database. The result is an image, from which every run starts. */
 
 import { existsSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { extname, join, resolve } from 'node:path';
 import { deserialize, serialize } from 'node:v8';
-import { ModuleError, near } from '../modules/module-error.ts';
-import type { InitProgram, ServiceSpec } from '../scenario/machines/spec.ts';
+import type { DatabaseSpec, InitProgram } from '../../engine/scenario/machines/spec.ts';
+import { ModuleError, near } from '../../sandbox/modules/module-error.ts';
 import { type Dialect, QueryError, ScriptError } from './dialect.ts';
-import { type Image, type ServiceEngine, ServiceError } from './engine.ts';
+import { type DatabaseEngine, DatabaseError, type Image } from './engine.ts';
 import { writeAtomically } from './real/cache.ts';
 import { foldersOfProcess, temporaryFolder, writingFiles } from './real/temporary.ts';
 import { upFiles, upPart } from './sql-migrations.ts';
@@ -20,7 +20,7 @@ export interface InitScript {
 
 const programEnding = /^\.([cm]?[jt]s|sh)$/;
 
-/** By the names of their services. */
+/** By the names of their databases. */
 type Images = Readonly<Record<string, Image>>;
 
 /** The images of the last few scenarios, by key. */
@@ -32,7 +32,7 @@ const imagesMax = 4;
  * @throws ModuleError a file is missing
  */
 export function readSteps(
-  { init }: ServiceSpec,
+  { init }: DatabaseSpec,
   dialect: Dialect,
   from: string,
 ): (InitScript | InitProgram)[] {
@@ -109,19 +109,19 @@ function writeImage(name: string, image: Prepared): Prepared {
   return image;
 }
 
-/** The data of a service while its `init` runs. */
+/** The data of a database while its `init` runs. */
 export class ImageBuilder {
-  readonly engine: ServiceEngine;
+  readonly engine: DatabaseEngine;
   readonly dialect: Dialect;
   /** With the settings that apply during the preparation. */
-  readonly spec: ServiceSpec;
+  readonly spec: DatabaseSpec;
   image: Image;
   /** Each start has other random bytes, so that keys which steps generate do not collide. */
   #starts = 0;
   readonly #date: string | undefined;
 
   /** @param date see `Scenario.date` */
-  constructor(engine: ServiceEngine, dialect: Dialect, spec: ServiceSpec, date?: string) {
+  constructor(engine: DatabaseEngine, dialect: Dialect, spec: DatabaseSpec, date?: string) {
     this.#date = date;
     this.engine = engine;
     this.dialect = dialect;
@@ -132,7 +132,7 @@ export class ImageBuilder {
   /**
    * Runs scripts, and returns the new image. The first call also creates the user and the database.
    * @throws ModuleError a statement has failed
-   * @throws ServiceError the server does not start, for example because of a setting
+   * @throws DatabaseError the server does not start, for example because of a setting
    */
   run(scripts: readonly InitScript[]): Image {
     if (this.#starts > 0 && scripts.length === 0) return this.image;
@@ -154,7 +154,7 @@ export class ImageBuilder {
 }
 
 /** Runs a script in a session of its own, so that its settings do not affect the next script. */
-function runScript(server: Standalone, spec: ServiceSpec, dialect: Dialect, script: InitScript): void {
+function runScript(server: Standalone, spec: DatabaseSpec, dialect: Dialect, script: InitScript): void {
   const session = server.connect(spec);
   let line = 1;
   try {
@@ -164,7 +164,7 @@ function runScript(server: Standalone, spec: ServiceSpec, dialect: Dialect, scri
     }
     session.close();
   } catch (error) {
-    if (!(error instanceof QueryError || error instanceof ScriptError || error instanceof ServiceError))
+    if (!(error instanceof QueryError || error instanceof ScriptError || error instanceof DatabaseError))
       throw error;
     throw new ModuleError([
       {
@@ -173,7 +173,7 @@ function runScript(server: Standalone, spec: ServiceSpec, dialect: Dialect, scri
         column: 1,
         code: 'invalid-file',
         message: `"init" has failed: ${error.message}`,
-        ...(error instanceof ServiceError && error.hint !== undefined && { hint: error.hint }),
+        ...(error instanceof DatabaseError && error.hint !== undefined && { hint: error.hint }),
       },
     ]);
   }

@@ -1,39 +1,39 @@
 /** A server as the program of a simulated machine: its clocks, sockets, disk and faults are those of the machine. */
 
-import type { Host, Timer } from '../../protocols/host.ts';
-import { refuse } from '../guards/unsupported.ts';
-import type { ServiceSpec } from '../scenario/machines/spec.ts';
-import type { SimulatedDisk } from '../world/disk/host-disk.ts';
-import type { Machine } from '../world/machines/machine.ts';
-import type { KeptConnection, ServedConnection } from '../world/programs/accesses.ts';
-import type { ProcessHost } from '../world/programs/process-host.ts';
-import type { Service } from '../world/programs/service.ts';
-import type { Store } from '../world/programs/store.ts';
-import { addressOf } from '../world/sockets/addresses.ts';
-import type { Storage } from '../world/spec.ts';
-import type { ServiceProgram, World } from '../world/world.ts';
+import type { Host, Timer } from '../../../protocols/host.ts';
+import type { DatabaseSpec } from '../../engine/scenario/machines/spec.ts';
+import type { SimulatedDisk } from '../../engine/world/disk/host-disk.ts';
+import type { Machine } from '../../engine/world/machines/machine.ts';
+import type { KeptConnection, ServedConnection } from '../../engine/world/programs/accesses.ts';
+import type { DatabaseServer } from '../../engine/world/programs/database-server.ts';
+import type { ProcessHost } from '../../engine/world/programs/process-host.ts';
+import type { Store } from '../../engine/world/programs/store.ts';
+import { addressOf } from '../../engine/world/sockets/addresses.ts';
+import type { Storage } from '../../engine/world/spec.ts';
+import type { AttachedProgram, World } from '../../engine/world/world.ts';
+import { refuse } from '../../sandbox/guards/unsupported.ts';
 import { acceptClient, commitDelayUs, dial, serviceTimeUs, type Wiring } from './connections.ts';
 import { type Dialect, QueryError } from './dialect.ts';
 import {
   type Activity,
+  DatabaseError,
+  DatabaseLimit,
   type Instance,
   type Server,
   type ServerEnvironment,
-  ServiceError,
-  ServiceLimit,
 } from './engine.ts';
 import { ServerNotes } from './notes.ts';
 import { keptAmong, servedAmong } from './open-connections.ts';
-import { ServiceSession } from './session.ts';
-import type { TrackedService } from './tracked.ts';
+import { DatabaseSession } from './session.ts';
+import type { TrackedServer } from './tracked.ts';
 
 /** Everything that is the same in all runs. */
-export interface ServicePlan {
-  /** The specification of the service. For a replica, it includes what the replica inherits from its primary. */
-  readonly spec: ServiceSpec;
+export interface DatabasePlan {
+  /** The specification of the database. For a replica, it includes what the replica inherits from its primary. */
+  readonly spec: DatabaseSpec;
   readonly dialect: Dialect;
   instantiate(): Instance;
-  readonly track?: (service: TrackedService) => Store;
+  readonly track?: (server: TrackedServer) => Store;
   /** Called after each boot, when the server has started. */
   readonly supervise?: (runningServer: RunningServer) => void;
 }
@@ -49,17 +49,17 @@ const turnMsMax = 15_000;
 const uptimeUs = 1_000_000_000;
 
 /** The program for one machine in one run. */
-export function serviceProgram(plan: ServicePlan): ServiceProgram {
-  let service!: ServiceMachine;
-  return Object.assign((host: Host<never>) => service.boot(host as ProcessHost), {
+export function databaseProgram(plan: DatabasePlan): AttachedProgram {
+  let server!: DatabaseMachine;
+  return Object.assign((host: Host<never>) => server.boot(host as ProcessHost), {
     attach(machine: Machine, world: World) {
-      service = new ServiceMachine(plan, machine, world);
-      return service;
+      server = new DatabaseMachine(plan, machine, world);
+      return server;
     },
   });
 }
 
-function reportUnsupported({ capability, hint = '' }: ServiceLimit): void {
+function reportUnsupported({ capability, hint = '' }: DatabaseLimit): void {
   try {
     refuse({ capability, instead: hint });
   } catch {
@@ -67,9 +67,9 @@ function reportUnsupported({ capability, hint = '' }: ServiceLimit): void {
   }
 }
 
-class ServiceMachine implements Service {
+class DatabaseMachine implements DatabaseServer {
   failure: string | undefined;
-  readonly #plan: ServicePlan;
+  readonly #plan: DatabasePlan;
   readonly #machine: Machine;
   readonly #world: World;
   #instance: Instance | undefined;
@@ -84,13 +84,13 @@ class ServiceMachine implements Service {
   readonly #observers: Wiring['observers'] = [];
   readonly #notes: ServerNotes;
   /** The idle sessions that `query` can use again. */
-  #idle: ServiceSession[] = [];
+  #idle: DatabaseSession[] = [];
   /** The session that `queryNow` uses. */
-  #immediate: ServiceSession | undefined;
+  #immediate: DatabaseSession | undefined;
   /** For each query that is under way, a function that rejects it. */
   readonly #aborts = new Set<(error: Error) => void>();
 
-  constructor(plan: ServicePlan, machine: Machine, world: World) {
+  constructor(plan: DatabasePlan, machine: Machine, world: World) {
     this.#plan = plan;
     this.#machine = machine;
     this.#world = world;
@@ -176,7 +176,7 @@ class ServiceMachine implements Service {
       this.#aborts.add(reject);
       const send = () => {
         this.#idle = this.#idle.filter(({ isClosed }) => !isClosed);
-        const session = this.#idle.pop() ?? new ServiceSession(server, this.#plan.dialect, this.#plan.spec);
+        const session = this.#idle.pop() ?? new DatabaseSession(server, this.#plan.dialect, this.#plan.spec);
         session.request({ text, parameters }, (result) => {
           this.#activity += 1;
           this.#aborts.delete(reject);
@@ -285,9 +285,9 @@ class ServiceMachine implements Service {
     return uptimeUs + this.#machine.clock.elapsedUs(this.#world.nowUs);
   }
 
-  #session(server: Server): ServiceSession {
+  #session(server: Server): DatabaseSession {
     if (this.#immediate?.isClosed !== false)
-      this.#immediate = new ServiceSession(server, this.#plan.dialect, this.#plan.spec);
+      this.#immediate = new DatabaseSession(server, this.#plan.dialect, this.#plan.spec);
     return this.#immediate;
   }
 
@@ -305,10 +305,10 @@ class ServiceMachine implements Service {
     try {
       task();
     } catch (error) {
-      if (!(error instanceof ServiceError)) throw error;
+      if (!(error instanceof DatabaseError)) throw error;
       this.failure = error.hint === undefined ? error.message : `${error.message}; ${error.hint}`;
       this.#world.loop.stop();
-      if (error instanceof ServiceLimit) reportUnsupported(error);
+      if (error instanceof DatabaseLimit) reportUnsupported(error);
     } finally {
       this.#depth -= 1;
       this.#setAlarm();

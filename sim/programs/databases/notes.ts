@@ -1,5 +1,5 @@
 /** Puts into the trace what a server does beyond what its replies show. Only recorded runs have this. */
-import type { World } from '../world/world.ts';
+import type { World } from '../../engine/world/world.ts';
 import type { ServerNote } from './engine.ts';
 
 /** A command that may run scripts, with the commands by which they have written. */

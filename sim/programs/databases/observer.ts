@@ -1,8 +1,8 @@
 /** Reports the statements of one connection: as accesses, and in the trace. */
-import type { Access, AccessOrigin } from '../world/programs/accesses.ts';
-import type { ProcessHost } from '../world/programs/process-host.ts';
-import type { StreamSocket } from '../world/sockets/api.ts';
-import type { World } from '../world/world.ts';
+import type { Access, AccessOrigin } from '../../engine/world/programs/accesses.ts';
+import type { ProcessHost } from '../../engine/world/programs/process-host.ts';
+import type { StreamSocket } from '../../engine/world/sockets/api.ts';
+import type { World } from '../../engine/world/world.ts';
 import type {
   Decoder,
   Dialect,

@@ -1,6 +1,6 @@
-/** What the connections to a service show at the end of a run: which ones requests have kept, and on which they still wait. */
-import type { KeptConnection, ServedConnection } from '../world/programs/accesses.ts';
-import type { World } from '../world/world.ts';
+/** What the connections to a database show at the end of a run: which ones requests have kept, and on which they still wait. */
+import type { KeptConnection, ServedConnection } from '../../engine/world/programs/accesses.ts';
+import type { World } from '../../engine/world/world.ts';
 import { shownText } from './dialect.ts';
 import type { ConnectionObserver } from './observer.ts';
 

@@ -1,5 +1,5 @@
 /** Tells who has asked for each statement on a connection, from what the program has noted about its writes. */
-import type { AccessOrigin, Claim, NotedWrite } from '../world/programs/accesses.ts';
+import type { AccessOrigin, Claim, NotedWrite } from '../../engine/world/programs/accesses.ts';
 
 export class Origins {
   /** The writes that have not arrived yet. */

@@ -1,5 +1,5 @@
 /** The traffic between a machine and its `Instance` as plain data, so that it can be recorded, replayed, or sent to another thread. */
-import type { Endpoint } from '../world/sockets/api.ts';
+import type { Endpoint } from '../../engine/world/sockets/api.ts';
 import type {
   Activity,
   Instance,
@@ -39,7 +39,7 @@ export interface Remote extends Pick<Instance, 'snapshot' | 'release'> {
   /**
    * @param environment that of the last start
    * @returns the deadline; the number of lost writes; for `accept`, 1 if the server listens
-   * @throws ServiceError but never for `deadline` and `kill`
+   * @throws DatabaseError but never for `deadline` and `kill`
    */
   call(call: RemoteCall, environment: ServerEnvironment | undefined): number | undefined;
 }

@@ -6,13 +6,13 @@
  */
 import { createHash } from 'node:crypto';
 import { gunzipSync, gzipSync } from 'node:zlib';
-import { type Instance, ServiceError } from './engine.ts';
+import { DatabaseError, type Instance } from './engine.ts';
 import { type Apply, instanceOf, type RemoteCall, remoteOf, type ServerEffect } from './remote.ts';
 
 /** The entries of one instance in order, each as JSON: a call, its effects, each `draw` and `duration` with its result, then the result of the call. */
 export type Transcript = readonly string[];
 
-/** The transcripts of each service, by its name. */
+/** The transcripts of each database, by its name. */
 export type Transcripts = Record<string, Transcript[]>;
 
 type Result = { readonly type: 'result'; readonly value?: number | null };
@@ -29,7 +29,7 @@ interface Recorded {
 /** Where the transcripts of new instances go. */
 const collectors = new Set<Recorded[]>();
 
-/** Records the services of the runs that a task performs in this thread. */
+/** Records the databases of the runs that a task performs in this thread. */
 export async function collectingReplies<T>(task: () => Promise<T>): Promise<readonly [T, Transcripts]> {
   const collected: Recorded[] = [];
   collectors.add(collected);
@@ -100,14 +100,14 @@ export function withRepliesText(packed: string, change: (text: string) => string
 }
 
 /**
- * Creates instances that answer from packed replies. They throw a `ServiceError` at the first call that was not recorded.
+ * Creates instances that answer from packed replies. They throw a `DatabaseError` at the first call that was not recorded.
  * @param title of the server that was recorded
- * @throws ServiceError the replies are damaged
+ * @throws DatabaseError the replies are damaged
  */
 export function replaying(packed: string, title: string): () => Instance {
   const transcripts = unpack(packed);
   const departure = () =>
-    new ServiceError(
+    new DatabaseError(
       'this run no longer matches the replies recorded in the failure file, which can happen when the program has changed',
       `replay it where ${title} is installed, or run the scenario again`,
     );
@@ -135,7 +135,7 @@ function unpack(packed: string): Transcript[] {
     const text = gunzipSync(Buffer.from(packed, 'base64')).toString();
     return text.split('\n\n').map((entries) => entries.split('\n'));
   } catch {
-    throw new ServiceError('its replies in the failure file were edited or damaged');
+    throw new DatabaseError('its replies in the failure file were edited or damaged');
   }
 }
 

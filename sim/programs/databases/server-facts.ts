@@ -1,11 +1,11 @@
 /** What failure files and workers need to know about the database servers of a scenario. */
 
-/** What runs a service. */
+/** What runs a database. */
 export interface ServerFacts {
   readonly engine: 'installed' | 'embedded';
   /** `Postgres 15.14`, `PGlite 0.6.4`. */
   readonly version: string;
-  /** SHA-256 of the settings and the `init` of the service. */
+  /** SHA-256 of the settings and the `init` of the database. */
   readonly hash: string;
   /**
    * What the server has answered, as `packReplies` packs it. In a `Loaded`, replies are present only if they take the
@@ -14,5 +14,5 @@ export interface ServerFacts {
   readonly replies?: string | undefined;
 }
 
-/** The servers, by the name of their service. */
+/** The servers, by the name of their database. */
 export type Servers = Readonly<Record<string, ServerFacts>>;

@@ -1,15 +1,15 @@
 /** A direct connection to a server, which bypasses the network. */
-import type { ServiceSpec } from '../scenario/machines/spec.ts';
-import { type Client, type Dialect, type Done, QueryError, type ServiceRequest } from './dialect.ts';
+import type { DatabaseSpec } from '../../engine/scenario/machines/spec.ts';
+import { type Client, type DatabaseRequest, type Dialect, type Done, QueryError } from './dialect.ts';
 import { directAddress, type Server, type ServerConnection } from './engine.ts';
 
-export class ServiceSession {
+export class DatabaseSession {
   readonly #client: Client;
   readonly #connection: ServerConnection | undefined;
   isClosed = false;
 
   /** @param address from which the connection seems to come; with another one, requests take time like those of programs */
-  constructor(server: Server, dialect: Dialect, spec: ServiceSpec, address = directAddress) {
+  constructor(server: Server, dialect: Dialect, spec: DatabaseSpec, address = directAddress) {
     this.#client = dialect.client(spec, (bytes) => this.#connection?.write(bytes));
     this.#connection = server.accept(
       { address, port: 1 },
@@ -22,14 +22,14 @@ export class ServiceSession {
   }
 
   /** `done` is called before this returns, unless the request has to wait. */
-  request(request: ServiceRequest, done: Done): void {
+  request(request: DatabaseRequest, done: Done): void {
     this.#client.request(request, done);
   }
 
   /**
    * @throws QueryError the request has failed, or has to wait; then the session is closed
    */
-  requestNow(request: ServiceRequest): unknown {
+  requestNow(request: DatabaseRequest): unknown {
     const results: unknown[] = [];
     this.request(request, (result) => results.push(result));
     if (results.length === 0) {

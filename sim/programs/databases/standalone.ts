@@ -1,9 +1,9 @@
 /** A server outside a world, with a clock of its own and no network. It prepares images. */
-import type { ServiceSpec } from '../scenario/machines/spec.ts';
-import { startUsOf } from '../world/machines/clock.ts';
-import { type Dialect, QueryError, type ServiceRequest } from './dialect.ts';
-import { type Instance, type Server, type ServerEnvironment, ServiceError } from './engine.ts';
-import { ServiceSession } from './session.ts';
+import type { DatabaseSpec } from '../../engine/scenario/machines/spec.ts';
+import { startUsOf } from '../../engine/world/machines/clock.ts';
+import { type DatabaseRequest, type Dialect, QueryError } from './dialect.ts';
+import { DatabaseError, type Instance, type Server, type ServerEnvironment } from './engine.ts';
+import { DatabaseSession } from './session.ts';
 
 const waitUsMax = 600_000_000;
 /** Migrations may load a lot of data. */
@@ -44,15 +44,15 @@ export class Standalone {
     this.server.advance();
   }
 
-  connect(spec: ServiceSpec, address?: string): ServiceSession {
-    return new ServiceSession(this.server, this.#dialect, spec, address);
+  connect(spec: DatabaseSpec, address?: string): DatabaseSession {
+    return new DatabaseSession(this.server, this.#dialect, spec, address);
   }
 
   /**
    * Lets time pass until there is a result.
    * @throws QueryError
    */
-  run(session: ServiceSession, request: ServiceRequest): unknown {
+  run(session: DatabaseSession, request: DatabaseRequest): unknown {
     const results: unknown[] = [];
     session.request(request, (result) => results.push(result));
     this.#until(() => results.length > 0, 'a result');
@@ -74,7 +74,7 @@ export class Standalone {
     const untilUs = this.#nowUs + waitUsMax;
     while (!isDone()) {
       if (this.#nowUs >= untilUs)
-        throw new ServiceError(`the server has waited ten virtual minutes for ${what}`);
+        throw new DatabaseError(`the server has waited ten virtual minutes for ${what}`);
       this.#advance(untilUs);
     }
   }

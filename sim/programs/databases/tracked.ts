@@ -1,12 +1,12 @@
-/** What the stores of services have in common. */
-import type { ServiceSpec } from '../scenario/machines/spec.ts';
+/** What the stores of databases have in common. */
+import type { DatabaseSpec } from '../../engine/scenario/machines/spec.ts';
 import { type Dialect, QueryError } from './dialect.ts';
 import type { Server } from './engine.ts';
 
-/** A service, as the code that tracks its changes sees it. */
-export interface TrackedService {
+/** A database, as the code that tracks its changes sees it. */
+export interface TrackedServer {
   readonly id: string;
-  readonly spec: ServiceSpec;
+  readonly spec: DatabaseSpec;
   readonly dialect: Dialect;
   /** See `Service.isAvailable`. */
   isAvailable(): boolean;

@@ -1,10 +1,10 @@
 /** One client of a workload that calls the functions of programs. */
-import { type Host, type HostId, isRefused, Refused, TimedOut } from '../../protocols/host.ts';
-import type { Answer } from '../check/index.ts';
-import type { SetUpFailure, WorkloadContext } from '../scenario/catalogue/content.ts';
-import { ServerChoice } from '../scenario/catalogue/server-choice.ts';
-import type { Exporter } from '../world/programs/exported.ts';
-import type { ProcessHost } from '../world/programs/process-host.ts';
+import { type Host, type HostId, isRefused, Refused, TimedOut } from '../../../protocols/host.ts';
+import type { Answer } from '../../check/index.ts';
+import type { SetUpFailure, WorkloadContext } from '../../engine/scenario/catalogue/content.ts';
+import { ServerChoice } from '../../engine/scenario/catalogue/server-choice.ts';
+import type { Exporter } from '../../engine/world/programs/exported.ts';
+import type { ProcessHost } from '../../engine/world/programs/process-host.ts';
 
 /** Starts the program that a scenario names as `workload.run` on the machine of a client. */
 export type StartClient = (host: ProcessHost) => void;

@@ -1,5 +1,5 @@
 /** The checks of the workload `mutex`. */
-import { groupBy } from '../check/collections.ts';
+import { groupBy } from '../../check/collections.ts';
 import {
   answerOf,
   countLostLeases,
@@ -9,10 +9,10 @@ import {
   leasesKept,
   passed,
   shownByOperations,
-} from '../check/index.ts';
-import { showUs } from '../check/plain.ts';
-import type { Check } from '../scenario/catalogue/content.ts';
-import { grace } from '../scenario/catalogue/grace.ts';
+} from '../../check/index.ts';
+import { showUs } from '../../check/plain.ts';
+import type { Check } from '../../engine/scenario/catalogue/content.ts';
+import { grace } from '../../engine/scenario/catalogue/grace.ts';
 
 export const keepsLeases: Check = {
   name: 'lease',

@@ -1,9 +1,9 @@
 /** One client of the workload `mutex`. */
-import { type LockHold, type LockLog, shouldGoOn } from '../check/index.ts';
-import type { WorkloadContext } from '../scenario/catalogue/content.ts';
-import type { Invocation, Session } from '../scenario/catalogue/session.ts';
-import { formatDuration } from '../scenario/notation/units.ts';
-import type { Exporter } from '../world/programs/exported.ts';
+import { type LockHold, type LockLog, shouldGoOn } from '../../check/index.ts';
+import type { WorkloadContext } from '../../engine/scenario/catalogue/content.ts';
+import type { Invocation, Session } from '../../engine/scenario/catalogue/session.ts';
+import { formatDuration } from '../../engine/scenario/notation/units.ts';
+import type { Exporter } from '../../engine/world/programs/exported.ts';
 import type { FunctionCaller, Returned } from './caller.ts';
 
 /** How often a client that goes on after its work looks whether it may stop. */

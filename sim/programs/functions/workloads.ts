@@ -1,19 +1,23 @@
 /** The workloads `kv` and `mutex` for programs: their clients call the functions that the programs export. */
-import { type KvClient, programClients, type Value } from '../../protocols/clients.ts';
-import type { Host } from '../../protocols/host.ts';
-import { duration } from '../../protocols/options.ts';
-import type { Answer } from '../check/index.ts';
-import type { ConfiguredWorkload, Workload, WorkloadContext } from '../scenario/catalogue/content.ts';
-import { patientProgress } from '../scenario/catalogue/grace.ts';
-import { writtenValue } from '../scenario/catalogue/key-writes.ts';
-import type { Session } from '../scenario/catalogue/session.ts';
-import { think } from '../scenario/catalogue/think.ts';
-import { clientIds } from '../scenario/hosts.ts';
-import { variables } from '../scenario/machines/variables.ts';
-import { text } from '../scenario/notation/values.ts';
-import type { Issue } from '../scenario/problem.ts';
-import type { WorkloadSpec } from '../scenario/scenario.ts';
-import { timeoutOption } from '../scenario/temporary.ts';
+import { type KvClient, programClients, type Value } from '../../../protocols/clients.ts';
+import type { Host } from '../../../protocols/host.ts';
+import { duration } from '../../../protocols/options.ts';
+import type { Answer } from '../../check/index.ts';
+import type {
+  ConfiguredWorkload,
+  Workload,
+  WorkloadContext,
+} from '../../engine/scenario/catalogue/content.ts';
+import { patientProgress } from '../../engine/scenario/catalogue/grace.ts';
+import { writtenValue } from '../../engine/scenario/catalogue/key-writes.ts';
+import type { Session } from '../../engine/scenario/catalogue/session.ts';
+import { think } from '../../engine/scenario/catalogue/think.ts';
+import { clientIds } from '../../engine/scenario/hosts.ts';
+import { variables } from '../../engine/scenario/machines/variables.ts';
+import { text } from '../../engine/scenario/notation/values.ts';
+import type { Issue } from '../../engine/scenario/problem.ts';
+import type { WorkloadSpec } from '../../engine/scenario/scenario.ts';
+import { timeoutOption } from '../../engine/scenario/temporary.ts';
 import { FunctionCaller, type StartClient } from './caller.ts';
 import { MutexClient } from './mutex-client.ts';
 

@@ -1,8 +1,8 @@
 /** Lets a workload call the functions that the main module of a process exports. */
-import type { Host } from '../../protocols/host.ts';
-import { framesOf, whereIn } from '../guards/nondeterminism.ts';
-import type { Exporter } from '../world/programs/exported.ts';
-import type { ProcessHost } from '../world/programs/process-host.ts';
+import type { Host } from '../../../protocols/host.ts';
+import type { Exporter } from '../../engine/world/programs/exported.ts';
+import type { ProcessHost } from '../../engine/world/programs/process-host.ts';
+import { framesOf, whereIn } from '../../sandbox/guards/nondeterminism.ts';
 import type { EventLoop } from './loop/event-loop.ts';
 
 type Exports = Readonly<Record<string, unknown>>;

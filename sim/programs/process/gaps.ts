@@ -4,8 +4,9 @@
  * thing. They are closed with functions that end the run as unsupported when they are called, so that Node's tests for features
  * still give their real answers, and nothing happens to programs that never get there.
  */
-import { unsupported } from '../guards/unsupported.ts';
-import { knownNodes } from '../installation.ts';
+
+import { knownNodes } from '../../platform/installation.ts';
+import { unsupported } from '../../sandbox/guards/unsupported.ts';
 
 /** The way round everything that skerry does not know of the running Node. */
 export const insteadKnownNode = `update skerry, or use a version of Node that it supports: ${knownNodes}`;

@@ -2,7 +2,7 @@
 
 import type Module from 'node:module';
 import { posix } from 'node:path';
-import type { ProcessHost } from '../world/programs/process-host.ts';
+import type { ProcessHost } from '../../engine/world/programs/process-host.ts';
 import { addChildren } from './children/children.ts';
 import { Commands } from './children/commands.ts';
 import type { NodeParent } from './children/node-launcher.ts';

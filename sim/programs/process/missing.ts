@@ -1,7 +1,8 @@
 /** Notes the commands and servers that a program has not found, each with the line of a scenario that would supply it. */
-import { refusalHere } from '../guards/unsupported.ts';
-import type { ProcessHost } from '../world/programs/process-host.ts';
-import type { Endpoint } from '../world/sockets/api.ts';
+
+import type { ProcessHost } from '../../engine/world/programs/process-host.ts';
+import type { Endpoint } from '../../engine/world/sockets/api.ts';
+import { refusalHere } from '../../sandbox/guards/unsupported.ts';
 import type { EventLoop } from './loop/event-loop.ts';
 
 interface Asker {

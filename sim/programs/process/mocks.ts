@@ -1,7 +1,7 @@
 /** The modules and commands that a scenario replaces for a program. */
 import { resolve } from 'node:path';
-import { realFile } from '../modules/modules.ts';
-import { isPath } from '../modules/resolver.ts';
+import { realFile } from '../../sandbox/modules/modules.ts';
+import { isPath } from '../../sandbox/modules/resolver.ts';
 import type { CommandOutput } from './children/commands.ts';
 import type { Project } from './project.ts';
 

@@ -1,8 +1,9 @@
 /** `skerry/node` in a simulated process: a program reaches the protocols of its scenario as it would reach real servers. */
-import type { Clock, Disk, Host, HostId, Program, Wire } from '../../protocols/host.ts';
-import { defaultsOf } from '../../protocols/options.ts';
-import { type Naming, PartHost } from '../../protocols/system.ts';
-import { unsupported } from '../guards/unsupported.ts';
+
+import { type Naming, PartHost } from '../../../protocols/building-blocks/system.ts';
+import type { Clock, Disk, Host, HostId, Program, Wire } from '../../../protocols/host.ts';
+import { defaultsOf } from '../../../protocols/options.ts';
+import { unsupported } from '../../sandbox/guards/unsupported.ts';
 import type { EventLoop } from './loop/event-loop.ts';
 
 /** The members of `NodeHostOptions` that matter here. Secrets and TLS do not: the simulated network has no attackers. */

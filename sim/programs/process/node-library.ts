@@ -3,40 +3,11 @@
  * *bindings*. A process evaluates the JavaScript of the running Node again, with bindings that are simulated. So classes, checks of
  * arguments and error messages are those of that version of Node, and nothing that a process changes in them reaches another.
  */
+
 import { compileFunction } from 'node:vm';
-import { unguarded } from '../guards/guards.ts';
-import { mainProcess } from '../guards/main-realm.ts';
-import { knownNodes } from '../installation.ts';
-import { scopesOf } from '../modules/inspector.ts';
+import { unguarded } from '../../sandbox/guards/guards.ts';
+import { nodeInternals, type Untyped } from '../../sandbox/modules/node-internals.ts';
 import { closeGaps, knownBindings } from './gaps.ts';
-
-/** Node's internal modules and bindings have no published types. */
-// biome-ignore lint/suspicious/noExplicitAny: see above
-export type Untyped = any;
-
-interface Internals {
-  /** The real module, also one whose name starts with `internal/`. */
-  require(id: string): Untyped;
-  /** The real binding. */
-  binding(name: string): Untyped;
-  readonly primordials: object;
-}
-
-let internals: Internals | undefined;
-
-/** The internals of the running Node. They are shared by all processes, and must not be changed. */
-export function nodeInternals(): Internals {
-  internals ??= findInternals();
-  return internals;
-}
-
-/** Without a flag on the command line, only a debugger can see Node's internals, in the closure of one of Node's functions. */
-function findInternals(): Internals {
-  const scopes = scopesOf(Reflect.get(mainProcess, '_linkedBinding'));
-  const { requireBuiltin: require, internalBinding: binding, primordials } = Object.assign({}, ...scopes);
-  if (require && binding && primordials) return { require, binding, primordials };
-  throw new Error(`skerry cannot simulate programs on Node ${process.version}; use Node ${knownNodes}`);
-}
 
 /** A real module or binding with some of its members replaced. */
 export const derive = (real: object, overrides: object): Untyped =>

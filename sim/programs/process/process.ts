@@ -1,10 +1,10 @@
 /** Runs ordinary Node programs on simulated hosts. */
 import { createHash } from 'node:crypto';
 import { dirname, resolve, sep } from 'node:path';
-import { isSkerry, type LoadedModule, realFile } from '../modules/modules.ts';
-import { type Survey, survey } from '../modules/survey.ts';
-import { isInPackage, relativePath } from '../paths.ts';
-import type { ProcessHost } from '../world/programs/process-host.ts';
+import type { ProcessHost } from '../../engine/world/programs/process-host.ts';
+import { isInPackage, relativePath } from '../../platform/paths.ts';
+import { isSkerry, type LoadedModule, realFile } from '../../sandbox/modules/modules.ts';
+import { type Survey, survey } from '../../sandbox/modules/survey.ts';
 import { offerExports } from './exporter.ts';
 import { createGlobals } from './globals.ts';
 import { addMocks, type ProgramMocks } from './mocks.ts';

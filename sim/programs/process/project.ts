@@ -7,12 +7,12 @@ import { createHash } from 'node:crypto';
 import { existsSync, readdirSync, readFileSync, realpathSync, statSync } from 'node:fs';
 import { dirname, join, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { unguarded } from '../guards/guards.ts';
-import { packageRoot, resolveOwn } from '../installation.ts';
-import { ModuleGraph } from '../modules/graph.ts';
-import { foldersFrom } from '../modules/resolver.ts';
-import { SourceFiles } from '../modules/sources.ts';
-import { relativePath } from '../paths.ts';
+import { packageRoot, resolveOwn } from '../../platform/installation.ts';
+import { relativePath } from '../../platform/paths.ts';
+import { unguarded } from '../../sandbox/guards/guards.ts';
+import { ModuleGraph } from '../../sandbox/modules/graph.ts';
+import { foldersFrom } from '../../sandbox/modules/resolver.ts';
+import { SourceFiles } from '../../sandbox/modules/sources.ts';
 import type { CommandOutput } from './children/commands.ts';
 import { isTypeScriptHook } from './realm/compilers.ts';
 

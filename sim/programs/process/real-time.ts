@@ -6,13 +6,13 @@
 import { constants } from 'node:fs';
 import { access, readFile } from 'node:fs/promises';
 import { basename, resolve } from 'node:path';
-import type { Pump } from '../kernel/loop.ts';
-import { ModuleError, near } from '../modules/module-error.ts';
+import type { Pump } from '../../engine/kernel/loop.ts';
+import type { ProcessHost } from '../../engine/world/programs/process-host.ts';
+import { sha256 } from '../../platform/program-hash.ts';
+import { ModuleError, near } from '../../sandbox/modules/module-error.ts';
 import { Child } from '../process/child.ts';
 import type { LoadedProgram, StartProcess } from '../process/process.ts';
 import type { ProcessOptions } from '../process/system/supervision.ts';
-import { sha256 } from '../program-hash.ts';
-import type { ProcessHost } from '../world/programs/process-host.ts';
 
 /** All machines have booted by this virtual time, so that their programs start together. */
 const bootUsMax = 20_000;

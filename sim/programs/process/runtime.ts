@@ -1,11 +1,12 @@
 /** The core of a simulated thread: its event loop, its copies of Node's modules, `process` and `console`. */
-import type { ProcessHost } from '../world/programs/process-host.ts';
+import type { ProcessHost } from '../../engine/world/programs/process-host.ts';
+import type { Untyped } from '../../sandbox/modules/node-internals.ts';
 import { cryptoPart } from './crypto/crypto.ts';
 import { fractionOf, sourcesOf } from './crypto/randomness.ts';
 import { adaptIntrinsics } from './intrinsics/intrinsics.ts';
 import { addAsyncHooks } from './loop/async-hooks.ts';
 import { EventLoop } from './loop/event-loop.ts';
-import { type LibraryScope, NodeLibrary, type Untyped } from './node-library.ts';
+import { type LibraryScope, NodeLibrary } from './node-library.ts';
 import { completeModule, refuseMissing } from './realm/builtins.ts';
 import type { Global } from './realm/intrinsics.ts';
 import { globalsOf } from './system/global-variables.ts';

@@ -1,5 +1,5 @@
 /** Which values of an env file are secrets, and the forms in which they may turn up. */
-import { percentDecoded } from '../../http/messages.ts';
+import { unescape as percentDecoded } from 'node:querystring';
 
 export interface SecretForm {
   /** The name of the variable, followed by the part or the encoding: `DATABASE_URL.password.base64`. */

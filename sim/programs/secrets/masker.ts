@@ -1,6 +1,6 @@
 /** Replaces secrets in a text by masks, and back. A mask says exactly what it stands for, so nothing is lost where the env file exists. */
 import { addTo } from '../../check/collections.ts';
-import { sha256 } from '../../program-hash.ts';
+import { sha256 } from '../../platform/program-hash.ts';
 import { formsOf, isWord, type SecretForm } from './forms.ts';
 
 /** `(secret:PAY_KEY)`, or `(secret:PAY_KEY:0-14)` for a piece. It needs no escaping in JSON, YAML, XML or Markdown. */

@@ -5,9 +5,9 @@
 import { existsSync } from 'node:fs';
 import { dirname, resolve, sep } from 'node:path';
 import { withTexts } from '../../../reports/printable.ts';
-import { unguarded } from '../../guards/guards.ts';
-import { relativePath } from '../../paths.ts';
-import { sha256 } from '../../program-hash.ts';
+import { relativePath } from '../../platform/paths.ts';
+import { sha256 } from '../../platform/program-hash.ts';
+import { unguarded } from '../../sandbox/guards/guards.ts';
 import { type EnvFile, envFilesAround, readEnvFiles } from './env-files.ts';
 import { secretName } from './forms.ts';
 import { Masker, maskedVariablesIn } from './masker.ts';

@@ -1,8 +1,8 @@
 /** What is known about code that was stopped because it did not end. */
 
-import type { Heartbeat } from '../kernel/heartbeat.ts';
-import { isInPackage } from '../paths.ts';
-import type { SourceLocation } from '../source-location.ts';
+import type { Heartbeat } from '../../engine/kernel/heartbeat.ts';
+import type { SourceLocation } from '../../engine/source-location.ts';
+import { isInPackage } from '../../platform/paths.ts';
 import { framesOf, whereIn } from './nondeterminism.ts';
 
 /** How often a stack is read to find a line of the loop. A loop of promises spends most of its time outside of any function. */

@@ -1,9 +1,9 @@
 /** Errors for programs that use real time, real randomness or the outside world, and the line that did it. */
 
 import { fileURLToPath } from 'node:url';
-import { packageRoot, runsFromSource } from '../installation.ts';
-import { relativePath } from '../paths.ts';
-import { locationText, parseStack, type SourceLocation } from '../source-location.ts';
+import { locationText, parseStack, type SourceLocation } from '../../engine/source-location.ts';
+import { packageRoot, runsFromSource } from '../../platform/installation.ts';
+import { relativePath } from '../../platform/paths.ts';
 
 export interface NondeterminismReport {
   /** What was used: `Date.now`, `Math.random`, `fs.readFileSync` … */

@@ -8,8 +8,8 @@
  * Unhandled rejections, and errors thrown in microtasks and next-ticks, belong to the simulated program during a slice.
  * They go to the slice's `onUnhandled`, and neither end the process nor reach other listeners.
  */
-import { Heartbeat } from '../kernel/heartbeat.ts';
-import type { Pump } from '../kernel/loop.ts';
+import { Heartbeat } from '../../engine/kernel/heartbeat.ts';
+import type { Pump } from '../../engine/kernel/loop.ts';
 import { mainProcess } from './main-realm.ts';
 import { endSlice, running } from './running.ts';
 

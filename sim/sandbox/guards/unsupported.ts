@@ -1,7 +1,7 @@
 /** Ends a run whose program needs something that is not simulated. That is a limit of skerry, not a bug in the program. */
 
-import { withSlashes } from '../paths.ts';
-import type { SourceLocation } from '../source-location.ts';
+import type { SourceLocation } from '../../engine/source-location.ts';
+import { withSlashes } from '../../platform/paths.ts';
 import { unguarded } from './guards.ts';
 import { framesOf, stackHere, whereIn } from './nondeterminism.ts';
 

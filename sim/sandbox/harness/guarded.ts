@@ -1,5 +1,9 @@
 /** Runs simulations in this thread, guarded against real time, real randomness and the outside world. */
 
+import type { Catalogue, Outcome, RunOptions, Scenario } from '../../engine/index.ts';
+import type { Heartbeat } from '../../engine/kernel/heartbeat.ts';
+import type { Pump } from '../../engine/kernel/loop.ts';
+import { simulate } from '../../engine/search/simulate.ts';
 import { onPrint, type Print } from '../guards/console.ts';
 import { holdGuards, keepWrappers } from '../guards/guards.ts';
 import type { GlobalsSource } from '../guards/machine-globals.ts';
@@ -8,11 +12,6 @@ import { type Guards, makePump } from '../guards/pump.ts';
 import { onRestart, type Preparation } from '../guards/restart.ts';
 import { running } from '../guards/running.ts';
 import { insteadDefault, onRefusal, type Refusal, refusalHere } from '../guards/unsupported.ts';
-import type { Catalogue, Outcome, RunOptions, Scenario } from '../index.ts';
-import type { Heartbeat } from '../kernel/heartbeat.ts';
-import type { Pump } from '../kernel/loop.ts';
-import { simulate } from '../search/simulate.ts';
-import type { RealTime } from './real-time.ts';
 import { heartbeat as ownHeartbeat, watchedRun } from './this-thread.ts';
 
 /**
@@ -27,7 +26,7 @@ export async function runGuarded(
   catalogue: Catalogue,
   options: RunOptions | (() => RunOptions) = {},
   heartbeat?: Heartbeat,
-  realTime?: RealTime,
+  realTime?: { paced(pump: Pump): Pump; close(): Promise<void> },
 ): Promise<Outcome> {
   for (let restarts = 0; ; restarts++) {
     const watch = new Watch(heartbeat !== undefined);

@@ -1,7 +1,8 @@
 /** Performs a single job in a worker of its own, so that a program which never returns cannot block the calling thread. */
+
+import { locationText } from '../../engine/source-location.ts';
+import { runsFromSource } from '../../platform/installation.ts';
 import { whereItLoops } from '../guards/endless-loop.ts';
-import { runsFromSource } from '../installation.ts';
-import { locationText } from '../source-location.ts';
 import { type AbortedJob, WorkerError, Workers } from '../threads/workers.ts';
 
 /** `reason` says in words why there is no result. */

@@ -4,8 +4,8 @@ import { mkdtempSync, readdirSync, readFileSync, renameSync, rmSync, statSync, w
 import { tmpdir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
 import { threadId } from 'node:worker_threads';
-import { packageRoot, runsFromSource } from '../installation.ts';
-import { isPrivateFile, privateFolder } from '../private-folder.ts';
+import { packageRoot, runsFromSource } from '../../platform/installation.ts';
+import { isPrivateFile, privateFolder } from '../../platform/private-folder.ts';
 
 const msMax = 7 * 24 * 3600 * 1000;
 
@@ -91,7 +91,7 @@ export function rememberedSync<T>(title: string, source: string, compute: () => 
 let stamp: string | undefined;
 
 function buildStamp(): string {
-  const translators = ['syntax', 'layout', 'typescript'].map((name) => `sim/modules/${name}.ts`);
+  const translators = ['syntax', 'layout', 'typescript'].map((name) => `sim/sandbox/modules/${name}.ts`);
   stamp ??= createHash('sha256')
     .update(
       Buffer.concat(

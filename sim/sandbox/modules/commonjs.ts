@@ -4,8 +4,8 @@
  */
 import { isBuiltin } from 'node:module';
 import { dirname, extname, isAbsolute, join } from 'node:path';
+import { isInPackage, type PathRules } from '../../platform/paths.ts';
 import { expectSlowEvent } from '../guards/pump.ts';
-import { isInPackage, type PathRules } from '../paths.ts';
 import { type ModuleEnvironment, missError } from './environment.ts';
 import { foldersFrom, isPath } from './resolver.ts';
 import type { SourceFile } from './sources.ts';

@@ -1,5 +1,5 @@
 /** What a loader needs from the process or protocol whose modules it loads. */
-import type { PathRules } from '../paths.ts';
+import type { PathRules } from '../../platform/paths.ts';
 import type { ModuleGraph } from './graph.ts';
 import type { Miss } from './resolver.ts';
 import type { Compiled, SourceFiles } from './sources.ts';

@@ -1,5 +1,5 @@
-import { relativePath } from '../paths.ts';
-import type { Issue, Problem, ProblemDetails } from '../scenario/problem.ts';
+import type { Issue, Problem, ProblemDetails } from '../../engine/scenario/problem.ts';
+import { relativePath } from '../../platform/paths.ts';
 
 /** A user's module could not be loaded. There is at least one problem; `formatProblem` turns them into text. */
 export class ModuleError extends Error {

@@ -5,9 +5,9 @@
 import { readFileSync, realpathSync, statSync } from 'node:fs';
 import { isBuiltin } from 'node:module';
 import { basename, dirname, isAbsolute, join, resolve, sep } from 'node:path';
+import { resolveOwn } from '../../platform/installation.ts';
+import { isInPackage } from '../../platform/paths.ts';
 import { unguarded } from '../guards/guards.ts';
-import { resolveOwn } from '../installation.ts';
-import { isInPackage } from '../paths.ts';
 import { exported, type Manifest, mapped, splitSpecifier, type Way } from './packages.ts';
 import { aliasesOf, readTsconfig, type Tsconfig } from './tsconfig.ts';
 

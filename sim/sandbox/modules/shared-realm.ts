@@ -4,9 +4,9 @@
  */
 import { createRequire } from 'node:module';
 import { pathToFileURL } from 'node:url';
+import { realPaths } from '../../platform/paths.ts';
 import { createConsole } from '../guards/console.ts';
 import { mainGlobal } from '../guards/main-realm.ts';
-import { realPaths } from '../paths.ts';
 import type { ModuleEnvironment } from './environment.ts';
 import type { Compiled } from './sources.ts';
 

@@ -2,9 +2,9 @@
 import inspector from 'node:inspector';
 import { pathToFileURL } from 'node:url';
 import { runInThisContext } from 'node:vm';
+import { isInPackage } from '../../platform/paths.ts';
 import { unguarded } from '../guards/guards.ts';
 import { mainProcess } from '../guards/main-realm.ts';
-import { isInPackage } from '../paths.ts';
 
 /** Node ignores the source maps of scripts, but remembers those of `eval` code, under the name in its `sourceURL`. */
 export function registerSourceMap(file: string, text: string): void {

@@ -3,8 +3,8 @@
 import { readFileSync } from 'node:fs';
 import { dirname, extname } from 'node:path';
 import { Script } from 'node:vm';
+import { isInPackage } from '../../platform/paths.ts';
 import { unguarded } from '../guards/guards.ts';
-import { isInPackage } from '../paths.ts';
 import { rememberedSync } from './cache.ts';
 import { patched } from './patches.ts';
 import { Resolver } from './resolver.ts';

@@ -3,7 +3,7 @@
 import { createHash } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { isInPackage, relativePath } from '../paths.ts';
+import { isInPackage, relativePath } from '../../platform/paths.ts';
 import type { ModuleGraph } from './graph.ts';
 import { ModuleError, near, SourceError } from './module-error.ts';
 import { splitSpecifier } from './packages.ts';

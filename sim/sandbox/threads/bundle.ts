@@ -4,8 +4,8 @@ import { readFile } from 'node:fs/promises';
 import { basename, dirname } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { Plugin } from 'esbuild';
+import { isInPackage } from '../../platform/paths.ts';
 import { cached } from '../modules/cache.ts';
-import { isInPackage } from '../paths.ts';
 
 /** Puts a module and all that it imports by relative path into one file in the cache, and returns its URL. */
 export async function bundle(file: string): Promise<string> {

@@ -1,5 +1,5 @@
 /** Decides whether a thread hangs. A pool asks this about its workers, and the watchdog thread about its parent. */
-import type { Heartbeat } from '../kernel/heartbeat.ts';
+import type { Heartbeat } from '../../engine/kernel/heartbeat.ts';
 
 export const watchdogMsDefault = 5_000;
 /** The time limit is multiplied by this while no event is being processed: during preparation, and while checks run. */

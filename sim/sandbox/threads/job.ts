@@ -1,5 +1,5 @@
 /** The interface between a worker pool, its workers, and the module that performs the jobs; and that of a watchdog. */
-import type { Heartbeat } from '../kernel/heartbeat.ts';
+import type { Heartbeat } from '../../engine/kernel/heartbeat.ts';
 
 /** The export `work` of a module that performs jobs. */
 export type Work = (job: unknown, context: JobContext) => unknown;

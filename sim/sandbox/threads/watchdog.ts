@@ -4,7 +4,7 @@
  */
 import { Session } from 'node:inspector';
 import { workerData } from 'node:worker_threads';
-import { Heartbeat } from '../kernel/heartbeat.ts';
+import { Heartbeat } from '../../engine/kernel/heartbeat.ts';
 import { limitMsOf, sight, watchdogMsDefault, workedMs } from './hang.ts';
 import type { WatchdogSetup } from './job.ts';
 

@@ -1,6 +1,6 @@
 /** The code of a worker thread: performs jobs one after the other, and posts the results. */
 import { parentPort, workerData } from 'node:worker_threads';
-import { Heartbeat } from '../kernel/heartbeat.ts';
+import { Heartbeat } from '../../engine/kernel/heartbeat.ts';
 import {
   errorAsData,
   type JobReport,

@@ -3,23 +3,29 @@
 import { open, readFile } from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';
 import { z } from 'zod';
-import { jsonTape } from '../../reports/formats/json.ts';
-import { parseTape } from '../../reports/formats/stored.ts';
-import { bySeverity } from '../check/index.ts';
-import type { Finding } from '../explain/finding.ts';
-import { version } from '../installation.ts';
-import { near } from '../modules/module-error.ts';
-import { writeWithFolder } from '../modules/whole-file.ts';
-import { joinPath } from '../paths.ts';
-import { sha256 } from '../program-hash.ts';
-import { type EnvHashes, envHashesIn, masked, missingSecrets, unmasked } from '../project/secrets/secrets.ts';
-import { causeOf } from '../run/judging/causes.ts';
-import type { Outcome } from '../run/outcome.ts';
-import { runsProcesses } from '../scenario/machines/spec.ts';
-import type { Scenario } from '../scenario/scenario.ts';
-import type { Shrunk } from '../search/shrink/shrink.ts';
-import { withRepliesText } from '../services/replies.ts';
-import type { Servers } from '../services/server-facts.ts';
+import { jsonTape } from '../../../reports/formats/json.ts';
+import { parseTape } from '../../../reports/formats/stored.ts';
+import { bySeverity } from '../../check/index.ts';
+import type { Finding } from '../../engine/explain/finding.ts';
+import { causeOf } from '../../engine/run/judging/causes.ts';
+import type { Outcome } from '../../engine/run/outcome.ts';
+import { runsProcesses } from '../../engine/scenario/machines/spec.ts';
+import type { Scenario } from '../../engine/scenario/scenario.ts';
+import type { Shrunk } from '../../engine/search/shrink/shrink.ts';
+import { version } from '../../platform/installation.ts';
+import { joinPath } from '../../platform/paths.ts';
+import { sha256 } from '../../platform/program-hash.ts';
+import { withRepliesText } from '../../programs/databases/replies.ts';
+import type { Servers } from '../../programs/databases/server-facts.ts';
+import {
+  type EnvHashes,
+  envHashesIn,
+  masked,
+  missingSecrets,
+  unmasked,
+} from '../../programs/secrets/secrets.ts';
+import { near } from '../../sandbox/modules/module-error.ts';
+import { writeWithFolder } from '../../sandbox/modules/whole-file.ts';
 
 export interface Failure {
   /** The version of skerry that wrote the file. */

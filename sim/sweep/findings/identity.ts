@@ -1,5 +1,5 @@
 /** Decides which bug a failure shows, whether two failures show the same one, and whether a sweep tolerates it. */
-import type { ReportedFinding } from '../../reports/index.ts';
+import type { ReportedFinding } from '../../../reports/index.ts';
 import {
   bySeverity,
   type Cause,
@@ -8,10 +8,10 @@ import {
   type Outcome,
   type Scenario,
   type Violation,
-} from '../index.ts';
-import { causeOf } from '../run/judging/causes.ts';
-import { incidentOf } from '../run/settings/incidents.ts';
-import { isWarning } from '../search/sweep.ts';
+} from '../../engine/index.ts';
+import { causeOf } from '../../engine/run/judging/causes.ts';
+import { incidentOf } from '../../engine/run/settings/incidents.ts';
+import { isWarning } from '../../engine/search/sweep.ts';
 import type { Baseline } from './baseline.ts';
 import type { Failure } from './failure-file.ts';
 import type { FindingSubject } from './subject.ts';

@@ -3,13 +3,19 @@
 import { dirname, resolve } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { Document, isCollection, isSeq, visit } from 'yaml';
-import { type Catalogue, type Outcome, type Scenario, writeScenario } from '../index.ts';
-import { writeWithFolder } from '../modules/whole-file.ts';
-import { relativePath } from '../paths.ts';
-import { masked } from '../project/secrets/secrets.ts';
-import { extend, keepTested, relocatePrograms, testedSections } from '../scenario/notation/extends.ts';
-import { parseDraft } from '../scenario/notation/parse.ts';
-import { type DataMap, type Draft, isMap, readValue, type SourceData } from '../scenario/notation/source.ts';
+import { type Catalogue, type Outcome, type Scenario, writeScenario } from '../../engine/index.ts';
+import { parseDraft } from '../../engine/scenario/notation/parse.ts';
+import {
+  type DataMap,
+  type Draft,
+  isMap,
+  readValue,
+  type SourceData,
+} from '../../engine/scenario/notation/source.ts';
+import { relativePath } from '../../platform/paths.ts';
+import { masked } from '../../programs/secrets/secrets.ts';
+import { writeWithFolder } from '../../sandbox/modules/whole-file.ts';
+import { extend, keepTested, relocatePrograms, testedSections } from '../extends.ts';
 import { hashOf } from './failure-file.ts';
 import { fileNamed } from './subject.ts';
 

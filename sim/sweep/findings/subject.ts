@@ -1,7 +1,7 @@
 /** The scenario that a finding belongs to, and where its files are. */
 import { resolve } from 'node:path';
-import { unnamed } from '../scenario/machines/spec.ts';
-import type { Scenario } from '../scenario/scenario.ts';
+import { unnamed } from '../../engine/scenario/machines/spec.ts';
+import type { Scenario } from '../../engine/scenario/scenario.ts';
 
 /** The part of a `Loaded` that findings need. */
 export interface FindingSubject {

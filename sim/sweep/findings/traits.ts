@@ -2,13 +2,13 @@
 import { resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { isDeepStrictEqual } from 'node:util';
-import type { BaselineEntry } from '../../reports/result.ts';
-import type { BugIdentity, Cause } from '../check/index.ts';
-import { planRequests, stepsOf } from '../http/requests/plan.ts';
-import { lineOf, titleOf } from '../http/requests/routes.ts';
-import { readSource } from '../modules/whole-file.ts';
-import { relativePath } from '../paths.ts';
-import type { Scenario } from '../scenario/scenario.ts';
+import type { BaselineEntry } from '../../../reports/result.ts';
+import type { BugIdentity, Cause } from '../../check/index.ts';
+import type { Scenario } from '../../engine/scenario/scenario.ts';
+import { relativePath } from '../../platform/paths.ts';
+import { readSource } from '../../sandbox/modules/whole-file.ts';
+import { planRequests, stepsOf } from '../../web/http/requests/plan.ts';
+import { lineOf, titleOf } from '../../web/http/requests/routes.ts';
 import { hashOf } from './failure-file.ts';
 
 export type Traits = Pick<

@@ -1,12 +1,12 @@
 /** Sorts the failed runs of a sweep into findings, one for each bug, and decides which of them fail the sweep. */
 import { resolve } from 'node:path';
-import { byImportance, isNew, type ReportedFinding } from '../../reports/index.ts';
-import { addTo } from '../check/collections.ts';
-import { bySeverity, type Finding, mayShow, type Outcome, type Scenario } from '../index.ts';
-import { near } from '../modules/module-error.ts';
-import { causeOf, focusedOn } from '../run/judging/causes.ts';
-import { incidentOf } from '../run/settings/incidents.ts';
-import { shellWord } from '../shell.ts';
+import { byImportance, isNew, type ReportedFinding } from '../../../reports/index.ts';
+import { addTo } from '../../check/collections.ts';
+import { bySeverity, type Finding, mayShow, type Outcome, type Scenario } from '../../engine/index.ts';
+import { causeOf, focusedOn } from '../../engine/run/judging/causes.ts';
+import { incidentOf } from '../../engine/run/settings/incidents.ts';
+import { shellWord } from '../../platform/shell.ts';
+import { near } from '../../sandbox/modules/module-error.ts';
 import type { Baseline } from './baseline.ts';
 import {
   distinctIn,

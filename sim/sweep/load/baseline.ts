@@ -1,7 +1,7 @@
 /** Loads the baseline, together with what the scenarios of its entries run today. */
 import { dirname, resolve } from 'node:path';
+import { programsOf } from '../../engine/index.ts';
 import { Baseline, type MachinesOf } from '../findings/baseline.ts';
-import { programsOf } from '../index.ts';
 import { loadCatalogue } from './catalogue.ts';
 import { readDraft } from './drafts.ts';
 

@@ -1,11 +1,11 @@
 /** The built-in catalogue, with what a scenario adds. Each part is imported on first use, so that workers load only what they need. */
 
 import { resolve } from 'node:path';
-import { noteProject } from '../project/secrets/secrets.ts';
-import { callsFunctions } from '../scenario/cluster.ts';
-import type { Programs } from '../scenario/index.ts';
-import { unnamed } from '../scenario/machines/spec.ts';
-import { isModulePath } from '../scenario/module-path.ts';
+import { callsFunctions } from '../../engine/scenario/cluster.ts';
+import type { Programs } from '../../engine/scenario/index.ts';
+import { unnamed } from '../../engine/scenario/machines/spec.ts';
+import { isModulePath } from '../../engine/scenario/module-path.ts';
+import { noteProject } from '../../programs/secrets/secrets.ts';
 import { type CatalogueOptions, type Resolved, withProtocol } from './protocols.ts';
 
 export type { Resolved };
@@ -18,7 +18,7 @@ export async function loadCatalogue(
   { machines, workload, invariants, date }: Programs,
   options: CatalogueOptions = {},
 ): Promise<Resolved> {
-  const { catalogue } = await import('../../scenarios/catalogue.ts');
+  const { catalogue } = await import('../../../scenarios/catalogue.ts');
   if (machines === undefined) return { catalogue };
   // The short form needs no simulated process, and its module is loaded as itself, so that bugs can be planted in it.
   const single = machines[unnamed];

@@ -1,9 +1,9 @@
 /** The types of scenarios that are written in TypeScript, with all built-in kinds of machines and workloads. */
 import type { z } from 'zod';
-import type { requestKeys } from '../http/requests/notation.ts';
-import type { balancerSchema, mockSchema } from '../http/servers/notation.ts';
-import type { WrittenMachine } from '../scenario/machines/section.ts';
-import type { WrittenScenario } from '../scenario/notation/schema.ts';
+import type { WrittenMachine } from '../../engine/scenario/machines/section.ts';
+import type { WrittenScenario } from '../../engine/scenario/notation/schema.ts';
+import type { requestKeys } from '../../web/http/requests/notation.ts';
+import type { balancerSchema, mockSchema } from '../../web/http/servers/notation.ts';
 
 /** A scenario as you write it in a file or module. Durations and probabilities are strings, and most keys are optional. */
 export interface ScenarioFile extends WrittenScenario {

@@ -2,17 +2,17 @@
 
 import { readFile, realpath } from 'node:fs/promises';
 import { dirname, isAbsolute, join, resolve } from 'node:path';
-import { watchLoading } from '../harness/this-thread.ts';
-import { fileProblem, ModuleError, near } from '../modules/module-error.ts';
-import { loadModule } from '../modules/modules.ts';
-import { relativePath } from '../paths.ts';
-import { missingSecrets, unmasked } from '../project/secrets/secrets.ts';
-import { nearest } from '../scenario/nearest.ts';
-import { basesOf, extend } from '../scenario/notation/extends.ts';
-import { type Draft, isMap, readValue, Source } from '../scenario/notation/source.ts';
-import { readYaml } from '../scenario/notation/yaml.ts';
-import type { ProblemDetails } from '../scenario/problem.ts';
-import { shellWord } from '../shell.ts';
+import { nearest } from '../../engine/scenario/nearest.ts';
+import { type Draft, isMap, readValue, Source } from '../../engine/scenario/notation/source.ts';
+import { readYaml } from '../../engine/scenario/notation/yaml.ts';
+import type { ProblemDetails } from '../../engine/scenario/problem.ts';
+import { relativePath } from '../../platform/paths.ts';
+import { shellWord } from '../../platform/shell.ts';
+import { missingSecrets, unmasked } from '../../programs/secrets/secrets.ts';
+import { watchLoading } from '../../sandbox/harness/this-thread.ts';
+import { fileProblem, ModuleError, near } from '../../sandbox/modules/module-error.ts';
+import { loadModule } from '../../sandbox/modules/modules.ts';
+import { basesOf, extend } from '../extends.ts';
 import { builtInFolder, builtInScenarios, learntFileOf } from './scenario-files.ts';
 
 const isModule = (file: string): boolean => /\.[cm]?[jt]s$/.test(file);

@@ -1,6 +1,7 @@
 /** `SKERRY_ENGINE` lets one computer use other engines than a shared scenario names. */
-import { ModuleError } from '../modules/module-error.ts';
-import { entriesOf, type Machines } from '../scenario/machines/spec.ts';
+
+import { entriesOf, type Machines } from '../../engine/scenario/machines/spec.ts';
+import { ModuleError } from '../../sandbox/modules/module-error.ts';
 
 /** Whether a value of `--set` only chooses an engine. */
 export const choosesEngine = (assignment: string): boolean => /^machines\.[^.=]+\.engine=/.test(assignment);

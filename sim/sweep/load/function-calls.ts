@@ -1,9 +1,10 @@
 /** Loads what the clients need to call the functions of programs. */
-import { createKvWorkload, createMutexWorkload } from '../functions/workloads.ts';
-import { loadCommand } from '../project/programs.ts';
-import { programSchema } from '../scenario/machines/program.ts';
-import type { ProcessHost } from '../world/programs/process-host.ts';
+
+import { programSchema } from '../../engine/scenario/machines/program.ts';
+import type { ProcessHost } from '../../engine/world/programs/process-host.ts';
+import { createKvWorkload, createMutexWorkload } from '../../programs/functions/workloads.ts';
 import { joinModules, type WithMachines } from './machines.ts';
+import { loadCommand } from './programs.ts';
 
 /**
  * Replaces the workloads `kv` and `mutex` by those that call functions.

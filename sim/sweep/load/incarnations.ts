@@ -1,9 +1,9 @@
 /** Gives every incarnation of a machine an instance of the user's module, as if it ran in a process of its own. */
-import type { Host } from '../../protocols/host.ts';
-import { getOrCreate } from '../check/collections.ts';
-import type { Protocol, Workload } from '../index.ts';
-import type { LoadedModule } from '../modules/modules.ts';
-import { validateModule } from '../scenario/catalogue/validation.ts';
+import type { Host } from '../../../protocols/host.ts';
+import { getOrCreate } from '../../check/collections.ts';
+import type { Protocol, Workload } from '../../engine/index.ts';
+import { validateModule } from '../../engine/scenario/catalogue/validation.ts';
+import type { LoadedModule } from '../../sandbox/modules/modules.ts';
 
 type Exports = LoadedModule['exports'];
 

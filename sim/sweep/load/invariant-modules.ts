@@ -1,10 +1,11 @@
 /** Loads the functions that a scenario names as `invariants`. */
-import { watchLoading } from '../harness/this-thread.ts';
-import { ModuleError, near } from '../modules/module-error.ts';
-import { loadModule } from '../modules/modules.ts';
-import type { DataInvariant } from '../scenario/catalogue/content.ts';
-import { splitModulePath } from '../scenario/module-path.ts';
-import type { InvariantSpec } from '../scenario/scenario.ts';
+
+import type { DataInvariant } from '../../engine/scenario/catalogue/content.ts';
+import { splitModulePath } from '../../engine/scenario/module-path.ts';
+import type { InvariantSpec } from '../../engine/scenario/scenario.ts';
+import { watchLoading } from '../../sandbox/harness/this-thread.ts';
+import { ModuleError, near } from '../../sandbox/modules/module-error.ts';
+import { loadModule } from '../../sandbox/modules/modules.ts';
 import { joinModules, type WithMachines } from './machines.ts';
 
 /**

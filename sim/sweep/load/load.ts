@@ -2,7 +2,6 @@
 
 import { existsSync } from 'node:fs';
 import { basename, dirname, isAbsolute, join, resolve } from 'node:path';
-import { type Failure, FailureFileError, readFailure } from '../findings/failure-file.ts';
 import {
   asRegression,
   type Catalogue,
@@ -12,22 +11,23 @@ import {
   parseDraft,
   programsOf,
   type Scenario,
-} from '../index.ts';
-import { EntryError, ModuleError } from '../modules/module-error.ts';
-import { relativePath } from '../paths.ts';
-import { ownProgramHash, sha256 } from '../program-hash.ts';
-import { choosesEngine, withEngineOverride } from '../project/engine-override.ts';
-import { withPremiseOf } from '../races/premise.ts';
-import type { TargetedTest } from '../races/system.ts';
-import type { Driver } from '../run/driver.ts';
-import { missingFrom } from '../scenario/catalogue/catalogue.ts';
-import { pathsOf } from '../scenario/machines/section.ts';
-import type { Draft } from '../scenario/notation/source.ts';
-import type { Issue } from '../scenario/problem.ts';
-import { nothingRequired } from '../scenario/regression.ts';
-import type { Servers } from '../services/server-facts.ts';
+} from '../../engine/index.ts';
+import type { Driver } from '../../engine/run/driver.ts';
+import { missingFrom } from '../../engine/scenario/catalogue/catalogue.ts';
+import { pathsOf } from '../../engine/scenario/machines/section.ts';
+import type { Draft } from '../../engine/scenario/notation/source.ts';
+import type { Issue } from '../../engine/scenario/problem.ts';
+import { nothingRequired } from '../../engine/scenario/regression.ts';
+import { relativePath } from '../../platform/paths.ts';
+import { ownProgramHash, sha256 } from '../../platform/program-hash.ts';
+import type { Servers } from '../../programs/databases/server-facts.ts';
+import { EntryError, ModuleError } from '../../sandbox/modules/module-error.ts';
+import { withPremiseOf } from '../../web/races/premise.ts';
+import type { TargetedTest } from '../../web/races/system.ts';
+import { type Failure, FailureFileError, readFailure } from '../findings/failure-file.ts';
 import { loadCatalogue, type Resolved } from './catalogue.ts';
 import { readDraft } from './drafts.ts';
+import { choosesEngine, withEngineOverride } from './engine-override.ts';
 
 /** A scenario, ready to run. */
 export interface Loaded {
@@ -49,7 +49,7 @@ export interface Loaded {
   readonly modules: readonly string[];
   /** The SHA-256 hash of all code that affects a run, in hexadecimal. */
   readonly programHash: string;
-  /** The servers that run the scenario's services. Absent if it has none. */
+  /** The servers that run the scenario's databases. Absent if it has none. */
   readonly services?: Servers;
   /** Set if runs take real time and cannot be repeated, because the program is a child process. */
   readonly isRealTime?: true;
@@ -92,7 +92,7 @@ export interface LoadOptions {
 /**
  * Loads a scenario file, a module that exports a scenario, or a failure file.
  *
- * @param recorded The services recorded in a failure file. Their recorded replies stand in for any servers that are unavailable.
+ * @param recorded The databases recorded in a failure file. Their recorded replies stand in for any servers that are unavailable.
  */
 export async function loadScenario(
   file: string,
@@ -141,7 +141,7 @@ export async function loadScenario(
 /**
  * Prepares a scenario that is already a value. The path of its protocol's module is relative to the folder of `file`, or of the
  * scenario file from which that failure file comes.
- * @param recorded the services of a failure file
+ * @param recorded the databases of a failure file
  * @throws ModuleError if that module cannot be loaded
  */
 export async function loadFromValue(

@@ -1,21 +1,21 @@
 /** Loads what the entries of `machines` run. `loadEntry` has a case for each kind of machine. */
 import { dirname, join } from 'node:path';
-import { programClients } from '../../protocols/clients.ts';
-import type { Role } from '../../protocols/protocol.ts';
-import { clientOn } from '../http/client/on-machine.ts';
-import { balancerProgram } from '../http/servers/balancer.ts';
-import { mockProgram } from '../http/servers/mock.ts';
-import type { BalancerSpec, MockSpec } from '../http/servers/notation.ts';
-import type { LoadedModule } from '../modules/modules.ts';
-import { relativePath } from '../paths.ts';
-import { sha256 } from '../program-hash.ts';
-import { infrastructureRole, loadVersions } from '../project/programs.ts';
-import type { Catalogue } from '../scenario/catalogue/catalogue.ts';
-import type { MachineSpec, Machines } from '../scenario/machines/spec.ts';
-import { partsOf } from '../scenario/machines/system.ts';
-import type { ServerFacts, Servers } from '../services/server-facts.ts';
+import { programClients } from '../../../protocols/clients.ts';
+import type { Role } from '../../../protocols/protocol.ts';
+import type { Catalogue } from '../../engine/scenario/catalogue/catalogue.ts';
+import type { MachineSpec, Machines } from '../../engine/scenario/machines/spec.ts';
+import { partsOf } from '../../engine/scenario/machines/system.ts';
+import { relativePath } from '../../platform/paths.ts';
+import { sha256 } from '../../platform/program-hash.ts';
+import type { ServerFacts, Servers } from '../../programs/databases/server-facts.ts';
+import type { LoadedModule } from '../../sandbox/modules/modules.ts';
+import { clientOn } from '../../web/http/client/on-machine.ts';
+import { balancerProgram } from '../../web/http/servers/balancer.ts';
+import { mockProgram } from '../../web/http/servers/mock.ts';
+import type { BalancerSpec, MockSpec } from '../../web/http/servers/notation.ts';
 import { messageReader } from './message-reader.ts';
 import { perPart } from './part-checks.ts';
+import { infrastructureRole, loadVersions } from './programs.ts';
 import { withProtocol } from './protocols.ts';
 
 type Sources = Pick<LoadedModule, 'file' | 'sources' | 'hash' | 'modules'>;
@@ -32,7 +32,7 @@ interface EntryContext {
   readonly machines: Machines;
   /** The absolute path of the folder that relative paths start from. */
   readonly folder: string;
-  /** What a failure file says about the services. */
+  /** What a failure file says about the databases. */
   readonly recorded: Servers;
   readonly date: string | undefined;
 }
@@ -59,8 +59,8 @@ async function loadEntry(name: string, spec: MachineSpec, context: EntryContext)
       return { role: () => role, modules };
     }
     case 'service': {
-      const { loadService } = await import('./services.ts');
-      const { role, module, server } = await loadService(name, spec, {
+      const { loadDatabase } = await import('./databases.ts');
+      const { role, module, server } = await loadDatabase(name, spec, {
         ...context,
         recorded: context.recorded[name],
       });

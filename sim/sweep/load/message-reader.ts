@@ -3,8 +3,8 @@
  * guesses that need no knowledge of the protocol, and neither changes what a program receives.
  */
 import { decodeMulti } from '@msgpack/msgpack';
-import { contentsOf } from '../world/network/contents.ts';
-import type { MessageReader } from '../world/sockets/bytes.ts';
+import { contentsOf } from '../../engine/world/network/contents.ts';
+import type { MessageReader } from '../../engine/world/sockets/bytes.ts';
 
 /** How much of a message is searched for a name. */
 const nameBytesMax = 400;

@@ -1,7 +1,7 @@
 /** Applies invariants to each protocol of a mixed scenario separately: two clusters may well have a leader each. */
-import { createNaming, type Naming, type Part } from '../../protocols/system.ts';
-import { failed, type Observation, passed, type Verdict, type Violation } from '../check/index.ts';
-import type { Check } from '../scenario/catalogue/content.ts';
+import { createNaming, type Naming, type Part } from '../../../protocols/building-blocks/system.ts';
+import { failed, type Observation, passed, type Verdict, type Violation } from '../../check/index.ts';
+import type { Check } from '../../engine/scenario/catalogue/content.ts';
 
 /** The machines that one instance of an invariant watches. */
 interface Group {

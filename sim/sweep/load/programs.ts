@@ -1,19 +1,19 @@
 /** The entries of `machines` that run ordinary Node programs, as roles. */
 import { dirname } from 'node:path';
-import type { Host } from '../../protocols/host.ts';
-import type { Role } from '../../protocols/protocol.ts';
-import { loadOnTestedNode } from '../harness/self-test.ts';
-import { EntryError } from '../modules/module-error.ts';
-import { nextPid } from '../process/children/launcher.ts';
-import type { LoadedProgram, NodeLaunch } from '../process/process.ts';
-import type { ProgramSpec } from '../scenario/machines/spec.ts';
-import type { Path } from '../scenario/problem.ts';
-import type { Absence } from '../world/programs/absences.ts';
-import type { ProcessHost } from '../world/programs/process-host.ts';
-import { packageAround } from './commands/files.ts';
-import { launchesOf } from './commands/launches.ts';
-import { CommandError } from './commands/shell.ts';
-import { noteProject } from './secrets/secrets.ts';
+import type { Host } from '../../../protocols/host.ts';
+import type { Role } from '../../../protocols/protocol.ts';
+import type { ProgramSpec } from '../../engine/scenario/machines/spec.ts';
+import type { Path } from '../../engine/scenario/problem.ts';
+import type { Absence } from '../../engine/world/programs/absences.ts';
+import type { ProcessHost } from '../../engine/world/programs/process-host.ts';
+import { packageAround } from '../../programs/commands/files.ts';
+import { launchesOf } from '../../programs/commands/launches.ts';
+import { CommandError } from '../../programs/commands/shell.ts';
+import { nextPid } from '../../programs/process/children/launcher.ts';
+import type { LoadedProgram, NodeLaunch } from '../../programs/process/process.ts';
+import { noteProject } from '../../programs/secrets/secrets.ts';
+import { EntryError } from '../../sandbox/modules/module-error.ts';
+import { loadOnTestedNode } from './self-test.ts';
 
 /**
  * Loads the program of an entry, and the version that it is upgraded to.

@@ -1,16 +1,16 @@
 /** Adds the protocols in modules of users to a catalogue. The compiler for such modules is imported on first use. */
 import { readFile } from 'node:fs/promises';
 import { resolve } from 'node:path';
-import type { RealTime } from '../harness/real-time.ts';
-import { watchLoading } from '../harness/this-thread.ts';
-import { ModuleError, near } from '../modules/module-error.ts';
-import type { LoadedModule, Plant } from '../modules/modules.ts';
-import type { LoadedProgram } from '../process/process.ts';
-import { type Catalogue, withModule } from '../scenario/catalogue/catalogue.ts';
-import { isMaelstromNode } from '../scenario/machines/spec.ts';
-import { isModulePath, splitModulePath } from '../scenario/module-path.ts';
-import type { Servers } from '../services/server-facts.ts';
-import type { ProcessHost } from '../world/programs/process-host.ts';
+import { type Catalogue, withModule } from '../../engine/scenario/catalogue/catalogue.ts';
+import { isMaelstromNode } from '../../engine/scenario/machines/spec.ts';
+import { isModulePath, splitModulePath } from '../../engine/scenario/module-path.ts';
+import type { ProcessHost } from '../../engine/world/programs/process-host.ts';
+import type { Servers } from '../../programs/databases/server-facts.ts';
+import type { LoadedProgram } from '../../programs/process/process.ts';
+import type { RealTime } from '../../programs/process/real-time.ts';
+import { watchLoading } from '../../sandbox/harness/this-thread.ts';
+import { ModuleError, near } from '../../sandbox/modules/module-error.ts';
+import type { LoadedModule, Plant } from '../../sandbox/modules/modules.ts';
 
 export interface Resolved {
   readonly catalogue: Catalogue;
@@ -18,7 +18,7 @@ export interface Resolved {
   readonly module?: LoadedModule;
   /** The child processes of a program that cannot be simulated; its runs take real time, and cannot be repeated. */
   readonly realTime?: RealTime;
-  /** The servers that run the services. Absent if there are no services. */
+  /** The servers that run the databases. Absent if there are no databases. */
   readonly services?: Servers;
 }
 
@@ -45,7 +45,7 @@ export async function withProtocol(
   if (!isModulePath(protocol)) return { catalogue };
   const { path } = splitModulePath(protocol);
   if (isMaelstromNode(protocol)) return maelstromNode(catalogue, protocol, known ?? path, from);
-  const { loadModule } = await import('../modules/modules.ts');
+  const { loadModule } = await import('../../sandbox/modules/modules.ts');
   const { perIncarnation } = await import('./incarnations.ts');
   const module = await loadModule(known ?? path, { from, plant, watch: watchLoading });
   const added = withModule(catalogue, protocol, perIncarnation(module));
@@ -61,7 +61,7 @@ async function maelstromNode(
   path: string,
   from: string,
 ): Promise<Resolved> {
-  const { maelstromProtocol } = await import('../../scenarios/maelstrom/node.ts');
+  const { maelstromProtocol } = await import('../../../scenarios/maelstrom/node.ts');
   const { start, module, realTime } = await nodeProgram(path, from);
   const protocol = maelstromProtocol((host, handleLine) => {
     const onLine = (line: string) => {
@@ -87,10 +87,10 @@ async function nodeProgram(
   from: string,
 ): Promise<LoadedProgram & { readonly realTime?: RealTime }> {
   if (!(await isScript(resolve(from, path)))) {
-    const { loadExecutable } = await import('../harness/real-time.ts');
+    const { loadExecutable } = await import('../../programs/process/real-time.ts');
     return loadExecutable(path, from);
   }
-  const { loadOnTestedNode } = await import('../harness/self-test.ts');
+  const { loadOnTestedNode } = await import('./self-test.ts');
   return loadOnTestedNode(path, from);
 }
 

@@ -1,8 +1,9 @@
 /** Loads the scenario that a regression test extends. */
+
+import { parseDraft } from '../../engine/index.ts';
 import type { RegressionBase } from '../findings/regression-file.ts';
-import { parseDraft } from '../index.ts';
-import { choosesEngine } from '../project/engine-override.ts';
 import { readDraft } from './drafts.ts';
+import { choosesEngine } from './engine-override.ts';
 import type { Loaded } from './load.ts';
 
 /** Undefined unless the failure was found in a scenario file of the project. */

@@ -1,6 +1,6 @@
 /** The scenario with which a protocol is played: no faults, few operations, and messages that are slow enough to be seen. */
-import { catalogue } from '../../scenarios/catalogue.ts';
-import { readScenario } from '../index.ts';
+import { catalogue } from '../../../scenarios/catalogue.ts';
+import { readScenario } from '../../engine/index.ts';
 import { type Loading, loadFromValue } from './load.ts';
 
 /** @param set replaces values, as `--set` does */

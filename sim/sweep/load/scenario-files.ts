@@ -2,12 +2,12 @@
 import { readdir, stat } from 'node:fs/promises';
 import { basename, normalize } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import type { Problem } from '../../engine/scenario/problem.ts';
+import { packageRoot } from '../../platform/installation.ts';
+import { joinPath, relativePath, withSlashes } from '../../platform/paths.ts';
+import { fileProblem, near } from '../../sandbox/modules/module-error.ts';
 import { baselineName } from '../findings/baseline.ts';
 import { isFailureFile } from '../findings/failure-file.ts';
-import { packageRoot } from '../installation.ts';
-import { fileProblem, near } from '../modules/module-error.ts';
-import { joinPath, relativePath, withSlashes } from '../paths.ts';
-import type { Problem } from '../scenario/problem.ts';
 
 export interface FoundScenarios {
   /** The files without duplicates, in the order of the arguments, and sorted within a folder. */

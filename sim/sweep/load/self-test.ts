@@ -4,16 +4,16 @@
  */
 import { existsSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
-import type { Host } from '../../protocols/host.ts';
-import type { Role } from '../../protocols/protocol.ts';
-import { refuse } from '../guards/unsupported.ts';
-import { version } from '../installation.ts';
-import { insteadKnownNode } from '../process/gaps.ts';
-import { type LoadedProgram, loadProgram } from '../process/process.ts';
-import { readScenario } from '../scenario/notation/parse.ts';
-import { cachedFile, digest } from '../services/real/cache.ts';
-import type { ProcessHost } from '../world/programs/process-host.ts';
-import { runGuarded } from './guarded.ts';
+import type { Host } from '../../../protocols/host.ts';
+import type { Role } from '../../../protocols/protocol.ts';
+import { readScenario } from '../../engine/scenario/notation/parse.ts';
+import type { ProcessHost } from '../../engine/world/programs/process-host.ts';
+import { version } from '../../platform/installation.ts';
+import { cachedFile, digest } from '../../programs/databases/real/cache.ts';
+import { insteadKnownNode } from '../../programs/process/gaps.ts';
+import { type LoadedProgram, loadProgram } from '../../programs/process/process.ts';
+import { refuse } from '../../sandbox/guards/unsupported.ts';
+import { runGuarded } from '../../sandbox/harness/guarded.ts';
 
 const program = `
 import { equal } from 'node:assert/strict';
@@ -66,7 +66,7 @@ async function troubleOf(file: string): Promise<string | undefined> {
     void start(host as ProcessHost, { argv: [], env: {}, onLine: (line) => printed.push(line) });
   const role: Role = { prefix: 'node', isNamed: true, count: 1, program: () => run };
   const catalogue = {
-    ...(await import('../../scenarios/catalogue.ts')).catalogue,
+    ...(await import('../../../scenarios/catalogue.ts')).catalogue,
     roles: new Map([['node', () => role]]),
   };
   const value = { schema: 1, name: 'self-test', machines: { node: file }, duration: '10s' };

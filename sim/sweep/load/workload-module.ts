@@ -1,9 +1,9 @@
 /** Loads the module that a scenario names as `workload.run`. */
-import { watchLoading } from '../harness/this-thread.ts';
-import type { WorkloadFunctions } from '../http/workload/functions.ts';
-import { createHttpWorkload } from '../http/workload/workload.ts';
-import { ModuleError, near } from '../modules/module-error.ts';
-import { loadModule } from '../modules/modules.ts';
+import { watchLoading } from '../../sandbox/harness/this-thread.ts';
+import { ModuleError, near } from '../../sandbox/modules/module-error.ts';
+import { loadModule } from '../../sandbox/modules/modules.ts';
+import type { WorkloadFunctions } from '../../web/http/workload/functions.ts';
+import { createHttpWorkload } from '../../web/http/workload/workload.ts';
 import { joinModules, type WithMachines } from './machines.ts';
 
 /**

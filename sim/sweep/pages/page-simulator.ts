@@ -5,9 +5,9 @@ import { dirname } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { gzipSync } from 'node:zlib';
 import type { BuildFailure, Plugin } from 'esbuild';
-import { serialEquivalenceCheck } from '../check/index.ts';
-import { packageRoot } from '../installation.ts';
-import { masked } from '../project/secrets/secrets.ts';
+import { serialEquivalenceCheck } from '../../check/index.ts';
+import { packageRoot } from '../../platform/installation.ts';
+import { masked } from '../../programs/secrets/secrets.ts';
 
 /** The code of a simulator for browsers, or why there is none. */
 export type PageSimulator = { readonly code: string } | { readonly whyNotRunnable: string };

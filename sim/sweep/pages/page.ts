@@ -13,22 +13,29 @@ import {
   type Result,
   statusOf,
   unusedIgnoreLines,
-} from '../../reports/index.ts';
-import type { PageSetup } from '../../reports/page/cluster/setup.ts';
-import type { PageData, PageHistory, PageRun, PageSweep } from '../../reports/page/data.ts';
-import { fitted, slimmed } from '../../reports/page/excerpt.ts';
-import type { CourseEntry, Lesson } from '../../reports/page/lesson/lesson.ts';
-import { engineLimits } from '../../reports/words/engines.ts';
-import { routeSummaries } from '../../reports/words/routes.ts';
-import { catalogue as builtIn } from '../../scenarios/catalogue.ts';
-import { formatScenario, hostsOf, type Scenario, type Sweep, type System, systemOf } from '../index.ts';
-import { version } from '../installation.ts';
+} from '../../../reports/index.ts';
+import type { PageSetup } from '../../../reports/page/cluster/setup.ts';
+import type { PageData, PageHistory, PageRun, PageSweep } from '../../../reports/page/data.ts';
+import { fitted, slimmed } from '../../../reports/page/excerpt.ts';
+import type { CourseEntry, Lesson } from '../../../reports/page/lesson/lesson.ts';
+import { engineLimits } from '../../../reports/words/engines.ts';
+import { routeSummaries } from '../../../reports/words/routes.ts';
+import { catalogue as builtIn } from '../../../scenarios/catalogue.ts';
+import {
+  formatScenario,
+  hostsOf,
+  type Scenario,
+  type Sweep,
+  type System,
+  systemOf,
+} from '../../engine/index.ts';
+import type { Diagnostics } from '../../engine/run/outcome.ts';
+import { countsOf } from '../../engine/scenario/alternatives.ts';
+import { protocolsOf, runsProcesses, soleProtocol } from '../../engine/scenario/machines/spec.ts';
+import { workloadOf } from '../../engine/scenario/notation/workload-model.ts';
+import { isOpen } from '../../engine/scenario/open.ts';
+import { version } from '../../platform/installation.ts';
 import type { Loaded } from '../load/load.ts';
-import type { Diagnostics } from '../run/outcome.ts';
-import { countsOf } from '../scenario/alternatives.ts';
-import { protocolsOf, runsProcesses, soleProtocol } from '../scenario/machines/spec.ts';
-import { workloadOf } from '../scenario/notation/workload-model.ts';
-import { isOpen } from '../scenario/open.ts';
 import { bundleSimulator, type PageSimulator, pageText } from './page-simulator.ts';
 import { unexecutedIn } from './unexecuted.ts';
 

@@ -1,8 +1,8 @@
 /** Reads the lines that a sweep has never run, for its page. */
 
-import type { UnexecutedCode } from '../../reports/page/data.ts';
-import type { FileCoverage } from '../index.ts';
-import { readSource } from '../modules/whole-file.ts';
+import type { UnexecutedCode } from '../../../reports/page/data.ts';
+import type { FileCoverage } from '../../engine/index.ts';
+import { readSource } from '../../sandbox/modules/whole-file.ts';
 
 /** Longer lines are cut off, and further lines of a file are only counted, since it is probably a bundle. */
 const [lengthMax, linesMax] = [200, 300];

@@ -1,18 +1,18 @@
 /** The outcomes of runs that ended without one. */
 
-import type { HostId } from '../../protocols/host.ts';
-import { whereItLoops } from '../guards/endless-loop.ts';
-import { framesOf, isNodeFrame, whereIn } from '../guards/nondeterminism.ts';
-import type { Outcome, RunReason, Violation } from '../index.ts';
+import type { HostId } from '../../../protocols/host.ts';
+import type { Outcome, RunReason, Violation } from '../../engine/index.ts';
+import { settingsOf } from '../../engine/run/build.ts';
+import { withSettings } from '../../engine/run/settings/chosen.ts';
+import { hostsOf } from '../../engine/scenario/hosts.ts';
+import { runsProcesses } from '../../engine/scenario/machines/spec.ts';
+import { systemOf } from '../../engine/scenario/machines/system.ts';
+import { parseSeed } from '../../engine/search/seed.ts';
+import { locationText } from '../../engine/source-location.ts';
+import { whereItLoops } from '../../sandbox/guards/endless-loop.ts';
+import { framesOf, isNodeFrame, whereIn } from '../../sandbox/guards/nondeterminism.ts';
+import type { AbortedJob } from '../../sandbox/threads/workers.ts';
 import type { Loaded } from '../load/load.ts';
-import { settingsOf } from '../run/build.ts';
-import { withSettings } from '../run/settings/chosen.ts';
-import { hostsOf } from '../scenario/hosts.ts';
-import { runsProcesses } from '../scenario/machines/spec.ts';
-import { systemOf } from '../scenario/machines/system.ts';
-import { parseSeed } from '../search/seed.ts';
-import { locationText } from '../source-location.ts';
-import type { AbortedJob } from '../threads/workers.ts';
 
 /**
  * A program that hangs, uses up the memory or ends its thread has failed. Anything else is inconclusive: the run

@@ -1,10 +1,10 @@
 /** Tells errors of users' modules from errors of skerry. */
 import { dirname, resolve } from 'node:path';
-import { framesOf } from '../guards/nondeterminism.ts';
+import { locationText } from '../../engine/source-location.ts';
+import { UsageError } from '../../platform/usage-error.ts';
+import { framesOf } from '../../sandbox/guards/nondeterminism.ts';
+import { WorkerError } from '../../sandbox/threads/workers.ts';
 import type { Loaded } from '../load/load.ts';
-import { locationText } from '../source-location.ts';
-import { WorkerError } from '../threads/workers.ts';
-import { UsageError } from '../usage-error.ts';
 
 /**
  * The error to throw after a sweep failed: a `UsageError` if the user's module threw it outside a run,

@@ -1,8 +1,8 @@
 /** Finds out where two runs of one seed differ. */
 
-import { processFrames, stackHere } from '../guards/nondeterminism.ts';
-import type { Difference, Outcome, Probe } from '../index.ts';
-import { hasLostService } from '../run/judging/reason.ts';
+import type { Difference, Outcome, Probe } from '../../engine/index.ts';
+import { hasLostDatabase } from '../../engine/run/judging/reason.ts';
+import { processFrames, stackHere } from '../../sandbox/guards/nondeterminism.ts';
 
 /** How many words of the first run are kept for the comparison. Differences beyond them are found, but not located. */
 const wordsMax = 5_000_000;
@@ -30,7 +30,7 @@ export async function runTwice(
     };
   });
   // A run that has lost a service is not repeated: that failure depends on the real machine, and may take long.
-  if (hasLostService(outcome.reasons)) return { outcome };
+  if (hasLostDatabase(outcome.reasons)) return { outcome };
   if ((await repeat?.(outcome))?.fingerprint === outcome.fingerprint) return { outcome };
   await between?.();
   let cause: Difference['cause'];

@@ -1,21 +1,21 @@
 /** Examines a failed run, and saves it as a failure file and a page. */
 
-import type { ReportedFinding } from '../../reports/index.ts';
+import type { ReportedFinding } from '../../../reports/index.ts';
+import type { Finding, NotShrunkReason, Outcome, ShrinkBudget, ShrinkProgress } from '../../engine/index.ts';
+import { buildFinding, withoutRecord } from '../../engine/index.ts';
+import { focusedOn } from '../../engine/run/judging/causes.ts';
+import { asShrunk, scriptFor } from '../../engine/search/shrink/shrink.ts';
+import { isWarning } from '../../engine/search/sweep.ts';
+import { shellArguments, shellWord } from '../../platform/shell.ts';
+import { writeWithFolder } from '../../sandbox/modules/whole-file.ts';
 import { type Failure, ownFailurePath, saveFailure } from '../findings/failure-file.ts';
 import { isUnexpected } from '../findings/identity.ts';
 import { sourcesOf } from '../findings/sources.ts';
 import type { Examiner } from '../findings/triage.ts';
-import type { Finding, NotShrunkReason, Outcome, ShrinkBudget, ShrinkProgress } from '../index.ts';
-import { buildFinding, withoutRecord } from '../index.ts';
 import type { Loaded } from '../load/load.ts';
-import { writeWithFolder } from '../modules/whole-file.ts';
-import { focusedOn } from '../run/judging/causes.ts';
-import { asShrunk, scriptFor } from '../search/shrink/shrink.ts';
-import { isWarning } from '../search/sweep.ts';
-import { shellArguments, shellWord } from '../shell.ts';
 import type { Deadline } from './deadline.ts';
 import { runFully } from './one-run.ts';
-import { withReplies } from './recorded-services.ts';
+import { withReplies } from './recorded-replies.ts';
 import { shrinkFailure } from './shrink.ts';
 import { withLastOperations } from './test-body.ts';
 import type { JobRunner } from './worker-pool.ts';

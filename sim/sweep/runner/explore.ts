@@ -1,7 +1,7 @@
 /** Runs everything that can happen in a small scenario, as far as a number of changes to a fault-free run goes. */
-import { alternativesOf, type Explored, faultFreeSeed, judgeSweep } from '../index.ts';
+import { alternativesOf, type Explored, faultFreeSeed, judgeSweep } from '../../engine/index.ts';
+import { withoutOpenSettings } from '../../engine/scenario/open.ts';
 import type { Loaded } from '../load/load.ts';
-import { withoutOpenSettings } from '../scenario/open.ts';
 import { type SweepOptions, type SweepResult, sweep } from './sweep.ts';
 
 /**

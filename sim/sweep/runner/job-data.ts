@@ -1,13 +1,13 @@
 /** What the pool and its workers exchange. */
 
-import type { Difference, Outcome, RunSettings, Scenario, Violation } from '../index.ts';
-import type { CodeTrace } from '../routes/changes/affected.ts';
-import type { Coverage } from '../search/coverage.ts';
-import type { ShrinkBudget } from '../search/shrink/budget.ts';
-import type { ShrinkProgress, Shrunk } from '../search/shrink/shrink.ts';
-import type { ListedRoutes } from '../search/tested-routes.ts';
-import type { Transcripts } from '../services/replies.ts';
-import type { Servers } from '../services/server-facts.ts';
+import type { Difference, Outcome, RunSettings, Scenario, Violation } from '../../engine/index.ts';
+import type { Coverage } from '../../engine/search/coverage.ts';
+import type { ShrinkBudget } from '../../engine/search/shrink/budget.ts';
+import type { ShrinkProgress, Shrunk } from '../../engine/search/shrink/shrink.ts';
+import type { ListedRoutes } from '../../engine/search/tested-routes.ts';
+import type { Transcripts } from '../../programs/databases/replies.ts';
+import type { Servers } from '../../programs/databases/server-facts.ts';
+import type { CodeTrace } from '../../web/routes/changes/affected.ts';
 
 /** Shared by all jobs of a sweep. */
 export interface Shared {

@@ -1,11 +1,11 @@
 /** The job of a worker: one scenario with one seed. */
 
-import { holdGuards } from '../guards/guards.ts';
-import { runGuarded } from '../harness/guarded.ts';
+import { methodOf } from '../../engine/search/method.ts';
+import { holdGuards } from '../../sandbox/guards/guards.ts';
+import { runGuarded } from '../../sandbox/harness/guarded.ts';
+import { tuneCollector } from '../../sandbox/threads/collector.ts';
+import type { JobContext } from '../../sandbox/threads/job.ts';
 import { loadCatalogue, type Resolved } from '../load/catalogue.ts';
-import { methodOf } from '../search/method.ts';
-import { tuneCollector } from '../threads/collector.ts';
-import type { JobContext } from '../threads/job.ts';
 import { FirstCalls } from './coverage/first-calls.ts';
 import type { CoverageMeter } from './coverage/meter.ts';
 import type { Job, JobResult, Shared } from './job-data.ts';
@@ -35,7 +35,7 @@ export async function work(job: Job, context: JobContext): Promise<JobResult> {
   const shared = context.shared as Shared;
   // Lines that are executed while the module is loaded count, too.
   if (job.coverage) meter ??= new (await import('./coverage/meter.ts')).CoverageMeter();
-  const tracer = job.tracesCode && new (await import('../routes/changes/tracer.ts')).CodeTracer();
+  const tracer = job.tracesCode && new (await import('../../web/routes/changes/tracer.ts')).CodeTracer();
   const { executed } = shared;
   // Checks and models remain in the instance that is created first, and must have no bugs.
   if (executed !== undefined) Reflect.deleteProperty(globalThis, activeMutant);

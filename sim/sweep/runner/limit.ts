@@ -2,16 +2,16 @@
 import { readFileSync, realpathSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
-import type { RequestSettings } from '../http/requests/notation.ts';
-import { planRequests, type RequestTemplate, stepsOf } from '../http/requests/plan.ts';
-import { isSelected } from '../http/requests/routes.ts';
+import { readYaml } from '../../engine/scenario/notation/yaml.ts';
+import { relativePath } from '../../platform/paths.ts';
+import { sha256 } from '../../platform/program-hash.ts';
+import type { RequestSettings } from '../../web/http/requests/notation.ts';
+import { planRequests, type RequestTemplate, stepsOf } from '../../web/http/requests/plan.ts';
+import { isSelected } from '../../web/http/requests/routes.ts';
+import { type Affected, affectedBy } from '../../web/routes/changes/affected.ts';
+import { type ChangedFile, changedSince } from '../../web/routes/changes/git.ts';
 import type { Loaded } from '../load/load.ts';
 import { learntFileOf } from '../load/scenario-files.ts';
-import { relativePath } from '../paths.ts';
-import { sha256 } from '../program-hash.ts';
-import { type Affected, affectedBy } from '../routes/changes/affected.ts';
-import { type ChangedFile, changedSince } from '../routes/changes/git.ts';
-import { readYaml } from '../scenario/notation/yaml.ts';
 import { runOne } from './one-run.ts';
 
 const settingsOf = ({ scenario }: Loaded): RequestSettings => scenario.workload.settings ?? {};

@@ -9,17 +9,23 @@ import {
   type Result,
   type StoredSweep,
   storedSweeps,
-} from '../../reports/index.ts';
+} from '../../../reports/index.ts';
+import {
+  judgeSweep,
+  type Nondeterminism,
+  type Outcome,
+  type Sweep,
+  type SweepReason,
+} from '../../engine/index.ts';
+import { dueSeeds } from '../../engine/search/batches.ts';
+import { combinedCoverage } from '../../engine/search/coverage.ts';
+import { seedsOf } from '../../engine/search/seeds.ts';
+import { hasTimings } from '../../engine/search/timings.ts';
+import { fileTrouble, UsageError } from '../../platform/usage-error.ts';
+import { withRoutes } from '../../web/routes/table.ts';
 import type { Baseline } from '../findings/baseline.ts';
 import { identify, isSameFinding } from '../findings/identity.ts';
 import { areAllAccepted, withRenames, withSeedsOf } from '../findings/triage.ts';
-import { judgeSweep, type Nondeterminism, type Outcome, type Sweep, type SweepReason } from '../index.ts';
-import { withRoutes } from '../routes/table.ts';
-import { dueSeeds } from '../search/batches.ts';
-import { combinedCoverage } from '../search/coverage.ts';
-import { seedsOf } from '../search/seeds.ts';
-import { hasTimings } from '../search/timings.ts';
-import { fileTrouble, UsageError } from '../usage-error.ts';
 import { readReport } from './report-file.ts';
 import { SpillFile } from './spill-file.ts';
 

@@ -1,5 +1,5 @@
 /** Performs a single run in a worker. */
-import type { Outcome, RunSettings } from '../index.ts';
+import type { Outcome, RunSettings } from '../../engine/index.ts';
 import type { Loaded } from '../load/load.ts';
 import type { Job, JobResult } from './job-data.ts';
 import { type JobRunner, withWorkerPool } from './worker-pool.ts';

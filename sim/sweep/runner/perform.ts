@@ -1,8 +1,5 @@
 /** Performs one job in the current thread, which may be a worker. */
 
-import { LoopError } from '../guards/endless-loop.ts';
-import { runGuarded } from '../harness/guarded.ts';
-import type { RealTime } from '../harness/real-time.ts';
 import {
   type Catalogue,
   type Outcome,
@@ -11,12 +8,15 @@ import {
   type Scenario,
   shrink,
   withoutRecord,
-} from '../index.ts';
-import type { Heartbeat } from '../kernel/heartbeat.ts';
+} from '../../engine/index.ts';
+import type { Heartbeat } from '../../engine/kernel/heartbeat.ts';
+import { focusedOn } from '../../engine/run/judging/causes.ts';
+import { runsProcesses } from '../../engine/scenario/machines/spec.ts';
+import { collectingReplies } from '../../programs/databases/replies.ts';
+import type { RealTime } from '../../programs/process/real-time.ts';
+import { LoopError } from '../../sandbox/guards/endless-loop.ts';
+import { runGuarded } from '../../sandbox/harness/guarded.ts';
 import type { Loaded } from '../load/load.ts';
-import { focusedOn } from '../run/judging/causes.ts';
-import { runsProcesses } from '../scenario/machines/spec.ts';
-import { collectingReplies } from '../services/replies.ts';
 import { abortedOutcome } from './aborted.ts';
 import { runTwice } from './difference.ts';
 import type { Job, JobResult } from './job-data.ts';
@@ -44,7 +44,7 @@ export async function performJob(job: Job, program: Program, heartbeat?: Heartbe
     return { outcome: withoutRecord(outcome), replies };
   }
   if (job.listsRoutes) {
-    const { routeListing } = await import('../routes/listing.ts');
+    const { routeListing } = await import('../../web/routes/listing.ts');
     const routes = {};
     const options = () => ({
       ...settings,

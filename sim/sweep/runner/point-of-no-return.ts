@@ -1,6 +1,6 @@
 /** Finds the point of no return of a failure, in workers. */
 import { availableParallelism } from 'node:os';
-import { type Outcome, type PointOfNoReturn, pointOfNoReturn, redrawnRunsMax } from '../index.ts';
+import { type Outcome, type PointOfNoReturn, pointOfNoReturn, redrawnRunsMax } from '../../engine/index.ts';
 import type { Loaded } from '../load/load.ts';
 import type { Job } from './job-data.ts';
 import { type JobRunner, withWorkerPool } from './worker-pool.ts';

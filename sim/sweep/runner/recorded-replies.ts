@@ -1,8 +1,8 @@
 /** What a failure file says about the servers of its runs. */
-import type { Finding } from '../explain/finding.ts';
+import type { Finding } from '../../engine/explain/finding.ts';
+import { packReplies, type Transcripts } from '../../programs/databases/replies.ts';
+import type { Servers } from '../../programs/databases/server-facts.ts';
 import type { Loaded } from '../load/load.ts';
-import { packReplies, type Transcripts } from '../services/replies.ts';
-import type { Servers } from '../services/server-facts.ts';
 import { type OneRunOptions, runOne } from './one-run.ts';
 
 /**

@@ -1,9 +1,7 @@
 /** Repeats a known failure with the program as it is now, and finds out what has become of it. */
 
 import { dirname } from 'node:path';
-import type { Replay } from '../../reports/index.ts';
-import { type Failure, type KeptShrunk, readFailure } from '../findings/failure-file.ts';
-import { showsOtherBug } from '../findings/identity.ts';
+import type { Replay } from '../../../reports/index.ts';
 import {
   buildFinding,
   type Finding,
@@ -11,18 +9,20 @@ import {
   type Outcome,
   type Shrunk,
   type SweepReason,
-} from '../index.ts';
-import { version } from '../installation.ts';
+} from '../../engine/index.ts';
+import { focusedOn } from '../../engine/run/judging/causes.ts';
+import { runsProcesses } from '../../engine/scenario/machines/spec.ts';
+import { methodOf } from '../../engine/search/method.ts';
+import { asShrunk, scriptFor } from '../../engine/search/shrink/shrink.ts';
+import { hasOnlyWarnings } from '../../engine/search/sweep.ts';
+import { hasTimings, timingsIn } from '../../engine/search/timings.ts';
+import { version } from '../../platform/installation.ts';
+import { changedEnvFiles } from '../../programs/secrets/secrets.ts';
+import { near } from '../../sandbox/modules/module-error.ts';
+import { withPremiseOf } from '../../web/races/premise.ts';
+import { type Failure, type KeptShrunk, readFailure } from '../findings/failure-file.ts';
+import { showsOtherBug } from '../findings/identity.ts';
 import type { Loaded } from '../load/load.ts';
-import { near } from '../modules/module-error.ts';
-import { changedEnvFiles } from '../project/secrets/secrets.ts';
-import { withPremiseOf } from '../races/premise.ts';
-import { focusedOn } from '../run/judging/causes.ts';
-import { runsProcesses } from '../scenario/machines/spec.ts';
-import { methodOf } from '../search/method.ts';
-import { asShrunk, scriptFor } from '../search/shrink/shrink.ts';
-import { hasOnlyWarnings } from '../search/sweep.ts';
-import { hasTimings, timingsIn } from '../search/timings.ts';
 import { blamed } from './blame.ts';
 import { runFully } from './one-run.ts';
 import { sweep } from './sweep.ts';

@@ -2,7 +2,7 @@
  * What a thread remembers of the runs of one program, so that examining, shrinking and saving a failure need not repeat them.
  * Runs are deterministic, so it never changes a result.
  */
-import type { RunOptions, Scenario } from '../index.ts';
+import type { RunOptions, Scenario } from '../../engine/index.ts';
 import type { JobResult } from './job-data.ts';
 
 /** The original and the shrunk run of a failure, and a few that the sweep has come across meanwhile. */

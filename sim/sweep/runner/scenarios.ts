@@ -1,16 +1,22 @@
 /** The loop under `skerry run` and under every test: sweep the seeds, then examine, shrink and save the failures. */
 
-import { counted, type ReportedFinding, type Result } from '../../reports/index.ts';
+import { counted, type ReportedFinding, type Result } from '../../../reports/index.ts';
+import {
+  judgeSweep,
+  type Nondeterminism,
+  type Outcome,
+  type SeedRequest,
+  type Violation,
+} from '../../engine/index.ts';
+import { dueSeeds, endsSweep } from '../../engine/search/batches.ts';
+import { seedsForEvidence, seedsOf, seedsToFailure } from '../../engine/search/seeds.ts';
+import type { ListedRoutes } from '../../engine/search/tested-routes.ts';
+import { hasTimings, timingSeeds } from '../../engine/search/timings.ts';
+import { errorAsData } from '../../sandbox/threads/job.ts';
+import { hasRoutes, withRoutes } from '../../web/routes/table.ts';
 import { firstUntolerated, isUnexpected, looksTolerated } from '../findings/identity.ts';
 import { areAllAccepted, type TriageOptions, triage } from '../findings/triage.ts';
-import { judgeSweep, type Nondeterminism, type Outcome, type SeedRequest, type Violation } from '../index.ts';
 import { expectsFailure, type Loaded } from '../load/load.ts';
-import { hasRoutes, withRoutes } from '../routes/table.ts';
-import { dueSeeds, endsSweep } from '../search/batches.ts';
-import { seedsForEvidence, seedsOf, seedsToFailure } from '../search/seeds.ts';
-import type { ListedRoutes } from '../search/tested-routes.ts';
-import { hasTimings, timingSeeds } from '../search/timings.ts';
-import { errorAsData } from '../threads/job.ts';
 import { abortedOutcome } from './aborted.ts';
 import { Allocation } from './allocation.ts';
 import { type ExamineListener, type ExamineOptions, examinerOf, isWorthShrinking } from './examine.ts';

@@ -1,5 +1,12 @@
 /** Shrinks a failure in a worker. */
-import type { NotShrunkReason, Outcome, ShrinkBudget, ShrinkProgress, Shrunk, Violation } from '../index.ts';
+import type {
+  NotShrunkReason,
+  Outcome,
+  ShrinkBudget,
+  ShrinkProgress,
+  Shrunk,
+  Violation,
+} from '../../engine/index.ts';
 import type { Loaded } from '../load/load.ts';
 import { type JobResult, SharedShrinkProgress } from './job-data.ts';
 import { type OneRunOptions, runFully, runOne } from './one-run.ts';

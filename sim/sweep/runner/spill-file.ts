@@ -3,7 +3,7 @@ import { closeSync, openSync, readSync, rmSync, writeSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { deflateRawSync, inflateRawSync } from 'node:zlib';
-import type { Outcome } from '../index.ts';
+import type { Outcome } from '../../engine/index.ts';
 
 /** The fields that are moved to the file, because the verdict of a sweep hardly needs them. */
 const inFile: ReadonlySet<string> = new Set<keyof Outcome>([

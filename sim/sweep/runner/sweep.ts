@@ -1,14 +1,20 @@
 /** Turns the seeds of a sweep into jobs, and collects their outcomes. */
 
 import { availableParallelism } from 'node:os';
-import { type Difference, judgeSweep, type Outcome, type RunSettings, type Sweep } from '../index.ts';
+import {
+  type Difference,
+  judgeSweep,
+  type Outcome,
+  type RunSettings,
+  type Sweep,
+} from '../../engine/index.ts';
+import { batchesOf, type SeedPlan } from '../../engine/search/batches.ts';
+import { Branches } from '../../engine/search/branching.ts';
+import { combinedCoverage } from '../../engine/search/coverage.ts';
+import { methodOf } from '../../engine/search/method.ts';
+import { seedsToFailure } from '../../engine/search/seeds.ts';
+import { median } from '../../engine/search/statistics.ts';
 import type { Loaded } from '../load/load.ts';
-import { batchesOf, type SeedPlan } from '../search/batches.ts';
-import { Branches } from '../search/branching.ts';
-import { combinedCoverage } from '../search/coverage.ts';
-import { methodOf } from '../search/method.ts';
-import { seedsToFailure } from '../search/seeds.ts';
-import { median } from '../search/statistics.ts';
 import type { Job, JobResult } from './job-data.ts';
 import type { OneRunOptions } from './one-run.ts';
 import { SpillFile } from './spill-file.ts';

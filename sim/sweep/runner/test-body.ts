@@ -7,9 +7,9 @@ import {
   type Scenario,
   shrink,
   type Trial,
-} from '../index.ts';
-import { testCheck } from '../run/driver.ts';
-import { isInjectedByBody } from '../run/drivers/test-body/test-faults.ts';
+} from '../../engine/index.ts';
+import { testCheck } from '../../engine/run/driver.ts';
+import { isInjectedByBody } from '../test-body/test-faults.ts';
 
 /** Shrinks random and scripted faults, random choices, settings and servers, as long as the body throws the same message. */
 export const shrinkAroundBody: typeof shrink = async (scenario, outcome, trial, options) => {

@@ -1,11 +1,11 @@
 /** Tries the start of the programs, the set-up and the captures of a workload once, so that a mistake in them is reported before any seed runs. */
 
-import { startUpLines } from '../../reports/terminal/unhealthy.ts';
+import { startUpLines } from '../../../reports/terminal/unhealthy.ts';
+import { workloadOf } from '../../engine/scenario/notation/workload-model.ts';
+import type { ListedRoutes } from '../../engine/search/tested-routes.ts';
+import { ModuleError } from '../../sandbox/modules/module-error.ts';
+import { hasRoutes } from '../../web/routes/table.ts';
 import type { Loaded } from '../load/load.ts';
-import { ModuleError } from '../modules/module-error.ts';
-import { hasRoutes } from '../routes/table.ts';
-import { workloadOf } from '../scenario/notation/workload-model.ts';
-import type { ListedRoutes } from '../search/tested-routes.ts';
 import type { Job } from './job-data.ts';
 import { type OneRunOptions, runOne } from './one-run.ts';
 

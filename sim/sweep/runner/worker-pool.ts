@@ -1,10 +1,10 @@
 /** Keeps workers between scenarios, with all code loaded and optimized. */
 
-import { runsFromSource } from '../installation.ts';
+import { callsFunctions } from '../../engine/scenario/cluster.ts';
+import { runsProcesses } from '../../engine/scenario/machines/spec.ts';
+import { runsFromSource } from '../../platform/installation.ts';
+import { type Batch, WorkerError, Workers } from '../../sandbox/threads/workers.ts';
 import type { Loaded } from '../load/load.ts';
-import { callsFunctions } from '../scenario/cluster.ts';
-import { runsProcesses } from '../scenario/machines/spec.ts';
-import { type Batch, WorkerError, Workers } from '../threads/workers.ts';
 import { abortedOutcome } from './aborted.ts';
 import type { Job, JobResult, Shared } from './job-data.ts';
 import { memoryMbOf } from './memory-limit.ts';

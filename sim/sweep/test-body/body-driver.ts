@@ -11,24 +11,24 @@ import {
   type ProgramClient,
   programClients,
   type Value,
-} from '../../../../protocols/clients.ts';
-import { type Host, type HostId, type Random, TimedOut } from '../../../../protocols/host.ts';
-import type { History } from '../../../check/index.ts';
-import type { Invocation, Reply, Session } from '../../../scenario/catalogue/session.ts';
-import { testHostId } from '../../../scenario/hosts.ts';
-import { formatDuration, parseDuration } from '../../../scenario/index.ts';
-import { alarm } from '../../../world/machines/host.ts';
-import type { Incarnation } from '../../../world/machines/incarnation.ts';
-import type { Machine } from '../../../world/machines/machine.ts';
-import type { ProgramOutput } from '../../../world/programs/process-host.ts';
+} from '../../../protocols/clients.ts';
+import { type Host, type HostId, type Random, TimedOut } from '../../../protocols/host.ts';
+import type { History } from '../../check/index.ts';
 import {
   type ActiveDriver,
   type Driver,
   type DriverContext,
   type DriverReport,
   testCheck,
-} from '../../driver.ts';
-import { formatThrown } from '../../judging/assertions.ts';
+} from '../../engine/run/driver.ts';
+import { formatThrown } from '../../engine/run/judging/assertions.ts';
+import type { Invocation, Reply, Session } from '../../engine/scenario/catalogue/session.ts';
+import { testHostId } from '../../engine/scenario/hosts.ts';
+import { formatDuration, parseDuration } from '../../engine/scenario/index.ts';
+import { alarm } from '../../engine/world/machines/host.ts';
+import type { Incarnation } from '../../engine/world/machines/incarnation.ts';
+import type { Machine } from '../../engine/world/machines/machine.ts';
+import type { ProgramOutput } from '../../engine/world/programs/process-host.ts';
 import { connectionOn } from './test-connection.ts';
 import { TestFaults } from './test-faults.ts';
 import { TestRequests } from './test-requests.ts';
@@ -226,9 +226,9 @@ class SimulatedTestWorld implements TestWorld {
   }
 
   query<Result>(id: HostId, text: string, parameters?: readonly unknown[]): Promise<Result> {
-    const { service } = this.#context.world.machine(id);
-    if (service === undefined) throw new TypeError(`${id} is not a service, so it cannot be queried`);
-    return this.#inOwnTurn(service.query(text, parameters) as Promise<Result>, `a query on ${id}`);
+    const { database } = this.#context.world.machine(id);
+    if (database === undefined) throw new TypeError(`${id} is not a service, so it cannot be queried`);
+    return this.#inOwnTurn(database.query(text, parameters) as Promise<Result>, `a query on ${id}`);
   }
 
   sleep(time: VirtualTime): Promise<void> {

@@ -1,10 +1,10 @@
 /** Faults that the body of a test injects, written as in scenario files. */
-import type { HostId } from '../../../../protocols/host.ts';
-import { timedFault } from '../../../scenario/faults/timed-fault.ts';
-import { check } from '../../../scenario/notation/issues.ts';
-import { formatPath } from '../../../scenario/problem.ts';
-import type { Faults, StartedFault } from '../../../world/faults/faults.ts';
-import type { World } from '../../../world/world.ts';
+import type { HostId } from '../../../protocols/host.ts';
+import { timedFault } from '../../engine/scenario/faults/timed-fault.ts';
+import { check } from '../../engine/scenario/notation/issues.ts';
+import { formatPath } from '../../engine/scenario/problem.ts';
+import type { Faults, StartedFault } from '../../engine/world/faults/faults.ts';
+import type { World } from '../../engine/world/world.ts';
 import type { InjectedFault, TestFault, TestTargets } from './test-world.ts';
 
 /** Whether a recorded fault was injected by the body, rather than by its scenario. */

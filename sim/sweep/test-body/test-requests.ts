@@ -1,8 +1,8 @@
 /** Makes the requests that a test body sends at once collide: each seed holds another one of them, after another of its accesses. */
-import { hashText } from '../../../kernel/choices.ts';
-import type { Interruption } from '../../../scenario/interruption.ts';
-import type { DriverContext } from '../../driver.ts';
-import { Interruptions } from '../interruptions.ts';
+import { hashText } from '../../engine/kernel/choices.ts';
+import type { DriverContext } from '../../engine/run/driver.ts';
+import { Interruptions } from '../../engine/run/drivers/interruptions.ts';
+import type { Interruption } from '../../engine/scenario/interruption.ts';
 
 /** More requests at once are a burst, which is left alone. */
 const roundMax = 4;

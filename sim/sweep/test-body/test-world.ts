@@ -1,11 +1,11 @@
 /** The simulated world as the body of a test sees it. */
-import type { ClientKind, KvClient } from '../../../../protocols/clients.ts';
-import type { Host, HostId, Random } from '../../../../protocols/host.ts';
-import type { History } from '../../../check/index.ts';
-import type { Invocation, Reply } from '../../../scenario/catalogue/session.ts';
-import type { WrittenScenario } from '../../../scenario/index.ts';
-import type { ProgramOutput } from '../../../world/programs/process-host.ts';
-import type { Fault, Storage } from '../../../world/spec.ts';
+import type { ClientKind, KvClient } from '../../../protocols/clients.ts';
+import type { Host, HostId, Random } from '../../../protocols/host.ts';
+import type { History } from '../../check/index.ts';
+import type { Invocation, Reply } from '../../engine/scenario/catalogue/session.ts';
+import type { WrittenScenario } from '../../engine/scenario/index.ts';
+import type { ProgramOutput } from '../../engine/world/programs/process-host.ts';
+import type { Fault, Storage } from '../../engine/world/spec.ts';
 
 /** A duration of virtual time: milliseconds, or text with a unit, such as `2s` or `150ms`. */
 export type VirtualTime = number | string;

@@ -1,7 +1,7 @@
 /** Random faults in the notation of scenario files. Of several alternatives, the first is the simplest. */
 import * as fc from 'fast-check';
 import type { HostId } from '../../../protocols/host.ts';
-import type { FaultKind, WrittenScenario } from '../../index.ts';
+import type { FaultKind, WrittenScenario } from '../../engine/index.ts';
 import { milliseconds } from './times.ts';
 
 /** One entry in the `faults` list of a scenario file. */

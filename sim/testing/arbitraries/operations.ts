@@ -1,6 +1,6 @@
 /** Random operations for the built-in workloads. */
 import * as fc from 'fast-check';
-import type { Invocation } from '../../index.ts';
+import type { Invocation } from '../../engine/index.ts';
 
 /** Creates an operation. `place` is its position in the script, from 1, and makes written values unique. */
 export type DrawnInvocation = (place: number) => Invocation;

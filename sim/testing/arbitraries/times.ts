@@ -1,6 +1,6 @@
 /** Random durations in the notation of scenario files. */
 import * as fc from 'fast-check';
-import { parseDuration } from '../../index.ts';
+import { parseDuration } from '../../engine/index.ts';
 
 /** Whole milliseconds, in steps of 10 where the range allows. Shrinks to smaller times. */
 export function milliseconds(min: number, max: number): fc.Arbitrary<string> {

@@ -1,10 +1,10 @@
 /** What is guaranteed for all programs, whatever they do. */
-import { duration } from '../../protocols/options.ts';
-import { atTheEnd, exposing, failed, passed, type Violation } from '../check/index.ts';
-import type { Check, FinishedRun } from '../scenario/catalogue/content.ts';
-import { grace } from '../scenario/catalogue/grace.ts';
-import { withOptions } from '../scenario/catalogue/with-options.ts';
-import { isClient } from '../scenario/hosts.ts';
+import { duration } from '../../../protocols/options.ts';
+import { atTheEnd, exposing, failed, passed, type Violation } from '../../check/index.ts';
+import type { Check, FinishedRun } from '../../engine/scenario/catalogue/content.ts';
+import { grace } from '../../engine/scenario/catalogue/grace.ts';
+import { withOptions } from '../../engine/scenario/catalogue/with-options.ts';
+import { isClient } from '../../engine/scenario/hosts.ts';
 import { afterSignal, gracefulShutdown, judgeDeployments } from './deployments.ts';
 
 /** What programs expose about open HTTP requests. An entry changes whenever its response makes progress. */

@@ -1,5 +1,5 @@
 /** Judges deployments by what the clients of a load balancer saw. Times are in virtual microseconds. */
-import { groupBy } from '../check/collections.ts';
+import { groupBy } from '../../check/collections.ts';
 import {
   answerOf,
   type DeploymentMistake,
@@ -9,9 +9,9 @@ import {
   type Operation,
   passed,
   type Verdict,
-} from '../check/index.ts';
-import type { FinishedRun } from '../scenario/catalogue/content.ts';
-import { isClient } from '../scenario/hosts.ts';
+} from '../../check/index.ts';
+import type { FinishedRun } from '../../engine/scenario/catalogue/content.ts';
+import { isClient } from '../../engine/scenario/hosts.ts';
 
 type Forwarded = NonNullable<FinishedRun['forwarded']>[number];
 type Release = Forwarded['to'];

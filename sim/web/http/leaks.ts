@@ -1,8 +1,8 @@
 /** Notices connections that requests keep, long before the pool is empty. */
-import { duration } from '../../protocols/options.ts';
-import { addTo } from '../check/collections.ts';
-import { failed, inconclusive, passed, type Violation } from '../check/index.ts';
-import type { Check, FinishedRun } from '../scenario/catalogue/content.ts';
+import { duration } from '../../../protocols/options.ts';
+import { addTo } from '../../check/collections.ts';
+import { failed, inconclusive, passed, type Violation } from '../../check/index.ts';
+import type { Check, FinishedRun } from '../../engine/scenario/catalogue/content.ts';
 
 type KeptConnection = NonNullable<FinishedRun['keptConnections']>[number];
 

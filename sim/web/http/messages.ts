@@ -1,6 +1,6 @@
 /** Requests and responses as the clients of a scenario handle them. */
-import type { Answer } from '../check/index.ts';
-import { jsonOrText } from '../check/plain.ts';
+import type { Answer } from '../../check/index.ts';
+import { jsonOrText } from '../../check/plain.ts';
 
 export interface Outgoing {
   readonly method: string;

@@ -4,8 +4,8 @@
  * A backslash before the brace keeps the text as it is: `\{name}`. Two backslashes in that
  * place stand for one. Braces and backslashes anywhere else are ordinary text.
  */
-import { isSingular, jsonPathProblem, select } from '../scenario/json-path.ts';
-import type { ProblemDetails } from '../scenario/problem.ts';
+import { isSingular, jsonPathProblem, select } from '../../engine/scenario/json-path.ts';
+import type { ProblemDetails } from '../../engine/scenario/problem.ts';
 
 /** By the name of the variable. */
 export type Values = Readonly<Record<string, unknown>>;

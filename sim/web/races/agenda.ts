@@ -1,10 +1,10 @@
 /** Everything that a sweep tries, the likeliest first, and divided into parts. It depends on nothing but the scenario and the programs. */
 
-import { distinctBy, groupBy } from '../check/collections.ts';
-import type { Outcome } from '../run/outcome.ts';
-import { entriesOf } from '../scenario/machines/spec.ts';
-import type { Scenario } from '../scenario/scenario.ts';
-import { isSql, kindOfData, readBy, writtenBy } from '../world/programs/footprints.ts';
+import { distinctBy, groupBy } from '../../check/collections.ts';
+import type { Outcome } from '../../engine/run/outcome.ts';
+import { entriesOf } from '../../engine/scenario/machines/spec.ts';
+import type { Scenario } from '../../engine/scenario/scenario.ts';
+import { isSql, kindOfData, readBy, writtenBy } from '../../engine/world/programs/footprints.ts';
 import {
   behaviourOf,
   type Call,

@@ -2,10 +2,10 @@
  * Says whether the replicas of a program give the same answers after a write. The evidence for what may differ comes from *controls*:
  * the same experiment without the write. It performs no runs.
  */
-import { groupBy } from '../check/collections.ts';
-import { answerOf } from '../check/index.ts';
-import type { Omission } from '../run/outcome.ts';
-import { writtenBy } from '../world/programs/footprints.ts';
+import { groupBy } from '../../check/collections.ts';
+import { answerOf } from '../../check/index.ts';
+import type { Omission } from '../../engine/run/outcome.ts';
+import { writtenBy } from '../../engine/world/programs/footprints.ts';
 import {
   type Call,
   callsOf,

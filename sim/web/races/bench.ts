@@ -2,21 +2,21 @@
  * One running world, directed from outside. Its methods resolve within the world's events, so code that awaits nothing else is as
  * deterministic as the world itself.
  */
-import type { Host, HostId } from '../../protocols/host.ts';
-import { distinctBy, groupBy } from '../check/collections.ts';
-import { answerOf, type Operation, type Violation } from '../check/index.ts';
-import type { Run } from '../run/build.ts';
-import type { Driver } from '../run/driver.ts';
-import { Clients } from '../run/drivers/clients.ts';
-import { poolDeadlockIn, waitInMemory } from '../run/judging/hangs.ts';
-import type { Outcome } from '../run/outcome.ts';
-import type { WorkloadContext } from '../scenario/catalogue/content.ts';
-import type { Invocation } from '../scenario/catalogue/session.ts';
-import type { Gate } from '../scenario/interruption.ts';
-import { runsProcesses } from '../scenario/machines/spec.ts';
-import type { Machine } from '../world/machines/machine.ts';
-import { type Change, trackChanges } from '../world/programs/changes.ts';
-import { intersect, publishes, readBy, writtenBy } from '../world/programs/footprints.ts';
+import type { Host, HostId } from '../../../protocols/host.ts';
+import { distinctBy, groupBy } from '../../check/collections.ts';
+import { answerOf, type Operation, type Violation } from '../../check/index.ts';
+import type { Run } from '../../engine/run/build.ts';
+import type { Driver } from '../../engine/run/driver.ts';
+import { Clients } from '../../engine/run/drivers/clients.ts';
+import { poolDeadlockIn, waitInMemory } from '../../engine/run/judging/hangs.ts';
+import type { Outcome } from '../../engine/run/outcome.ts';
+import type { WorkloadContext } from '../../engine/scenario/catalogue/content.ts';
+import type { Invocation } from '../../engine/scenario/catalogue/session.ts';
+import type { Gate } from '../../engine/scenario/interruption.ts';
+import { runsProcesses } from '../../engine/scenario/machines/spec.ts';
+import type { Machine } from '../../engine/world/machines/machine.ts';
+import { type Change, trackChanges } from '../../engine/world/programs/changes.ts';
+import { intersect, publishes, readBy, writtenBy } from '../../engine/world/programs/footprints.ts';
 import { isBurst, silenceUntilFailureUs, uuidsOf } from './burst.ts';
 import {
   type Call,
@@ -225,7 +225,7 @@ export class Bench {
   }
 
   async #skipIds(count: number): Promise<void> {
-    for (const { service } of this.#run.world.machines) await service?.advanceSequences(count);
+    for (const { database } of this.#run.world.machines) await database?.advanceSequences(count);
     this.#stores.skipIds(count);
   }
 
@@ -315,12 +315,12 @@ export class Bench {
     return assertion(
       calls.toSorted((left, right) => placeOf(left) - placeOf(right)),
       (id, text, parameters) => {
-        const { service } = this.#run.world.machines.find((machine) => machine.id === id) ?? {};
-        if (service === undefined)
+        const { database } = this.#run.world.machines.find((machine) => machine.id === id) ?? {};
+        if (database === undefined)
           throw new TypeError(
             `query needs Postgres or Redis, and ${id ?? 'the scenario'} ${id ? 'is neither' : 'has no Postgres'}`,
           );
-        return Promise.resolve(service.queryNow(text, parameters));
+        return Promise.resolve(database.queryNow(text, parameters));
       },
     );
   }
@@ -390,7 +390,7 @@ export class Bench {
     ].filter(({ store, task }) => store === 'redis' && task.operation !== undefined);
     return [...new Set([...readBy(accesses), ...writtenBy(accesses)])].filter((place) => {
       const [host, ...key] = place.split('/');
-      return Number(world.machine(host!).service!.queryNow('PTTL', [key.join('/')])) > 0;
+      return Number(world.machine(host!).database!.queryNow('PTTL', [key.join('/')])) > 0;
     });
   }
 
@@ -439,7 +439,7 @@ export class Bench {
     );
     const connections = world.machines
       .filter(({ entry }) => Object(scenario.machines[entry]).service === 'postgres')
-      .flatMap(({ service }) => service?.connections() ?? []);
+      .flatMap(({ database }) => database?.connections() ?? []);
     return (
       hosts.length === calls.length &&
       [...groupBy(hosts, (host) => host)].every(
@@ -459,7 +459,7 @@ export class Bench {
 
   /** How many connections are still held by requests that have been answered. */
   get keptConnections(): number {
-    return this.#run.world.machines.flatMap(({ service }) => service?.keptConnections() ?? []).length;
+    return this.#run.world.machines.flatMap(({ database }) => database?.keptConnections() ?? []).length;
   }
 
   /** Lets the clients run their own program, one operation at a time, and returns the first operations. */

@@ -2,9 +2,9 @@
  * A burst is one request, sent many times at once. Its copies are interchangeable, so it has as many serial orders as there are numbers
  * of requests that may have got through, instead of one for each permutation.
  */
-import { distinctBy } from '../check/collections.ts';
-import type { ListedRequest } from '../scenario/catalogue/serial-support.ts';
-import { changedBy } from '../world/programs/footprints.ts';
+import { distinctBy } from '../../check/collections.ts';
+import type { ListedRequest } from '../../engine/scenario/catalogue/serial-support.ts';
+import { changedBy } from '../../engine/world/programs/footprints.ts';
 import {
   type Call,
   type ClientMove,

@@ -1,5 +1,5 @@
 /** Judges the schedules of one round, and performs only as many serial runs as that takes. */
-import { isSql } from '../world/programs/footprints.ts';
+import { isSql } from '../../engine/world/programs/footprints.ts';
 import type { InTurn } from './bench.ts';
 import {
   completeOrderOf,

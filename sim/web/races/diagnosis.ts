@@ -2,10 +2,16 @@
  * Says which operation is to blame for a group that no order explains. That is usually one which has acted on something that another
  * had changed in the meantime, so a handler that lacks a lock is one bug, however many other operations can get in its way.
  */
-import { addTo } from '../check/collections.ts';
-import { type BugIdentity, type Cause, type Conflict, type Route, routeText } from '../check/index.ts';
-import { type Access, guessRoute } from '../world/programs/accesses.ts';
-import { changedBy, type Footprint, intersect, kindOfData, readBy } from '../world/programs/footprints.ts';
+import { addTo } from '../../check/collections.ts';
+import { type BugIdentity, type Cause, type Conflict, type Route, routeText } from '../../check/index.ts';
+import { type Access, guessRoute } from '../../engine/world/programs/accesses.ts';
+import {
+  changedBy,
+  type Footprint,
+  intersect,
+  kindOfData,
+  readBy,
+} from '../../engine/world/programs/footprints.ts';
 import { type Call, callsOf, type Observed, routeOf, routeTextOf, sortedRoutes } from './experiment.ts';
 import { scalarsIn } from './noise.ts';
 

@@ -6,13 +6,13 @@ import {
   type Route,
   routeText,
   type Violation,
-} from '../check/index.ts';
-import type { OperationTraits } from '../scenario/catalogue/serial-support.ts';
-import { isStart } from '../scenario/hosts.ts';
-import type { Interruption } from '../scenario/interruption.ts';
-import type { ScriptedOperation } from '../scenario/scenario.ts';
-import type { Change } from '../world/programs/changes.ts';
-import { changedBy, type Footprint, isSql } from '../world/programs/footprints.ts';
+} from '../../check/index.ts';
+import type { OperationTraits } from '../../engine/scenario/catalogue/serial-support.ts';
+import { isStart } from '../../engine/scenario/hosts.ts';
+import type { Interruption } from '../../engine/scenario/interruption.ts';
+import type { ScriptedOperation } from '../../engine/scenario/scenario.ts';
+import type { Change } from '../../engine/world/programs/changes.ts';
+import { changedBy, type Footprint, isSql } from '../../engine/world/programs/footprints.ts';
 
 /** A request of one client. Its `interrupt` and `delayUs` are its part of the schedule. */
 export interface ClientMove extends Pick<ScriptedOperation, 'client' | 'f' | 'key' | 'value' | 'interrupt'> {

@@ -10,7 +10,7 @@ import {
   kindOfData,
   readBy,
   writtenBy,
-} from '../world/programs/footprints.ts';
+} from '../../engine/world/programs/footprints.ts';
 import type { Call, Observed } from './experiment.ts';
 import { mismatches } from './noise.ts';
 import { namedValuesIn, parsed } from './result.ts';

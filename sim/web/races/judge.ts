@@ -2,9 +2,9 @@
  * Compares a collision with one serial order from the same state (Burckhardt, Dern, Musuvathi and Tan, *Line-Up: A Complete and Automatic
  * Linearizability Checker*, PLDI 2010, §2), and says how much each difference matters. It performs no runs.
  */
-import { answerOf, bySeverity, isServerFailure, isThrottled, type Severity } from '../check/index.ts';
-import type { Omission } from '../run/outcome.ts';
-import type { Change } from '../world/programs/changes.ts';
+import { answerOf, bySeverity, isServerFailure, isThrottled, type Severity } from '../../check/index.ts';
+import type { Omission } from '../../engine/run/outcome.ts';
+import type { Change } from '../../engine/world/programs/changes.ts';
 import {
   changedBy,
   intersect,
@@ -13,7 +13,7 @@ import {
   publishes,
   readBy,
   writtenBy,
-} from '../world/programs/footprints.ts';
+} from '../../engine/world/programs/footprints.ts';
 import { areStarts, type Call, callsOf, hasSucceeded, type Observed, statusOf } from './experiment.ts';
 import { idColumns, repeatedIds, withVaryingIds } from './ids.ts';
 import {

@@ -1,7 +1,7 @@
 /** Brings the system to the state of each experiment as cheaply as its requests allow, and starts it afresh when it must. */
 
-import type { Outcome } from '../run/outcome.ts';
-import { entriesOf } from '../scenario/machines/spec.ts';
+import type { Outcome } from '../../engine/run/outcome.ts';
+import { entriesOf } from '../../engine/scenario/machines/spec.ts';
 import { Bench, type InTurn, type Retried, WorldEnded } from './bench.ts';
 import { burstOf } from './burst.ts';
 import {

@@ -1,6 +1,6 @@
 /** Repeats a write until something runs out. Only the requests that meet over the last unit can show a race for it. */
-import { distinctBy } from '../check/collections.ts';
-import { answerOf } from '../check/index.ts';
+import { distinctBy } from '../../check/collections.ts';
+import { answerOf } from '../../check/index.ts';
 import type { AgendaItem } from './agenda.ts';
 import { type Call, hasSucceeded, isTurnedAway, roundUs } from './experiment.ts';
 import { freshStart, type Lab } from './lab.ts';

@@ -1,5 +1,5 @@
 /** Tries a request in a burst. That may empty a pool, leak the slots of a limiter, or show a race that takes more than two requests. */
-import type { Interruption } from '../scenario/interruption.ts';
+import type { Interruption } from '../../engine/scenario/interruption.ts';
 import type { AgendaItem } from './agenda.ts';
 import { burstOf, sizeMax } from './burst.ts';
 import { Comparison } from './comparison.ts';

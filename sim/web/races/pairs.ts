@@ -1,6 +1,6 @@
 /** Chooses which listed requests meet, in which states, and with which clients and values. */
-import { distinctBy } from '../check/collections.ts';
-import { intersect, isSql, readBy } from '../world/programs/footprints.ts';
+import { distinctBy } from '../../check/collections.ts';
+import { intersect, isSql, readBy } from '../../engine/world/programs/footprints.ts';
 import type { ClientMove } from './experiment.ts';
 import {
   duplicateOf,

@@ -1,10 +1,10 @@
 /** Sends the requests of a regression test one at a time, and says whether they can still show its bug. */
-import { answerOf, type Violation } from '../check/index.ts';
-import type { OneAtATime, Outcome } from '../run/outcome.ts';
-import { entriesOf } from '../scenario/machines/spec.ts';
-import type { PremiseStep } from '../scenario/premise.ts';
-import type { Scenario } from '../scenario/scenario.ts';
-import { changedBy } from '../world/programs/footprints.ts';
+import { answerOf, type Violation } from '../../check/index.ts';
+import type { OneAtATime, Outcome } from '../../engine/run/outcome.ts';
+import { entriesOf } from '../../engine/scenario/machines/spec.ts';
+import type { PremiseStep } from '../../engine/scenario/premise.ts';
+import type { Scenario } from '../../engine/scenario/scenario.ts';
+import { changedBy } from '../../engine/world/programs/footprints.ts';
 import { isBurst } from './burst.ts';
 import { dataIn } from './diagnosis.ts';
 import { type Call, hasSucceeded, isStartUp, roundsOf, statusOf } from './experiment.ts';

@@ -1,9 +1,9 @@
 /** Learns what a request reads and writes, whether it has any effect, and what it takes to undo it. */
 
-import { groupBy } from '../check/collections.ts';
-import { isWorking } from '../check/index.ts';
-import { entriesOf } from '../scenario/machines/spec.ts';
-import { guessRoute } from '../world/programs/accesses.ts';
+import { groupBy } from '../../check/collections.ts';
+import { isWorking } from '../../check/index.ts';
+import { entriesOf } from '../../engine/scenario/machines/spec.ts';
+import { guessRoute } from '../../engine/world/programs/accesses.ts';
 import {
   changedBy,
   type Footprint,
@@ -12,7 +12,7 @@ import {
   kindOfData,
   readBy,
   writtenBy,
-} from '../world/programs/footprints.ts';
+} from '../../engine/world/programs/footprints.ts';
 import { type InTurn, quietUs } from './bench.ts';
 import {
   behaviourOf,

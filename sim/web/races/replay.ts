@@ -2,10 +2,10 @@
  * Judges a script. It runs from a fresh start, as does each serial order, so nothing that was undone can have a part in the verdict.
  * Only this can make a sweep fail.
  */
-import { distinctBy } from '../check/collections.ts';
-import { answerOf, serialEquivalenceCheck, type Violation } from '../check/index.ts';
-import type { Omission, Outcome } from '../run/outcome.ts';
-import { writtenBy } from '../world/programs/footprints.ts';
+import { distinctBy } from '../../check/collections.ts';
+import { answerOf, serialEquivalenceCheck, type Violation } from '../../check/index.ts';
+import type { Omission, Outcome } from '../../engine/run/outcome.ts';
+import { writtenBy } from '../../engine/world/programs/footprints.ts';
 import { Bench, type InTurn, type Retried, WorldEnded } from './bench.ts';
 import { isBurst, likenessOf } from './burst.ts';
 import { Comparison, repetitionsMax, type SerialSampler } from './comparison.ts';

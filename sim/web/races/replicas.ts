@@ -1,8 +1,8 @@
 /** Reads from every replica of a program after a write. `agreement.ts` has the rules by which their answers are compared. */
-import { distinctBy } from '../check/collections.ts';
-import { type Cause, serialEquivalenceCheck, shownByOperations, type Violation } from '../check/index.ts';
-import type { Omission } from '../run/outcome.ts';
-import { changedBy, intersect, readBy } from '../world/programs/footprints.ts';
+import { distinctBy } from '../../check/collections.ts';
+import { type Cause, serialEquivalenceCheck, shownByOperations, type Violation } from '../../check/index.ts';
+import type { Omission } from '../../engine/run/outcome.ts';
+import { changedBy, intersect, readBy } from '../../engine/world/programs/footprints.ts';
 import { type Disagreement, judgeAgreement, withStaleLast } from './agreement.ts';
 import type { InTurn } from './bench.ts';
 import { marked } from './diagnosis.ts';

@@ -1,16 +1,16 @@
 /** What a seed means with `model: self`: a part of the agenda, the replay of a script, or all other schedules of a script. */
-import { distinctBy, groupBy } from '../check/collections.ts';
-import { bySeverity, serialEquivalenceCheck, type Violation } from '../check/index.ts';
-import { hashText } from '../kernel/choices.ts';
-import type { Pump } from '../kernel/loop.ts';
-import { guardHooksOf } from '../run/judging/guard-reports.ts';
-import type { RunControls, RunHooks } from '../run/options.ts';
-import type { Omission, OneAtATime, Outcome } from '../run/outcome.ts';
-import { runOnce, runScenario } from '../run/run.ts';
-import { plainSeed, type Seed } from '../run/strategy.ts';
-import type { Catalogue } from '../scenario/catalogue/catalogue.ts';
-import { asRegression } from '../scenario/regression.ts';
-import type { Scenario } from '../scenario/scenario.ts';
+import { distinctBy, groupBy } from '../../check/collections.ts';
+import { bySeverity, serialEquivalenceCheck, type Violation } from '../../check/index.ts';
+import { hashText } from '../../engine/kernel/choices.ts';
+import type { Pump } from '../../engine/kernel/loop.ts';
+import { guardHooksOf } from '../../engine/run/judging/guard-reports.ts';
+import type { RunControls, RunHooks } from '../../engine/run/options.ts';
+import type { Omission, OneAtATime, Outcome } from '../../engine/run/outcome.ts';
+import { runOnce, runScenario } from '../../engine/run/run.ts';
+import { plainSeed, type Seed } from '../../engine/run/strategy.ts';
+import type { Catalogue } from '../../engine/scenario/catalogue/catalogue.ts';
+import { asRegression } from '../../engine/scenario/regression.ts';
+import type { Scenario } from '../../engine/scenario/scenario.ts';
 import { type Agenda, type AgendaItem, agendaOf, burstSizes } from './agenda.ts';
 import { quietUs, WorldEnded } from './bench.ts';
 import { isBurst } from './burst.ts';

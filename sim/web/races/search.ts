@@ -1,9 +1,9 @@
 /** Tries the schedules of an item of the agenda. What it finds is only a suspect until a fresh start has confirmed it. */
-import { distinctBy } from '../check/collections.ts';
-import type { Cause, SerialEvidence } from '../check/index.ts';
-import type { Omission, RaceCoverage } from '../run/outcome.ts';
-import type { Interruption } from '../scenario/interruption.ts';
-import { changedBy, type Footprint } from '../world/programs/footprints.ts';
+import { distinctBy } from '../../check/collections.ts';
+import type { Cause, SerialEvidence } from '../../check/index.ts';
+import type { Omission, RaceCoverage } from '../../engine/run/outcome.ts';
+import type { Interruption } from '../../engine/scenario/interruption.ts';
+import { changedBy, type Footprint } from '../../engine/world/programs/footprints.ts';
 import type { AgendaItem } from './agenda.ts';
 import { Comparison } from './comparison.ts';
 import {

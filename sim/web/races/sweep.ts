@@ -1,9 +1,15 @@
 /** Which seeds a sweep with `model: self` runs. */
-import { serialEquivalenceCheck } from '../check/index.ts';
-import type { AskedSeeds, SearchMethod, SeedBatch, StoppingRules, SweepPlan } from '../run/method.ts';
-import type { Outcome } from '../run/outcome.ts';
-import { withoutMachineFaults } from '../scenario/machines/spec.ts';
-import type { Scenario } from '../scenario/scenario.ts';
+import { serialEquivalenceCheck } from '../../check/index.ts';
+import type {
+  AskedSeeds,
+  SearchMethod,
+  SeedBatch,
+  StoppingRules,
+  SweepPlan,
+} from '../../engine/run/method.ts';
+import type { Outcome } from '../../engine/run/outcome.ts';
+import { withoutMachineFaults } from '../../engine/scenario/machines/spec.ts';
+import type { Scenario } from '../../engine/scenario/scenario.ts';
 
 export const isJudgedSerially = ({ checks }: Scenario): boolean =>
   checks.some(({ name }) => name === serialEquivalenceCheck);

@@ -1,13 +1,13 @@
 /** The system under test, and how to start it. */
-import type { Run } from '../run/build.ts';
-import type { Driver } from '../run/driver.ts';
-import type { Outcome } from '../run/outcome.ts';
-import type { Catalogue } from '../scenario/catalogue/catalogue.ts';
-import type { WorkloadContext } from '../scenario/catalogue/content.ts';
-import type { SerialSupport } from '../scenario/catalogue/serial-support.ts';
-import { faultFreeScenario } from '../scenario/fault-free.ts';
-import { workloadOf } from '../scenario/notation/workload-model.ts';
-import type { Scenario } from '../scenario/scenario.ts';
+import type { Run } from '../../engine/run/build.ts';
+import type { Driver } from '../../engine/run/driver.ts';
+import type { Outcome } from '../../engine/run/outcome.ts';
+import type { Catalogue } from '../../engine/scenario/catalogue/catalogue.ts';
+import type { WorkloadContext } from '../../engine/scenario/catalogue/content.ts';
+import type { SerialSupport } from '../../engine/scenario/catalogue/serial-support.ts';
+import { faultFreeScenario } from '../../engine/scenario/fault-free.ts';
+import { workloadOf } from '../../engine/scenario/notation/workload-model.ts';
+import type { Scenario } from '../../engine/scenario/scenario.ts';
 import type { Call, ClientMove, Round } from './experiment.ts';
 import type { Declarations } from './result.ts';
 

@@ -1,9 +1,9 @@
 /** A targeted test names the requests that collide. They then take the place of all that an agenda would guess. */
-import { distinctBy } from '../check/collections.ts';
-import type { Violation } from '../check/index.ts';
-import { testCheck } from '../run/driver.ts';
-import type { Interruption } from '../scenario/interruption.ts';
-import type { Footprint } from '../world/programs/footprints.ts';
+import { distinctBy } from '../../check/collections.ts';
+import type { Violation } from '../../check/index.ts';
+import { testCheck } from '../../engine/run/driver.ts';
+import type { Interruption } from '../../engine/scenario/interruption.ts';
+import type { Footprint } from '../../engine/world/programs/footprints.ts';
 import { type Call, type ClientMove, durationUsOf, type Round, roundUs } from './experiment.ts';
 import { freshStart } from './lab.ts';
 import { duplicateOf, type MoveSequence, type Moves } from './moves.ts';

@@ -7,9 +7,9 @@ import {
   serialEquivalenceCheck,
   shownByOperations,
   type Violation,
-} from '../check/index.ts';
-import type { Change } from '../world/programs/changes.ts';
-import { isSql, readBy, writtenBy } from '../world/programs/footprints.ts';
+} from '../../check/index.ts';
+import type { Change } from '../../engine/world/programs/changes.ts';
+import { isSql, readBy, writtenBy } from '../../engine/world/programs/footprints.ts';
 import { dataIn, diagnose } from './diagnosis.ts';
 import {
   areStarts,

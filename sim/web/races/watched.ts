@@ -1,7 +1,7 @@
 /** Finds meetings for clients that decide by themselves what they send: functions, and the workloads of protocols. */
-import { distinctBy } from '../check/collections.ts';
-import type { Operation } from '../check/index.ts';
-import type { Outcome } from '../run/outcome.ts';
+import { distinctBy } from '../../check/collections.ts';
+import type { Operation } from '../../check/index.ts';
+import type { Outcome } from '../../engine/run/outcome.ts';
 import { Bench, WorldEnded } from './bench.ts';
 import type { ClientMove } from './experiment.ts';
 import { duplicateOf, labelOf, type MoveSequence, type Moves, valuesOf, withValues } from './moves.ts';

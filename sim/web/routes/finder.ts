@@ -1,9 +1,9 @@
 /** Finds the routes of a service while it runs. */
 import { readFileSync } from 'node:fs';
-import { unguarded } from '../guards/guards.ts';
-import { expectSlowEvent } from '../guards/pump.ts';
-import { objectsOf } from '../modules/inspector.ts';
-import type { InspectedThread, ProgramInspector } from '../world/programs/inspector.ts';
+import type { InspectedThread, ProgramInspector } from '../../engine/world/programs/inspector.ts';
+import { unguarded } from '../../sandbox/guards/guards.ts';
+import { expectSlowEvent } from '../../sandbox/guards/pump.ts';
+import { objectsOf } from '../../sandbox/modules/inspector.ts';
 import { adonis } from './frameworks/adonis.ts';
 import { authJs } from './frameworks/auth-js.ts';
 import { betterAuth } from './frameworks/better-auth.ts';

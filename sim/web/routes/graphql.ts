@@ -1,6 +1,6 @@
 /** A route for each query and mutation that introspection shows (GraphQL specification, section 4). */
 
-import { guesses, wordsOf } from '../project/guesses.ts';
+import { guesses, wordsOf } from '../guesses.ts';
 import type { Schema } from './json-schema.ts';
 import { bodyOf, mountPoints, type RouteReader } from './reader.ts';
 import type { ServiceRoute } from './route.ts';

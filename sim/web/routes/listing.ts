@@ -1,12 +1,12 @@
 /** Asks the programs of a trial run for their routes. */
-import type { Host } from '../../protocols/host.ts';
+import type { Host } from '../../../protocols/host.ts';
+import type { TrialInspection } from '../../engine/run/drivers/trial.ts';
+import type { ListedRoutes, ServedRoute } from '../../engine/search/tested-routes.ts';
 import { send } from '../http/client/exchange.ts';
 import { fill } from '../http/requests/fill.ts';
 import type { RequestSettings } from '../http/requests/notation.ts';
 import { planRequests, type RequestPlan } from '../http/requests/plan.ts';
 import { User } from '../http/workload/user.ts';
-import type { TrialInspection } from '../run/drivers/trial.ts';
-import type { ListedRoutes, ServedRoute } from '../search/tested-routes.ts';
 import { RouteFinder } from './finder.ts';
 import { programsOf } from './programs.ts';
 import { isWrite, type ServiceRoute } from './route.ts';

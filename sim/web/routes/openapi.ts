@@ -1,8 +1,8 @@
 /** The routes in a service's OpenAPI document, which may be invalid or out of date. */
 import { readFileSync } from 'node:fs';
 import { parse } from 'yaml';
-import { unguarded } from '../guards/guards.ts';
-import { guesses } from '../project/guesses.ts';
+import { unguarded } from '../../sandbox/guards/guards.ts';
+import { guesses } from '../guesses.ts';
 import { shapeOf } from './paths.ts';
 import { bodyOf, type RouteReader, type RunningService, readEach, type Untyped } from './reader.ts';
 import type { ServiceRoute } from './route.ts';

@@ -1,7 +1,8 @@
 /** The programs to which the requests of a scenario go. */
+
+import { entryNamedBy } from '../../engine/scenario/hosts.ts';
+import type { Machines } from '../../engine/scenario/machines/spec.ts';
 import { originOf, type RequestPlan, stepsOf } from '../http/requests/plan.ts';
-import { entryNamedBy } from '../scenario/hosts.ts';
-import type { Machines } from '../scenario/machines/spec.ts';
 
 /** The entry of the program that serves a URL, also through a balancer. Undefined for any other kind of machine. */
 export function programAt(url: string, machines: Machines): string | undefined {

@@ -1,6 +1,7 @@
 /** The interface of route readers, and their helpers. */
+
+import type { Untyped } from '../../sandbox/modules/node-internals.ts';
 import type { Received } from '../http/messages.ts';
-import type { Untyped } from '../process/node-library.ts';
 import type { ServiceRoute } from './route.ts';
 
 export type { Untyped };

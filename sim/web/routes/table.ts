@@ -1,11 +1,11 @@
 /** Measures a sweep against the routes that its programs have today. */
-import { distinctBy } from '../check/collections.ts';
+import { distinctBy } from '../../check/collections.ts';
+import type { Outcome, Scenario, Sweep, SweepReason } from '../../engine/index.ts';
+import type { ListedRoutes, RouteRow, ServedRoute, TestedRoutes } from '../../engine/search/tested-routes.ts';
 import type { RequestSettings } from '../http/requests/notation.ts';
 import { planRequests, type RequestTemplate, stepsOf } from '../http/requests/plan.ts';
 import { isSelected, lineOf, namesRoute, routesFor, titleOf } from '../http/requests/routes.ts';
-import type { Outcome, Scenario, Sweep, SweepReason } from '../index.ts';
 import { hasAgenda } from '../races/sweep.ts';
-import type { ListedRoutes, RouteRow, ServedRoute, TestedRoutes } from '../search/tested-routes.ts';
 import { programAt, programsOf } from './programs.ts';
 
 /** Whether a pass of the scenario says something about a whole service. */

@@ -1,10 +1,10 @@
 /** Raft as nodes of a small Maelstrom: three nodes in this process, and a network that loses messages. */
 import { describe, expect, onTestFinished, test } from 'vitest';
-import { defaultsOf } from '../../protocols/options.ts';
-import { raft } from '../../protocols/raft/main.ts';
-import type { Body, Envelope } from '../../scenarios/maelstrom/messages.ts';
-import { runMaelstromNode } from '../../sim/real/maelstrom.ts';
-import { startPacedClock } from '../contract/paced-clock.ts';
+import { defaultsOf } from '../../../protocols/options.ts';
+import { raft } from '../../../protocols/raft/main.ts';
+import type { Body, Envelope } from '../../../scenarios/maelstrom/messages.ts';
+import { runMaelstromNode } from '../../../sim/cli/real/maelstrom.ts';
+import { startPacedClock } from '../../contract/paced-clock.ts';
 
 /** Lines that can be added while they are read. */
 function lines() {

@@ -1,12 +1,12 @@
 import { describe, expect, test } from 'vitest';
-import { type Candidate, unhealedAt } from '../../sim/explain/candidates.ts';
-import { choose } from '../../sim/explain/counterexample.ts';
-import type { Counterexample, Operation, Outcome, Subject, TraceEvent } from '../../sim/index.ts';
-import { buildCounterexample } from '../../sim/index.ts';
-import { shortForm } from '../../sim/scenario/machines/spec.ts';
-import type { TraceEventOf } from '../../sim/world/events.ts';
-import { loadedNamed } from '../determinism/runs.ts';
-import { failingRun } from '../zoo/pins.ts';
+import { type Candidate, unhealedAt } from '../../../sim/engine/explain/candidates.ts';
+import { choose } from '../../../sim/engine/explain/counterexample.ts';
+import type { Counterexample, Operation, Outcome, Subject, TraceEvent } from '../../../sim/engine/index.ts';
+import { buildCounterexample } from '../../../sim/engine/index.ts';
+import { shortForm } from '../../../sim/engine/scenario/machines/spec.ts';
+import type { TraceEventOf } from '../../../sim/engine/world/events.ts';
+import { loadedNamed } from '../../determinism/runs.ts';
+import { failingRun } from '../../zoo/pins.ts';
 
 const logsIn = ({ steps }: Counterexample) =>
   steps.flatMap((step) => (step.type === 'event' && step.event.type === 'log' ? [step.event] : []));

@@ -1,8 +1,8 @@
 /** The sides of a deadlock are found among the transactions that queue behind them. */
 import { expect, test } from 'vitest';
-import { requestTable } from '../../reports/requests/table.ts';
-import { deadlockIn } from '../../sim/explain/deadlock.ts';
-import type { Counterexample, TraceEventOf } from '../../sim/index.ts';
+import { requestTable } from '../../../reports/requests/table.ts';
+import { deadlockIn } from '../../../sim/engine/explain/deadlock.ts';
+import type { Counterexample, TraceEventOf } from '../../../sim/engine/index.ts';
 
 /** `2 locks 7`: the connection, what happens on it, and the id of the row. */
 const statementsOf = (lines: readonly string[]) =>

@@ -1,11 +1,11 @@
 /** The pattern and the advice for a race follow from what the parser has found, however the SQL is written. */
 
 import { expect, test } from 'vitest';
-import { listingsOf, requestTable } from '../../reports/requests/table.ts';
-import { duplicateFix, remedies } from '../../reports/words/patterns.ts';
-import { patternOf } from '../../sim/explain/patterns.ts';
-import type { Counterexample, CounterexampleStep, Violation } from '../../sim/index.ts';
-import { footprintOf, loadParser } from '../../sim/services/postgres/footprint.ts';
+import { listingsOf, requestTable } from '../../../reports/requests/table.ts';
+import { duplicateFix, remedies } from '../../../reports/words/patterns.ts';
+import { patternOf } from '../../../sim/engine/explain/patterns.ts';
+import type { Counterexample, CounterexampleStep, Violation } from '../../../sim/engine/index.ts';
+import { footprintOf, loadParser } from '../../../sim/programs/databases/postgres/footprint.ts';
 
 await loadParser();
 

@@ -1,6 +1,6 @@
 /** The moment that decided a failure. */
 import { expect, test } from 'vitest';
-import { pointOfNoReturn, redrawnRunsMax, type TraceEvent } from '../../sim/index.ts';
+import { pointOfNoReturn, redrawnRunsMax, type TraceEvent } from '../../../sim/engine/index.ts';
 
 const at = { seq: 1, event: 1, cause: 0, atUs: 612_345, host: 'n1' };
 const kill: TraceEvent = { ...at, type: 'kill', incarnation: 1, storage: 'keep', changesLost: 0 };

@@ -1,10 +1,10 @@
 /** Which statements explain an invariant that names rows. */
 import { expect, test } from 'vitest';
-import { identifiersOf } from '../../sim/explain/row-names.ts';
-import { statementsAboutRows } from '../../sim/explain/rows.ts';
-import type { TraceEventOf } from '../../sim/index.ts';
-import { footprintOf, loadParser } from '../../sim/services/postgres/footprint.ts';
-import { valuesIn } from '../../sim/services/postgres/values.ts';
+import { identifiersOf } from '../../../sim/engine/explain/row-names.ts';
+import { statementsAboutRows } from '../../../sim/engine/explain/rows.ts';
+import type { TraceEventOf } from '../../../sim/engine/index.ts';
+import { footprintOf, loadParser } from '../../../sim/programs/databases/postgres/footprint.ts';
+import { valuesIn } from '../../../sim/programs/databases/postgres/values.ts';
 
 await loadParser();
 

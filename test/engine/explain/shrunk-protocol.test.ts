@@ -1,9 +1,9 @@
 /** What the shrunk failure of a protocol shows. */
 import { expect, test } from 'vitest';
-import { runGuarded } from '../../sim/harness/guarded.ts';
-import { buildCounterexample, type Scenario, shrink, type Trial } from '../../sim/index.ts';
-import { loadScenario } from '../../sim/load/load.ts';
-import { withSingleFaults } from '../../sim/search/shrink/single-faults.ts';
+import { buildCounterexample, type Scenario, shrink, type Trial } from '../../../sim/engine/index.ts';
+import { withSingleFaults } from '../../../sim/engine/search/shrink/single-faults.ts';
+import { runGuarded } from '../../../sim/sandbox/harness/guarded.ts';
+import { loadScenario } from '../../../sim/sweep/load/load.ts';
 
 const loading = await loadScenario('test/bench/protocols/tuning/isr/proofs/pending-member-ignored.yaml');
 if (!loading.ok) throw new Error(JSON.stringify(loading.problems));

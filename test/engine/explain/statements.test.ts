@@ -1,9 +1,9 @@
 /** Which statements explain a race, and how they are shortened. */
 
 import { describe, expect, test } from 'vitest';
-import { briefly } from '../../reports/words/statements.ts';
-import type { Candidate } from '../../sim/explain/candidates.ts';
-import type { Scene } from '../../sim/explain/scene.ts';
+import { briefly } from '../../../reports/words/statements.ts';
+import type { Candidate } from '../../../sim/engine/explain/candidates.ts';
+import type { Scene } from '../../../sim/engine/explain/scene.ts';
 import {
   lockingAmong,
   statementsAround,
@@ -11,13 +11,13 @@ import {
   statementsOfRace,
   withoutFailedLookups,
   withoutRetries,
-} from '../../sim/explain/statements.ts';
-import type { TraceEventOf } from '../../sim/index.ts';
-import { framesOfCallingPackage } from '../../sim/process/tasks/packages.ts';
-import { attributed } from '../../sim/run/observing/attribution.ts';
-import { footprintOf, loadParser } from '../../sim/services/postgres/footprint.ts';
-import type { CallingLine } from '../../sim/world/programs/accesses.ts';
-import { projectOf } from '../process/projects.ts';
+} from '../../../sim/engine/explain/statements.ts';
+import type { TraceEventOf } from '../../../sim/engine/index.ts';
+import { attributed } from '../../../sim/engine/run/observing/attribution.ts';
+import type { CallingLine } from '../../../sim/engine/world/programs/accesses.ts';
+import { footprintOf, loadParser } from '../../../sim/programs/databases/postgres/footprint.ts';
+import { framesOfCallingPackage } from '../../../sim/programs/process/tasks/packages.ts';
+import { projectOf } from '../../programs/process/projects.ts';
 
 await loadParser();
 

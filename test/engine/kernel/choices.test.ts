@@ -7,7 +7,7 @@ import {
   hashText,
   scale,
   type Tape,
-} from '../../sim/kernel/choices.ts';
+} from '../../../sim/engine/kernel/choices.ts';
 
 const label = fc.string({ minLength: 1, maxLength: 12 });
 

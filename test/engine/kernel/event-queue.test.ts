@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { type EventHandle, EventQueue } from '../../sim/kernel/event-queue.ts';
+import { type EventHandle, EventQueue } from '../../../sim/engine/kernel/event-queue.ts';
 
 type Step =
   | { readonly do: 'push'; readonly timeUs: number; readonly tie: number }

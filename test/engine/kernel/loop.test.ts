@@ -1,7 +1,6 @@
 import { expect, test } from 'vitest';
-import { makePump } from '../../sim/guards/pump.ts';
-import type { EventQueue } from '../../sim/kernel/event-queue.ts';
-import { Heartbeat } from '../../sim/kernel/heartbeat.ts';
+import type { EventQueue } from '../../../sim/engine/kernel/event-queue.ts';
+import { Heartbeat } from '../../../sim/engine/kernel/heartbeat.ts';
 import {
   type EventHandler,
   type Limits,
@@ -9,7 +8,8 @@ import {
   limitsDefault,
   type Pump,
   type Stop,
-} from '../../sim/kernel/loop.ts';
+} from '../../../sim/engine/kernel/loop.ts';
+import { makePump } from '../../../sim/sandbox/guards/pump.ts';
 
 type Task = () => unknown;
 

@@ -1,9 +1,9 @@
 /** `skerry/assert` in a simulation, and outside. */
 import { expect, test } from 'vitest';
-import { always, reachable, sometimes } from '../../protocols/assert.ts';
-import type { Violation } from '../../sim/check/index.ts';
-import { makePump } from '../../sim/guards/pump.ts';
-import { Assertions } from '../../sim/run/judging/assertions.ts';
+import { always, reachable, sometimes } from '../../../protocols/assert.ts';
+import type { Violation } from '../../../sim/check/index.ts';
+import { Assertions } from '../../../sim/engine/run/judging/assertions.ts';
+import { makePump } from '../../../sim/sandbox/guards/pump.ts';
 import { ms, worldOf } from '../world/fixture.ts';
 
 /** The assertions of a run in which one host runs a program. */

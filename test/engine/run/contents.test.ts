@@ -1,10 +1,10 @@
 /** What recorded runs tell about messages and machines, and faults that affect a single message. */
 import { expect, test } from 'vitest';
-import { catalogue } from '../../scenarios/catalogue.ts';
-import { parseScenario, type TraceEvent } from '../../sim/index.ts';
-import { restrictedTo } from '../../sim/scenario/hosts-named.ts';
-import { contentsOf } from '../../sim/world/network/contents.ts';
-import { outcomeOf } from '../determinism/runs.ts';
+import { catalogue } from '../../../scenarios/catalogue.ts';
+import { parseScenario, type TraceEvent } from '../../../sim/engine/index.ts';
+import { restrictedTo } from '../../../sim/engine/scenario/hosts-named.ts';
+import { contentsOf } from '../../../sim/engine/world/network/contents.ts';
+import { outcomeOf } from '../../determinism/runs.ts';
 
 async function run(faults = '', record: 'full' | 'lean' = 'full') {
   const text = `{ schema: 1, name: one write, protocol: raft, nodes: 3, duration: 2s, recovery: 0s, network: { latency: 10ms },

@@ -1,11 +1,11 @@
 /** Invariants about the data of services and mocks. */
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { type BodyOptions, check, checkBody, type TestWorld } from '../../sim/main.ts';
-import { firstViolation } from '../first-violation.ts';
-import { fixture, problemOf, sweepOf } from '../http/servers/scenarios.ts';
-import { projectOf } from '../process/projects.ts';
-import { hasServers, withoutServers } from '../services/servers.ts';
+import { type BodyOptions, check, checkBody, type TestWorld } from '../../../sim/main.ts';
+import { firstViolation } from '../../first-violation.ts';
+import { hasServers, withoutServers } from '../../programs/databases/servers.ts';
+import { projectOf } from '../../programs/process/projects.ts';
+import { fixture, problemOf, sweepOf } from '../../web/http/servers/scenarios.ts';
 
 const named = (name: string) => `${fixture('invariants.ts')}#${name}`;
 const payments = { routes: { 'POST /charges': {} } };

@@ -1,10 +1,10 @@
 /** Declared fields in simulations, where programs load their files, send messages and crash. */
 import { describe, expect, test } from 'vitest';
-import type { Host } from '../../protocols/host.ts';
-import { catalogue } from '../../scenarios/catalogue.ts';
-import { fieldChecks } from '../../scenarios/general/fields.ts';
-import { judgeSweep, parseScenario } from '../../sim/index.ts';
-import { formatScenario } from '../../sim/scenario/notation/write.ts';
+import type { Host } from '../../../protocols/host.ts';
+import { catalogue } from '../../../scenarios/catalogue.ts';
+import { fieldChecks } from '../../../scenarios/general/fields.ts';
+import { judgeSweep, parseScenario } from '../../../sim/engine/index.ts';
+import { formatScenario } from '../../../sim/engine/scenario/notation/write.ts';
 import { runOf, type Setup, scenarioOf } from './fixture.ts';
 
 /** The fixture lists its checks by name. */

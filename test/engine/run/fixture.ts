@@ -1,8 +1,7 @@
 /** Runs of a minimal protocol: a store on one server, with clients and checks that the test provides. */
-import { type KvClient, kvClients, type Value } from '../../protocols/clients.ts';
-import { type AnyProgram, type Host, type HostId, Refused, TimedOut } from '../../protocols/host.ts';
-import type { Protocol } from '../../protocols/protocol.ts';
-import { makePump } from '../../sim/guards/pump.ts';
+import { type KvClient, kvClients, type Value } from '../../../protocols/clients.ts';
+import { type AnyProgram, type Host, type HostId, Refused, TimedOut } from '../../../protocols/host.ts';
+import type { Protocol } from '../../../protocols/protocol.ts';
 import {
   type Catalogue,
   type Check,
@@ -16,7 +15,8 @@ import {
   simulate,
   type Verdict,
   type Workload,
-} from '../../sim/index.ts';
+} from '../../../sim/engine/index.ts';
+import { makePump } from '../../../sim/sandbox/guards/pump.ts';
 
 type Wire = {
   get(ask: { key: string }): { value: Value };

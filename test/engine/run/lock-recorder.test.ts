@@ -1,7 +1,7 @@
 /** What is recorded as a hindrance, for a worker and a database. Times are in milliseconds. */
 import { expect, test } from 'vitest';
-import { LockRecorder } from '../../sim/run/observing/locks.ts';
-import type { Subscriber } from '../../sim/world/observers.ts';
+import { LockRecorder } from '../../../sim/engine/run/observing/locks.ts';
+import type { Subscriber } from '../../../sim/engine/world/observers.ts';
 
 function recording() {
   const [worker, db] = [

@@ -1,9 +1,9 @@
 import { describe, expect, test } from 'vitest';
-import { catalogue } from '../../scenarios/catalogue.ts';
-import { type Outcome, parseScenario, type Scenario, shrink, type Trial } from '../../sim/index.ts';
-import { formatScenario } from '../../sim/scenario/notation/write.ts';
-import { withoutOpenSettings } from '../../sim/scenario/open.ts';
-import { loadedNamed, outcomeOf, shortened } from '../determinism/runs.ts';
+import { catalogue } from '../../../scenarios/catalogue.ts';
+import { type Outcome, parseScenario, type Scenario, shrink, type Trial } from '../../../sim/engine/index.ts';
+import { formatScenario } from '../../../sim/engine/scenario/notation/write.ts';
+import { withoutOpenSettings } from '../../../sim/engine/scenario/open.ts';
+import { loadedNamed, outcomeOf, shortened } from '../../determinism/runs.ts';
 
 const parsed = (text: string) => parseScenario(text, { file: 'x.yaml', catalogue });
 

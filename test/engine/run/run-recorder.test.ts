@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { DiskError, Refused, TimedOut } from '../../protocols/host.ts';
-import { Recorder } from '../../sim/run/observing/recorder.ts';
+import { DiskError, Refused, TimedOut } from '../../../protocols/host.ts';
+import { Recorder } from '../../../sim/engine/run/observing/recorder.ts';
 import { runOf } from './fixture.ts';
 
 const host = { id: 'c1' } as never;

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { Refused } from '../../protocols/host.ts';
+import { Refused } from '../../../protocols/host.ts';
 import {
   failed,
   inconclusive,
@@ -7,10 +7,10 @@ import {
   passed,
   type Verdict,
   type Violation,
-} from '../../sim/check/index.ts';
-import type { Check, FinishedRun } from '../../sim/scenario/catalogue/content.ts';
-import { shortForm } from '../../sim/scenario/machines/spec.ts';
-import { loadedNamed, outcomeOf } from '../determinism/runs.ts';
+} from '../../../sim/check/index.ts';
+import type { Check, FinishedRun } from '../../../sim/engine/scenario/catalogue/content.ts';
+import { shortForm } from '../../../sim/engine/scenario/machines/spec.ts';
+import { loadedNamed, outcomeOf } from '../../determinism/runs.ts';
 import { checkOf, runOf, type Setup } from './fixture.ts';
 
 const never = () => new Promise<never>(() => {});

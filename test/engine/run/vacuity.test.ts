@@ -1,11 +1,11 @@
 /** Checks that see nothing relevant are inconclusive, and those that cannot judge a scenario are rejected. */
 import { describe, expect, test } from 'vitest';
-import { catalogue } from '../../scenarios/catalogue.ts';
-import { fieldChecks } from '../../scenarios/general/fields.ts';
-import type { Observation } from '../../sim/check/index.ts';
-import { makePump } from '../../sim/guards/pump.ts';
-import type { Check, Outcome, Protocol, Workload } from '../../sim/index.ts';
-import { parseScenario, simulate } from '../../sim/index.ts';
+import { catalogue } from '../../../scenarios/catalogue.ts';
+import { fieldChecks } from '../../../scenarios/general/fields.ts';
+import type { Observation } from '../../../sim/check/index.ts';
+import type { Check, Outcome, Protocol, Workload } from '../../../sim/engine/index.ts';
+import { parseScenario, simulate } from '../../../sim/engine/index.ts';
+import { makePump } from '../../../sim/sandbox/guards/pump.ts';
 import { checkOf, runOf } from './fixture.ts';
 
 const text = (protocol: string, lines: string): string =>
@@ -81,7 +81,7 @@ test('a history without answers shows nothing', async () => {
 });
 
 test('a check that does not understand the operations of a workload is inconclusive', async () => {
-  const { HistoryError } = await import('../../sim/check/index.ts');
+  const { HistoryError } = await import('../../../sim/check/index.ts');
   const confused = checkOf('confused', () => {
     throw new HistoryError('it knows only generate', { at: 0, f: 'get' });
   });

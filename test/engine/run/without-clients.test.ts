@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import type { Host } from '../../protocols/host.ts';
-import { always, check, checkBody, type Protocol } from '../../sim/main.ts';
-import { loadInput } from '../../sim/testing/input.ts';
+import type { Host } from '../../../protocols/host.ts';
+import { always, check, checkBody, type Protocol } from '../../../sim/main.ts';
+import { loadInput } from '../../../sim/testing/input.ts';
 
 const protocol: Protocol = {
   name: 'silent',

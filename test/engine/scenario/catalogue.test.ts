@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
-import { kvClients } from '../../protocols/clients.ts';
-import { createCatalogue, lookUp, withModule } from '../../sim/scenario/catalogue/catalogue.ts';
-import type { Check, Module, Workload } from '../../sim/scenario/catalogue/content.ts';
-import { editDistance, hintFor, nearest, readScenario } from '../../sim/scenario/index.ts';
-import { isModulePath, splitModulePath } from '../../sim/scenario/module-path.ts';
+import { kvClients } from '../../../protocols/clients.ts';
+import { createCatalogue, lookUp, withModule } from '../../../sim/engine/scenario/catalogue/catalogue.ts';
+import type { Check, Module, Workload } from '../../../sim/engine/scenario/catalogue/content.ts';
+import { editDistance, hintFor, nearest, readScenario } from '../../../sim/engine/scenario/index.ts';
+import { isModulePath, splitModulePath } from '../../../sim/engine/scenario/module-path.ts';
 import { catalogue, parse } from './fixture.ts';
 
 const check: Check = { name: 'x', about: '', kind: 'always', start: () => ({ observe: () => undefined }) };

@@ -1,8 +1,8 @@
 /** Which systems get the search for clusters. */
 import { expect, test } from 'vitest';
-import { callsFunctions, isCluster } from '../../sim/scenario/cluster.ts';
-import { programSchema } from '../../sim/scenario/machines/program.ts';
-import { type Machines, shortForm } from '../../sim/scenario/machines/spec.ts';
+import { callsFunctions, isCluster } from '../../../sim/engine/scenario/cluster.ts';
+import { programSchema } from '../../../sim/engine/scenario/machines/program.ts';
+import { type Machines, shortForm } from '../../../sim/engine/scenario/machines/spec.ts';
 
 const program = (count: number, disk = 'own') => programSchema.parse({ run: './a.js', count, disk });
 const db = { kind: 'service', service: 'redis', init: [], settings: {} } as const;

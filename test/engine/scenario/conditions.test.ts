@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
-import { conditions } from '../../sim/scenario/conditions.ts';
-import { parseScenario } from '../../sim/scenario/index.ts';
-import { loadedNamed, outcomeOf } from '../determinism/runs.ts';
+import { conditions } from '../../../sim/engine/scenario/conditions.ts';
+import { parseScenario } from '../../../sim/engine/scenario/index.ts';
+import { loadedNamed, outcomeOf } from '../../determinism/runs.ts';
 import { catalogue, LEAST } from './fixture.ts';
 
 function scenario(lines: string) {

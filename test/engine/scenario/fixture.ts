@@ -1,9 +1,9 @@
 /** A small catalogue and valid scenario files. */
-import { clientKind, kvClients } from '../../protocols/clients.ts';
-import type { Protocol } from '../../protocols/protocol.ts';
-import { passed, register } from '../../sim/check/index.ts';
-import { type Catalogue, createCatalogue } from '../../sim/scenario/catalogue/catalogue.ts';
-import { type Parsed, type Problem, parseScenario } from '../../sim/scenario/index.ts';
+import { clientKind, kvClients } from '../../../protocols/clients.ts';
+import type { Protocol } from '../../../protocols/protocol.ts';
+import { passed, register } from '../../../sim/check/index.ts';
+import { type Catalogue, createCatalogue } from '../../../sim/engine/scenario/catalogue/catalogue.ts';
+import { type Parsed, type Problem, parseScenario } from '../../../sim/engine/scenario/index.ts';
 
 const program = () => () => {};
 const judge = () => passed;

@@ -1,8 +1,8 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { formatProblem, readScenario } from '../../sim/scenario/index.ts';
-import { formatPath } from '../../sim/scenario/problem.ts';
-import { repetitions } from '../release.ts';
+import { formatProblem, readScenario } from '../../../sim/engine/scenario/index.ts';
+import { formatPath } from '../../../sim/engine/scenario/problem.ts';
+import { repetitions } from '../../release.ts';
 import { catalogue, EXAMPLE, parse } from './fixture.ts';
 
 /** Parses a text. If it is not a scenario, it has problems, and each has a place in the text and a message. */

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import type { Protocol } from '../../protocols/protocol.ts';
-import { createCatalogue, hostsOf, inOrder, roleOf } from '../../sim/index.ts';
+import type { Protocol } from '../../../protocols/protocol.ts';
+import { createCatalogue, hostsOf, inOrder, roleOf } from '../../../sim/engine/index.ts';
 
 const role = (prefix: string, count = 2) => ({ prefix, count, program: () => () => {} });
 const protocolWith = (roles: Protocol['roles']): Protocol => ({

@@ -2,8 +2,13 @@
 
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { formatJsonPath, jsonPathProblem, select, withoutSelected } from '../../sim/scenario/json-path.ts';
-import { repetitions } from '../release.ts';
+import {
+  formatJsonPath,
+  jsonPathProblem,
+  select,
+  withoutSelected,
+} from '../../../sim/engine/scenario/json-path.ts';
+import { repetitions } from '../../release.ts';
 
 const page = {
   items: [

@@ -1,12 +1,12 @@
 /** The kinds of machines, and what follows from them. */
 import { expect, test } from 'vitest';
-import { catalogue } from '../../scenarios/catalogue.ts';
-import { readScenario, writeScenario } from '../../sim/index.ts';
-import { check, type ScenarioValue } from '../../sim/main.ts';
-import { isCluster } from '../../sim/scenario/cluster.ts';
-import { runsProcesses, shortForm } from '../../sim/scenario/machines/spec.ts';
-import { loadInput } from '../../sim/testing/input.ts';
-import { projectOf } from '../process/projects.ts';
+import { catalogue } from '../../../scenarios/catalogue.ts';
+import { readScenario, writeScenario } from '../../../sim/engine/index.ts';
+import { isCluster } from '../../../sim/engine/scenario/cluster.ts';
+import { runsProcesses, shortForm } from '../../../sim/engine/scenario/machines/spec.ts';
+import { check, type ScenarioValue } from '../../../sim/main.ts';
+import { loadInput } from '../../../sim/testing/input.ts';
+import { projectOf } from '../../programs/process/projects.ts';
 
 test('the key protocol is the short form of one entry, and is written back as such', () => {
   const parsed = readScenario({ schema: 1, name: 'short', protocol: 'raft' }, { file: '', catalogue });

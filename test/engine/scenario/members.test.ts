@@ -1,7 +1,7 @@
 /** Spare servers and faults that change the members of a cluster, in scenario files. */
 import { describe, expect, test } from 'vitest';
-import { catalogue } from '../../scenarios/catalogue.ts';
-import { formatScenario, parseScenario } from '../../sim/index.ts';
+import { catalogue } from '../../../scenarios/catalogue.ts';
+import { formatScenario, parseScenario } from '../../../sim/engine/index.ts';
 import { factsOf } from './fixture.ts';
 
 const read = (lines: string) =>

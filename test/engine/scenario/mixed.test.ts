@@ -1,8 +1,8 @@
 /** Scenarios whose machines run several protocols, and ordinary programs. */
 import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
-import { assertBody, check, type ScenarioValue } from '../../sim/main.ts';
-import { releaseTest } from '../release.ts';
+import { assertBody, check, type ScenarioValue } from '../../../sim/main.ts';
+import { releaseTest } from '../../release.ts';
 
 const fixture = (name: string) => fileURLToPath(new URL(`fixtures/mixed/${name}`, import.meta.url));
 

@@ -1,6 +1,6 @@
 /** Problems by place, code and fields. Their wording is in test/transcripts/reports/problems.txt. */
 import { describe, expect, it, test } from 'vitest';
-import { readScenario } from '../../sim/scenario/index.ts';
+import { readScenario } from '../../../sim/engine/scenario/index.ts';
 import { catalogue, EXAMPLE, factsOf, LEAST, parse, problemsOf } from './fixture.ts';
 import { mistakes } from './mistakes.ts';
 

@@ -3,9 +3,8 @@ import { Ajv2020 } from 'ajv/dist/2020.js';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { parse as parseYaml } from 'yaml';
-import { reference } from '../../reports/reference.ts';
-import { catalogue as builtIn } from '../../scenarios/catalogue.ts';
-import { defineScenario } from '../../sim/load/define-scenario.ts';
+import { reference } from '../../../reports/reference.ts';
+import { catalogue as builtIn } from '../../../scenarios/catalogue.ts';
 import {
   editorJsonSchema,
   faultKinds,
@@ -18,10 +17,11 @@ import {
   type Scenario,
   scenarioJsonSchema,
   writeScenario,
-} from '../../sim/scenario/index.ts';
-import { shortForm, systemName } from '../../sim/scenario/machines/spec.ts';
-import { readValue } from '../../sim/scenario/notation/source.ts';
-import { readYaml } from '../../sim/scenario/notation/yaml.ts';
+} from '../../../sim/engine/scenario/index.ts';
+import { shortForm, systemName } from '../../../sim/engine/scenario/machines/spec.ts';
+import { readValue } from '../../../sim/engine/scenario/notation/source.ts';
+import { readYaml } from '../../../sim/engine/scenario/notation/yaml.ts';
+import { defineScenario } from '../../../sim/sweep/load/define-scenario.ts';
 import { scenarioFiles } from './arbitrary.ts';
 import { catalogue, EXAMPLE, LEAST, parse } from './fixture.ts';
 
@@ -265,14 +265,14 @@ describe('writing a scenario', () => {
 });
 
 describe('schema.json', () => {
-  const stored = JSON.parse(readFileSync(new URL('../../schema.json', import.meta.url), 'utf8'));
+  const stored = JSON.parse(readFileSync(new URL('../../../schema.json', import.meta.url), 'utf8'));
 
   it('is up to date (otherwise run npm run docs)', () => {
     expect(stored).toEqual(JSON.parse(JSON.stringify(editorJsonSchema(builtIn))));
   });
 
   it('matches docs/scenarios.md, which describes every kind of fault', () => {
-    const page = readFileSync(new URL('../../docs/scenarios.md', import.meta.url), 'utf8');
+    const page = readFileSync(new URL('../../../docs/scenarios.md', import.meta.url), 'utf8');
     const schema = scenarioJsonSchema(builtIn);
     expect(page).toBe(reference({ schema, faults: faultPages }));
     for (const kind of faultKinds) expect(page).toContain(`\n### ${kind}\n`);

@@ -10,7 +10,7 @@ import {
   parseRate,
   parseSize,
   type Reading,
-} from '../../sim/scenario/notation/units.ts';
+} from '../../../sim/engine/scenario/notation/units.ts';
 
 /** The value, or the code of the problem. */
 const result = <T>(reading: Reading<T>) => (reading.ok ? reading.value : reading.problem.code);

@@ -1,6 +1,6 @@
 /** `env` takes no values from the shell. */
 import { expect, test } from 'vitest';
-import { readVariables, variables, writeVariables } from '../../sim/scenario/machines/variables.ts';
+import { readVariables, variables, writeVariables } from '../../../sim/engine/scenario/machines/variables.ts';
 
 test.each([`\${KEY}`, `postgres://\${USER:-me}@db`, `$\${KEY}`])(
   '%s can be written so that it is read back',

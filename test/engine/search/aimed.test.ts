@@ -1,7 +1,7 @@
 /** The strategies that aim at the messages, quorums and timeouts of a protocol. */
 import { describe, expect, test } from 'vitest';
-import type { Host } from '../../protocols/host.ts';
-import type { Outcome } from '../../sim/index.ts';
+import type { Host } from '../../../protocols/host.ts';
+import type { Outcome } from '../../../sim/engine/index.ts';
 import { runOf, type Setup } from '../run/fixture.ts';
 
 type Wire = { round(request: { number: number }): null };

@@ -1,9 +1,9 @@
 /** Which seeds a sweep runs next, decided on made-up outcomes. */
 import { describe, expect, test } from 'vitest';
-import type { Outcome } from '../../sim/run/outcome.ts';
-import type { Scenario } from '../../sim/scenario/index.ts';
-import { batchesOf, endsSweep, type SeedPlan } from '../../sim/search/batches.ts';
-import { Branches } from '../../sim/search/branching.ts';
+import type { Outcome } from '../../../sim/engine/run/outcome.ts';
+import type { Scenario } from '../../../sim/engine/scenario/index.ts';
+import { batchesOf, endsSweep, type SeedPlan } from '../../../sim/engine/search/batches.ts';
+import { Branches } from '../../../sim/engine/search/branching.ts';
 import { scenarioOf } from '../run/fixture.ts';
 import { broken, outcome } from './outcomes.ts';
 

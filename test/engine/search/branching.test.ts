@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { sometimes } from '../../protocols/assert.ts';
-import { Branches } from '../../sim/search/branching.ts';
+import { sometimes } from '../../../protocols/assert.ts';
+import { Branches } from '../../../sim/engine/search/branching.ts';
 import { runOf, type Setup } from '../run/fixture.ts';
 
 type Server = Parameters<NonNullable<Setup['server']>>[0];

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { byFault, comparisonRow, type Outcome } from '../../sim/index.ts';
-import { loadedNamed, outcomeOf } from '../determinism/runs.ts';
+import { byFault, comparisonRow, type Outcome } from '../../../sim/engine/index.ts';
+import { loadedNamed, outcomeOf } from '../../determinism/runs.ts';
 
 const loaded = await loadedNamed('locks/comparison');
 const { nemesis: _, varied: __, ...faultFree } = loaded.scenario;

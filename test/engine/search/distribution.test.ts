@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { Histogram } from '../../sim/search/distribution.ts';
+import { Histogram } from '../../../sim/engine/search/distribution.ts';
 
 const of = (values: readonly number[]): Histogram => {
   const distribution = new Histogram();

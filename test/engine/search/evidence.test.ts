@@ -1,12 +1,12 @@
 /** A search keeps the evidence of bugs, and looks for the evidence that a pass needs. */
 
 import { describe, expect, test } from 'vitest';
-import { callingThread } from '../../sim/runner/perform.ts';
-import { runScenarios } from '../../sim/runner/scenarios.ts';
-import { seedsBetween } from '../../sim/search/seeds.ts';
-import { loadInput } from '../../sim/testing/input.ts';
-import { outcomeOf } from '../determinism/runs.ts';
-import { releaseTest } from '../release.ts';
+import { seedsBetween } from '../../../sim/engine/search/seeds.ts';
+import { callingThread } from '../../../sim/sweep/runner/perform.ts';
+import { runScenarios } from '../../../sim/sweep/runner/scenarios.ts';
+import { loadInput } from '../../../sim/testing/input.ts';
+import { outcomeOf } from '../../determinism/runs.ts';
+import { releaseTest } from '../../release.ts';
 
 const load = async (more: object) =>
   (await loadInput({ name: 'evidence', protocol: 'raft', nodes: 3, workload: { type: 'kv' }, ...more }, {}))

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { alternativesOf } from '../../sim/index.ts';
-import type { NemesisSpec } from '../../sim/world/spec.ts';
+import { alternativesOf } from '../../../sim/engine/index.ts';
+import type { NemesisSpec } from '../../../sim/engine/world/spec.ts';
 import { runOf, type Setup } from '../run/fixture.ts';
 
 const nemesis: NemesisSpec = {

@@ -1,11 +1,11 @@
 import { describe, expect, test } from 'vitest';
-import type { Stage } from '../../sim/run/strategy.ts';
-import { parseSeed } from '../../sim/search/seed.ts';
-import { faultFree, observeAlternatives } from '../../sim/search/strategies/fault-free.ts';
-import { Priorities } from '../../sim/search/strategies/priorities.ts';
-import { createSampler } from '../../sim/world/distribution.ts';
-import { longest } from '../../sim/world/event-order.ts';
-import type { Distribution } from '../../sim/world/spec.ts';
+import type { Stage } from '../../../sim/engine/run/strategy.ts';
+import { parseSeed } from '../../../sim/engine/search/seed.ts';
+import { faultFree, observeAlternatives } from '../../../sim/engine/search/strategies/fault-free.ts';
+import { Priorities } from '../../../sim/engine/search/strategies/priorities.ts';
+import { createSampler } from '../../../sim/engine/world/distribution.ts';
+import { longest } from '../../../sim/engine/world/event-order.ts';
+import type { Distribution } from '../../../sim/engine/world/spec.ts';
 import { type LooseHost, ms, run, seconds, worldOf } from '../world/fixture.ts';
 
 describe('priorities', () => {

@@ -1,5 +1,5 @@
 /** Made-up outcomes, for tests of what a sweep does with them. */
-import type { Outcome } from '../../sim/run/outcome.ts';
+import type { Outcome } from '../../../sim/engine/run/outcome.ts';
 
 export function outcome(seed: number, change: Partial<Outcome> = {}): Outcome {
   return {

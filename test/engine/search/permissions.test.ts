@@ -1,12 +1,12 @@
 /** Whatever the strategy, the nemesis does only what the scenario allows. */
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import type { Outcome } from '../../sim/index.ts';
-import { alternativesOf } from '../../sim/search/strategies/fault-free.ts';
-import { strategies } from '../../sim/search/strategies/index.ts';
-import type { ScriptedFault } from '../../sim/world/events.ts';
-import { faultInjectors } from '../../sim/world/faults/injectors.ts';
-import type { Fault, NemesisKind, NemesisSpec, Storage, Targets } from '../../sim/world/spec.ts';
+import type { Outcome } from '../../../sim/engine/index.ts';
+import { alternativesOf } from '../../../sim/engine/search/strategies/fault-free.ts';
+import { strategies } from '../../../sim/engine/search/strategies/index.ts';
+import type { ScriptedFault } from '../../../sim/engine/world/events.ts';
+import { faultInjectors } from '../../../sim/engine/world/faults/injectors.ts';
+import type { Fault, NemesisKind, NemesisSpec, Storage, Targets } from '../../../sim/engine/world/spec.ts';
 import { runOf, type Setup } from '../run/fixture.ts';
 
 const servers = ['n1', 'n2', 'n3'];

@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
-import { shortForm } from '../../sim/scenario/machines/spec.ts';
-import { branchSeed, parseSeed } from '../../sim/search/seed.ts';
-import { seedsBetween } from '../../sim/search/seeds.ts';
-import type { NemesisSpec } from '../../sim/world/spec.ts';
+import { shortForm } from '../../../sim/engine/scenario/machines/spec.ts';
+import { branchSeed, parseSeed } from '../../../sim/engine/search/seed.ts';
+import { seedsBetween } from '../../../sim/engine/search/seeds.ts';
+import type { NemesisSpec } from '../../../sim/engine/world/spec.ts';
 import { runOf } from '../run/fixture.ts';
 
 const nemesis: NemesisSpec = {

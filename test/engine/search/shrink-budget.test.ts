@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import type { Outcome } from '../../sim/index.ts';
-import { Spending, shrinkBudgetDefault } from '../../sim/search/shrink/budget.ts';
+import type { Outcome } from '../../../sim/engine/index.ts';
+import { Spending, shrinkBudgetDefault } from '../../../sim/engine/search/shrink/budget.ts';
 
 /** Makes runs until `isOver`, and counts them. */
 function runsUntil(outcome: Partial<Outcome>, isOver: (spending: Spending) => boolean): number {

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { witnessScripts } from '../../sim/search/shrink/witnesses.ts';
+import { witnessScripts } from '../../../sim/engine/search/shrink/witnesses.ts';
 
 const script = [
   { client: 'c1', atUs: 1, f: 'put', key: 'a', value: 1 },

@@ -1,8 +1,7 @@
 import { beforeAll, describe, expect, test } from 'vitest';
-import type { Host } from '../../protocols/host.ts';
-import { raftWith } from '../../protocols/raft/index.ts';
-import { catalogue } from '../../scenarios/catalogue.ts';
-import { makePump } from '../../sim/guards/pump.ts';
+import type { Host } from '../../../protocols/host.ts';
+import { raftWith } from '../../../protocols/raft/index.ts';
+import { catalogue } from '../../../scenarios/catalogue.ts';
 import {
   asRegression,
   buildFinding,
@@ -16,15 +15,16 @@ import {
   shrink,
   simulate,
   type Trial,
-} from '../../sim/index.ts';
-import { systemName } from '../../sim/scenario/machines/spec.ts';
-import { decisionsOf } from '../../sim/search/shrink/decisions.ts';
-import { minimal } from '../../sim/search/shrink/minimal.ts';
-import { nodes } from '../../sim/search/shrink/reductions.ts';
-import { toScript } from '../../sim/search/shrink/script.ts';
-import { loadedNamed, outcomeOf } from '../determinism/runs.ts';
-import { releaseTest, sample } from '../release.ts';
-import { failingRun } from '../zoo/pins.ts';
+} from '../../../sim/engine/index.ts';
+import { systemName } from '../../../sim/engine/scenario/machines/spec.ts';
+import { decisionsOf } from '../../../sim/engine/search/shrink/decisions.ts';
+import { minimal } from '../../../sim/engine/search/shrink/minimal.ts';
+import { nodes } from '../../../sim/engine/search/shrink/reductions.ts';
+import { toScript } from '../../../sim/engine/search/shrink/script.ts';
+import { makePump } from '../../../sim/sandbox/guards/pump.ts';
+import { loadedNamed, outcomeOf } from '../../determinism/runs.ts';
+import { releaseTest, sample } from '../../release.ts';
+import { failingRun } from '../../zoo/pins.ts';
 
 describe('delta debugging', () => {
   const items = Array.from({ length: 40 }, (_, index) => index);

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import type { Outcome } from '../../sim/index.ts';
-import { combinedAvailability } from '../../sim/search/statistics.ts';
+import type { Outcome } from '../../../sim/engine/index.ts';
+import { combinedAvailability } from '../../../sim/engine/search/statistics.ts';
 
 test('the clients of a sweep are listed in numerical order', () => {
   const clients = ['c2', 'c10', 'c1', 'c11', 'c9'].map((client) => ({ client }));

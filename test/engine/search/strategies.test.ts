@@ -1,7 +1,7 @@
 /** The faults that strategies add to those of the nemesis. */
 import { describe, expect, test } from 'vitest';
-import type { Outcome } from '../../sim/index.ts';
-import { toScript } from '../../sim/search/shrink/script.ts';
+import type { Outcome } from '../../../sim/engine/index.ts';
+import { toScript } from '../../../sim/engine/search/shrink/script.ts';
 import { runOf, type Setup, scenarioOf } from '../run/fixture.ts';
 
 /** @param nemesis its fields */

@@ -1,8 +1,8 @@
 import { expect, onTestFinished, test } from 'vitest';
-import type { Strategy } from '../../sim/run/strategy.ts';
-import { describeUnknownStrategy, parseSeed } from '../../sim/search/seed.ts';
-import { listStrategies, seedsBetween } from '../../sim/search/seeds.ts';
-import { rotations, strategies } from '../../sim/search/strategies/index.ts';
+import type { Strategy } from '../../../sim/engine/run/strategy.ts';
+import { describeUnknownStrategy, parseSeed } from '../../../sim/engine/search/seed.ts';
+import { listStrategies, seedsBetween } from '../../../sim/engine/search/seeds.ts';
+import { rotations, strategies } from '../../../sim/engine/search/strategies/index.ts';
 import { runOf } from '../run/fixture.ts';
 
 /** Adds a strategy to the table for the current test. */

@@ -1,9 +1,9 @@
 import { describe, expect, test } from 'vitest';
-import type { Outcome } from '../../sim/run/outcome.ts';
-import type { AtLeast, Expectation } from '../../sim/scenario/index.ts';
-import { judgeSweep } from '../../sim/search/sweep.ts';
-import type { SweepReason } from '../../sim/search/sweep-result.ts';
-import type { NemesisSpec } from '../../sim/world/spec.ts';
+import type { Outcome } from '../../../sim/engine/run/outcome.ts';
+import type { AtLeast, Expectation } from '../../../sim/engine/scenario/index.ts';
+import { judgeSweep } from '../../../sim/engine/search/sweep.ts';
+import type { SweepReason } from '../../../sim/engine/search/sweep-result.ts';
+import type { NemesisSpec } from '../../../sim/engine/world/spec.ts';
 import { scenarioOf } from '../run/fixture.ts';
 import { broken, outcome } from './outcomes.ts';
 

@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
-import * as shape from '../../protocols/shape.ts';
-import { Faults } from '../../sim/world/faults/faults.ts';
-import type { FaultOf } from '../../sim/world/spec.ts';
-import type { World } from '../../sim/world/world.ts';
+import * as shape from '../../../protocols/building-blocks/shape.ts';
+import { Faults } from '../../../sim/engine/world/faults/faults.ts';
+import type { FaultOf } from '../../../sim/engine/world/spec.ts';
+import type { World } from '../../../sim/engine/world/world.ts';
 import { type LooseHost, ms, recorder, run, serversOf, worldOf } from './fixture.ts';
 
 const startUs = 50 * ms;

@@ -1,6 +1,6 @@
 /** Tracking and undoing changes on disks and in mocks. */
 import { expect, test } from 'vitest';
-import { trackChanges } from '../../sim/world/programs/changes.ts';
+import { trackChanges } from '../../../sim/engine/world/programs/changes.ts';
 import { inSteps, restart } from './tracked.ts';
 
 test('files are restored under a living process and across its restart', () => {

@@ -1,9 +1,9 @@
 import { describe, expect, test } from 'vitest';
-import { Refused } from '../../protocols/host.ts';
-import type { TraceEvent } from '../../sim/world/events.ts';
-import { Faults } from '../../sim/world/faults/faults.ts';
-import { Nemesis } from '../../sim/world/faults/nemesis.ts';
-import type { World } from '../../sim/world/world.ts';
+import { Refused } from '../../../protocols/host.ts';
+import type { TraceEvent } from '../../../sim/engine/world/events.ts';
+import { Faults } from '../../../sim/engine/world/faults/faults.ts';
+import { Nemesis } from '../../../sim/engine/world/faults/nemesis.ts';
+import type { World } from '../../../sim/engine/world/world.ts';
 import { type LooseHost, ms, recorder, run, type Setting, seconds, serversOf, worldOf } from './fixture.ts';
 
 /** A world that uses everything a host offers, with several kinds of faults. */

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { normalQuantile, Sampler } from '../../sim/world/distribution.ts';
-import type { Distribution } from '../../sim/world/spec.ts';
+import { normalQuantile, Sampler } from '../../../sim/engine/world/distribution.ts';
+import type { Distribution } from '../../../sim/engine/world/spec.ts';
 
 /** The 32 bits at the quantile `p`. */
 const at = (p: number): number => Math.min(2 ** 32 - 1, Math.floor(p * 2 ** 32));

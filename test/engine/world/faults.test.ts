@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
-import type { HostId } from '../../protocols/host.ts';
-import { type FaultOptions, Faults, type StartedFault } from '../../sim/world/faults/faults.ts';
-import type { Fault, Targets } from '../../sim/world/spec.ts';
-import type { World } from '../../sim/world/world.ts';
+import type { HostId } from '../../../protocols/host.ts';
+import { type FaultOptions, Faults, type StartedFault } from '../../../sim/engine/world/faults/faults.ts';
+import type { Fault, Targets } from '../../../sim/engine/world/spec.ts';
+import type { World } from '../../../sim/engine/world/world.ts';
 import { idle, type LooseHost, ms, run, serversOf, worldOf } from './fixture.ts';
 
 interface Tick {

@@ -1,11 +1,11 @@
 /** Small worlds for tests: without faults, packet loss or skewed clocks unless a test asks for them. */
-import type { AnyProgram, Host, HostId } from '../../protocols/host.ts';
-import { makePump } from '../../sim/guards/pump.ts';
-import { Choices, type ChoicesOptions } from '../../sim/kernel/choices.ts';
-import { limitsDefault, type Stop } from '../../sim/kernel/loop.ts';
-import type { TraceEvent } from '../../sim/world/events.ts';
-import type { NetworkSpec } from '../../sim/world/spec.ts';
-import { World, type WorldObserver, type WorldSpec } from '../../sim/world/world.ts';
+import type { AnyProgram, Host, HostId } from '../../../protocols/host.ts';
+import { Choices, type ChoicesOptions } from '../../../sim/engine/kernel/choices.ts';
+import { limitsDefault, type Stop } from '../../../sim/engine/kernel/loop.ts';
+import type { TraceEvent } from '../../../sim/engine/world/events.ts';
+import type { NetworkSpec } from '../../../sim/engine/world/spec.ts';
+import { World, type WorldObserver, type WorldSpec } from '../../../sim/engine/world/world.ts';
+import { makePump } from '../../../sim/sandbox/guards/pump.ts';
 
 // biome-ignore lint/suspicious/noExplicitAny: tests also send values of other types.
 export type LooseHost = Host<Record<string, (ask: any) => any>>;

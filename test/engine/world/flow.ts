@@ -1,9 +1,9 @@
 /** Sends numbered messages between three servers, and records when they arrive. */
 import { expect } from 'vitest';
-import type { HostId } from '../../protocols/host.ts';
-import { Faults } from '../../sim/world/faults/faults.ts';
-import type { NetworkSpec } from '../../sim/world/spec.ts';
-import type { World } from '../../sim/world/world.ts';
+import type { HostId } from '../../../protocols/host.ts';
+import { Faults } from '../../../sim/engine/world/faults/faults.ts';
+import type { NetworkSpec } from '../../../sim/engine/world/spec.ts';
+import type { World } from '../../../sim/engine/world/world.ts';
 import { type LooseHost, ms, run, worldOf } from './fixture.ts';
 
 /** The times in microseconds at which each message arrived, by name: `n1>n2 tick 3`. */

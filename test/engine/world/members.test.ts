@@ -1,14 +1,14 @@
 /** Membership changes: what the operator requests, and what is known of the outcome. */
 import { expect, test } from 'vitest';
-import { type Host, Refused, TimedOut } from '../../protocols/host.ts';
-import { makePump } from '../../sim/guards/pump.ts';
-import { Choices } from '../../sim/kernel/choices.ts';
-import { limitsDefault } from '../../sim/kernel/loop.ts';
-import { chooseCore } from '../../sim/world/faults/core.ts';
-import { Faults } from '../../sim/world/faults/faults.ts';
-import { Membership } from '../../sim/world/machines/membership.ts';
-import type { Fault } from '../../sim/world/spec.ts';
-import { World } from '../../sim/world/world.ts';
+import { type Host, Refused, TimedOut } from '../../../protocols/host.ts';
+import { Choices } from '../../../sim/engine/kernel/choices.ts';
+import { limitsDefault } from '../../../sim/engine/kernel/loop.ts';
+import { chooseCore } from '../../../sim/engine/world/faults/core.ts';
+import { Faults } from '../../../sim/engine/world/faults/faults.ts';
+import { Membership } from '../../../sim/engine/world/machines/membership.ts';
+import type { Fault } from '../../../sim/engine/world/spec.ts';
+import { World } from '../../../sim/engine/world/world.ts';
+import { makePump } from '../../../sim/sandbox/guards/pump.ts';
 
 const constant = (valueUs: number) => ({ dist: 'constant', valueUs }) as const;
 

@@ -1,14 +1,14 @@
 import { describe, expect, test } from 'vitest';
-import type { Stage } from '../../sim/run/strategy.ts';
-import { shortForm } from '../../sim/scenario/machines/spec.ts';
-import { AimedFaults } from '../../sim/search/strategies/events/aimed-faults.ts';
-import { EventKinds } from '../../sim/search/strategies/events/event-kinds.ts';
-import { Faults } from '../../sim/world/faults/faults.ts';
-import { Nemesis } from '../../sim/world/faults/nemesis.ts';
-import { FaultScript } from '../../sim/world/faults/script.ts';
-import type { FaultKind, FaultOf, NemesisSpec } from '../../sim/world/spec.ts';
-import type { World } from '../../sim/world/world.ts';
-import { sample } from '../release.ts';
+import type { Stage } from '../../../sim/engine/run/strategy.ts';
+import { shortForm } from '../../../sim/engine/scenario/machines/spec.ts';
+import { AimedFaults } from '../../../sim/engine/search/strategies/events/aimed-faults.ts';
+import { EventKinds } from '../../../sim/engine/search/strategies/events/event-kinds.ts';
+import { Faults } from '../../../sim/engine/world/faults/faults.ts';
+import { Nemesis } from '../../../sim/engine/world/faults/nemesis.ts';
+import { FaultScript } from '../../../sim/engine/world/faults/script.ts';
+import type { FaultKind, FaultOf, NemesisSpec } from '../../../sim/engine/world/spec.ts';
+import type { World } from '../../../sim/engine/world/world.ts';
+import { sample } from '../../release.ts';
 import { type LooseHost, ms, run, seconds, serversOf, worldOf } from './fixture.ts';
 
 const kinds: readonly FaultKind[] = ['partition', 'packet', 'kill', 'pause', 'clock'];

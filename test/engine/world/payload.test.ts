@@ -1,9 +1,9 @@
 /** What skerry makes of the bytes that programs send. */
 import { encode } from '@msgpack/msgpack';
 import { expect, test } from 'vitest';
-import { messageName, messageText } from '../../reports/words/messages.ts';
-import { messageReader } from '../../sim/load/message-reader.ts';
-import { describeData } from '../../sim/world/sockets/bytes.ts';
+import { messageName, messageText } from '../../../reports/words/messages.ts';
+import { describeData } from '../../../sim/engine/world/sockets/bytes.ts';
+import { messageReader } from '../../../sim/sweep/load/message-reader.ts';
 
 const described = (chunks: Uint8Array[]) => describeData(chunks, messageReader);
 const vote = { from: 'n1', type: 'vote', term: 3 };

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { Faults } from '../../sim/world/faults/faults.ts';
-import type { FaultOf } from '../../sim/world/spec.ts';
+import { Faults } from '../../../sim/engine/world/faults/faults.ts';
+import type { FaultOf } from '../../../sim/engine/world/spec.ts';
 import { type LooseHost, ms, run, seconds, worldOf } from './fixture.ts';
 
 const constant = (valueUs: number) => ({ dist: 'constant' as const, valueUs });

@@ -1,9 +1,9 @@
 import { describe, expect, test } from 'vitest';
-import type { HostId } from '../../protocols/host.ts';
-import { chooseCore } from '../../sim/world/faults/core.ts';
-import { Faults } from '../../sim/world/faults/faults.ts';
-import { FaultScript } from '../../sim/world/faults/script.ts';
-import type { TimedFault } from '../../sim/world/spec.ts';
+import type { HostId } from '../../../protocols/host.ts';
+import { chooseCore } from '../../../sim/engine/world/faults/core.ts';
+import { Faults } from '../../../sim/engine/world/faults/faults.ts';
+import { FaultScript } from '../../../sim/engine/world/faults/script.ts';
+import type { TimedFault } from '../../../sim/engine/world/spec.ts';
 import { idle, type LooseHost, ms, run, seconds, serversOf, worldOf } from './fixture.ts';
 
 const pause = { kind: 'pause', targets: ['n2'] } as const;

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { Faults } from '../../sim/world/faults/faults.ts';
-import type { FaultOf } from '../../sim/world/spec.ts';
+import { Faults } from '../../../sim/engine/world/faults/faults.ts';
+import type { FaultOf } from '../../../sim/engine/world/spec.ts';
 import { idle, type LooseHost, ms, run, worldOf } from './fixture.ts';
 
 const constant = (valueUs: number) => ({ dist: 'constant' as const, valueUs });

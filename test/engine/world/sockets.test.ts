@@ -1,11 +1,11 @@
 /** The sockets of a world, without Node. The expected times follow from the defaults of Linux and a latency of 5 ms. */
 import { describe, expect, test } from 'vitest';
-import type { TraceEvent } from '../../sim/world/events.ts';
-import { Faults } from '../../sim/world/faults/faults.ts';
-import type { ProcessHost } from '../../sim/world/programs/process-host.ts';
-import type { Endpoint, Sockets, StreamSocket } from '../../sim/world/sockets/api.ts';
-import type { Fault, NetworkSpec } from '../../sim/world/spec.ts';
-import type { World } from '../../sim/world/world.ts';
+import type { TraceEvent } from '../../../sim/engine/world/events.ts';
+import { Faults } from '../../../sim/engine/world/faults/faults.ts';
+import type { ProcessHost } from '../../../sim/engine/world/programs/process-host.ts';
+import type { Endpoint, Sockets, StreamSocket } from '../../../sim/engine/world/sockets/api.ts';
+import type { Fault, NetworkSpec } from '../../../sim/engine/world/spec.ts';
+import type { World } from '../../../sim/engine/world/world.ts';
 import { type LooseHost, ms, recorder, run, seconds, worldOf } from './fixture.ts';
 
 const server = { address: '10.0.0.1', port: 7 };

@@ -1,7 +1,7 @@
 /** Runs in which a test tracks the changes of the stores. */
 import { expect } from 'vitest';
-import type { World } from '../../sim/world/world.ts';
-import { followed } from '../process/followed.ts';
+import type { World } from '../../../sim/engine/world/world.ts';
+import { followed } from '../../programs/process/followed.ts';
 
 /** Each `yield` lets that many milliseconds pass. */
 type Steps = (world: World) => Generator<number, void>;
@@ -35,7 +35,7 @@ export async function inSteps(
     world.at(500_000, step);
   };
   const { world } = await run({ prepare, record });
-  expect(world.machines.flatMap(({ service, output }) => service?.failure ?? output.stderr)).toEqual([]);
+  expect(world.machines.flatMap(({ database, output }) => database?.failure ?? output.stderr)).toEqual([]);
   if (failure !== undefined) throw failure;
 }
 

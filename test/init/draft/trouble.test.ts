@@ -1,12 +1,12 @@
 /** The one cause for which a service fails as a whole: how it is found, named and repaired. */
 import { expect, onTestFinished, test } from 'vitest';
-import { troubleLines } from '../../reports/words/trouble.ts';
-import { tryWithRepairs } from '../../sim/project/draft/repairs.ts';
-import { holderOf } from '../../sim/project/draft/symptoms.ts';
-import type { StartResult } from '../../sim/project/draft/tried.ts';
-import { keepsData, type RouteFates, troubleOf } from '../../sim/project/draft/trouble.ts';
-import type { ServiceProject } from '../../sim/project/reading/project.ts';
-import { workplace } from '../cli/skerry.ts';
+import { troubleLines } from '../../../reports/words/trouble.ts';
+import { tryWithRepairs } from '../../../sim/init/draft/repairs.ts';
+import { holderOf } from '../../../sim/init/draft/symptoms.ts';
+import type { StartResult } from '../../../sim/init/draft/tried.ts';
+import { keepsData, type RouteFates, troubleOf } from '../../../sim/init/draft/trouble.ts';
+import type { ServiceProject } from '../../../sim/init/reading/project.ts';
+import { workplace } from '../../cli/skerry.ts';
 
 const machines = { app: { run: './api.js' }, db: { service: 'postgres', init: './a.sql' } } as const;
 const failing = { working: 0, rejected: 0, failures: ['500 no', '500 no'] };

@@ -1,15 +1,16 @@
 /** A service that is only a table of functions in the test's own process. The learner can try it without a simulation. */
-import { bodyText, type Outgoing, parsed } from '../../sim/http/messages.ts';
-import { classify } from '../../sim/http/responses/classify.ts';
-import { noKnowledge, type ServiceKnowledge } from '../../sim/learn/knowledge.ts';
-import { Learner } from '../../sim/learn/learner.ts';
-import type { Reaction, ServiceProbe } from '../../sim/learn/requests/reaction.ts';
-import { TrialSession } from '../../sim/learn/requests/session.ts';
-import { writtenSignIn } from '../../sim/learn/scenario/written.ts';
-import { SessionGate } from '../../sim/learn/sign-in/gate.ts';
-import { SignInSearch } from '../../sim/learn/sign-in/sign-in.ts';
-import type { Untyped } from '../../sim/process/node-library.ts';
-import type { ServiceRoute } from '../../sim/routes/route.ts';
+
+import { noKnowledge, type ServiceKnowledge } from '../../../sim/init/learn/knowledge.ts';
+import { Learner } from '../../../sim/init/learn/learner.ts';
+import type { Reaction, ServiceProbe } from '../../../sim/init/learn/requests/reaction.ts';
+import { TrialSession } from '../../../sim/init/learn/requests/session.ts';
+import { writtenSignIn } from '../../../sim/init/learn/scenario/written.ts';
+import { SessionGate } from '../../../sim/init/learn/sign-in/gate.ts';
+import { SignInSearch } from '../../../sim/init/learn/sign-in/sign-in.ts';
+import type { Untyped } from '../../../sim/sandbox/modules/node-internals.ts';
+import { bodyText, type Outgoing, parsed } from '../../../sim/web/http/messages.ts';
+import { classify } from '../../../sim/web/http/responses/classify.ts';
+import type { ServiceRoute } from '../../../sim/web/routes/route.ts';
 
 /** A handler may set the fields of `seen`, such as the tables that it has changed. */
 interface FakeRequest {

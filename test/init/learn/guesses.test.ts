@@ -3,37 +3,37 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { noKnowledge, unobserved } from '../../sim/learn/knowledge.ts';
-import { complaintsIn } from '../../sim/learn/requests/complaints.ts';
-import { RequestFields } from '../../sim/learn/requests/fields.ts';
-import { subjectOf } from '../../sim/learn/requests/names.ts';
-import { hasWorked, obstacleIn, type ServiceProbe } from '../../sim/learn/requests/reaction.ts';
-import { RequestSearch } from '../../sim/learn/requests/search.ts';
-import { addSources, missedSource, sourcesFor } from '../../sim/learn/requests/sources.ts';
-import { type Column, tableCount } from '../../sim/learn/requests/tables.ts';
-import { hintedValues, type ValueClues, valuesFor } from '../../sim/learn/requests/values.ts';
-import { SessionGate, tokensIn } from '../../sim/learn/sign-in/gate.ts';
-import { passwordsInProject, seededAccounts } from '../../sim/learn/sign-in/seeded-accounts.ts';
-import { adminValue, claimsFor, insertion } from '../../sim/learn/sign-in/user-rows.ts';
-import type { Untyped } from '../../sim/process/node-library.ts';
-import { tryWithRepairs } from '../../sim/project/draft/repairs.ts';
-import { holderOf } from '../../sim/project/draft/symptoms.ts';
-import { keepsData } from '../../sim/project/draft/trouble.ts';
-import { guesses, someList } from '../../sim/project/guesses.ts';
-import { exampleVariables } from '../../sim/project/reading/compose.ts';
-import { preparations } from '../../sim/project/reading/databases.ts';
-import { environmentOf, plausibleValue } from '../../sim/project/reading/environment.ts';
+import { tryWithRepairs } from '../../../sim/init/draft/repairs.ts';
+import { holderOf } from '../../../sim/init/draft/symptoms.ts';
+import { keepsData } from '../../../sim/init/draft/trouble.ts';
+import { noKnowledge, unobserved } from '../../../sim/init/learn/knowledge.ts';
+import { complaintsIn } from '../../../sim/init/learn/requests/complaints.ts';
+import { RequestFields } from '../../../sim/init/learn/requests/fields.ts';
+import { subjectOf } from '../../../sim/init/learn/requests/names.ts';
+import { hasWorked, obstacleIn, type ServiceProbe } from '../../../sim/init/learn/requests/reaction.ts';
+import { RequestSearch } from '../../../sim/init/learn/requests/search.ts';
+import { addSources, missedSource, sourcesFor } from '../../../sim/init/learn/requests/sources.ts';
+import { type Column, tableCount } from '../../../sim/init/learn/requests/tables.ts';
+import { hintedValues, type ValueClues, valuesFor } from '../../../sim/init/learn/requests/values.ts';
+import { SessionGate, tokensIn } from '../../../sim/init/learn/sign-in/gate.ts';
+import { passwordsInProject, seededAccounts } from '../../../sim/init/learn/sign-in/seeded-accounts.ts';
+import { adminValue, claimsFor, insertion } from '../../../sim/init/learn/sign-in/user-rows.ts';
+import { exampleVariables } from '../../../sim/init/reading/compose.ts';
+import { preparations } from '../../../sim/init/reading/databases.ts';
+import { environmentOf, plausibleValue } from '../../../sim/init/reading/environment.ts';
 import {
   migrationCommands,
   seedCommand,
   startProgram,
   workerScript,
-} from '../../sim/project/reading/scripts.ts';
-import { serviceFolders } from '../../sim/project/reading/workspaces.ts';
-import { graphql } from '../../sim/routes/graphql.ts';
-import { openApi } from '../../sim/routes/openapi.ts';
-import type { RouteReader } from '../../sim/routes/reader.ts';
-import { type ServiceRoute, titleOf } from '../../sim/routes/route.ts';
+} from '../../../sim/init/reading/scripts.ts';
+import { serviceFolders } from '../../../sim/init/reading/workspaces.ts';
+import type { Untyped } from '../../../sim/sandbox/modules/node-internals.ts';
+import { guesses, someList } from '../../../sim/web/guesses.ts';
+import { graphql } from '../../../sim/web/routes/graphql.ts';
+import { openApi } from '../../../sim/web/routes/openapi.ts';
+import type { RouteReader } from '../../../sim/web/routes/reader.ts';
+import { type ServiceRoute, titleOf } from '../../../sim/web/routes/route.ts';
 import {
   type FakeHandler,
   type FakeHandlers,

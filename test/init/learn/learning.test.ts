@@ -4,12 +4,12 @@ import { readFileSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { parse } from 'yaml';
-import type { ServiceProbe } from '../../sim/learn/requests/reaction.ts';
-import { seededAccounts } from '../../sim/learn/sign-in/seeded-accounts.ts';
-import { skerryIn, workplace } from '../cli/skerry.ts';
-import { hasPackages, inPackages, withoutPackages } from '../packages/installed.ts';
-import { isRelease, releaseTest } from '../release.ts';
-import { hasServers } from '../services/servers.ts';
+import type { ServiceProbe } from '../../../sim/init/learn/requests/reaction.ts';
+import { seededAccounts } from '../../../sim/init/learn/sign-in/seeded-accounts.ts';
+import { skerryIn, workplace } from '../../cli/skerry.ts';
+import { hasPackages, inPackages, withoutPackages } from '../../packages/installed.ts';
+import { hasServers } from '../../programs/databases/servers.ts';
+import { isRelease, releaseTest } from '../../release.ts';
 
 const { folder, write, start } = workplace('built');
 

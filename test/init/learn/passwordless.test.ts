@@ -4,12 +4,12 @@ import { readFileSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { parse } from 'yaml';
-import { hintedValues } from '../../sim/learn/requests/values.ts';
-import { insertion, userTables } from '../../sim/learn/sign-in/user-rows.ts';
-import { workplace } from '../cli/skerry.ts';
-import { hasPackages, inPackages, withoutPackages } from '../packages/installed.ts';
-import { releaseTest } from '../release.ts';
-import { hasServers } from '../services/servers.ts';
+import { hintedValues } from '../../../sim/init/learn/requests/values.ts';
+import { insertion, userTables } from '../../../sim/init/learn/sign-in/user-rows.ts';
+import { workplace } from '../../cli/skerry.ts';
+import { hasPackages, inPackages, withoutPackages } from '../../packages/installed.ts';
+import { hasServers } from '../../programs/databases/servers.ts';
+import { releaseTest } from '../../release.ts';
 
 const { folder, write, start } = workplace('built');
 

@@ -3,16 +3,16 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { beforeEach, expect, test } from 'vitest';
-import type { FullStep } from '../../sim/http/requests/notation.ts';
-import { coverageOf } from '../../sim/learn/coverage.ts';
-import { type LearntRequest, noKnowledge, unobserved } from '../../sim/learn/knowledge.ts';
-import { ScenarioFiles } from '../../sim/learn/scenario/files.ts';
-import { workloadText } from '../../sim/learn/scenario/text.ts';
-import { workloadOf } from '../../sim/learn/scenario/workload.ts';
-import { changedRequests, flowsIn, writtenSignIn } from '../../sim/learn/scenario/written.ts';
-import { readService } from '../../sim/learn/service.ts';
-import { readDraft } from '../../sim/load/drafts.ts';
-import { findScenarios } from '../../sim/load/scenario-files.ts';
+import { coverageOf } from '../../../sim/init/learn/coverage.ts';
+import { type LearntRequest, noKnowledge, unobserved } from '../../../sim/init/learn/knowledge.ts';
+import { ScenarioFiles } from '../../../sim/init/learn/scenario/files.ts';
+import { workloadText } from '../../../sim/init/learn/scenario/text.ts';
+import { workloadOf } from '../../../sim/init/learn/scenario/workload.ts';
+import { changedRequests, flowsIn, writtenSignIn } from '../../../sim/init/learn/scenario/written.ts';
+import { readService } from '../../../sim/init/learn/service.ts';
+import { readDraft } from '../../../sim/sweep/load/drafts.ts';
+import { findScenarios } from '../../../sim/sweep/load/scenario-files.ts';
+import type { FullStep } from '../../../sim/web/http/requests/notation.ts';
 
 beforeEach(() => {
   const [before, folder] = [process.cwd(), mkdtempSync(join(tmpdir(), 'skerry-test-'))];

@@ -1,8 +1,8 @@
 /** What statements read, write and commit, and control over their results. */
 import { describe, expect, test } from 'vitest';
-import { footprintOf, loadParser } from '../../sim/services/postgres/footprint.ts';
-import type { Access } from '../../sim/world/programs/accesses.ts';
-import type { World } from '../../sim/world/world.ts';
+import type { Access } from '../../../sim/engine/world/programs/accesses.ts';
+import type { World } from '../../../sim/engine/world/world.ts';
+import { footprintOf, loadParser } from '../../../sim/programs/databases/postgres/footprint.ts';
 import { followed } from '../process/followed.ts';
 import { hasServers, withoutServers } from './servers.ts';
 

@@ -1,9 +1,9 @@
 /** Tracking and undoing changes in the real servers. */
 import { describe, expect, test } from 'vitest';
-import { collectingReplies } from '../../sim/services/replies.ts';
-import { trackChanges } from '../../sim/world/programs/changes.ts';
-import { releaseTest } from '../release.ts';
-import { inSteps, restart } from '../world/tracked.ts';
+import { trackChanges } from '../../../sim/engine/world/programs/changes.ts';
+import { collectingReplies } from '../../../sim/programs/databases/replies.ts';
+import { inSteps, restart } from '../../engine/world/tracked.ts';
+import { releaseTest } from '../../release.ts';
 import { postgresSteps, redisSteps } from './changes.ts';
 import { hasServers, withoutServers } from './servers.ts';
 
@@ -29,7 +29,7 @@ describe.skipIf(!hasServers)(`changes (${withoutServers})`, () => {
       reader: { service: 'postgres', replicaOf: 'db' },
     };
     return inSteps({ machines }, function* (world) {
-      const db = world.machine('db').service!;
+      const db = world.machine('db').database!;
       db.queryNow('create table t (n int); commit; begin; insert into t values (1)');
       expect(() => trackChanges(world)).toThrow(expect.objectContaining({ code: 'WAIT' }));
       db.queryNow('commit');
@@ -39,7 +39,7 @@ describe.skipIf(!hasServers)(`changes (${withoutServers})`, () => {
       yield 500;
       expect([log.changes().length, log.undo()]).toEqual([1, true]);
       yield 500;
-      expect(world.machine('reader').service!.contents()).toEqual({ t: [{ n: 1 }] });
+      expect(world.machine('reader').database!.contents()).toEqual({ t: [{ n: 1 }] });
       yield* restart(world, 'db', 'wipe');
       expect(log.undo()).toBe(false);
     });
@@ -55,7 +55,7 @@ describe.skipIf(!hasServers)(`changes (${withoutServers})`, () => {
       { machines },
       function* (world) {
         const log = trackChanges(world);
-        world.machine('db').service!.queryNow('create database second');
+        world.machine('db').database!.queryNow('create database second');
         expect(log.undo()).toBe(false);
         log.save();
         yield 1000;

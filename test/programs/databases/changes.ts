@@ -1,8 +1,8 @@
 /** What tracking changes must do on every engine. */
 import { expect } from 'vitest';
-import { trackChanges } from '../../sim/world/programs/changes.ts';
-import type { World } from '../../sim/world/world.ts';
-import { restart } from '../world/tracked.ts';
+import { trackChanges } from '../../../sim/engine/world/programs/changes.ts';
+import type { World } from '../../../sim/engine/world/world.ts';
+import { restart } from '../../engine/world/tracked.ts';
 
 const schema = `
   create table account (id int generated always as identity primary key, name text unique, big numeric, data json,
@@ -22,7 +22,7 @@ const schema = `
   grant all on part to plain`;
 
 export function* postgresSteps(world: World) {
-  const db = world.machine('db').service!;
+  const db = world.machine('db').database!;
   db.queryNow(schema);
   const triggers = () => db.queryNow('select trigger_name from information_schema.triggers');
   const saved = [db.contents(), triggers()];
@@ -95,7 +95,7 @@ export function* postgresSteps(world: World) {
 }
 
 export function* redisSteps(world: World) {
-  const db = world.machine('db').service!;
+  const db = world.machine('db').database!;
   const run = (commands: string) =>
     commands
       .split('; ')

@@ -1,8 +1,8 @@
 /** Statements as traces show them, from the bytes that a real server has exchanged. */
 
 import { describe, expect, test } from 'vitest';
-import type { Statement } from '../../sim/services/dialect.ts';
-import { kinds } from '../../sim/services/kinds.ts';
+import type { Statement } from '../../../sim/programs/databases/dialect.ts';
+import { kinds } from '../../../sim/programs/databases/kinds.ts';
 import { freshService, hasServers, withoutServers } from './servers.ts';
 
 for (const { dialect } of Object.values(kinds)) await dialect.load();

@@ -1,6 +1,6 @@
 /** Statements and commits of Postgres take time. */
 import { describe, expect, test } from 'vitest';
-import { integer, message, protocolVersion } from '../../sim/services/postgres/wire.ts';
+import { integer, message, protocolVersion } from '../../../sim/programs/databases/postgres/wire.ts';
 import { freshService, hasServers, withoutServers } from './servers.ts';
 
 const client = '10.0.0.9';

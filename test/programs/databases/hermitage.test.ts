@@ -3,7 +3,7 @@
  * A step is the number of a transaction, what it does, and what it then sees.
  */
 import { describe, expect, test } from 'vitest';
-import { QueryError } from '../../sim/services/dialect.ts';
+import { QueryError } from '../../../sim/programs/databases/dialect.ts';
 import { freshService, hasServers, withoutServers } from './servers.ts';
 
 type Level = 'read committed' | 'repeatable read' | 'serializable';

@@ -1,7 +1,7 @@
 /** What a recorded run learns about the inside of real servers. */
 import { describe, expect, test } from 'vitest';
-import type { TraceEvent } from '../../sim/index.ts';
-import { hasPackages, inPackages } from '../packages/installed.ts';
+import type { TraceEvent } from '../../../sim/engine/index.ts';
+import { hasPackages, inPackages } from '../../packages/installed.ts';
 import { followed } from '../process/followed.ts';
 import { hasServers, withoutServers } from './servers.ts';
 

@@ -3,7 +3,7 @@ import { chmodSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, onTestFinished, test } from 'vitest';
-import { ServiceLimit } from '../../sim/services/engine.ts';
+import { DatabaseLimit } from '../../../sim/programs/databases/engine.ts';
 import { freshService, hasServers, withoutServers } from './servers.ts';
 
 describe.skipIf(!hasServers)(`a real server (${withoutServers})`, () => {
@@ -28,7 +28,7 @@ describe.skipIf(!hasServers)(`a real server (${withoutServers})`, () => {
     const session = server.connect(spec);
     expect(() => {
       for (const text of statements) server.run(session, { text: text.replace('FOLDER', folder) });
-    }).toThrow(ServiceLimit);
+    }).toThrow(DatabaseLimit);
     expect(readdirSync(folder)).toEqual([]);
   });
 

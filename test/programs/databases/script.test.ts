@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { splitSql } from '../../sim/services/postgres/script.ts';
+import { splitSql } from '../../../sim/programs/databases/postgres/script.ts';
 
 const texts = (script: string) => splitSql(script).map(({ text }) => text);
 

@@ -2,10 +2,10 @@
 
 import { createHash } from 'node:crypto';
 import { describe, expect, test } from 'vitest';
-import { Choices } from '../../sim/kernel/choices.ts';
-import { QueryError } from '../../sim/services/dialect.ts';
-import { censor } from '../../sim/services/redis/engine.ts';
-import { isRelease } from '../release.ts';
+import { Choices } from '../../../sim/engine/kernel/choices.ts';
+import { QueryError } from '../../../sim/programs/databases/dialect.ts';
+import { censor } from '../../../sim/programs/databases/redis/engine.ts';
+import { isRelease } from '../../release.ts';
 import { freshService, hasServers, withoutServers } from './servers.ts';
 
 type Below = (limit: number) => number;

@@ -1,18 +1,18 @@
 /** The installed servers, for tests that skip themselves without them. */
 import { onTestFinished } from 'vitest';
-import type { ServiceSpec } from '../../sim/scenario/machines/spec.ts';
-import { type Image, ServiceError } from '../../sim/services/engine.ts';
-import { kinds } from '../../sim/services/kinds.ts';
-import { Standalone } from '../../sim/services/standalone.ts';
+import type { DatabaseSpec } from '../../../sim/engine/scenario/machines/spec.ts';
+import { DatabaseError, type Image } from '../../../sim/programs/databases/engine.ts';
+import { kinds } from '../../../sim/programs/databases/kinds.ts';
+import { Standalone } from '../../../sim/programs/databases/standalone.ts';
 
-type Name = ServiceSpec['service'];
+type Name = DatabaseSpec['service'];
 
 function isInstalled(name: Name): boolean {
   try {
     kinds[name].installed();
     return true;
   } catch (error) {
-    if (error instanceof ServiceError) return false;
+    if (error instanceof DatabaseError) return false;
     throw error;
   }
 }
@@ -25,9 +25,9 @@ export const withoutServers = 'skipped without Postgres, Redis and a C compiler 
 const images = new Map<Name, Image>();
 
 /** A fresh service outside a world. It is released when the test ends. */
-export function freshService(service: Name, settings: ServiceSpec['settings'] = {}) {
+export function freshService(service: Name, settings: DatabaseSpec['settings'] = {}) {
   const { dialect, installed } = kinds[service];
-  const spec: ServiceSpec = { kind: 'service', service, init: [], settings };
+  const spec: DatabaseSpec = { kind: 'service', service, init: [], settings };
   if (!images.has(service)) images.set(service, installed().emptyImage(spec));
   const instance = installed().instantiate(images.get(service)!, spec);
   let isReleased = false;

@@ -1,9 +1,9 @@
 /** What Postgres and SQLite report about the syntax of a statement. */
 
 import { expect, test } from 'vitest';
-import { syntaxOf } from '../../sim/process/sqlite/footprint.ts';
-import { splitSql } from '../../sim/process/sqlite/sql.ts';
-import { footprintOf, loadParser } from '../../sim/services/postgres/footprint.ts';
+import { footprintOf, loadParser } from '../../../sim/programs/databases/postgres/footprint.ts';
+import { syntaxOf } from '../../../sim/programs/process/sqlite/footprint.ts';
+import { splitSql } from '../../../sim/programs/process/sqlite/sql.ts';
 
 await loadParser();
 

@@ -1,6 +1,6 @@
 /** A step of `.ci/release` that names its servers must really get those, and not the ones that Debian has installed. */
 import { expect, test } from 'vitest';
-import { kinds } from '../../sim/services/kinds.ts';
+import { kinds } from '../../../sim/programs/databases/kinds.ts';
 import { hasServers, withoutServers } from './servers.ts';
 
 const titles = { postgresql: 'Postgres', 'redis-server': 'Redis', 'valkey-server': 'Valkey' };

@@ -1,7 +1,7 @@
 /** Every volatile function of Postgres and of the extensions that come with it repeats, is unsupported, or is excluded with a reason. */
 import { describe, expect, test } from 'vitest';
-import { QueryError } from '../../sim/services/dialect.ts';
-import { ServiceLimit } from '../../sim/services/engine.ts';
+import { QueryError } from '../../../sim/programs/databases/dialect.ts';
+import { DatabaseLimit } from '../../../sim/programs/databases/engine.ts';
 import { freshService, hasServers, withoutServers } from './servers.ts';
 
 /** Functions that reach the real machine, and end the run. */
@@ -149,7 +149,7 @@ function callAll(): Map<string, Result> {
       return { kind: 'returns', text: JSON.stringify(server.run(session, { text })) };
     } catch (error) {
       if (error instanceof QueryError) return { kind: 'fails', text: error.message };
-      if (!(error instanceof ServiceLimit)) throw new Error(text, { cause: error });
+      if (!(error instanceof DatabaseLimit)) throw new Error(text, { cause: error });
       server = start();
       return { kind: 'unsupported', text: error.message };
     } finally {

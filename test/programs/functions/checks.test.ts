@@ -1,7 +1,7 @@
 /** The check `lock-granted` on plain histories. */
 import { expect, test } from 'vitest';
-import type { Operation } from '../../sim/check/index.ts';
-import { grantsLocks } from '../../sim/functions/checks.ts';
+import type { Operation } from '../../../sim/check/index.ts';
+import { grantsLocks } from '../../../sim/programs/functions/checks.ts';
 
 const second = 1_000_000;
 

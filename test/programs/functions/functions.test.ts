@@ -1,8 +1,8 @@
 /** Clients that call the functions of programs, and the search and the reports that such clusters get. */
 import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
-import { stepText } from '../../reports/words/counterexample.ts';
-import { check, type ScenarioValue } from '../../sim/main.ts';
+import { stepText } from '../../../reports/words/counterexample.ts';
+import { check, type ScenarioValue } from '../../../sim/main.ts';
 
 const fixture = (name: string) => fileURLToPath(new URL(`fixtures/${name}.js`, import.meta.url));
 const sweep = (scenario: object, options: Parameters<typeof check>[1] = { seed: '1' }) =>

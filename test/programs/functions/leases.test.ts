@@ -1,11 +1,11 @@
 /** Leases under faults: what the search reaches, what counts as a hindrance, and what the report says. */
 import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
-import type { Result } from '../../reports/result.ts';
-import { stepText } from '../../reports/words/counterexample.ts';
-import { leaseHint, leaseLines } from '../../reports/words/leases.ts';
-import { check, type Finding, type ScenarioValue } from '../../sim/main.ts';
-import { footprintOf, loadCommands } from '../../sim/services/redis/footprint.ts';
+import type { Result } from '../../../reports/result.ts';
+import { stepText } from '../../../reports/words/counterexample.ts';
+import { leaseHint, leaseLines } from '../../../reports/words/leases.ts';
+import { check, type Finding, type ScenarioValue } from '../../../sim/main.ts';
+import { footprintOf, loadCommands } from '../../../sim/programs/databases/redis/footprint.ts';
 
 const fixture = (name: string) => fileURLToPath(new URL(`fixtures/${name}.js`, import.meta.url));
 

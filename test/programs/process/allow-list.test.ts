@@ -2,8 +2,6 @@
 import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { originalOf } from '../../sim/guards/guards.ts';
-import { nodeInternals } from '../../sim/process/node-library.ts';
 import {
   type AllowListEntry,
   globals,
@@ -11,9 +9,11 @@ import {
   languageGlobals,
   modules,
   namesIn,
-} from '../../sim/process/realm/allow-list.ts';
-import { isUnsupportedStub } from '../../sim/process/realm/builtins.ts';
-import { ownNames } from '../../sim/process/realm/start-up.ts';
+} from '../../../sim/programs/process/realm/allow-list.ts';
+import { isUnsupportedStub } from '../../../sim/programs/process/realm/builtins.ts';
+import { ownNames } from '../../../sim/programs/process/realm/start-up.ts';
+import { originalOf } from '../../../sim/sandbox/guards/guards.ts';
+import { nodeInternals } from '../../../sim/sandbox/modules/node-internals.ts';
 import { printedBy, projectOf } from './projects.ts';
 
 /** In another process, because loading some modules changes others. Numbers, strings, symbols and `constants` are left out. */

@@ -4,8 +4,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, describe, expect, test } from 'vitest';
-import { loadScenario } from '../../sim/load/load.ts';
-import { sweep } from '../../sim/runner/sweep.ts';
+import { loadScenario } from '../../../sim/sweep/load/load.ts';
+import { sweep } from '../../../sim/sweep/runner/sweep.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'skerry-children-'));
 afterAll(() => rmSync(folder, { recursive: true }));

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
-import { assertBody } from '../../sim/main.ts';
+import { assertBody } from '../../../sim/main.ts';
 
 const folder = fileURLToPath(new URL('conformance/', import.meta.url));
 const programs = readdirSync(folder, { recursive: true, encoding: 'utf8' })

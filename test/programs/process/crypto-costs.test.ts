@@ -2,7 +2,7 @@
 import { createPublicKey } from 'node:crypto';
 import { join } from 'node:path';
 import { expect, test, vi } from 'vitest';
-import { rememberingRejections } from '../../sim/process/crypto/memo.ts';
+import { rememberingRejections } from '../../../sim/programs/process/crypto/memo.ts';
 import { printedBy, printedByNode, projectOf } from './projects.ts';
 
 test('a secret is tried as a key only once', () => {

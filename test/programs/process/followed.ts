@@ -1,10 +1,10 @@
 /** Runs in which a test takes part in the log of accesses. */
 import { symlinkSync } from 'node:fs';
 import { join } from 'node:path';
-import { runGuarded } from '../../sim/harness/guarded.ts';
-import { loadScenario } from '../../sim/load/load.ts';
-import type { RunHooks } from '../../sim/run/options.ts';
-import type { World } from '../../sim/world/world.ts';
+import type { RunHooks } from '../../../sim/engine/run/options.ts';
+import type { World } from '../../../sim/engine/world/world.ts';
+import { runGuarded } from '../../../sim/sandbox/harness/guarded.ts';
+import { loadScenario } from '../../../sim/sweep/load/load.ts';
 import { projectOf } from './projects.ts';
 
 /** Loads a scenario, and returns a function that runs its first seed. `prepare` is called before the first event. */

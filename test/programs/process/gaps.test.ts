@@ -1,9 +1,10 @@
 /** What a later Node may bring is played by changing the bindings and globals of this one. */
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { knownBindings } from '../../sim/process/gaps.ts';
-import { NodeLibrary, nodeInternals } from '../../sim/process/node-library.ts';
-import { languageGlobals } from '../../sim/process/realm/allow-list.ts';
+import { knownBindings } from '../../../sim/programs/process/gaps.ts';
+import { NodeLibrary } from '../../../sim/programs/process/node-library.ts';
+import { languageGlobals } from '../../../sim/programs/process/realm/allow-list.ts';
+import { nodeInternals } from '../../../sim/sandbox/modules/node-internals.ts';
 import { projectOf, simulated } from './projects.ts';
 
 const outcomeOf = async (main: string) =>

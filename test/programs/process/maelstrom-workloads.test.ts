@@ -4,11 +4,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, expect, test } from 'vitest';
-import { ParsedArgs } from '../../sim/cli/command.ts';
-import { maelstromTest } from '../../sim/cli/maelstrom/maelstrom.ts';
-import { formatScenario, workloadNames } from '../../sim/cli/maelstrom/scenario.ts';
-import { runGuarded } from '../../sim/harness/guarded.ts';
-import { loadScenario } from '../../sim/load/load.ts';
+import { ParsedArgs } from '../../../sim/cli/command.ts';
+import { maelstromTest } from '../../../sim/cli/maelstrom/maelstrom.ts';
+import { formatScenario, workloadNames } from '../../../sim/cli/maelstrom/scenario.ts';
+import { runGuarded } from '../../../sim/sandbox/harness/guarded.ts';
+import { loadScenario } from '../../../sim/sweep/load/load.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'skerry-workloads-'));
 afterAll(() => rmSync(folder, { recursive: true }));

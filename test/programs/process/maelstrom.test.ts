@@ -5,11 +5,11 @@ import { tmpdir } from 'node:os';
 import { join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, describe, expect, test } from 'vitest';
-import type { Outcome } from '../../sim/index.ts';
-import { loadCatalogue } from '../../sim/load/catalogue.ts';
-import { check } from '../../sim/main.ts';
-import { shortForm } from '../../sim/scenario/machines/spec.ts';
-import { isRelease, releaseTest } from '../release.ts';
+import type { Outcome } from '../../../sim/engine/index.ts';
+import { shortForm } from '../../../sim/engine/scenario/machines/spec.ts';
+import { check } from '../../../sim/main.ts';
+import { loadCatalogue } from '../../../sim/sweep/load/catalogue.ts';
+import { isRelease, releaseTest } from '../../release.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'skerry-maelstrom-'));
 afterAll(() => rmSync(folder, { recursive: true }));

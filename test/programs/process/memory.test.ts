@@ -3,10 +3,10 @@ import { join } from 'node:path';
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { expect, test } from 'vitest';
-import { unguarded } from '../../sim/guards/guards.ts';
-import { loadScenario } from '../../sim/load/load.ts';
-import { abortedOutcome } from '../../sim/runner/aborted.ts';
-import { StoredFiles } from '../../sim/world/disk/disk.ts';
+import { StoredFiles } from '../../../sim/engine/world/disk/disk.ts';
+import { unguarded } from '../../../sim/sandbox/guards/guards.ts';
+import { loadScenario } from '../../../sim/sweep/load/load.ts';
+import { abortedOutcome } from '../../../sim/sweep/runner/aborted.ts';
 import { followed } from './followed.ts';
 import { projectOf } from './projects.ts';
 

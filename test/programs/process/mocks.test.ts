@@ -1,8 +1,8 @@
 /** What a machine lacks does no harm until a program fails because of it, and a scenario can supply it. */
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { absenceLines } from '../../reports/words/absences.ts';
-import { checkBody } from '../../sim/testing/body.ts';
+import { absenceLines } from '../../../reports/words/absences.ts';
+import { checkBody } from '../../../sim/testing/body.ts';
 import { projectOf } from './projects.ts';
 
 /** Runs `main.mjs`, and asks it for these paths. */

@@ -2,8 +2,14 @@
 
 import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
-import { assertBody, type BodyOptions, check, type ScenarioValue, type TestWorld } from '../../sim/main.ts';
-import { onceUnlessRelease, releaseTest } from '../release.ts';
+import {
+  assertBody,
+  type BodyOptions,
+  check,
+  type ScenarioValue,
+  type TestWorld,
+} from '../../../sim/main.ts';
+import { onceUnlessRelease, releaseTest } from '../../release.ts';
 
 const program = (name: string) => fileURLToPath(new URL(`fixtures/machines/${name}`, import.meta.url));
 const api = program('api.ts');
@@ -112,7 +118,7 @@ test('a port that is used twice is an error', async () => {
 
 describe('requests of the scenario', () => {
   const notes = (name: string) =>
-    fileURLToPath(new URL(`../../scenarios/programs/${name}.yaml`, import.meta.url));
+    fileURLToPath(new URL(`../../../scenarios/programs/${name}.yaml`, import.meta.url));
 
   releaseTest('find the bug of a service that repeats writes, and none in one that does not', async () => {
     const { seed, violations } = await failureOf(notes('notes-with-retries'));
@@ -134,7 +140,7 @@ describe('requests of the scenario', () => {
 
 releaseTest('copies of a Yjs document converge, unless they do not catch up', async () => {
   const editors = (name: string) =>
-    fileURLToPath(new URL(`../../scenarios/programs/yjs/${name}.yaml`, import.meta.url));
+    fileURLToPath(new URL(`../../../scenarios/programs/yjs/${name}.yaml`, import.meta.url));
   const { seed, violations } = await failureOf(editors('no-catching-up'));
   expect(violations[0]?.check).toBe('convergence');
   expect(

@@ -1,7 +1,7 @@
 /** Small programs, each of which depends on one way in which a real network behaves. */
 import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
-import { check } from '../../sim/main.ts';
+import { check } from '../../../sim/main.ts';
 
 const sweep = (path: string, seeds: number | string[]) =>
   check(fileURLToPath(new URL(`${path}.yaml`, import.meta.url)), {
@@ -53,7 +53,7 @@ describe('a program passes', () => {
   });
 
   test('if it edits a Yjs document while packets are lost', async () => {
-    const result = await sweep('../../scenarios/programs/yjs/convergence', ['7700012+events']);
+    const result = await sweep('../../../scenarios/programs/yjs/convergence', ['7700012+events']);
     expect(result).toMatchObject({ verdict: 'passed', text: '' });
   });
 });

@@ -1,8 +1,8 @@
 /** Where Node allows several orders, the seed picks one. The expected orders are those that real Node shows. */
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { assertBody } from '../../sim/testing/body.ts';
-import { isRelease } from '../release.ts';
+import { assertBody } from '../../../sim/testing/body.ts';
+import { isRelease } from '../../release.ts';
 import { projectOf } from './projects.ts';
 
 /** What a program prints with different seeds. */

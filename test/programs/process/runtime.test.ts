@@ -5,8 +5,8 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { expect, test } from 'vitest';
-import { assertBody, type BodyOptions } from '../../sim/main.ts';
-import { checkBody } from '../../sim/testing/body.ts';
+import { assertBody, type BodyOptions } from '../../../sim/main.ts';
+import { checkBody } from '../../../sim/testing/body.ts';
 import { printedBy, projectOf } from './projects.ts';
 
 const program = (name: string) => fileURLToPath(new URL(`fixtures/runtime/${name}.mjs`, import.meta.url));
@@ -34,7 +34,7 @@ test('random bytes, keys, signatures and paddings follow from the seed', async (
 });
 
 test('the time zone and the locale of the real machine do not show', async () => {
-  const main = new URL('../../dist/main.js', import.meta.url);
+  const main = new URL('../../../dist/main.js', import.meta.url);
   const script = `const { assertBody } = await import('${main}');
     let lines;
     await assertBody('zone', { machines: { m: process.argv[1] }, seeds: 1 }, async (world) => {

@@ -5,11 +5,11 @@ import { readdirSync, readFileSync, symlinkSync } from 'node:fs';
 import { isBuiltin } from 'node:module';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { splitSql } from '../../sim/process/sqlite/sql.ts';
-import { trackChanges } from '../../sim/world/programs/changes.ts';
-import { sweepOf } from '../http/servers/scenarios.ts';
-import { hasPackages, inPackages, withoutPackages } from '../packages/installed.ts';
-import { inSteps, restart } from '../world/tracked.ts';
+import { trackChanges } from '../../../sim/engine/world/programs/changes.ts';
+import { splitSql } from '../../../sim/programs/process/sqlite/sql.ts';
+import { inSteps, restart } from '../../engine/world/tracked.ts';
+import { hasPackages, inPackages, withoutPackages } from '../../packages/installed.ts';
+import { sweepOf } from '../../web/http/servers/scenarios.ts';
 import { printedBy, printedByNode, projectOf, simulated } from './projects.ts';
 
 test('a semicolon in a text, a comment or a trigger ends no statement', () => {

@@ -1,8 +1,8 @@
 /** File operations and outgoing calls belong to their requests, also on other machines. */
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { shortLocationText } from '../../reports/words/locations.ts';
-import type { World } from '../../sim/world/world.ts';
+import { shortLocationText } from '../../../reports/words/locations.ts';
+import type { World } from '../../../sim/engine/world/world.ts';
 import { followed } from './followed.ts';
 
 const files = {

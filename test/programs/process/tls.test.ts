@@ -3,7 +3,7 @@ import { execFile } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { describe, expect, test } from 'vitest';
-import { assertBody, type BodyOptions, type TestWorld } from '../../sim/main.ts';
+import { assertBody, type BodyOptions, type TestWorld } from '../../../sim/main.ts';
 
 const program = (name: string) => fileURLToPath(new URL(`fixtures/machines/${name}`, import.meta.url));
 const handshakes = program('tls/handshakes.mjs');

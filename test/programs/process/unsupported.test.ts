@@ -1,7 +1,7 @@
 /** What skerry cannot simulate is a result of its own, and programs that fail to start explain themselves. */
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { check, type ScenarioValue } from '../../sim/main.ts';
+import { check, type ScenarioValue } from '../../../sim/main.ts';
 import { printedBy, projectOf, simulated } from './projects.ts';
 
 const outcomeOf = (files: Readonly<Record<string, string | object>>) =>

@@ -1,8 +1,8 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { AtomicFile } from '../../protocols/atomic-file.ts';
-import { isDiskError } from '../../protocols/host.ts';
-import { repetitions } from '../release.ts';
+import { AtomicFile } from '../../../protocols/building-blocks/atomic-file.ts';
+import { isDiskError } from '../../../protocols/host.ts';
+import { repetitions } from '../../release.ts';
 import { quiet } from './crash-disk.ts';
 import { FaultyDisk, type PowerLossKind } from './faulty-disk.ts';
 

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { AtomicFile } from '../../protocols/atomic-file.ts';
-import { CorruptFile, checksum } from '../../protocols/checksum.ts';
+import { AtomicFile } from '../../../protocols/building-blocks/atomic-file.ts';
+import { CorruptFile, checksum } from '../../../protocols/building-blocks/checksum.ts';
 import { CrashDisk, quiet } from './crash-disk.ts';
 
 const bytesOf = (text: string) => new TextEncoder().encode(text);

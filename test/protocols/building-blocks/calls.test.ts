@@ -1,7 +1,7 @@
 /** What clients learn from attempts that failed. */
 import { expect, test } from 'vitest';
-import { Attempts } from '../../protocols/calls.ts';
-import { Refused, TimedOut } from '../../protocols/host.ts';
+import { Attempts } from '../../../protocols/building-blocks/calls.ts';
+import { Refused, TimedOut } from '../../../protocols/host.ts';
 
 const attempts = () => new Attempts({ elapsed: () => 0 }, 100);
 

@@ -1,8 +1,8 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { CorruptFile } from '../../protocols/checksum.ts';
-import { CompactedJournal, recordsMaxOf } from '../../protocols/compacted-journal.ts';
-import { isDiskError } from '../../protocols/host.ts';
+import { CorruptFile } from '../../../protocols/building-blocks/checksum.ts';
+import { CompactedJournal, recordsMaxOf } from '../../../protocols/building-blocks/compacted-journal.ts';
+import { isDiskError } from '../../../protocols/host.ts';
 import { CrashDisk, quiet } from './crash-disk.ts';
 import { FaultyDisk } from './faulty-disk.ts';
 

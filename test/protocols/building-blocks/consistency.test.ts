@@ -5,20 +5,20 @@ import {
   consistencyLevels,
   leveledClients,
   versionedClients,
-} from '../../protocols/consistency.ts';
-import { defaultsOf } from '../../protocols/options.ts';
-import type { Protocol } from '../../protocols/protocol.ts';
-import { raft } from '../../protocols/raft/index.ts';
+} from '../../../protocols/building-blocks/consistency.ts';
+import { defaultsOf } from '../../../protocols/options.ts';
+import type { Protocol } from '../../../protocols/protocol.ts';
+import { raft } from '../../../protocols/raft/index.ts';
 import {
   cap,
   type LeaderlessView,
   leaderless,
   multiPrimary,
   primarySecondary,
-} from '../../protocols/replication/main.ts';
-import { catalogue } from '../../scenarios/catalogue.ts';
-import { parseScenario } from '../../sim/index.ts';
-import { simulate } from '../../sim/testing/vitest.ts';
+} from '../../../protocols/replication/main.ts';
+import { catalogue } from '../../../scenarios/catalogue.ts';
+import { parseScenario } from '../../../sim/engine/index.ts';
+import { simulate } from '../../../sim/testing/vitest.ts';
 
 const levels = Object.keys(consistencyLevels) as Consistency[];
 const offered = {

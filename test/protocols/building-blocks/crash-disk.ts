@@ -1,6 +1,6 @@
 /** A disk that may lose any part of what was not synced, in any order: the worst that the contract allows. */
-import type { Disk } from '../../protocols/host.ts';
-import { DiskError } from '../../protocols/host.ts';
+import type { Disk } from '../../../protocols/host.ts';
+import { DiskError } from '../../../protocols/host.ts';
 
 type Change = { readonly offset: number; readonly bytes: Uint8Array } | { readonly length: number };
 

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { DurableValue, writeJson } from '../../protocols/durable-value.ts';
+import { DurableValue, writeJson } from '../../../protocols/building-blocks/durable-value.ts';
 import { CrashDisk } from './crash-disk.ts';
 
 const open = (disk: CrashDisk) => DurableValue.open(disk, 'vote', { term: 0 }, writeJson);

@@ -1,7 +1,7 @@
 /** The simulated disk without a simulation, for property tests. Any operation may fail or be interrupted by a crash. */
-import { type Disk, DiskError } from '../../protocols/host.ts';
-import { StoredFiles } from '../../sim/world/disk/disk.ts';
-import type { SyncOutcome } from '../../sim/world/disk/stored-file.ts';
+import { type Disk, DiskError } from '../../../protocols/host.ts';
+import { StoredFiles } from '../../../sim/engine/world/disk/disk.ts';
+import type { SyncOutcome } from '../../../sim/engine/world/disk/stored-file.ts';
 
 export type PowerLossKind = 'keep' | 'lose-unsynced' | 'lose-all' | 'torn';
 

@@ -1,9 +1,9 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { CorruptFile } from '../../protocols/checksum.ts';
-import { isDiskError } from '../../protocols/host.ts';
-import { Journal } from '../../protocols/journal.ts';
-import { repetitions } from '../release.ts';
+import { CorruptFile } from '../../../protocols/building-blocks/checksum.ts';
+import { Journal } from '../../../protocols/building-blocks/journal.ts';
+import { isDiskError } from '../../../protocols/host.ts';
+import { repetitions } from '../../release.ts';
 import { quiet } from './crash-disk.ts';
 import { FaultyDisk, type PowerLossKind } from './faulty-disk.ts';
 

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { CorruptFile } from '../../protocols/checksum.ts';
-import { Journal, scan } from '../../protocols/journal.ts';
+import { CorruptFile } from '../../../protocols/building-blocks/checksum.ts';
+import { Journal, scan } from '../../../protocols/building-blocks/journal.ts';
 import { CrashDisk, quiet } from './crash-disk.ts';
 
 const bytesOf = (text: string) => new TextEncoder().encode(text);

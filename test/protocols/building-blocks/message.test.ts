@@ -1,7 +1,7 @@
 import { runInNewContext } from 'node:vm';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { copyMessage, MessageFreezer } from '../../protocols/message.ts';
+import { copyMessage, MessageFreezer } from '../../../protocols/building-blocks/message.ts';
 
 function freeze(value: unknown) {
   const freezer = new MessageFreezer();

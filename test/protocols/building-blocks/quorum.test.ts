@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { majority, reachedByMajority } from '../../protocols/quorum.ts';
+import { majority, reachedByMajority } from '../../../protocols/building-blocks/quorum.ts';
 
 test.each([
   [1, 1],

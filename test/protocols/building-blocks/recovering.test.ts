@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import type { Host } from '../../protocols/host.ts';
-import { recovering } from '../../protocols/recovering.ts';
-import { noDuplicates, simulatedLab } from '../contract/simulated.ts';
+import { recovering } from '../../../protocols/building-blocks/recovering.ts';
+import type { Host } from '../../../protocols/host.ts';
+import { noDuplicates, simulatedLab } from '../../contract/simulated.ts';
 
 type CountWire = { next(request: null): number };
 

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { shape } from '../../protocols/host.ts';
+import { shape } from '../../../protocols/host.ts';
 
 const { anything, both, bytes, count, either, flag, integer, list, nothing } = shape;
 const { nullable, number, object, oneOf, optional, record, scalar, text, tuple, variants } = shape;

@@ -3,10 +3,10 @@ import { type GossipView, gossip } from '../../../protocols/gossip/main.ts';
 import { type GossipOptions, gossipOptions } from '../../../protocols/gossip/options.ts';
 import type { AnyProgram, Host } from '../../../protocols/host.ts';
 import { defaultsOf } from '../../../protocols/options.ts';
-import { makePump } from '../../../sim/guards/pump.ts';
-import { Choices } from '../../../sim/kernel/choices.ts';
-import { limitsDefault } from '../../../sim/kernel/loop.ts';
-import { World, type WorldMachine } from '../../../sim/world/world.ts';
+import { Choices } from '../../../sim/engine/kernel/choices.ts';
+import { limitsDefault } from '../../../sim/engine/kernel/loop.ts';
+import { World, type WorldMachine } from '../../../sim/engine/world/world.ts';
+import { makePump } from '../../../sim/sandbox/guards/pump.ts';
 
 const instant = { dist: 'constant', valueUs: 100 } as const;
 const intervalMs = 1000;

@@ -15,7 +15,7 @@ import { Rumours } from '../../../protocols/gossip/rumours.ts';
 import { canDrop, isObsolete } from '../../../protocols/gossip/tombstones.ts';
 import type { AnyProgram, Host } from '../../../protocols/host.ts';
 import { defaultsOf } from '../../../protocols/options.ts';
-import { shortForm } from '../../../sim/scenario/machines/spec.ts';
+import { shortForm } from '../../../sim/engine/scenario/machines/spec.ts';
 import { type LooseHost, until } from '../../contract/lab.ts';
 import { simulatedLab } from '../../contract/simulated.ts';
 import { loadedNamed, outcomeOf } from '../../determinism/runs.ts';

@@ -4,7 +4,7 @@ import type { Entry } from '../../../protocols/gossip/entries.ts';
 import { Replica } from '../../../protocols/gossip/replica.ts';
 import { openStore } from '../../../protocols/gossip/store.ts';
 import type { Disk } from '../../../protocols/host.ts';
-import { CrashDisk, quiet } from '../crash-disk.ts';
+import { CrashDisk, quiet } from '../building-blocks/crash-disk.ts';
 
 const entryOf = (version: number): Entry => ({
   key: `k${version % 3}`,

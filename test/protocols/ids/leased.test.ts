@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { LeaseTable, trustedUntil } from '../../../protocols/ids/lease-table.ts';
-import { shortForm } from '../../../sim/scenario/machines/spec.ts';
+import { shortForm } from '../../../sim/engine/scenario/machines/spec.ts';
 import { loadedNamed, outcomeOf } from '../../determinism/runs.ts';
 import { failingRun } from '../../zoo/pins.ts';
 

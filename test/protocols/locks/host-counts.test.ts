@@ -4,7 +4,7 @@ import type { Host } from '../../../protocols/host.ts';
 import { redlockLock, replicatedLock } from '../../../protocols/locks/main.ts';
 import { defaultsOf } from '../../../protocols/options.ts';
 import { catalogue } from '../../../scenarios/catalogue.ts';
-import { parseScenario } from '../../../sim/scenario/index.ts';
+import { parseScenario } from '../../../sim/engine/scenario/index.ts';
 
 /** The positions of the problems in a scenario with these hosts. */
 const problemsOf = (protocol: string, nodes: string) => {

@@ -1,13 +1,13 @@
 /** Locks as a replicated state machine. */
 import { describe, expect, test } from 'vitest';
+import { type Command, encodeEntry } from '../../../protocols/building-blocks/log/entry.ts';
+import { Log } from '../../../protocols/building-blocks/log/log.ts';
+import { freshness } from '../../../protocols/building-blocks/log/sessions.ts';
+import { ReplicatedState, type StateMachine } from '../../../protocols/building-blocks/log/state.ts';
 import { LockMachine, type LockOperation } from '../../../protocols/locks/raft/machine.ts';
 import { soundRules } from '../../../protocols/locks/rules.ts';
-import { type Command, encodeEntry } from '../../../protocols/log/entry.ts';
-import { Log } from '../../../protocols/log/log.ts';
-import { freshness } from '../../../protocols/log/sessions.ts';
-import { ReplicatedState, type StateMachine } from '../../../protocols/log/state.ts';
 import { ClusterClock, clusterTime, lastTimeMs } from '../../../protocols/raft/cluster-time.ts';
-import { rethrow } from '../log/logs.ts';
+import { rethrow } from '../building-blocks/log/logs.ts';
 
 const acquire = (owner: string): LockOperation => ({
   kind: 'acquire',

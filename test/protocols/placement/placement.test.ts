@@ -5,7 +5,7 @@ import { hashPair, hashText } from '../../../protocols/placement/hash.ts';
 import { rendezvous } from '../../../protocols/placement/rendezvous.ts';
 import { ring } from '../../../protocols/placement/ring.ts';
 import type { Member, PlacementScheme } from '../../../protocols/placement/view.ts';
-import { needlessMove } from '../../../sim/index.ts';
+import { needlessMove } from '../../../sim/engine/index.ts';
 
 const points = 256;
 const kinds: readonly (readonly [string, PlacementScheme])[] = [

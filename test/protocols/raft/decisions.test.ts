@@ -1,13 +1,13 @@
 /** Raft's own decisions, by the sentences of the extended paper (§) and of the thesis. */
 import { describe, expect, test } from 'vitest';
-import { isQuorum, reachedByQuorum } from '../../../protocols/log/configuration.ts';
-import { encodeEntry } from '../../../protocols/log/entry.ts';
-import { backUpTo, conflictAt, keptTo } from '../../../protocols/log/replication.ts';
+import { isQuorum, reachedByQuorum } from '../../../protocols/building-blocks/log/configuration.ts';
+import { encodeEntry } from '../../../protocols/building-blocks/log/entry.ts';
+import { backUpTo, conflictAt, keptTo } from '../../../protocols/building-blocks/log/replication.ts';
 import { decideVote, isUpToDate, type Voter } from '../../../protocols/raft/election.ts';
 import type { VoteRequest } from '../../../protocols/raft/messages.ts';
 import { Progress } from '../../../protocols/raft/progress.ts';
 import { supersedes } from '../../../protocols/raft/rules.ts';
-import { logOf } from '../log/logs.ts';
+import { logOf } from '../building-blocks/log/logs.ts';
 
 describe('elections', () => {
   const voter: Voter = { term: 3, votedFor: null, log: logOf([1, 1, 2]), hasLeader: false };

@@ -1,19 +1,19 @@
 /** Membership changes, by the sentences of the thesis (§4.1, §4.2), as decisions and in a running cluster. */
 import { describe, expect, test } from 'vitest';
-import { learnerClients, memberClients } from '../../../protocols/clients.ts';
-import { CatchUp } from '../../../protocols/log/catch-up.ts';
+import { CatchUp } from '../../../protocols/building-blocks/log/catch-up.ts';
 import {
   changed,
   isQuorum,
   isRemoved,
   mayCampaign,
   mayChange,
-} from '../../../protocols/log/configuration.ts';
-import { type Command, encodeEntry } from '../../../protocols/log/entry.ts';
-import { Log } from '../../../protocols/log/log.ts';
-import type { ReplicatedState } from '../../../protocols/log/state.ts';
+} from '../../../protocols/building-blocks/log/configuration.ts';
+import { type Command, encodeEntry } from '../../../protocols/building-blocks/log/entry.ts';
+import { Log } from '../../../protocols/building-blocks/log/log.ts';
+import type { ReplicatedState } from '../../../protocols/building-blocks/log/state.ts';
+import { learnerClients, memberClients } from '../../../protocols/clients.ts';
 import { type RaftView, raft } from '../../../protocols/raft/index.ts';
-import type { TestWorld } from '../../../sim/index.ts';
+import type { TestWorld } from '../../../sim/engine/index.ts';
 import { simulate } from '../../../sim/testing/vitest.ts';
 
 const three = ['n1', 'n2', 'n3'];

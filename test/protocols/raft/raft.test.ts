@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { isRefused, isTimedOut } from '../../../protocols/host.ts';
 import { type RaftView, raft } from '../../../protocols/raft/index.ts';
-import type { TestWorld } from '../../../sim/index.ts';
+import type { TestWorld } from '../../../sim/engine/index.ts';
 import { assertHolds, check } from '../../../sim/testing/check.ts';
 import type { ScenarioValue } from '../../../sim/testing/input.ts';
 import { simulate } from '../../../sim/testing/vitest.ts';

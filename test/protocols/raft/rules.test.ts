@@ -1,7 +1,7 @@
 /** What each rule prevents: one real server among puppets, first with the rules of the papers, then with one replaced. */
 import { describe, expect, test } from 'vitest';
+import type { Snapshot } from '../../../protocols/building-blocks/log/snapshot.ts';
 import type { Host, HostId } from '../../../protocols/host.ts';
-import type { Snapshot } from '../../../protocols/log/snapshot.ts';
 import { defaultsOf } from '../../../protocols/options.ts';
 import {
   type Entry,
@@ -16,7 +16,7 @@ import {
 import type { AppendReply, AppendRequest, InstallRequest } from '../../../protocols/raft/messages.ts';
 import { type Control, type LooseHost, until } from '../../contract/lab.ts';
 import { noDuplicates, simulatedLab } from '../../contract/simulated.ts';
-import { snapshotAfter } from '../log/logs.ts';
+import { snapshotAfter } from '../building-blocks/log/logs.ts';
 
 /** A server played by the test: it grants all votes, and replies to AppendEntries as the test says. */
 interface Puppet {

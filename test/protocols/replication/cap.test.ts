@@ -10,7 +10,7 @@ import {
   objectsClients,
   siblingsClients,
 } from '../../../protocols/replication/main.ts';
-import type { TestWorld } from '../../../sim/index.ts';
+import type { TestWorld } from '../../../sim/engine/index.ts';
 import { simulate } from '../../../sim/testing/vitest.ts';
 import { until } from '../../contract/lab.ts';
 import { nodeLab } from '../../contract/node.ts';

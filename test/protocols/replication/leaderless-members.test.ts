@@ -10,7 +10,7 @@ import {
 } from '../../../protocols/replication/leaderless/configuration.ts';
 import { handoverQuorum } from '../../../protocols/replication/leaderless/level.ts';
 import { type LeaderlessView, leaderless } from '../../../protocols/replication/main.ts';
-import type { TestWorld } from '../../../sim/index.ts';
+import type { TestWorld } from '../../../sim/engine/index.ts';
 import { simulate } from '../../../sim/testing/vitest.ts';
 import { nodeLab } from '../../contract/node.ts';
 

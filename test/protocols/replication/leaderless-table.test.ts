@@ -4,7 +4,7 @@ import type { Disk } from '../../../protocols/host.ts';
 import type { State } from '../../../protocols/replication/conflicts/resolution.ts';
 import { lastWriteWins } from '../../../protocols/replication/conflicts/stamped.ts';
 import { Table } from '../../../protocols/replication/leaderless/table.ts';
-import { CrashDisk, quiet } from '../crash-disk.ts';
+import { CrashDisk, quiet } from '../building-blocks/crash-disk.ts';
 
 const state = (time: number, value: number | null = time): State =>
   lastWriteWins.written({ time, writer: 'n1.1', count: time }, value, {});

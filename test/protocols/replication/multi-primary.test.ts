@@ -11,7 +11,7 @@ import {
   siblingsClients,
 } from '../../../protocols/replication/main.ts';
 import { partNamed, partText } from '../../../protocols/replication/multi-primary/parts.ts';
-import type { TestWorld } from '../../../sim/index.ts';
+import type { TestWorld } from '../../../sim/engine/index.ts';
 import { simulate } from '../../../sim/testing/vitest.ts';
 import { until } from '../../contract/lab.ts';
 import { nodeLab } from '../../contract/node.ts';

@@ -1,6 +1,6 @@
 /** The decisions of a primary and its secondaries, by the sentences of the papers. */
 import { describe, expect, test } from 'vitest';
-import { tokenAfter } from '../../../protocols/log/token.ts';
+import { tokenAfter } from '../../../protocols/building-blocks/log/token.ts';
 import {
   agreesToFailover,
   failoverTimeoutAfter,
@@ -16,7 +16,7 @@ import type { ReplicateReply } from '../../../protocols/replication/primary-seco
 import { Progress } from '../../../protocols/replication/primary-secondary/progress.ts';
 import { acknowledgedTo, quorumsOf } from '../../../protocols/replication/primary-secondary/quorums.ts';
 import { comparable, covers } from '../../../protocols/replication/primary-secondary/snapshot.ts';
-import { entriesOf, logOf } from '../log/logs.ts';
+import { entriesOf, logOf } from '../building-blocks/log/logs.ts';
 
 describe('how many servers a decision takes', () => {
   const modes = [

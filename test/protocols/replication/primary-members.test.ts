@@ -2,7 +2,7 @@
 import { describe, expect } from 'vitest';
 import { memberClients } from '../../../protocols/clients.ts';
 import { type PrimarySecondaryView, primarySecondary } from '../../../protocols/replication/main.ts';
-import type { TestWorld } from '../../../sim/index.ts';
+import type { TestWorld } from '../../../sim/engine/index.ts';
 import { simulate } from '../../../sim/testing/vitest.ts';
 
 const checks = ['election-safety', 'leader-completeness', 'state-machine-safety', 'linearizable'];

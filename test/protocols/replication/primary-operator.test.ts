@@ -8,7 +8,7 @@ import {
   primaryClients,
   primarySecondary,
 } from '../../../protocols/replication/main.ts';
-import type { TestWorld } from '../../../sim/index.ts';
+import type { TestWorld } from '../../../sim/engine/index.ts';
 import { simulate } from '../../../sim/testing/vitest.ts';
 
 const protocol = primarySecondary;

@@ -1,8 +1,8 @@
 /** How clients find a server: they reach the primary through others, and skip servers that are behind. */
 import { expect, test } from 'vitest';
 import { catalogue } from '../../../scenarios/catalogue.ts';
-import { parseScenario } from '../../../sim/index.ts';
-import { loadFromValue } from '../../../sim/load/load.ts';
+import { parseScenario } from '../../../sim/engine/index.ts';
+import { loadFromValue } from '../../../sim/sweep/load/load.ts';
 import { logged, recorded } from '../../determinism/runs.ts';
 
 const seeds = ['1', '2', '3', '4', '5', '6'];

@@ -1,8 +1,8 @@
 /** What each rule prevents: one real server among puppets, first as it ships, then with one rule replaced. */
 import { describe, expect, test } from 'vitest';
+import type { Entry } from '../../../protocols/building-blocks/log/entry.ts';
+import type { Snapshot } from '../../../protocols/building-blocks/log/snapshot.ts';
 import type { Host, HostId } from '../../../protocols/host.ts';
-import type { Entry } from '../../../protocols/log/entry.ts';
-import type { Snapshot } from '../../../protocols/log/snapshot.ts';
 import { defaultsOf } from '../../../protocols/options.ts';
 import type { PrimarySecondaryView } from '../../../protocols/replication/main.ts';
 import type {
@@ -19,7 +19,7 @@ import { type Rules, soundRules } from '../../../protocols/replication/primary-s
 import { primarySecondaryServer } from '../../../protocols/replication/primary-secondary/server.ts';
 import { type Control, type LooseHost, until } from '../../contract/lab.ts';
 import { noDuplicates, simulatedLab } from '../../contract/simulated.ts';
-import { snapshotAfter } from '../log/logs.ts';
+import { snapshotAfter } from '../building-blocks/log/logs.ts';
 
 /** A server played by the test: it agrees to everything, and replies to entries as the test says. */
 interface Puppet {

@@ -8,10 +8,10 @@ import type { CommitWire, Stage } from '../../../protocols/transactions/commitme
 import { isInCharge } from '../../../protocols/transactions/commitment/three-phase.ts';
 import type { CommitmentView } from '../../../protocols/transactions/commitment/view.ts';
 import { bankClients, tryConfirmCancel } from '../../../protocols/transactions/main.ts';
-import { shortForm } from '../../../sim/scenario/machines/spec.ts';
+import { shortForm } from '../../../sim/engine/scenario/machines/spec.ts';
 import { simulate } from '../../../sim/testing/vitest.ts';
 import { loadedNamed, outcomeOf } from '../../determinism/runs.ts';
-import { type LooseHost, run, seconds, worldOf } from '../../world/fixture.ts';
+import { type LooseHost, run, seconds, worldOf } from '../../engine/world/fixture.ts';
 
 test('BHG §7.5 the first participant that works decides, unless the coordinator does', () => {
   const participants = ['p1', 'p2', 'p3'];

@@ -20,8 +20,8 @@ import { orderChecks } from '../../../scenarios/transactions/order-invariants.ts
 import { reservationChecks } from '../../../scenarios/transactions/reservation-invariants.ts';
 import { sagaChecks } from '../../../scenarios/transactions/saga-invariants.ts';
 import { shopChecks } from '../../../scenarios/transactions/shop-invariants.ts';
-import type { Check } from '../../../sim/index.ts';
-import { type LooseHost, seconds } from '../../world/fixture.ts';
+import type { Check } from '../../../sim/engine/index.ts';
+import { type LooseHost, seconds } from '../../engine/world/fixture.ts';
 import { type Crash, type Ending, endingOf, serversOf, storages, type Transaction } from '../lab.ts';
 
 const isLong = process.env.SKERRY_LONG === '1';

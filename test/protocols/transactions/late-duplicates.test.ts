@@ -6,7 +6,7 @@ import type { AccountsView } from '../../../protocols/transactions/bank/accounts
 import type { ServiceView } from '../../../protocols/transactions/booking/items.ts';
 import type { CommitmentView } from '../../../protocols/transactions/commitment/view.ts';
 import { saga, twoPhaseCommit } from '../../../protocols/transactions/main.ts';
-import { type LooseHost, run, seconds, worldOf } from '../../world/fixture.ts';
+import { type LooseHost, run, seconds, worldOf } from '../../engine/world/fixture.ts';
 
 const within = { timeoutMs: 1000 };
 const logs = { outcomesKept: 2, compactionRecords: 4 };

@@ -7,7 +7,7 @@ import { type OrchestratorView, orchestrator } from '../../../protocols/transact
 import { paperRules } from '../../../protocols/transactions/saga/rules.ts';
 import { type StepsView, service } from '../../../protocols/transactions/saga/service.ts';
 import type { ServiceState } from '../../../protocols/transactions/saga/state.ts';
-import { type LooseHost, ms, run, seconds, worldOf } from '../../world/fixture.ts';
+import { type LooseHost, ms, run, seconds, worldOf } from '../../engine/world/fixture.ts';
 
 const logs = { outcomesKept: 100, compactionRecords: 100 };
 const timeouts = { stepTimeout: 50, attempts: 2, backoff: 0, compensationAttempts: 3, ...logs };

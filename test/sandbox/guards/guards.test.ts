@@ -1,8 +1,11 @@
 import { readFileSync } from 'node:fs';
 import { setTimeout as delay } from 'node:timers/promises';
 import { afterEach, expect, test, vi } from 'vitest';
-import { type HeldGuards, holdGuards } from '../../sim/guards/guards.ts';
-import { NondeterminismError, type NondeterminismReport } from '../../sim/guards/nondeterminism.ts';
+import { type HeldGuards, holdGuards } from '../../../sim/sandbox/guards/guards.ts';
+import {
+  NondeterminismError,
+  type NondeterminismReport,
+} from '../../../sim/sandbox/guards/nondeterminism.ts';
 
 const all: HeldGuards[] = [];
 afterEach(() => {
@@ -64,7 +67,7 @@ test.each(sources)('%s is out of bounds in a slice, and nowhere else', (what, ta
   expect(reports[0]!.what).toBe(what);
   expect(reports[0]!.instead.length).toBeGreaterThan(10);
   expect(reports[0]!.where).toEqual({
-    file: 'test/guards/guards.test.ts',
+    file: 'test/sandbox/guards/guards.test.ts',
     line: expect.any(Number),
     column: expect.any(Number),
   });
@@ -173,7 +176,7 @@ test('each of two overlapping runs gets its own reports', () => {
 test('Node can handle an uncaught error in a slice', async () => {
   const { guards, reports } = held();
   const { queueMicrotask: captured } = globalThis;
-  const { makePump } = await import('../../sim/guards/pump.ts');
+  const { makePump } = await import('../../../sim/sandbox/guards/pump.ts');
   const pump = await makePump({ guards });
   const heard: unknown[] = [];
   await new Promise<void>((resolve) => {

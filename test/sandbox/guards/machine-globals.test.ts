@@ -3,10 +3,10 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
-import { runGuarded } from '../../sim/harness/guarded.ts';
-import { loadScenario } from '../../sim/load/load.ts';
-import { checkBody } from '../../sim/testing/body.ts';
-import { forgetfulPair } from '../testing/forgetful.ts';
+import { runGuarded } from '../../../sim/sandbox/harness/guarded.ts';
+import { loadScenario } from '../../../sim/sweep/load/load.ts';
+import { checkBody } from '../../../sim/testing/body.ts';
+import { forgetfulPair } from '../../testing/forgetful.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'skerry-globals-'));
 afterAll(() => rmSync(folder, { recursive: true }));

@@ -1,11 +1,11 @@
 import { expect, test } from 'vitest';
-import type { Host } from '../../protocols/host.ts';
-import { makePump } from '../../sim/guards/pump.ts';
-import { Choices } from '../../sim/kernel/choices.ts';
-import type { EventQueue } from '../../sim/kernel/event-queue.ts';
-import { Heartbeat } from '../../sim/kernel/heartbeat.ts';
-import { type EventHandler, Loop, limitsDefault, type Pump } from '../../sim/kernel/loop.ts';
-import { World, type WorldSpec } from '../../sim/world/world.ts';
+import type { Host } from '../../../protocols/host.ts';
+import { Choices } from '../../../sim/engine/kernel/choices.ts';
+import type { EventQueue } from '../../../sim/engine/kernel/event-queue.ts';
+import { Heartbeat } from '../../../sim/engine/kernel/heartbeat.ts';
+import { type EventHandler, Loop, limitsDefault, type Pump } from '../../../sim/engine/kernel/loop.ts';
+import { World, type WorldSpec } from '../../../sim/engine/world/world.ts';
+import { makePump } from '../../../sim/sandbox/guards/pump.ts';
 
 const ways = ['drain', 'hop'] as const;
 

@@ -1,6 +1,6 @@
 /** Results that are kept in files. */
 import { expect, test } from 'vitest';
-import { remembered } from '../../sim/modules/cache.ts';
+import { remembered } from '../../../sim/sandbox/modules/cache.ts';
 
 test('a value is computed once for each source', async () => {
   const source = `source of ${process.pid} at ${Date.now()}`;

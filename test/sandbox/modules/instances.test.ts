@@ -3,9 +3,9 @@ import { mkdirSync, mkdtempSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { runGuarded } from '../../sim/harness/guarded.ts';
-import { loadScenario } from '../../sim/load/load.ts';
-import { loadModule } from '../../sim/modules/modules.ts';
+import { runGuarded } from '../../../sim/sandbox/harness/guarded.ts';
+import { loadModule } from '../../../sim/sandbox/modules/modules.ts';
+import { loadScenario } from '../../../sim/sweep/load/load.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'skerry-instances-'));
 const write = (name: string, text: string): string => {

@@ -2,12 +2,12 @@ import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { holdGuards } from '../../sim/guards/guards.ts';
-import { NondeterminismError } from '../../sim/guards/nondeterminism.ts';
-import { ModuleError } from '../../sim/modules/module-error.ts';
-import { type LoadedModule, loadModule } from '../../sim/modules/modules.ts';
-import type { Problem } from '../../sim/scenario/problem.ts';
-import { locationText } from '../../sim/source-location.ts';
+import type { Problem } from '../../../sim/engine/scenario/problem.ts';
+import { locationText } from '../../../sim/engine/source-location.ts';
+import { holdGuards } from '../../../sim/sandbox/guards/guards.ts';
+import { NondeterminismError } from '../../../sim/sandbox/guards/nondeterminism.ts';
+import { ModuleError } from '../../../sim/sandbox/modules/module-error.ts';
+import { type LoadedModule, loadModule } from '../../../sim/sandbox/modules/modules.ts';
 
 let folder: string;
 beforeAll(async () => {
@@ -84,7 +84,7 @@ test('packages are resolved from the importing module, except that skerry is alw
   const { exports, modules } = await loadModule(file);
   expect(exports.default).toMatchObject({ grain: 5, branded: true });
   expect(modules).toContain('main.ts');
-  const { isRefused } = await import('../../protocols/host.ts');
+  const { isRefused } = await import('../../../protocols/host.ts');
   const { Refused } = exports.default as { Refused: new () => Error };
   expect(isRefused(new Refused())).toBe(true);
   const bad = await write('c/bad.ts', "import 'skerry/nowhere';");

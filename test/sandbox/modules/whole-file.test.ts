@@ -10,7 +10,7 @@ import {
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
-import { writeWhole } from '../../sim/modules/whole-file.ts';
+import { writeWhole } from '../../../sim/sandbox/modules/whole-file.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'skerry-whole-'));
 const at = (name: string) => join(folder, name);

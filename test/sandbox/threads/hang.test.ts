@@ -1,6 +1,6 @@
 /** How long a thread counts as having worked. */
 import { expect, test } from 'vitest';
-import { workedMs } from '../../sim/threads/hang.ts';
+import { workedMs } from '../../../sim/sandbox/threads/hang.ts';
 
 const at = (processorMs: number, realMs: number) => ({ place: '', processorMs, realMs });
 

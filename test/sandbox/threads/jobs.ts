@@ -1,11 +1,11 @@
 /** Jobs for the tests of the worker pool. */
 
 import { threadId } from 'node:worker_threads';
-import { expectSlowEvent, makePump } from '../../sim/guards/pump.ts';
-import type { EventQueue } from '../../sim/kernel/event-queue.ts';
-import type { Heartbeat } from '../../sim/kernel/heartbeat.ts';
-import { Loop } from '../../sim/kernel/loop.ts';
-import type { JobContext } from '../../sim/threads/job.ts';
+import type { EventQueue } from '../../../sim/engine/kernel/event-queue.ts';
+import type { Heartbeat } from '../../../sim/engine/kernel/heartbeat.ts';
+import { Loop } from '../../../sim/engine/kernel/loop.ts';
+import { expectSlowEvent, makePump } from '../../../sim/sandbox/guards/pump.ts';
+import type { JobContext } from '../../../sim/sandbox/threads/job.ts';
 import { spend } from './processor-time.ts';
 
 export type Job =

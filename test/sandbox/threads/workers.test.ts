@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { beforeEach, describe, expect, onTestFinished, test, vi } from 'vitest';
-import { type AbortedJob, type Batch, WorkerError, Workers } from '../../sim/threads/workers.ts';
+import { type AbortedJob, type Batch, WorkerError, Workers } from '../../../sim/sandbox/threads/workers.ts';
 import type { Job } from './jobs.ts';
 import { shareProcessorTime } from './processor-time.ts';
 

@@ -4,9 +4,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { parse } from 'yaml';
-import type { BugIdentity, Cause } from '../../sim/check/index.ts';
-import { Baseline, type NamedFinding } from '../../sim/findings/baseline.ts';
-import type { Scenario } from '../../sim/index.ts';
+import type { BugIdentity, Cause } from '../../../sim/check/index.ts';
+import type { Scenario } from '../../../sim/engine/index.ts';
+import { Baseline, type NamedFinding } from '../../../sim/sweep/findings/baseline.ts';
 
 let folder = '';
 beforeEach(() => {

@@ -2,6 +2,7 @@ import { mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import type { Scenario } from '../../../sim/engine/scenario/scenario.ts';
 import {
   type Failure,
   type FailureFileError,
@@ -9,8 +10,7 @@ import {
   hashOf,
   readFailure,
   writeFailure,
-} from '../../sim/findings/failure-file.ts';
-import type { Scenario } from '../../sim/scenario/scenario.ts';
+} from '../../../sim/sweep/findings/failure-file.ts';
 
 let folder: string;
 beforeAll(async () => {

@@ -1,17 +1,17 @@
 /** Which failures of a sweep are examined. */
 import { beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest';
-import { Baseline } from '../../sim/findings/baseline.ts';
-import { firstUntolerated } from '../../sim/findings/identity.ts';
-import { type Examiner, triage } from '../../sim/findings/triage.ts';
-import type { FaultClass, Outcome, Shrunk } from '../../sim/index.ts';
-import { incidentPath } from '../../sim/run/settings/incidents.ts';
-import { Deadline } from '../../sim/runner/deadline.ts';
-import { examinerOf } from '../../sim/runner/examine.ts';
-import { callingThread } from '../../sim/runner/perform.ts';
-import { runScenarios } from '../../sim/runner/scenarios.ts';
-import { sweep } from '../../sim/runner/sweep.ts';
-import type { JobRunner } from '../../sim/runner/worker-pool.ts';
-import { loadInput } from '../../sim/testing/input.ts';
+import type { FaultClass, Outcome, Shrunk } from '../../../sim/engine/index.ts';
+import { incidentPath } from '../../../sim/engine/run/settings/incidents.ts';
+import { Baseline } from '../../../sim/sweep/findings/baseline.ts';
+import { firstUntolerated } from '../../../sim/sweep/findings/identity.ts';
+import { type Examiner, triage } from '../../../sim/sweep/findings/triage.ts';
+import { Deadline } from '../../../sim/sweep/runner/deadline.ts';
+import { examinerOf } from '../../../sim/sweep/runner/examine.ts';
+import { callingThread } from '../../../sim/sweep/runner/perform.ts';
+import { runScenarios } from '../../../sim/sweep/runner/scenarios.ts';
+import { sweep } from '../../../sim/sweep/runner/sweep.ts';
+import type { JobRunner } from '../../../sim/sweep/runner/worker-pool.ts';
+import { loadInput } from '../../../sim/testing/input.ts';
 
 /** Every seed loses the write. */
 const { loaded } = await loadInput(

@@ -2,10 +2,10 @@ import { mkdirSync, mkdtempSync, realpathSync, rmSync, writeFileSync } from 'nod
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
-import { loadScenario } from '../../sim/load/load.ts';
-import { systemName } from '../../sim/scenario/machines/spec.ts';
-import { loadInput } from '../../sim/testing/input.ts';
-import { loadedNamed } from '../determinism/runs.ts';
+import { systemName } from '../../../sim/engine/scenario/machines/spec.ts';
+import { loadScenario } from '../../../sim/sweep/load/load.ts';
+import { loadInput } from '../../../sim/testing/input.ts';
+import { loadedNamed } from '../../determinism/runs.ts';
 
 const root = realpathSync(mkdtempSync(join(tmpdir(), 'skerry-extends-')));
 afterAll(() => rmSync(root, { recursive: true }));

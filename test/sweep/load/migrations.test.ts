@@ -1,15 +1,15 @@
 import { existsSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { loadScenario } from '../../sim/load/load.ts';
-import { chooseMigrations } from '../../sim/project/draft/choose-migrations.ts';
-import type { ServiceProject } from '../../sim/project/reading/project.ts';
-import { upFiles, upPart } from '../../sim/services/sql-migrations.ts';
-import { assertBody } from '../../sim/testing/body.ts';
-import { hasPackages, inPackages } from '../packages/installed.ts';
-import { projectOf } from '../process/projects.ts';
-import { releaseTest } from '../release.ts';
-import { hasServers } from '../services/servers.ts';
+import { chooseMigrations } from '../../../sim/init/draft/choose-migrations.ts';
+import type { ServiceProject } from '../../../sim/init/reading/project.ts';
+import { upFiles, upPart } from '../../../sim/programs/databases/sql-migrations.ts';
+import { loadScenario } from '../../../sim/sweep/load/load.ts';
+import { assertBody } from '../../../sim/testing/body.ts';
+import { hasPackages, inPackages } from '../../packages/installed.ts';
+import { hasServers } from '../../programs/databases/servers.ts';
+import { projectOf } from '../../programs/process/projects.ts';
+import { releaseTest } from '../../release.ts';
 
 test.each([
   ['-- migrate:up transaction:false', '-- migrate:down'],

@@ -2,8 +2,8 @@ import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { detectTerminal } from '../../sim/cli/terminal/features.ts';
-import { findScenarios } from '../../sim/load/scenario-files.ts';
+import { detectTerminal } from '../../../sim/cli/terminal/features.ts';
+import { findScenarios } from '../../../sim/sweep/load/scenario-files.ts';
 
 let folder: string;
 beforeAll(async () => {

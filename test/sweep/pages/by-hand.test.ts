@@ -6,17 +6,17 @@ import {
   readActions,
   type TimedAction,
   writeActions,
-} from '../../reports/page/cluster/actions.ts';
-import { captionOf, type Flight, middleOf, progressOf } from '../../reports/page/cluster/flights.ts';
-import { lookOf } from '../../reports/page/cluster/look.ts';
-import { timeOut } from '../../reports/page/cluster/machine-actions.ts';
-import { Pace } from '../../reports/page/cluster/pace.ts';
-import { Playback } from '../../reports/page/cluster/playback.ts';
-import { PlaygroundBranches } from '../../reports/page/simulator/branches.ts';
-import { catalogue } from '../../scenarios/catalogue.ts';
-import { parseScenario, type Scenario } from '../../sim/index.ts';
-import { sandboxOf } from '../../sim/load/sandbox.ts';
-import { loadedNamed, outcomeOf, recorded } from '../determinism/runs.ts';
+} from '../../../reports/page/cluster/actions.ts';
+import { captionOf, type Flight, middleOf, progressOf } from '../../../reports/page/cluster/flights.ts';
+import { lookOf } from '../../../reports/page/cluster/look.ts';
+import { timeOut } from '../../../reports/page/cluster/machine-actions.ts';
+import { Pace } from '../../../reports/page/cluster/pace.ts';
+import { Playback } from '../../../reports/page/cluster/playback.ts';
+import { PlaygroundBranches } from '../../../reports/page/simulator/branches.ts';
+import { catalogue } from '../../../scenarios/catalogue.ts';
+import { parseScenario, type Scenario } from '../../../sim/engine/index.ts';
+import { sandboxOf } from '../../../sim/sweep/load/sandbox.ts';
+import { loadedNamed, outcomeOf, recorded } from '../../determinism/runs.ts';
 
 const branches = new PlaygroundBranches(catalogue, (scenario, seed) => recorded({ scenario }, seed));
 

@@ -2,13 +2,13 @@
 import { readFileSync } from 'node:fs';
 import type { Page } from 'playwright-core';
 import { describe, expect, test } from 'vitest';
-import { layOut } from '../../reports/page/cluster/layout.ts';
-import { catalogue } from '../../scenarios/catalogue.ts';
-import { parseScenario } from '../../sim/index.ts';
-import { loadLesson } from '../../sim/pages/lessons/lesson-file.ts';
-import { coursePage, lessonPage, playgroundPage } from '../../sim/pages/page.ts';
-import { loadedNamed, outcomeOf, root } from '../determinism/runs.ts';
-import { releaseTest } from '../release.ts';
+import { layOut } from '../../../reports/page/cluster/layout.ts';
+import { catalogue } from '../../../scenarios/catalogue.ts';
+import { parseScenario } from '../../../sim/engine/index.ts';
+import { loadLesson } from '../../../sim/sweep/pages/lessons/lesson-file.ts';
+import { coursePage, lessonPage, playgroundPage } from '../../../sim/sweep/pages/page.ts';
+import { loadedNamed, outcomeOf, root } from '../../determinism/runs.ts';
+import { releaseTest } from '../../release.ts';
 import { accessibilityProblems, browserPath, fingerprintOn, pages } from './browser.ts';
 
 const loaded = await loadedNamed('lessons/04-quorums');

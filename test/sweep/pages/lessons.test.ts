@@ -3,10 +3,10 @@ import { copyFileSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFile
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
-import { type LoadedLesson, loadLesson } from '../../sim/pages/lessons/lesson-file.ts';
-import { rehearse } from '../../sim/pages/lessons/rehearsal.ts';
-import { recorded, root } from '../determinism/runs.ts';
-import { sample } from '../release.ts';
+import { type LoadedLesson, loadLesson } from '../../../sim/sweep/pages/lessons/lesson-file.ts';
+import { rehearse } from '../../../sim/sweep/pages/lessons/rehearsal.ts';
+import { recorded, root } from '../../determinism/runs.ts';
+import { sample } from '../../release.ts';
 
 const folder = `${root}scenarios/lessons`;
 const names = readdirSync(folder).filter((name) => name.endsWith('.md'));

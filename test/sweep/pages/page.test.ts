@@ -5,11 +5,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { afterAll, describe, expect, test } from 'vitest';
-import { diagramOfSteps } from '../../reports/diagram.ts';
-import type { CheckReport, Result } from '../../reports/index.ts';
-import type { PageData, PageRun } from '../../reports/page/data.ts';
-import { makePump } from '../../sim/guards/pump.ts';
-import { runGuarded } from '../../sim/harness/guarded.ts';
+import { diagramOfSteps } from '../../../reports/diagram.ts';
+import type { CheckReport, Result } from '../../../reports/index.ts';
+import type { PageData, PageRun } from '../../../reports/page/data.ts';
 import {
   buildFinding,
   historyOf,
@@ -18,15 +16,17 @@ import {
   linearizable,
   type Outcome,
   simulate,
-} from '../../sim/index.ts';
-import { loadScenario } from '../../sim/load/load.ts';
-import { findingPage, historyPage, playgroundPage, sweepPage } from '../../sim/pages/page.ts';
-import { bundleSimulator, pageText } from '../../sim/pages/page-simulator.ts';
-import { systemName } from '../../sim/scenario/machines/spec.ts';
-import { fixture, scenario as scenarioText } from '../cli/skerry.ts';
-import { loadedNamed } from '../determinism/runs.ts';
-import { releaseTest, sample } from '../release.ts';
-import { failingRun } from '../zoo/pins.ts';
+} from '../../../sim/engine/index.ts';
+import { systemName } from '../../../sim/engine/scenario/machines/spec.ts';
+import { makePump } from '../../../sim/sandbox/guards/pump.ts';
+import { runGuarded } from '../../../sim/sandbox/harness/guarded.ts';
+import { loadScenario } from '../../../sim/sweep/load/load.ts';
+import { findingPage, historyPage, playgroundPage, sweepPage } from '../../../sim/sweep/pages/page.ts';
+import { bundleSimulator, pageText } from '../../../sim/sweep/pages/page-simulator.ts';
+import { fixture, scenario as scenarioText } from '../../cli/skerry.ts';
+import { loadedNamed } from '../../determinism/runs.ts';
+import { releaseTest, sample } from '../../release.ts';
+import { failingRun } from '../../zoo/pins.ts';
 import { accessibilityProblems, browserPath, fingerprintOn, pages } from './browser.ts';
 
 const loaded = await loadedNamed('presets/redlock-pause');

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import type { Loaded } from '../../sim/load/load.ts';
-import { Allocation } from '../../sim/runner/allocation.ts';
-import type { JobResult } from '../../sim/runner/job-data.ts';
+import type { Loaded } from '../../../sim/sweep/load/load.ts';
+import { Allocation } from '../../../sim/sweep/runner/allocation.ts';
+import type { JobResult } from '../../../sim/sweep/runner/job-data.ts';
 
 interface Subject {
   readonly msPerRun: number;

@@ -3,10 +3,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
-import { loadScenario } from '../../sim/load/load.ts';
-import { sweep } from '../../sim/runner/sweep.ts';
+import { loadScenario } from '../../../sim/sweep/load/load.ts';
+import { sweep } from '../../../sim/sweep/runner/sweep.ts';
 
-const module = fileURLToPath(new URL('../cli/fixtures/recovers.ts', import.meta.url));
+const module = fileURLToPath(new URL('../../cli/fixtures/recovers.ts', import.meta.url));
 const lineWith = (text: string): number =>
   readFileSync(module, 'utf8')
     .split('\n')

@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest';
-import { loadFromValue } from '../../sim/load/load.ts';
-import { explore } from '../../sim/runner/explore.ts';
-import { callingThread } from '../../sim/runner/perform.ts';
-import { shortForm } from '../../sim/scenario/machines/spec.ts';
-import { loadedNamed } from '../determinism/runs.ts';
-import { releaseTest } from '../release.ts';
+import { shortForm } from '../../../sim/engine/scenario/machines/spec.ts';
+import { loadFromValue } from '../../../sim/sweep/load/load.ts';
+import { explore } from '../../../sim/sweep/runner/explore.ts';
+import { callingThread } from '../../../sim/sweep/runner/perform.ts';
+import { loadedNamed } from '../../determinism/runs.ts';
+import { releaseTest } from '../../release.ts';
 
 /** A single transfer, in a world where servers may crash. */
 async function small(protocol: string) {

@@ -2,11 +2,11 @@ import { appendFileSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFil
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
-import type { Loaded } from '../../sim/load/load.ts';
-import type { JobResult } from '../../sim/runner/job-data.ts';
-import { Journal } from '../../sim/runner/journal.ts';
-import type { JobRunner } from '../../sim/runner/worker-pool.ts';
-import { loadedNamed } from '../determinism/runs.ts';
+import type { Loaded } from '../../../sim/sweep/load/load.ts';
+import type { JobResult } from '../../../sim/sweep/runner/job-data.ts';
+import { Journal } from '../../../sim/sweep/runner/journal.ts';
+import type { JobRunner } from '../../../sim/sweep/runner/worker-pool.ts';
+import { loadedNamed } from '../../determinism/runs.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'skerry-journal-'));
 afterAll(() => rmSync(folder, { recursive: true }));

@@ -1,11 +1,11 @@
 import { describe, expect, test } from 'vitest';
-import type { JsonReport, Result } from '../../reports/index.ts';
-import { buildFinding, judgeSweep, type Outcome, type SeedRequest } from '../../sim/index.ts';
-import { incidentPath } from '../../sim/run/settings/incidents.ts';
-import { Merger } from '../../sim/runner/merge.ts';
-import { seedsOf } from '../../sim/search/seeds.ts';
-import { essence, loadedNamed, outcomeOf } from '../determinism/runs.ts';
-import { jsonReport } from '../reports/script.ts';
+import type { JsonReport, Result } from '../../../reports/index.ts';
+import { buildFinding, judgeSweep, type Outcome, type SeedRequest } from '../../../sim/engine/index.ts';
+import { incidentPath } from '../../../sim/engine/run/settings/incidents.ts';
+import { seedsOf } from '../../../sim/engine/search/seeds.ts';
+import { Merger } from '../../../sim/sweep/runner/merge.ts';
+import { essence, loadedNamed, outcomeOf } from '../../determinism/runs.ts';
+import { jsonReport } from '../../reports/script.ts';
 
 const { name, file, catalogue, ...loaded } = await loadedNamed('faults/kill-lose-unsynced');
 const scenario = { ...loaded.scenario, expect: { verdict: 'passed' } as const, seeds: ['17'] };

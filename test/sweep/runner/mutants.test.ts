@@ -2,9 +2,9 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, afterEach, expect, test } from 'vitest';
-import { loadModule } from '../../sim/modules/modules.ts';
-import { activeMutant } from '../../sim/runner/job-data.ts';
-import { plantMutants } from '../../sim/runner/mutation/mutants.ts';
+import { loadModule } from '../../../sim/sandbox/modules/modules.ts';
+import { activeMutant } from '../../../sim/sweep/runner/job-data.ts';
+import { plantMutants } from '../../../sim/sweep/runner/mutation/mutants.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'skerry-mutants-'));
 afterEach(() => void Reflect.deleteProperty(globalThis, activeMutant));

@@ -2,10 +2,10 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { starterProtocol, starterScenario } from '../../sim/cli/init/starter.ts';
-import { loadScenario } from '../../sim/load/load.ts';
-import { mutateModule } from '../../sim/runner/mutation/mutate.ts';
-import { failingSeed } from '../zoo/pins.ts';
+import { starterProtocol, starterScenario } from '../../../sim/cli/init/starter.ts';
+import { loadScenario } from '../../../sim/sweep/load/load.ts';
+import { mutateModule } from '../../../sim/sweep/runner/mutation/mutate.ts';
+import { failingSeed } from '../../zoo/pins.ts';
 
 test('the starter scenario catches a lost write, and reports what never ran', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'skerry-mutation-'));

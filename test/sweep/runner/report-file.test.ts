@@ -2,11 +2,11 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
-import { type Result, reporters } from '../../reports/index.ts';
-import { buildFinding, judgeSweep } from '../../sim/index.ts';
-import { writeWhole } from '../../sim/modules/whole-file.ts';
-import { readReport } from '../../sim/runner/report-file.ts';
-import { loadedNamed, recorded } from '../determinism/runs.ts';
+import { type Result, reporters } from '../../../reports/index.ts';
+import { buildFinding, judgeSweep } from '../../../sim/engine/index.ts';
+import { writeWhole } from '../../../sim/sandbox/modules/whole-file.ts';
+import { readReport } from '../../../sim/sweep/runner/report-file.ts';
+import { loadedNamed, recorded } from '../../determinism/runs.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'skerry-report-'));
 afterAll(() => rmSync(folder, { recursive: true }));

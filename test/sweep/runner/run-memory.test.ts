@@ -2,20 +2,20 @@
 
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { runGuarded } from '../../sim/harness/guarded.ts';
-import { loadCatalogue } from '../../sim/load/catalogue.ts';
-import type { Loaded } from '../../sim/load/load.ts';
-import type { ScenarioValue } from '../../sim/main.ts';
-import { runFully } from '../../sim/runner/one-run.ts';
-import { callingThread } from '../../sim/runner/perform.ts';
-import { withReplies } from '../../sim/runner/recorded-services.ts';
-import { sweep } from '../../sim/runner/sweep.ts';
-import { withWorkerPool } from '../../sim/runner/worker-pool.ts';
-import { asShrunk, scriptFor } from '../../sim/search/shrink/shrink.ts';
-import { loadInput } from '../../sim/testing/input.ts';
-import { projectOf } from '../process/projects.ts';
-import { releaseTest } from '../release.ts';
-import { hasServers, withoutServers } from '../services/servers.ts';
+import { asShrunk, scriptFor } from '../../../sim/engine/search/shrink/shrink.ts';
+import type { ScenarioValue } from '../../../sim/main.ts';
+import { runGuarded } from '../../../sim/sandbox/harness/guarded.ts';
+import { loadCatalogue } from '../../../sim/sweep/load/catalogue.ts';
+import type { Loaded } from '../../../sim/sweep/load/load.ts';
+import { runFully } from '../../../sim/sweep/runner/one-run.ts';
+import { callingThread } from '../../../sim/sweep/runner/perform.ts';
+import { withReplies } from '../../../sim/sweep/runner/recorded-replies.ts';
+import { sweep } from '../../../sim/sweep/runner/sweep.ts';
+import { withWorkerPool } from '../../../sim/sweep/runner/worker-pool.ts';
+import { loadInput } from '../../../sim/testing/input.ts';
+import { hasServers, withoutServers } from '../../programs/databases/servers.ts';
+import { projectOf } from '../../programs/process/projects.ts';
+import { releaseTest } from '../../release.ts';
 
 const losesUpdates = `
   import { once } from 'node:events';

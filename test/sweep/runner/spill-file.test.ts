@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import type { Outcome } from '../../sim/index.ts';
-import { SpillFile } from '../../sim/runner/spill-file.ts';
-import { loadedNamed, outcomeOf } from '../determinism/runs.ts';
+import type { Outcome } from '../../../sim/engine/index.ts';
+import { SpillFile } from '../../../sim/sweep/runner/spill-file.ts';
+import { loadedNamed, outcomeOf } from '../../determinism/runs.ts';
 
 test('outcomes remain what they were, however many there are', async () => {
   const { scenario } = await loadedNamed('demo/unsynced');

@@ -1,12 +1,12 @@
 /** Sweeps in workers, and the ways to end them early. */
 
 import { afterAll, expect, test } from 'vitest';
-import { shrinkFailure } from '../../sim/runner/shrink.ts';
-import { type SweepOptions, sweep } from '../../sim/runner/sweep.ts';
-import { WorkerPool } from '../../sim/runner/worker-pool.ts';
-import { loadedNamed, shortened } from '../determinism/runs.ts';
-import { releaseTest } from '../release.ts';
-import { failingSeed } from '../zoo/pins.ts';
+import { shrinkFailure } from '../../../sim/sweep/runner/shrink.ts';
+import { type SweepOptions, sweep } from '../../../sim/sweep/runner/sweep.ts';
+import { WorkerPool } from '../../../sim/sweep/runner/worker-pool.ts';
+import { loadedNamed, shortened } from '../../determinism/runs.ts';
+import { releaseTest } from '../../release.ts';
+import { failingSeed } from '../../zoo/pins.ts';
 
 /** Starting workers takes longer than these runs. */
 const pool = new WorkerPool();

@@ -1,6 +1,6 @@
 /** The bodies of requests. */
 import { expect, test } from 'vitest';
-import { encodeBody } from '../../sim/http/client/body.ts';
+import { encodeBody } from '../../../sim/web/http/client/body.ts';
 
 test('a form always gives the same bytes, which Node reads as the same form', async () => {
   const form = new FormData();

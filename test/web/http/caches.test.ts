@@ -2,14 +2,14 @@
 
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { adviceFor } from '../../reports/terminal/advice.ts';
-import { coveredLines } from '../../reports/words/covered.ts';
-import { writeScenario } from '../../sim/index.ts';
-import { check, type ScenarioValue } from '../../sim/main.ts';
-import { withPremiseOf } from '../../sim/races/premise.ts';
-import { loadInput } from '../../sim/testing/input.ts';
-import { projectOf } from '../process/projects.ts';
-import { isRelease, releaseTest, sample } from '../release.ts';
+import { adviceFor } from '../../../reports/terminal/advice.ts';
+import { coveredLines } from '../../../reports/words/covered.ts';
+import { writeScenario } from '../../../sim/engine/index.ts';
+import { check, type ScenarioValue } from '../../../sim/main.ts';
+import { loadInput } from '../../../sim/testing/input.ts';
+import { withPremiseOf } from '../../../sim/web/races/premise.ts';
+import { projectOf } from '../../programs/process/projects.ts';
+import { isRelease, releaseTest, sample } from '../../release.ts';
 
 /** `read` and `write` are the bodies of two handlers. In all code, `bug` says whether to have the defect. */
 interface Service {

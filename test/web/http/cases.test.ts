@@ -2,9 +2,9 @@
 
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { type CheckOptions, check, type ScenarioValue } from '../../sim/main.ts';
-import { projectOf } from '../process/projects.ts';
-import { onceUnlessRelease, releaseTest, sample } from '../release.ts';
+import { type CheckOptions, check, type ScenarioValue } from '../../../sim/main.ts';
+import { projectOf } from '../../programs/process/projects.ts';
+import { onceUnlessRelease, releaseTest, sample } from '../../release.ts';
 
 /** A scenario with one program, whose handler gets the text of each request as `body`, and returns the JSON of the response. */
 function serving(handler: string, workload: object, others: object = {}): ScenarioValue {

@@ -1,7 +1,7 @@
 /** What responses mean. */
 import { expect, test } from 'vitest';
-import { isWorking } from '../../sim/check/index.ts';
-import { classify } from '../../sim/http/responses/classify.ts';
+import { isWorking } from '../../../sim/check/index.ts';
+import { classify } from '../../../sim/web/http/responses/classify.ts';
 
 const rest = { method: 'POST', url: 'http://api/', headers: {} };
 const graphQl = { ...rest, body: '{"query":"mutation { book }"}' };

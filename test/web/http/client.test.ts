@@ -1,10 +1,10 @@
 /** The HTTP connections of the clients of scenarios and tests. */
 import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
-import { assertBody } from '../../sim/main.ts';
+import { assertBody } from '../../../sim/main.ts';
 
 const machines = {
-  api: fileURLToPath(new URL('../process/fixtures/machines/raw-http.cjs', import.meta.url)),
+  api: fileURLToPath(new URL('../../programs/process/fixtures/machines/raw-http.cjs', import.meta.url)),
 };
 
 test('a client understands how responses end, and keeps its connection while it can', () =>

@@ -1,7 +1,7 @@
 /** Clients of a cluster with an HTTP interface. */
 import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
-import { check, type ScenarioValue } from '../../sim/main.ts';
+import { check, type ScenarioValue } from '../../../sim/main.ts';
 
 const run = fileURLToPath(new URL('fixtures/leader.js', import.meta.url));
 const url = 'http://n:8080/{key}';

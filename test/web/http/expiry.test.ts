@@ -1,6 +1,6 @@
 /** When clients log in again, without a service. */
 import { expect, test } from 'vitest';
-import { type Credentials, Expiry } from '../../sim/http/workload/expiry.ts';
+import { type Credentials, Expiry } from '../../../sim/web/http/workload/expiry.ts';
 
 /** A client whose sessions are numbered from 0. */
 function client(haveExpired: Credentials['haveExpired'] = () => undefined) {

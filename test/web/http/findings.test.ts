@@ -1,8 +1,8 @@
 /** How races on state in memory are told apart, ranked and kept. */
 import { expect, test } from 'vitest';
-import { check, type ScenarioValue } from '../../sim/main.ts';
-import { projectOf } from '../process/projects.ts';
-import { releaseTest } from '../release.ts';
+import { check, type ScenarioValue } from '../../../sim/main.ts';
+import { projectOf } from '../../programs/process/projects.ts';
+import { releaseTest } from '../../release.ts';
 
 const program = `
   const sleep = require('node:timers/promises').setTimeout;

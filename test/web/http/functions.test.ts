@@ -3,13 +3,13 @@
 import { join } from 'node:path';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { type Outgoing, parsed, type Received } from '../../sim/http/messages.ts';
-import { fill } from '../../sim/http/requests/fill.ts';
-import { Memory } from '../../sim/http/workload/memory.ts';
-import { References } from '../../sim/http/workload/references.ts';
-import { check, type ScenarioValue, type WorkloadContext } from '../../sim/main.ts';
-import { projectOf } from '../process/projects.ts';
-import { repetitions } from '../release.ts';
+import { check, type ScenarioValue, type WorkloadContext } from '../../../sim/main.ts';
+import { type Outgoing, parsed, type Received } from '../../../sim/web/http/messages.ts';
+import { fill } from '../../../sim/web/http/requests/fill.ts';
+import { Memory } from '../../../sim/web/http/workload/memory.ts';
+import { References } from '../../../sim/web/http/workload/references.ts';
+import { projectOf } from '../../programs/process/projects.ts';
+import { repetitions } from '../../release.ts';
 
 const encode = (text: string) => new TextEncoder().encode(text);
 

@@ -1,9 +1,9 @@
 /** Requests from the end of the safety phase, with a recovery phase that is too short to judge them. */
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { runGuarded } from '../../sim/harness/guarded.ts';
-import { loadInput } from '../../sim/testing/input.ts';
-import { projectOf } from '../process/projects.ts';
+import { runGuarded } from '../../../sim/sandbox/harness/guarded.ts';
+import { loadInput } from '../../../sim/testing/input.ts';
+import { projectOf } from '../../programs/process/projects.ts';
 
 /** A program sends itself one request after 2.9 s, which gets this handler. Clients are always answered. */
 async function outcomeOf(handler: string) {

@@ -1,7 +1,7 @@
 /** Clients log in again when their session has expired. */
 import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
-import { violationsOf } from '../first-violation.ts';
+import { violationsOf } from '../../first-violation.ts';
 import { sweepOf } from './servers/scenarios.ts';
 
 const fixture = (name: string) => fileURLToPath(new URL(`fixtures/${name}`, import.meta.url));

@@ -1,9 +1,9 @@
 /** Clients of a scenario that judge the answers of an ordinary service. */
 import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
-import { check, type ScenarioValue } from '../../sim/main.ts';
+import { check, type ScenarioValue } from '../../../sim/main.ts';
 
-const posts = fileURLToPath(new URL('../process/fixtures/machines/posts.cjs', import.meta.url));
+const posts = fileURLToPath(new URL('../../programs/process/fixtures/machines/posts.cjs', import.meta.url));
 const all = 'http://posts:8080/posts';
 
 const verdicts = async (model: string, requests: Record<string, string>) => {

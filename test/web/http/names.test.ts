@@ -1,7 +1,7 @@
 /** What skerry guesses from the words of a URL. */
 import { expect, test } from 'vitest';
-import { guesses } from '../../sim/project/guesses.ts';
-import { withoutIds } from '../../sim/world/programs/path-ids.ts';
+import { withoutIds } from '../../../sim/engine/world/programs/path-ids.ts';
+import { guesses } from '../../../sim/web/guesses.ts';
 
 test.each([
   '/logout',

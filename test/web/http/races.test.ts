@@ -2,9 +2,9 @@
 
 import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
-import { check, type ScenarioValue } from '../../sim/main.ts';
-import { projectOf } from '../process/projects.ts';
-import { isRelease, onceUnlessRelease, releaseTest, sample } from '../release.ts';
+import { check, type ScenarioValue } from '../../../sim/main.ts';
+import { projectOf } from '../../programs/process/projects.ts';
+import { isRelease, onceUnlessRelease, releaseTest, sample } from '../../release.ts';
 
 const run = fileURLToPath(new URL('fixtures/designs.js', import.meta.url));
 

@@ -1,16 +1,16 @@
 /** How requests are written, filled in and searched. */
 
 import { describe, expect, test } from 'vitest';
-import { catalogue } from '../../scenarios/catalogue.ts';
-import { CookieJar } from '../../sim/http/client/cookies.ts';
-import type { Received } from '../../sim/http/messages.ts';
-import { fill } from '../../sim/http/requests/fill.ts';
-import type { RequestSettings, WrittenFlow } from '../../sim/http/requests/notation.ts';
-import { planRequests } from '../../sim/http/requests/plan.ts';
-import { find } from '../../sim/http/responses/captures.ts';
-import { Memory } from '../../sim/http/workload/memory.ts';
-import { workloadIssues } from '../../sim/scenario/notation/workload-model.ts';
-import type { WorkloadSpec } from '../../sim/scenario/scenario.ts';
+import { catalogue } from '../../../scenarios/catalogue.ts';
+import { workloadIssues } from '../../../sim/engine/scenario/notation/workload-model.ts';
+import type { WorkloadSpec } from '../../../sim/engine/scenario/scenario.ts';
+import { CookieJar } from '../../../sim/web/http/client/cookies.ts';
+import type { Received } from '../../../sim/web/http/messages.ts';
+import { fill } from '../../../sim/web/http/requests/fill.ts';
+import type { RequestSettings, WrittenFlow } from '../../../sim/web/http/requests/notation.ts';
+import { planRequests } from '../../../sim/web/http/requests/plan.ts';
+import { find } from '../../../sim/web/http/responses/captures.ts';
+import { Memory } from '../../../sim/web/http/workload/memory.ts';
 
 describe('variables', () => {
   const sent = (request: string | WrittenFlow) => {

@@ -3,10 +3,10 @@
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
-import { buildCounterexample, type SerialEvidence } from '../../sim/index.ts';
-import { check, type ScenarioError, type ScenarioValue } from '../../sim/main.ts';
-import { projectOf } from '../process/projects.ts';
-import { onceUnlessRelease, releaseTest, repetitions, sample } from '../release.ts';
+import { buildCounterexample, type SerialEvidence } from '../../../sim/engine/index.ts';
+import { check, type ScenarioError, type ScenarioValue } from '../../../sim/main.ts';
+import { projectOf } from '../../programs/process/projects.ts';
+import { onceUnlessRelease, releaseTest, repetitions, sample } from '../../release.ts';
 
 const path = (name: string) => fileURLToPath(new URL(name, import.meta.url));
 const [shop, visitor] = ['shop', 'visitor'].map((name) => path(`fixtures/${name}.yaml`)) as [string, string];
@@ -26,7 +26,7 @@ async function found(scenario: ScenarioValue, shrink = false) {
 }
 
 describe.each(sample(['lost-update', 'double-charge', 'webhook-order']))('%s', (name) => {
-  const scenario = (twin: string) => ({ extends: path(`../../scenarios/programs/${name}/${twin}.yaml`) });
+  const scenario = (twin: string) => ({ extends: path(`../../../scenarios/programs/${name}/${twin}.yaml`) });
 
   test('is found with the default checks', async () => {
     expect((await found(scenario('bug'))).rows).not.toEqual([]);
@@ -97,7 +97,7 @@ describe('a service with logins, sequences that skip, tokens and reads of two st
 
   test('loses acknowledged writes in a crash if it keeps them in memory', async () => {
     const scenario = {
-      machines: { posts: path('../process/fixtures/machines/posts.cjs') },
+      machines: { posts: path('../../programs/process/fixtures/machines/posts.cjs') },
       workload: {
         model: 'self',
         target: 'http://posts:8080',

@@ -1,8 +1,8 @@
 /** How an error of `setup` or `login` is reported. */
 import { expect, test } from 'vitest';
-import { prepare } from '../../sim/http/workload/functions.ts';
-import type { Memory } from '../../sim/http/workload/memory.ts';
-import type { User } from '../../sim/http/workload/user.ts';
+import { prepare } from '../../../sim/web/http/workload/functions.ts';
+import type { Memory } from '../../../sim/web/http/workload/memory.ts';
+import type { User } from '../../../sim/web/http/workload/user.ts';
 
 test.each([
   ['Error: no\n    at setup (file:///app/load.ts:7:3)\n    at /app/other.ts:1:1', ' at load.ts:7'],

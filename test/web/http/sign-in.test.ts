@@ -1,10 +1,10 @@
 /** Clients sign in without a password: with the steps `sql` and `sign`, and through a mock of an OpenID Connect provider. */
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { issuerBehind } from '../../sim/http/servers/openid.ts';
-import { hasPackages, inPackages, withoutPackages } from '../packages/installed.ts';
-import { projectOf } from '../process/projects.ts';
-import { hasServers } from '../services/servers.ts';
+import { issuerBehind } from '../../../sim/web/http/servers/openid.ts';
+import { hasPackages, inPackages, withoutPackages } from '../../packages/installed.ts';
+import { hasServers } from '../../programs/databases/servers.ts';
+import { projectOf } from '../../programs/process/projects.ts';
 import { problemOf, sweepOf } from './servers/scenarios.ts';
 
 /** It crashes unless the token is valid and names the client. Tokens last three seconds. */

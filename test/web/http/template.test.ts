@@ -1,7 +1,13 @@
 /** The one syntax of templates. */
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { escapeTemplate, fillJson, fillText, templateProblem, variablesIn } from '../../sim/http/template.ts';
+import {
+  escapeTemplate,
+  fillJson,
+  fillText,
+  templateProblem,
+  variablesIn,
+} from '../../../sim/web/http/template.ts';
 
 const values = { a: 1, body: { items: ['x'] } };
 

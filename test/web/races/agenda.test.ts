@@ -1,16 +1,16 @@
 /** Which requests meet, with which schedules, and in which seeds. */
 import { describe, expect, test } from 'vitest';
-import { planRequests } from '../../sim/http/requests/plan.ts';
-import { serialSupportOf } from '../../sim/http/workload/serial-support.ts';
-import type { Outcome, Scenario } from '../../sim/index.ts';
-import { type Round, roundsOf, scriptOf } from '../../sim/races/experiment.ts';
-import { type MoveSequence, Moves, valuesOf } from '../../sim/races/moves.ts';
-import { meetingsOf, walksOf } from '../../sim/races/pairs.ts';
-import type { Profiler } from '../../sim/races/profiles.ts';
-import { disturbances, overtakings } from '../../sim/races/schedules.ts';
-import type { Interruption } from '../../sim/scenario/interruption.ts';
-import { batchesOf, type SeedPlan } from '../../sim/search/batches.ts';
-import { writtenBy } from '../../sim/world/programs/footprints.ts';
+import type { Outcome, Scenario } from '../../../sim/engine/index.ts';
+import type { Interruption } from '../../../sim/engine/scenario/interruption.ts';
+import { batchesOf, type SeedPlan } from '../../../sim/engine/search/batches.ts';
+import { writtenBy } from '../../../sim/engine/world/programs/footprints.ts';
+import { planRequests } from '../../../sim/web/http/requests/plan.ts';
+import { serialSupportOf } from '../../../sim/web/http/workload/serial-support.ts';
+import { type Round, roundsOf, scriptOf } from '../../../sim/web/races/experiment.ts';
+import { type MoveSequence, Moves, valuesOf } from '../../../sim/web/races/moves.ts';
+import { meetingsOf, walksOf } from '../../../sim/web/races/pairs.ts';
+import type { Profiler } from '../../../sim/web/races/profiles.ts';
+import { disturbances, overtakings } from '../../../sim/web/races/schedules.ts';
 import { call, footprintOf } from './observations.ts';
 
 const workload = { clients: 3, keys: 2 } as Scenario['workload'];

@@ -1,7 +1,7 @@
 /** Which differences between the answers of two replicas are findings. */
 import { expect, test } from 'vitest';
-import { judgeAgreement, withStaleLast } from '../../sim/races/agreement.ts';
-import type { Call } from '../../sim/races/experiment.ts';
+import { judgeAgreement, withStaleLast } from '../../../sim/web/races/agreement.ts';
+import type { Call } from '../../../sim/web/races/experiment.ts';
 import { call, row, seen } from './observations.ts';
 
 /** A status stands for an answer without a body. */

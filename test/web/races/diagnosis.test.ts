@@ -1,7 +1,7 @@
 /** What is blamed for wrong data. */
 import { expect, test } from 'vitest';
-import { diagnose } from '../../sim/races/diagnosis.ts';
-import type { Observed } from '../../sim/races/experiment.ts';
+import { diagnose } from '../../../sim/web/races/diagnosis.ts';
+import type { Observed } from '../../../sim/web/races/experiment.ts';
 import { access, call, footprintOf, seen } from './observations.ts';
 
 const entries = new Map(Object.entries({ api1: 'api', api2: 'api', s3: 's3' }));

@@ -1,12 +1,13 @@
 /** Observations as plain data, written in a few words each. */
-import { classify } from '../../sim/http/responses/classify.ts';
-import { Comparison, type SerialSampler } from '../../sim/races/comparison.ts';
-import type { Call, Observed } from '../../sim/races/experiment.ts';
-import type { Fit } from '../../sim/races/judge.ts';
-import { Routine } from '../../sim/races/routine.ts';
-import type { TestedSystem } from '../../sim/races/system.ts';
-import type { Access } from '../../sim/world/programs/accesses.ts';
-import type { Change } from '../../sim/world/programs/changes.ts';
+
+import type { Access } from '../../../sim/engine/world/programs/accesses.ts';
+import type { Change } from '../../../sim/engine/world/programs/changes.ts';
+import { classify } from '../../../sim/web/http/responses/classify.ts';
+import { Comparison, type SerialSampler } from '../../../sim/web/races/comparison.ts';
+import type { Call, Observed } from '../../../sim/web/races/experiment.ts';
+import type { Fit } from '../../../sim/web/races/judge.ts';
+import { Routine } from '../../../sim/web/races/routine.ts';
+import type { TestedSystem } from '../../../sim/web/races/system.ts';
 
 /** `r db/seat` reads, `w db/seat` writes and commits, `t db/seat` writes in a transaction, and `c` commits that. */
 export function access(text: string, atUs = 0, more: Partial<Access> = {}): Access {

@@ -1,11 +1,11 @@
 /** When a regression test that passes shows that its bug is fixed. */
 import { expect, test } from 'vitest';
-import type { Outcome, Scenario } from '../../sim/index.ts';
-import type { Call } from '../../sim/races/experiment.ts';
-import { areKeptApart } from '../../sim/races/premise.ts';
-import type { OneAtATime } from '../../sim/run/outcome.ts';
-import type { PremiseStep } from '../../sim/scenario/premise.ts';
-import { unproven } from '../../sim/search/unproven.ts';
+import type { Outcome, Scenario } from '../../../sim/engine/index.ts';
+import type { OneAtATime } from '../../../sim/engine/run/outcome.ts';
+import type { PremiseStep } from '../../../sim/engine/scenario/premise.ts';
+import { unproven } from '../../../sim/engine/search/unproven.ts';
+import type { Call } from '../../../sim/web/races/experiment.ts';
+import { areKeptApart } from '../../../sim/web/races/premise.ts';
 
 type Step = Omit<PremiseStep, 'request'> & {
   readonly addsAgain?: string[];

@@ -1,8 +1,8 @@
 /** Which schedules become suspects, with a lab that only hands out data. */
 import { expect, test } from 'vitest';
-import type { InTurn } from '../../sim/races/bench.ts';
-import { Routine } from '../../sim/races/routine.ts';
-import { type SearchContext, tryItem } from '../../sim/races/search.ts';
+import type { InTurn } from '../../../sim/web/races/bench.ts';
+import { Routine } from '../../../sim/web/races/routine.ts';
+import { type SearchContext, tryItem } from '../../../sim/web/races/search.ts';
 import { call, footprintOf, row, seen } from './observations.ts';
 
 const round = ['c1', 'c2'].map((client) => ({ client, f: 'add' }));

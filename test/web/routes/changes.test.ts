@@ -1,8 +1,8 @@
 /** Which requests an edit affects, on a trace that is written into the code itself. */
 import { describe, expect, test } from 'vitest';
-import { affectedBy, type Span, type TracedFunction } from '../../sim/routes/changes/affected.ts';
-import { editsIn } from '../../sim/routes/changes/git.ts';
-import { changedEntries } from '../../sim/runner/limit.ts';
+import { changedEntries } from '../../../sim/sweep/runner/limit.ts';
+import { affectedBy, type Span, type TracedFunction } from '../../../sim/web/routes/changes/affected.ts';
+import { editsIn } from '../../../sim/web/routes/changes/git.ts';
 
 /**
  * `«a,b:…»` is a function that these requests have run, where `-` is the start. `‹…›` is a branch that they have skipped, and

@@ -1,12 +1,12 @@
 /** How a sweep is measured against the routes that its programs have. */
 import { describe, expect, test } from 'vitest';
-import { adviceFor } from '../../reports/terminal/advice.ts';
-import { routeLines, routeSummaries } from '../../reports/words/routes.ts';
-import { includesRouteOf } from '../../sim/cli/run/baseline.ts';
-import type { Scenario, Sweep } from '../../sim/index.ts';
-import { unexecutedIn } from '../../sim/pages/unexecuted.ts';
-import { testedRoutes, withRoutes } from '../../sim/routes/table.ts';
-import type { ServedRoute } from '../../sim/search/tested-routes.ts';
+import { adviceFor } from '../../../reports/terminal/advice.ts';
+import { routeLines, routeSummaries } from '../../../reports/words/routes.ts';
+import { includesRouteOf } from '../../../sim/cli/run/baseline.ts';
+import type { Scenario, Sweep } from '../../../sim/engine/index.ts';
+import type { ServedRoute } from '../../../sim/engine/search/tested-routes.ts';
+import { unexecutedIn } from '../../../sim/sweep/pages/unexecuted.ts';
+import { testedRoutes, withRoutes } from '../../../sim/web/routes/table.ts';
 
 const routeOf = (title: string): ServedRoute => {
   const [, method = '', path = '', operation, sameAs] = /^(\S+) (\S+)(?: \((\w+)\))?(?: = (.*))?$/.exec(

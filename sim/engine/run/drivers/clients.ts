@@ -1,6 +1,6 @@
 /** The clients of a run, as all drivers that use the scenario's workload need them. */
 
-import type { AnyProgram, Host, HostId } from '../../../protocols/host.ts';
+import type { AnyProgram, Host, HostId } from '../../../../protocols/host.ts';
 import type { Reader, SetUpFailure, WorkloadContext } from '../../scenario/catalogue/content.ts';
 import { isCluster } from '../../scenario/cluster.ts';
 import { clientIds, hostsOf, keyNames } from '../../scenario/hosts.ts';

@@ -1,5 +1,5 @@
 /** The driver that has clients perform given operations, each at its time or after the previous one of its client has ended. */
-import type { Host } from '../../../protocols/host.ts';
+import type { Host } from '../../../../protocols/host.ts';
 import type { ScriptedOperation } from '../../scenario/index.ts';
 import type { Gate } from '../../scenario/interruption.ts';
 import { alarm } from '../../world/machines/host.ts';

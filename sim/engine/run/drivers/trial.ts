@@ -1,5 +1,5 @@
 /** The driver of the trial before a sweep. */
-import type { Host } from '../../../protocols/host.ts';
+import type { Host } from '../../../../protocols/host.ts';
 import type { Scenario } from '../../scenario/scenario.ts';
 import type { ProgramInspector } from '../../world/programs/inspector.ts';
 import type { Driver } from '../driver.ts';

@@ -1,5 +1,5 @@
 /** The driver that lets each client run the program of the scenario's workload. */
-import type { AnyProgram, Host } from '../../../protocols/host.ts';
+import type { AnyProgram, Host } from '../../../../protocols/host.ts';
 import type { ActiveDriver, Driver } from '../driver.ts';
 import { Clients } from './clients.ts';
 import { ReadBack } from './read-back.ts';

@@ -1,5 +1,5 @@
 /** The violations that programs report themselves: through `skerry/assert`, or by throwing. */
-import type { Cause, Violation } from '../../check/index.ts';
+import type { Cause, Violation } from '../../../check/index.ts';
 import type { Pump } from '../../kernel/loop.ts';
 import { parseStack } from '../../source-location.ts';
 import type { World } from '../../world/world.ts';

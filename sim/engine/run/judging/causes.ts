@@ -1,5 +1,5 @@
 /** Gives each violation of a run its cause, so that a sweep can tell its bugs apart without repeating any run. */
-import { type Cause, type FaultClass, faultClasses, type Violation } from '../../check/index.ts';
+import { type Cause, type FaultClass, faultClasses, type Violation } from '../../../check/index.ts';
 import type { Fault } from '../../world/spec.ts';
 import type { Run } from '../build.ts';
 import type { Outcome } from '../outcome.ts';

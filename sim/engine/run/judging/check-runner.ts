@@ -1,6 +1,6 @@
 /** Applies the checks of a scenario: invariants after every turn of a machine, all others to the finished run. */
 
-import type { OptionValues } from '../../../protocols/options.ts';
+import type { OptionValues } from '../../../../protocols/options.ts';
 import {
   type FinalInvariant,
   failed,
@@ -11,7 +11,7 @@ import {
   passed,
   type Verdict,
   type Violation,
-} from '../../check/index.ts';
+} from '../../../check/index.ts';
 import { type Catalogue, entryOf } from '../../scenario/catalogue/catalogue.ts';
 import type { Check, FinishedRun } from '../../scenario/catalogue/content.ts';
 import type { Scenario } from '../../scenario/index.ts';

@@ -1,5 +1,5 @@
 /** Finds out which requests a program was serving when it crashed. */
-import { type Crash, routeText, type Violation } from '../../check/index.ts';
+import { type Crash, routeText, type Violation } from '../../../check/index.ts';
 import { isCluster } from '../../scenario/cluster.ts';
 import type { Scenario } from '../../scenario/index.ts';
 import type { Faults } from '../../world/faults/faults.ts';

@@ -1,6 +1,6 @@
-/** Evaluates the `invariants` of a scenario: queries and functions about the data of its services. */
+/** Evaluates the `invariants` of a scenario: queries and functions about the data of its databases. */
 
-import type { Violation } from '../../check/index.ts';
+import type { Violation } from '../../../check/index.ts';
 import type { Catalogue } from '../../scenario/catalogue/catalogue.ts';
 import type { Data, DataInvariant } from '../../scenario/catalogue/content.ts';
 import { entryNamedBy } from '../../scenario/hosts.ts';
@@ -79,11 +79,11 @@ export class DataInvariants {
     if (this.#all.length === 0 || machine.incarnation?.alive !== true) return undefined;
     const hasSqliteChanged = this.#sqliteVersion !== this.#world.programs.sqlite.version;
     this.#sqliteVersion = this.#world.programs.sqlite.version;
-    if (!hasSqliteChanged && !(machine.service?.isAvailable ?? this.#recordsCalls(machine.id)))
+    if (!hasSqliteChanged && !(machine.database?.isAvailable ?? this.#recordsCalls(machine.id)))
       return undefined;
     for (const watched of this.#all) {
       const { when, sql } = watched.spec;
-      const name = this.#serviceOf(watched.spec);
+      const name = this.#databaseOf(watched.spec);
       const mayDiffer =
         sql === undefined || (this.#meansSqlite(name) ? hasSqliteChanged : name === machine.id);
       if (when !== 'always' || !mayDiffer) continue;
@@ -181,15 +181,15 @@ export class DataInvariants {
     };
     return {
       query: <Result>(name: string, text: string, parameters?: readonly unknown[]) => {
-        const service = world.machines.find(({ id }) => id === name)?.service;
-        if (service === undefined && !this.#meansSqlite(name))
+        const server = world.machines.find(({ id }) => id === name)?.database;
+        if (server === undefined && !this.#meansSqlite(name))
           return refuse(`there is no service "${name}"`, true);
         const { sqlite } = world.programs;
-        const asked = service ? [name] : sqlite.all.flatMap((database) => [...database.hosts]);
+        const asked = server ? [name] : sqlite.all.flatMap((database) => [...database.hosts]);
         for (const host of asked) hosts.add(host);
         queries.add(text);
         try {
-          if (service !== undefined) return service.queryNow(text, parameters) as Result;
+          if (server !== undefined) return server.queryNow(text, parameters) as Result;
           const meant = asked.filter((id) => [anyProgram, id, world.machine(id).entry].includes(name));
           return sqlite.queryNow(name === anyProgram ? undefined : name, meant, text, parameters) as Result;
         } catch (error) {
@@ -210,7 +210,7 @@ export class DataInvariants {
     const { sql, run = '' } = spec;
     if (sql === undefined) return this.#catalogue.invariants!.get(run)!();
     return ({ query }) => {
-      const rows = query(this.#serviceOf(spec), sql);
+      const rows = query(this.#databaseOf(spec), sql);
       const values = rows.flatMap((row) => Object.values(row));
       const columns = Object.keys(rows[0] ?? {});
       if (
@@ -223,7 +223,7 @@ export class DataInvariants {
     };
   }
 
-  #serviceOf({ service }: InvariantSpec): string {
+  #databaseOf({ service }: InvariantSpec): string {
     return service ?? postgresPrimaries(this.#scenario.machines)[0] ?? anyProgram;
   }
 

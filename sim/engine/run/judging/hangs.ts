@@ -1,12 +1,12 @@
 /** Finds out what the hanging requests at the end of a run are waiting for, and who holds it. */
-import { groupBy } from '../../check/collections.ts';
+import { groupBy } from '../../../check/collections.ts';
 import {
   type HangEvidence,
   type Holder,
   type LeakEvidence,
   routeText,
   type Violation,
-} from '../../check/index.ts';
+} from '../../../check/index.ts';
 import type { StatementFacts } from '../../world/events.ts';
 import type { AccessOrigin, Dialled, ServedConnection, Task } from '../../world/programs/accesses.ts';
 import type { Run } from '../build.ts';
@@ -92,8 +92,8 @@ export function waitInMemory(run: Run): Violation | undefined {
   const [first] = open;
   const isWaiting = ({ task }: AccessOrigin) => open.has(task);
   const isOnWire = ({ lastWrite }: Dialled) => lastWrite?.isAnswered === false && isWaiting(lastWrite.origin);
-  const isBusy = run.world.machines.some(({ service }) =>
-    service?.connections().some((connection) => connection.isBusy && isWaiting(connection)),
+  const isBusy = run.world.machines.some(({ database }) =>
+    database?.connections().some((connection) => connection.isBusy && isWaiting(connection)),
   );
   if (first === undefined || isBusy || dialled.some(isOnWire) || [...queued.values()].some(isWaiting))
     return undefined;
@@ -120,8 +120,8 @@ function secondConnectionIn(run: Run): Wait | undefined {
   const { queued, taskAnsweredUs } = world.programs.accesses;
   const isRequest = ({ task }: AccessOrigin) => task.operation !== undefined && !taskAnsweredUs.has(task);
   const waiters = new Map([...queued.values()].filter(isRequest).map((origin) => [origin.task, origin]));
-  for (const { id: peer, service } of waiters.size === 0 ? [] : world.machines) {
-    const borrowed = (service?.connections() ?? []).filter(({ isBorrowed }) => isBorrowed);
+  for (const { id: peer, database } of waiters.size === 0 ? [] : world.machines) {
+    const borrowed = (database?.connections() ?? []).filter(({ isBorrowed }) => isBorrowed);
     for (const [host, held] of groupBy(borrowed, ({ client }) => client)) {
       const stuck = held.filter(({ task, isBusy }) => waiters.has(task) && !isBusy);
       const others = held.filter((connection) => !stuck.includes(connection));
@@ -244,8 +244,8 @@ function waitsIn(run: Run, asksServers: boolean): Wait[] {
   const deadlock = secondConnectionIn(run);
   if (deadlock !== undefined && world.nowUs - deadlock.sinceUs >= overdueUs) return [deadlock];
   const { dialled, open, queued } = world.programs.accesses;
-  const served = world.machines.flatMap(({ id, service }) =>
-    (service?.connections() ?? []).map((connection) => ({ peer: id, connection })),
+  const served = world.machines.flatMap(({ id, database }) =>
+    (database?.connections() ?? []).map((connection) => ({ peer: id, connection })),
   );
   const isOpen = (task: Task) => open.get(task)?.socket?.isBroken === false;
   const onWire = ({ host, socket, lastWrite }: Dialled): Wait[] => {

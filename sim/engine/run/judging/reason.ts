@@ -1,5 +1,5 @@
 /** Why a verdict is inconclusive, as data. `reports/words/reasons.ts` turns it into sentences. */
-import type { Budget } from '../../check/verdict.ts';
+import type { Budget } from '../../../check/verdict.ts';
 import type { SetUpFailure } from '../../scenario/catalogue/content.ts';
 import type { Path } from '../../scenario/problem.ts';
 import type { SourceLocation } from '../../source-location.ts';
@@ -54,5 +54,5 @@ export type RunReason =
   | { readonly type: 'idle-fault'; readonly fault: IdleFault };
 
 /** Whether a real server has ended the run. Further seeds would most likely end in the same way. */
-export const hasLostService = (reasons: readonly RunReason[]): boolean =>
+export const hasLostDatabase = (reasons: readonly RunReason[]): boolean =>
   reasons.some(({ type }) => type === 'service');

@@ -1,5 +1,5 @@
 /** Names the requests that a crash or a hang is about. */
-import { type History, type InvolvedRequest, type Route, routeText } from '../../check/index.ts';
+import { type History, type InvolvedRequest, type Route, routeText } from '../../../check/index.ts';
 import { guessRoute, type Task } from '../../world/programs/accesses.ts';
 import type { World } from '../../world/world.ts';
 import type { ActiveDriver } from '../driver.ts';

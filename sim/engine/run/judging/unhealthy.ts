@@ -1,5 +1,5 @@
 /** Finds the programs whose own output may explain a run. */
-import type { Violation } from '../../check/index.ts';
+import type { Violation } from '../../../check/index.ts';
 import type { Machine } from '../../world/machines/machine.ts';
 import type { Run } from '../build.ts';
 import type { Outcome, UnhealthyProgram } from '../outcome.ts';
@@ -78,6 +78,6 @@ export function unhealthyIn(run: Run): Pick<Outcome, 'unhealthy'> {
   return unhealthy.length === 0 ? {} : { unhealthy };
 }
 
-/** Whether a machine runs an ordinary program, rather than a protocol, a service or a mock. */
+/** Whether a machine runs an ordinary program, rather than a protocol, a database or a mock. */
 export const runsProgram = ({ entry }: Machine, { scenario }: Pick<Run, 'scenario'>): boolean =>
   scenario.machines[entry]?.kind === 'program';

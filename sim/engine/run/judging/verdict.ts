@@ -1,6 +1,6 @@
 /** Decides whether a run has passed. */
 
-import type { Violation } from '../../check/index.ts';
+import type { Violation } from '../../../check/index.ts';
 import type { Stop } from '../../kernel/loop.ts';
 import { soleProtocol } from '../../scenario/machines/spec.ts';
 import { finishedRun, type Run } from '../build.ts';
@@ -33,9 +33,9 @@ export function judge(run: Run, stop: Stop, { unsupported, nondeterminismSource 
     const { host, what } = nondeterminismSource;
     return { ...passedUnless([{ type: 'nondeterminism', host, what }]), nondeterminismSource };
   }
-  for (const { id, service } of world.machines) {
-    if (service?.failure !== undefined)
-      return passedUnless([{ type: 'service', host: id, text: service.failure }]);
+  for (const { id, database } of world.machines) {
+    if (database?.failure !== undefined)
+      return passedUnless([{ type: 'service', host: id, text: database.failure }]);
   }
   const lacking = lacksVariable(run);
   if (lacking !== undefined) return passedUnless([lacking]);

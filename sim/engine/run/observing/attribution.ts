@@ -1,6 +1,6 @@
 /** Adds to each statement of a trace its request, and the line that sent it. Skipping shared helpers requires seeing the whole run. */
-import { groupBy } from '../../check/collections.ts';
-import type { History } from '../../check/index.ts';
+import { groupBy } from '../../../check/collections.ts';
+import type { History } from '../../../check/index.ts';
 import { locationText, type SourceLocation } from '../../source-location.ts';
 import type { TraceEvent, TraceEventOf } from '../../world/events.ts';
 import type { CallingLine } from '../../world/programs/accesses.ts';

@@ -4,7 +4,7 @@ import {
   type FaultTimeline,
   type History,
   measureAvailability,
-} from '../../check/index.ts';
+} from '../../../check/index.ts';
 import { factsOf, type StartedFault } from '../../world/faults/faults.ts';
 import type { FaultKind } from '../../world/spec.ts';
 import type { RunAvailability } from '../outcome.ts';

@@ -1,6 +1,6 @@
 /** What a run has shown to work. A sweep passes only if its runs together have shown enough. */
 
-import { groupBy } from '../../check/collections.ts';
+import { groupBy } from '../../../check/collections.ts';
 import {
   answerOf,
   type History,
@@ -8,7 +8,7 @@ import {
   isServerFailure,
   type Model,
   type Operation,
-} from '../../check/index.ts';
+} from '../../../check/index.ts';
 import type { FinishedRun } from '../../scenario/catalogue/content.ts';
 import { isComparedSerially } from '../../scenario/serial.ts';
 import { finishedRun, type Run } from '../build.ts';

@@ -2,8 +2,14 @@
  * Records what hinders the holders of locks. It measures what has happened to machines and messages, instead of listing the faults: a
  * partition that delays no message has hindered nobody, and one that does goes on hindering until TCP has sent the message again.
  */
-import { getOrCreate } from '../../check/collections.ts';
-import { type Hindrance, type LeaseTerms, type LockHold, type LockLog, termsOf } from '../../check/index.ts';
+import { getOrCreate } from '../../../check/collections.ts';
+import {
+  type Hindrance,
+  type LeaseTerms,
+  type LockHold,
+  type LockLog,
+  termsOf,
+} from '../../../check/index.ts';
 import type { Scenario } from '../../scenario/index.ts';
 import { recoverySettings } from '../../scenario/temporary.ts';
 import { medianUs } from '../../world/distribution.ts';
@@ -95,7 +101,7 @@ export class LockRecorder implements LockLog {
       const { from, to } = transit;
       const { nowUs } = this.#world;
       if (to.stalled) getOrCreate(this.#unread, to, () => []).push({ ...transit, arrivedUs: nowUs });
-      if (count === 1 && to.service && !this.#unanswered.has(stream))
+      if (count === 1 && to.database && !this.#unanswered.has(stream))
         this.#unanswered.set(stream, {
           kind: 'wait',
           machine: from.id,
@@ -135,19 +141,20 @@ export class LockRecorder implements LockLog {
       this.#unread.delete(machine);
     }
     const downUs = changed(this.#downSinceUs, machine, !machine.up, nowUs);
-    if (downUs !== undefined && machine.service) this.#unnoticed.push(...this.#crash(machine, downUs, never));
+    if (downUs !== undefined && machine.database)
+      this.#unnoticed.push(...this.#crash(machine, downUs, never));
     else if (downUs !== undefined) this.#ended.push(...this.#crash(machine, downUs, nowUs));
     if (machine.up) return;
     for (const hold of this.holds)
       if (hold.machine === machine.id || hold.client === machine.id) hold.untilUs ??= nowUs;
     // The next process waits for nothing that was meant for this one. But the clients of a database still wait for it.
-    const isVoid = ({ from, to }: Transit) => from === machine || (to === machine && !machine.service);
+    const isVoid = ({ from, to }: Transit) => from === machine || (to === machine && !machine.database);
     for (const [stream, [first]] of this.#underWay) if (isVoid(first!)) this.#finish(stream, never);
   }
 
   /** A database may forget. Any other machine is part of the lock, so its crash is only an excuse for the wait. */
   #crash(machine: Machine, fromUs: number, toUs: number): Hindrance[] {
-    const kind = machine.service === undefined ? 'delay' : 'crash';
+    const kind = machine.database === undefined ? 'delay' : 'crash';
     return this.#usersOf(machine).map(({ id }) => ({ kind, machine: id, peer: machine.id, fromUs, toUs }));
   }
 

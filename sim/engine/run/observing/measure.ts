@@ -1,6 +1,6 @@
 /** Counts what has happened in a run. */
 
-import { overlap } from '../../check/index.ts';
+import { overlap } from '../../../check/index.ts';
 import { runsProcesses } from '../../scenario/machines/spec.ts';
 import type { World } from '../../world/world.ts';
 import { finishedRun, type Run } from '../build.ts';

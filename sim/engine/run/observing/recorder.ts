@@ -1,6 +1,6 @@
 /** Records the operations of the clients: what they ask, when, and what they are answered. */
-import { type Host, type HostId, isRefused } from '../../../protocols/host.ts';
-import { type History, type HistoryEvent, historyOf } from '../../check/index.ts';
+import { type Host, type HostId, isRefused } from '../../../../protocols/host.ts';
+import { type History, type HistoryEvent, historyOf } from '../../../check/index.ts';
 import type { Invocation, Reply, Session } from '../../scenario/catalogue/session.ts';
 import { neverSettles } from '../../world/machines/incarnation.ts';
 

@@ -1,6 +1,6 @@
 /** Collects `Outcome.record`: the trace, and how the exposed states and the files of machines change. */
 
-import type { HostId } from '../../../protocols/host.ts';
+import type { HostId } from '../../../../protocols/host.ts';
 import type { StoredFiles } from '../../world/disk/disk.ts';
 import type { TraceEvent } from '../../world/events.ts';
 import type { Faults } from '../../world/faults/faults.ts';

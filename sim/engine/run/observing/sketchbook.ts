@@ -1,5 +1,5 @@
 /** Records how the sketches of machines change: what pages draw of them beyond their exposed state. */
-import type { HostId, Sketch } from '../../../protocols/host.ts';
+import type { HostId, Sketch } from '../../../../protocols/host.ts';
 import type { SketchChange } from '../outcome.ts';
 import { toJson } from './exposed.ts';
 

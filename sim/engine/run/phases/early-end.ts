@@ -2,7 +2,7 @@
  * Ends the recovery phase of a short run as soon as the system has recovered. Otherwise that phase would take most of the time. A system
  * that does not recover gets the whole phase, and is judged as usual.
  */
-import type { History } from '../../check/index.ts';
+import type { History } from '../../../check/index.ts';
 import { finishedRun, type Run } from '../build.ts';
 
 /** The pause before the first check for recovery. Each later pause is 50% longer than the one before. */

@@ -1,5 +1,5 @@
 /** The recovery phase: all faults end for a core of the machines, which must then make progress without the others. */
-import type { RecoveryUs } from '../../check/index.ts';
+import type { RecoveryUs } from '../../../check/index.ts';
 import type { Scenario } from '../../scenario/index.ts';
 import { recoverySettings } from '../../scenario/temporary.ts';
 import { chooseCore } from '../../world/faults/core.ts';

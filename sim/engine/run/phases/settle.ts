@@ -1,5 +1,5 @@
 /** What follows the safety phase. One loop takes step after step, until nothing is left to wait for or something ends the run. */
-import { isGoingOn } from '../../check/index.ts';
+import { isGoingOn } from '../../../check/index.ts';
 import type { Pump, Stop } from '../../kernel/loop.ts';
 import { runsProcesses } from '../../scenario/machines/spec.ts';
 import { finishedRun, type Run } from '../build.ts';

@@ -6,7 +6,7 @@
  * If all settings were drawn independently, hardly any seed would have all that a race needs. So some runs are *contended*: a few
  * clients keep using one key on the smallest cluster.
  */
-import type { OptionTable } from '../../../protocols/options.ts';
+import type { OptionTable } from '../../../../protocols/options.ts';
 import type { Choices, Odds } from '../../kernel/choices.ts';
 import { alternativesOf, countsOf } from '../../scenario/alternatives.ts';
 import type { Catalogue } from '../../scenario/catalogue/catalogue.ts';

@@ -1,5 +1,5 @@
 /** How fast a protocol is. What seeds draw is scaled to it. */
-import type { OptionTable } from '../../../protocols/options.ts';
+import type { OptionTable } from '../../../../protocols/options.ts';
 import { rounded } from '../../scenario/notation/units.ts';
 import { isOpen } from '../../scenario/open.ts';
 import type { Scenario } from '../../scenario/scenario.ts';

@@ -3,9 +3,9 @@
  * protocol and users can add their own.
  */
 
-import type { Clients } from '../../../protocols/clients.ts';
-import type { Protocol, Role } from '../../../protocols/protocol.ts';
-import type { Model } from '../../check/index.ts';
+import type { Clients } from '../../../../protocols/clients.ts';
+import type { Protocol, Role } from '../../../../protocols/protocol.ts';
+import type { Model } from '../../../check/index.ts';
 import type { MessageReader } from '../../world/sockets/bytes.ts';
 import type { MachineKind } from '../machines/kind.ts';
 import { type MachineSpec, protocolsOf } from '../machines/spec.ts';
@@ -22,7 +22,7 @@ export interface Catalogue {
   readonly workloads: ReadonlyMap<string, Workload>;
   readonly checks: ReadonlyMap<string, Check>;
   readonly models: ReadonlyMap<string, Model>;
-  /** The kinds of machines besides protocols, programs and services. */
+  /** The kinds of machines besides protocols, programs and databases. */
   readonly machineKinds: readonly MachineKind[];
   /** What the entries of a scenario's `machines` run, by their names. Loading adds it for all kinds but protocols. */
   readonly roles?: ReadonlyMap<string, (spec: MachineSpec) => Role>;

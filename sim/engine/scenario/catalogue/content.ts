@@ -1,10 +1,10 @@
 /** What protocol families and users' modules add to a catalogue: protocols, workloads, checks and models. */
 
 import type { z } from 'zod';
-import type { ClientKind } from '../../../protocols/clients.ts';
-import type { AnyProgram, Host, HostId } from '../../../protocols/host.ts';
-import type { Option, OptionTable, OptionValues } from '../../../protocols/options.ts';
-import type { Protocol } from '../../../protocols/protocol.ts';
+import type { ClientKind } from '../../../../protocols/clients.ts';
+import type { AnyProgram, Host, HostId } from '../../../../protocols/host.ts';
+import type { Option, OptionTable, OptionValues } from '../../../../protocols/options.ts';
+import type { Protocol } from '../../../../protocols/protocol.ts';
 import type {
   CoveragePoint,
   FaultTimeline,
@@ -15,7 +15,7 @@ import type {
   Model,
   Route,
   Verdict,
-} from '../../check/index.ts';
+} from '../../../check/index.ts';
 import type { Shutdown } from '../../world/machines/shutdown.ts';
 import type { KeptConnection } from '../../world/programs/accesses.ts';
 import type { Forwarded } from '../../world/programs/deployments.ts';
@@ -249,7 +249,7 @@ export interface FinishedRun {
   readonly shutdowns?: readonly (Shutdown & { readonly isDisturbed: boolean })[];
   /** The requests that load balancers passed to one of several replicas, except those that a fault other than a deployment may have hit. */
   readonly forwarded?: readonly Forwarded[];
-  /** The service connections that requests still held after their response was sent. */
+  /** The database connections that requests still held after their response was sent. */
   readonly keptConnections?: readonly KeptConnection[];
   /** For the workload `mutex`: who has held which lock, and what has hindered them. */
   readonly locks?: LockLog | undefined;
@@ -294,7 +294,7 @@ export interface Data {
    * Runs a query and returns the Postgres rows or the Redis reply. For Redis, `parameters` are additional arguments to the
    * command.
    *
-   * If the service is down or the data is locked, this method throws and skerry ignores this evaluation of the invariant.
+   * If the database is down or the data is locked, this method throws and skerry ignores this evaluation of the invariant.
    */
   query<Result = Record<string, unknown>[]>(
     service: string,

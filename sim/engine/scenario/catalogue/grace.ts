@@ -1,4 +1,4 @@
-import { duration } from '../../../protocols/options.ts';
+import { duration } from '../../../../protocols/options.ts';
 
 /** The option of a liveness check that lets the simulator extend a run. */
 export const grace = duration(

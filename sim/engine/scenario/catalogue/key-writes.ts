@@ -1,5 +1,5 @@
 /** Chooses the keys and values of the operations on a key-value store, whichever way they reach it. */
-import type { Option } from '../../../protocols/options.ts';
+import type { Option } from '../../../../protocols/options.ts';
 import type { WorkloadContext } from './content.ts';
 import type { Invocation, Reply } from './session.ts';
 

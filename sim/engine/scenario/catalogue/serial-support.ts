@@ -1,6 +1,6 @@
 /** What `model: self` needs to know about a workload. */
-import type { Host } from '../../../protocols/host.ts';
-import type { Operation, Route } from '../../check/index.ts';
+import type { Host } from '../../../../protocols/host.ts';
+import type { Operation, Route } from '../../../check/index.ts';
 import type { Consistency } from '../serial.ts';
 
 export interface SerialSupport<Context> {

@@ -1,5 +1,5 @@
 /** Which of several servers a client of a cluster turns to. */
-import type { Host, HostId } from '../../../protocols/host.ts';
+import type { Host, HostId } from '../../../../protocols/host.ts';
 import type { WorkloadContext } from './content.ts';
 
 /**

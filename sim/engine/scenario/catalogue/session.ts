@@ -1,5 +1,5 @@
 /** How workloads record what their clients do. */
-import type { Answer } from '../../check/index.ts';
+import type { Answer } from '../../../check/index.ts';
 
 /** Describes an operation for a client to perform. */
 export interface Invocation {

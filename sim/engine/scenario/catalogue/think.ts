@@ -1,4 +1,4 @@
-import type { Host } from '../../../protocols/host.ts';
+import type { Host } from '../../../../protocols/host.ts';
 import type { WorkloadContext } from './content.ts';
 
 /** Waits for a random time between two operations of a client, so that all clients together keep the rate of the scenario. */

@@ -1,6 +1,6 @@
 /** Validates the entries of a module. Users may write them in plain JavaScript, so their types cannot be trusted. */
-import type { Option } from '../../../protocols/options.ts';
-import type { Protocol } from '../../../protocols/protocol.ts';
+import type { Option } from '../../../../protocols/options.ts';
+import type { Protocol } from '../../../../protocols/protocol.ts';
 import { validatePrefixes } from '../hosts.ts';
 import { listed } from '../nearest.ts';
 import { readOptions, writeOption } from '../notation/options.ts';

@@ -3,8 +3,8 @@ import {
   type OptionsOf,
   type OptionTable,
   type OptionValues,
-} from '../../../protocols/options.ts';
-import type { FinalInvariant, Invariant } from '../../check/index.ts';
+} from '../../../../protocols/options.ts';
+import type { FinalInvariant, Invariant } from '../../../check/index.ts';
 import type { Check } from './content.ts';
 
 /** An invariant that scenarios can give options. `create` makes it for their values. */

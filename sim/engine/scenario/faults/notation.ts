@@ -1,6 +1,6 @@
 /** How one kind of fault is written in scenario files, together with its documentation. */
 import type { z } from 'zod';
-import type { HostId } from '../../../protocols/host.ts';
+import type { HostId } from '../../../../protocols/host.ts';
 import type { Fault, FaultKind, FaultOf, Targets } from '../../world/spec.ts';
 import { listed } from '../nearest.ts';
 import { type Context, report } from '../notation/issues.ts';

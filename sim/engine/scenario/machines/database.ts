@@ -6,7 +6,7 @@ import { formatDuration } from '../notation/units.ts';
 import { map, nameOf, positiveDuration, text } from '../notation/values.ts';
 import { withRunPath } from './command.ts';
 import type { MachineKind } from './kind.ts';
-import { entriesOf, type InitProgram, type Machines, type ServiceSpec } from './spec.ts';
+import { type DatabaseSpec, entriesOf, type InitProgram, type Machines } from './spec.ts';
 import { readVariables, variables, writeVariables } from './variables.ts';
 
 /** Why other databases cannot be simulated, by the names that people try. */
@@ -50,7 +50,7 @@ const step = z.union([
   }),
 ]);
 
-export const serviceSchema = map({
+export const databaseSchema = map({
   service: kind.describe(
     'The server to run: `postgres` or `redis`. By default, skerry uses the one installed on your computer.',
   ),
@@ -102,7 +102,7 @@ export const serviceSchema = map({
     ),
 }).transform(
   whenValid(
-    ({ service: name, engine, init = [], settings, failoverAfter, ...texts }, context): ServiceSpec => {
+    ({ service: name, engine, init = [], settings, failoverAfter, ...texts }, context): DatabaseSpec => {
       const { database, locale } = texts;
       const [ofOther, owner] =
         name === 'redis' ? [{ database, locale }, 'Postgres'] : [{ failoverAfter }, 'Redis'];
@@ -135,7 +135,7 @@ const asTexts = (values: Record<string, z.output<typeof scalar>>) =>
   );
 
 /** Reports what is wrong between a primary and its replicas. */
-function checkReplication(name: string, spec: ServiceSpec, machines: Machines, context: Context): void {
+function checkReplication(name: string, spec: DatabaseSpec, machines: Machines, context: Context): void {
   const services = new Map(entriesOf(machines, 'service'));
   const conflict = (key: string, message: string, hint: string) =>
     reject(context, { code: 'conflict', message, hint }, [name, key]);
@@ -167,9 +167,9 @@ function checkReplication(name: string, spec: ServiceSpec, machines: Machines, c
   }
 }
 
-export const serviceKind: MachineKind<ServiceSpec> = {
+export const databaseKind: MachineKind<DatabaseSpec> = {
   name: 'service',
-  schema: serviceSchema,
+  schema: databaseSchema,
   write: ({ kind: _, init, failoverAfterUs, ...rest }) => ({
     ...rest,
     ...(init.length > 0 && { init: init.map(writeStep) }),

@@ -1,4 +1,4 @@
-/** What a scenario file needs to know about a kind of machine. `sim/load/machines.ts` says what each kind runs. */
+/** What a scenario file needs to know about a kind of machine. `sim/sweep/load/machines.ts` says what each kind runs. */
 import type { z } from 'zod';
 import type { Context } from '../notation/issues.ts';
 import type { MachineSpec, Machines } from './spec.ts';

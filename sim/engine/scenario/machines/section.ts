@@ -6,20 +6,20 @@ import { withModulePath } from '../module-path.ts';
 import { reject, whenValid } from '../notation/issues.ts';
 import { text } from '../notation/values.ts';
 import { withRunPath } from './command.ts';
+import { databaseKind, type databaseSchema, initWithPaths } from './database.ts';
 import type { MachineKind } from './kind.ts';
 import { programKind, programSchema } from './program.ts';
 import { protocolKind, type protocolSchema } from './protocol.ts';
-import { initWithPaths, serviceKind, type serviceSchema } from './service.ts';
 import type { MachineSpec, Machines } from './spec.ts';
 
 type Kinds = Pick<Catalogue, 'machineKinds'>;
 
-const coreKinds: readonly MachineKind[] = [programKind, protocolKind, serviceKind];
+const coreKinds: readonly MachineKind[] = [programKind, protocolKind, databaseKind];
 
 /** An entry of one of the kinds that every catalogue has, as a file writes it. A text is the path of a program. */
 export type WrittenMachine =
   | string
-  | z.input<typeof programSchema | typeof protocolSchema | typeof serviceSchema>;
+  | z.input<typeof programSchema | typeof protocolSchema | typeof databaseSchema>;
 
 export const machineKindOf = ({ kind }: MachineSpec, { machineKinds }: Kinds): MachineKind =>
   [...coreKinds, ...machineKinds].find(({ name }) => name === kind)!;

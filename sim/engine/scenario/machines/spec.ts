@@ -1,11 +1,11 @@
 /** The entries of `machines` as plain data, and the properties of a system that follow from them. */
-import type { Ratio } from '../../../protocols/host.ts';
+import type { Ratio } from '../../../../protocols/host.ts';
 import { splitModulePath } from '../module-path.ts';
 
 /** The entries by their names. */
 export type Machines = Readonly<Record<string, MachineSpec>>;
 
-export type MachineSpec = ProtocolSpec | ProgramSpec | ServiceSpec | InfrastructureSpec;
+export type MachineSpec = ProtocolSpec | ProgramSpec | DatabaseSpec | InfrastructureSpec;
 
 /** The servers of a protocol. */
 export interface ProtocolSpec {
@@ -48,7 +48,7 @@ export interface ProgramSpec {
 }
 
 /** A machine that runs a real database server. */
-export interface ServiceSpec {
+export interface DatabaseSpec {
   readonly kind: 'service';
   readonly service: 'postgres' | 'redis';
   /** Absent for the installed server. */
@@ -62,12 +62,12 @@ export interface ServiceSpec {
   readonly locale?: string;
   /** In the server's own notation. */
   readonly settings: Readonly<Record<string, string>>;
-  /** The name of the service that it follows. */
+  /** The name of the database that it follows. */
   readonly replicaOf?: string;
   readonly failoverAfterUs?: number;
 }
 
-/** An ordinary Node program that prepares a service. */
+/** An ordinary Node program that prepares a database. */
 export interface InitProgram {
   readonly run: string;
   readonly args: readonly string[];

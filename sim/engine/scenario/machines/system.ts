@@ -1,6 +1,7 @@
 /** The entries of `machines` together: the roles that make up a run, and the clients that can reach them. */
-import type { Protocol, Role } from '../../../protocols/protocol.ts';
-import { combine, type Part } from '../../../protocols/system.ts';
+
+import { combine, type Part } from '../../../../protocols/building-blocks/system.ts';
+import type { Protocol, Role } from '../../../../protocols/protocol.ts';
 import { type Catalogue, entryOf } from '../catalogue/catalogue.ts';
 import { readOptions } from '../notation/options.ts';
 import { entriesOf, type Machines, soleProtocol, systemName, unnamed } from './spec.ts';

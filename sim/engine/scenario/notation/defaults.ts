@@ -1,5 +1,5 @@
 /** The defaults of a scenario that depend on what its machines run. They only fill in what the file leaves out. */
-import type { Assumptions, Protocol } from '../../../protocols/protocol.ts';
+import type { Assumptions, Protocol } from '../../../../protocols/protocol.ts';
 import type { NemesisKind } from '../../world/spec.ts';
 import type { Catalogue } from '../catalogue/catalogue.ts';
 import { callsFunctions, isCluster } from '../cluster.ts';

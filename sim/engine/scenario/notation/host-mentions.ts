@@ -1,5 +1,5 @@
 /** Checks the machines that a scenario names. */
-import type { HostId } from '../../../protocols/host.ts';
+import type { HostId } from '../../../../protocols/host.ts';
 import { notationOf } from '../faults/kinds.ts';
 import { among, type Mention, mentionsOf } from '../faults/notation.ts';
 import type { Hosts } from '../hosts.ts';

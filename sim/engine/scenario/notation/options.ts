@@ -1,5 +1,5 @@
 /** Reads and writes the options of a protocol, workload or check. */
-import type { Option, OptionTable, OptionValues } from '../../../protocols/options.ts';
+import type { Option, OptionTable, OptionValues } from '../../../../protocols/options.ts';
 import type { Issue, Path } from '../problem.ts';
 import { unknownKey, unknownName } from './issues.ts';
 import {

@@ -1,5 +1,5 @@
 /** Turns a text, or a value that a module exports, into a scenario, or into all its problems. */
-import { distinctBy } from '../../check/collections.ts';
+import { distinctBy } from '../../../check/collections.ts';
 import type { Catalogue } from '../catalogue/catalogue.ts';
 import { shortForm } from '../machines/spec.ts';
 import { variedSettings, withIncidents } from '../open.ts';
@@ -36,7 +36,7 @@ export function readScenario(value: unknown, options: ParseOptions): Parsed {
   return parseDraft(readValue(value, options.file), options);
 }
 
-/** The parts of a scenario that may name files with code, and the date on which services are prepared. */
+/** The parts of a scenario that may name files with code, and the date on which databases are prepared. */
 export interface Programs extends Partial<Pick<Scenario, 'machines' | 'invariants' | 'date'>> {
   readonly workload?: Partial<Pick<Scenario['workload'], 'type' | 'settings'>>;
 }

@@ -3,8 +3,8 @@
  */
 
 import { z } from 'zod';
-import type { OptionValues } from '../../../protocols/options.ts';
-import type { Protocol } from '../../../protocols/protocol.ts';
+import type { OptionValues } from '../../../../protocols/options.ts';
+import type { Protocol } from '../../../../protocols/protocol.ts';
 import { faultInjectors } from '../../world/faults/injectors.ts';
 import { type Catalogue, lookUp } from '../catalogue/catalogue.ts';
 import type { Check, Workload } from '../catalogue/content.ts';

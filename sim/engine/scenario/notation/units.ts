@@ -2,7 +2,7 @@
  * Durations, sizes, rates and odds as people write them. They are read digit by digit, never through a floating-point
  * number: a duration becomes a whole number of microseconds, a size a whole number of bytes, odds a reduced ratio.
  */
-import type { Ratio } from '../../../protocols/host.ts';
+import type { Ratio } from '../../../../protocols/host.ts';
 import type { ProblemDetails } from '../problem.ts';
 
 export type Reading<T> =

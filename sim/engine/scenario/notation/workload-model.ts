@@ -1,5 +1,5 @@
 /** Gives a workload the operations, model and checks that follow from the section `workload` of a scenario. */
-import { serialEquivalenceCheck } from '../../check/index.ts';
+import { serialEquivalenceCheck } from '../../../check/index.ts';
 import { type Catalogue, entryOf } from '../catalogue/catalogue.ts';
 import type { ConfiguredWorkload, Workload } from '../catalogue/content.ts';
 import type { Machines } from '../machines/spec.ts';

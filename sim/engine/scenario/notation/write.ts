@@ -1,7 +1,7 @@
 /** Writes scenarios for files, such as those that shrinking produces. */
 import { stringify } from 'yaml';
 import type { z } from 'zod';
-import type { OptionTable, OptionValues } from '../../../protocols/options.ts';
+import type { OptionTable, OptionValues } from '../../../../protocols/options.ts';
 import type { ClockSpec, LinkSpec, NetworkSpec } from '../../world/spec.ts';
 import type { Catalogue } from '../catalogue/catalogue.ts';
 import { writeNemesis } from '../faults/nemesis.ts';

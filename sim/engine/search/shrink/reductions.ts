@@ -1,5 +1,5 @@
 /** Ways to make a scenario smaller or simpler. Each yields candidates, the most effective first. */
-import type { HostId } from '../../../protocols/host.ts';
+import type { HostId } from '../../../../protocols/host.ts';
 import { isClusterOfPrograms } from '../../scenario/cluster.ts';
 import { conditions } from '../../scenario/conditions.ts';
 import { clientIds } from '../../scenario/hosts.ts';

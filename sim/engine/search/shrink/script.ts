@@ -2,7 +2,7 @@
  * Writes a run as a script: its random faults and operations become entries of the scenario. With the same seed, the script
  * is the same run, because all other random choices keep their labels.
  */
-import type { Operation } from '../../check/index.ts';
+import type { Operation } from '../../../check/index.ts';
 import { interruptionLabel } from '../../run/drivers/interruptions.ts';
 import { isFinalFault } from '../../run/drivers/read-back.ts';
 import type { Outcome } from '../../run/outcome.ts';

@@ -4,7 +4,7 @@
  * does not change the random choices of the others.
  */
 
-import type { Violation } from '../../check/index.ts';
+import type { Violation } from '../../../check/index.ts';
 import type { ChoicesOptions, Tape } from '../../kernel/choices.ts';
 import { causeOf, focusedOn } from '../../run/judging/causes.ts';
 import type { Outcome } from '../../run/outcome.ts';

@@ -1,5 +1,5 @@
 /** Guesses which operations a violation needs, so that shrinking does not have to remove the others one by one. */
-import type { Violation } from '../../check/index.ts';
+import type { Violation } from '../../../check/index.ts';
 import type { ScriptedOperation } from '../../scenario/index.ts';
 
 type Operations = readonly ScriptedOperation[];

@@ -13,7 +13,7 @@ import { killOf } from './events/kill-moments.ts';
 /** Learns timeouts while the run goes on, so that they include those which a seed has drawn, and those which only follow a fault. */
 export function watchTimeouts({ world, scenario }: Pick<Stage, 'world' | 'scenario'>): Timeouts {
   const timeouts = new Timeouts();
-  // Only the timers of a cluster are worth aiming at. Those of a service mostly belong to its connection pools.
+  // Only the timers of a cluster are worth aiming at. Those of a database mostly belong to its connection pools.
   if (isCluster(scenario)) world.observers.subscribe({ wait: (us) => timeouts.note(us) });
   return timeouts;
 }

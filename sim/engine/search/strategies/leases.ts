@@ -4,7 +4,7 @@
  *
  * A holder that was stopped may notice its loss by its own clock, and never ask its store. So the lock is also taken from holders that keep running.
  */
-import { isLong, type LockHold, type LockLog } from '../../check/index.ts';
+import { isLong, type LockHold, type LockLog } from '../../../check/index.ts';
 import type { RandomStream } from '../../kernel/choices.ts';
 import { createSetting } from '../../run/settings/chosen.ts';
 import type { Stage, Strategy } from '../../run/strategy.ts';
@@ -138,7 +138,7 @@ class HolderStops {
     }
     // Between two steps of a function: after the first one of `release`, or after the first that any client takes once the lock is free.
     this.#onEffect = (acting) => {
-      if (hold.untilUs === undefined || acting.service !== undefined || !mayStrike(acting)) return;
+      if (hold.untilUs === undefined || acting.database !== undefined || !mayStrike(acting)) return;
       const isDue = moment === 'release' ? acting === machine : hold.release?.toUs !== undefined;
       if (!isDue && machine.up) return;
       this.#onEffect = undefined;
@@ -150,7 +150,7 @@ class HolderStops {
   #revocationsFor({ machine, token }: LockHold): Fault[] {
     const { permissions, lastsUsMax } = this.#nemesis;
     const stores = this.#stage.world.serverMachines.filter(
-      (each) => each.service && permissions.mayStrike(each),
+      (each) => each.database && permissions.mayStrike(each),
     );
     const targets = stores.length === 0 ? [] : [this.#random.pick(stores).id];
     const faults: Fault[] = [

@@ -7,7 +7,7 @@
  * possible with that one. Everything then depends on those, so they may be restarted, too.
  */
 
-import type { HostId } from '../../../protocols/host.ts';
+import type { HostId } from '../../../../protocols/host.ts';
 import type { RandomStream } from '../../kernel/choices.ts';
 import type { Stage, Strategy } from '../../run/strategy.ts';
 import { isCluster } from '../../scenario/cluster.ts';

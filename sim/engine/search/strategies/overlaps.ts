@@ -3,7 +3,7 @@
  * and each write, so it hardly matters if one of them forgets. Here everything depends on it.
  */
 
-import type { HostId } from '../../../protocols/host.ts';
+import type { HostId } from '../../../../protocols/host.ts';
 import type { Stage, Strategy } from '../../run/strategy.ts';
 import { isCluster } from '../../scenario/cluster.ts';
 import { replicasAmong } from '../../scenario/hosts.ts';

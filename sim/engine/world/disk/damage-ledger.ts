@@ -11,7 +11,7 @@
  * So an undamaged server has everything that a majority made durable, and a damaged server can find out that it is.
  * Losing data that was not synced is not damage: the contract of `Disk` allows it.
  */
-import type { HostId } from '../../../protocols/host.ts';
+import type { HostId } from '../../../../protocols/host.ts';
 import type { Choices } from '../../kernel/choices.ts';
 import type { DamageBudget } from '../spec.ts';
 import type { FileLoss } from './power-loss.ts';

@@ -3,7 +3,7 @@
  * kept in order, because file systems differ in what a power loss leaves of them (Pillai et al., *All File Systems Are
  * Not Created Equal*, OSDI 2014, §3).
  */
-import { DiskError } from '../../../protocols/host.ts';
+import { DiskError } from '../../../../protocols/host.ts';
 import { StoredFile, type SyncOutcome } from './stored-file.ts';
 
 /** Returns a random whole number from 0 to `limit - 1`. 0 is the harmless choice: nothing is lost. */

@@ -1,5 +1,5 @@
 /** What the disks of all machines have in common. */
-import type { HostId } from '../../../protocols/host.ts';
+import type { HostId } from '../../../../protocols/host.ts';
 import type { Choices } from '../../kernel/choices.ts';
 import { createSampler } from '../distribution.ts';
 import type { DiskSpec } from '../spec.ts';

@@ -1,5 +1,5 @@
 /** The `Disk` of a simulated machine. */
-import type { Disk } from '../../../protocols/host.ts';
+import type { Disk } from '../../../../protocols/host.ts';
 import type { RandomStream } from '../../kernel/choices.ts';
 import { eventKind } from '../machines/context.ts';
 import { type Incarnation, neverSettles } from '../machines/incarnation.ts';

@@ -2,7 +2,7 @@
  * File operations that take effect at once, with the disk faults of their machine. `SimulatedDisk` adds the time that they take;
  * the `fs` module of ordinary programs, which also has synchronous functions, is built on them directly.
  */
-import { DiskError } from '../../../protocols/host.ts';
+import { DiskError } from '../../../../protocols/host.ts';
 import type { Incarnation } from '../machines/incarnation.ts';
 import type { StoredFiles } from './disk.ts';
 import type { DiskOperation } from './disk-faults.ts';

@@ -1,5 +1,5 @@
 /** What a fault needs when it starts: its targets, random choices, and the other faults in force. */
-import type { HostId } from '../../../protocols/host.ts';
+import type { HostId } from '../../../../protocols/host.ts';
 import { invariant } from '../../kernel/invariant.ts';
 import type { Machine } from '../machines/machine.ts';
 import type { Partition } from '../network/link-faults.ts';

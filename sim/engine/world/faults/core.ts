@@ -1,5 +1,5 @@
 /** Chooses the recovery core: the machines that are healed at the end of the safety phase. */
-import type { HostId } from '../../../protocols/host.ts';
+import type { HostId } from '../../../../protocols/host.ts';
 import type { Machine } from '../machines/machine.ts';
 import type { Core } from '../spec.ts';
 import type { World } from '../world.ts';

@@ -1,5 +1,5 @@
 /** Makes disks slow, full, unreliable or corrupt. */
-import type { Ratio } from '../../../protocols/host.ts';
+import type { Ratio } from '../../../../protocols/host.ts';
 import type { RandomStream } from '../../kernel/choices.ts';
 import type { DiskFaultHooks } from '../disk/disk-faults.ts';
 import { createSampler } from '../distribution.ts';

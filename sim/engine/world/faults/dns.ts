@@ -1,5 +1,5 @@
 /** Makes lookups of names fail. */
-import type { Ratio } from '../../../protocols/host.ts';
+import type { Ratio } from '../../../../protocols/host.ts';
 import { addTo, type FaultInjector, onEach } from './injector.ts';
 
 const oddsChoices: readonly Ratio[] = [

@@ -1,5 +1,5 @@
 /** Starts and ends the faults of a run. */
-import type { HostId } from '../../../protocols/host.ts';
+import type { HostId } from '../../../../protocols/host.ts';
 import type { FaultFacts, ScriptedFault } from '../events.ts';
 import type { Machine } from '../machines/machine.ts';
 import type { Fault, FaultKind } from '../spec.ts';

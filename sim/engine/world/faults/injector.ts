@@ -1,5 +1,5 @@
 /** The interface of all kinds of faults, and what several of them have in common. */
-import type { HostId } from '../../../protocols/host.ts';
+import type { HostId } from '../../../../protocols/host.ts';
 import type { RandomStream } from '../../kernel/choices.ts';
 import type { Machine } from '../machines/machine.ts';
 import type { Fault, FaultKind, FaultOf, NemesisKind, NemesisSpec, Targets } from '../spec.ts';

@@ -1,5 +1,5 @@
 /** Adds servers to the cluster and removes them. */
-import type { HostId } from '../../../protocols/host.ts';
+import type { HostId } from '../../../../protocols/host.ts';
 import type { Membership, MembershipChange } from '../machines/membership.ts';
 import type { FaultOf, Targets } from '../spec.ts';
 import type { FaultContext } from './context.ts';

@@ -1,5 +1,5 @@
 /** Misdirected writes on one machine. */
-import type { Ratio } from '../../../protocols/host.ts';
+import type { Ratio } from '../../../../protocols/host.ts';
 import type { RandomStream } from '../../kernel/choices.ts';
 import type { DamageLedger } from '../disk/damage-ledger.ts';
 import type { DiskFaultHooks } from '../disk/disk-faults.ts';

@@ -1,5 +1,5 @@
 /** Makes links lose, duplicate, delay, reorder and corrupt packets, and reset connections. */
-import type { Ratio } from '../../../protocols/host.ts';
+import type { Ratio } from '../../../../protocols/host.ts';
 import { createSampler } from '../distribution.ts';
 import type { Machine } from '../machines/machine.ts';
 import type { Interception, PacketFault } from '../network/link-faults.ts';

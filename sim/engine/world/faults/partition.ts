@@ -1,5 +1,5 @@
 /** Stops machines from reaching each other. */
-import type { HostId } from '../../../protocols/host.ts';
+import type { HostId } from '../../../../protocols/host.ts';
 import { combineHashes, hashText } from '../../kernel/choices.ts';
 import type { Machine } from '../machines/machine.ts';
 import type { Partition } from '../network/link-faults.ts';

@@ -1,6 +1,7 @@
 /** A call from the moment it is made until its reply, timeout or abort, whichever comes first. */
-import { type HostId, Refused, TimedOut } from '../../../protocols/host.ts';
-import { copyMessage } from '../../../protocols/message.ts';
+
+import { copyMessage } from '../../../../protocols/building-blocks/message.ts';
+import { type HostId, Refused, TimedOut } from '../../../../protocols/host.ts';
 import type { EventHandle } from '../../kernel/event-queue.ts';
 import type { CallConnection, NetworkCall, Packet } from '../network/packet.ts';
 import { eventKind } from './context.ts';

@@ -1,6 +1,7 @@
 /** What the machines of a world, and the programs on them, need from the world. */
-import type { HostId } from '../../../protocols/host.ts';
-import type { MessageFreezer } from '../../../protocols/message.ts';
+
+import type { MessageFreezer } from '../../../../protocols/building-blocks/message.ts';
+import type { HostId } from '../../../../protocols/host.ts';
 import type { Choices } from '../../kernel/choices.ts';
 import type { EventHandle } from '../../kernel/event-queue.ts';
 import type { Fingerprint } from '../../kernel/fingerprint.ts';

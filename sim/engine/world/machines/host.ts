@@ -1,4 +1,6 @@
 /** The contract of `protocols/host.ts`, as the simulator implements it. */
+
+import { copyMessage, invalidReply } from '../../../../protocols/building-blocks/message.ts';
 import {
   type AnyProgram,
   type CallOptions,
@@ -17,8 +19,7 @@ import {
   TimedOut,
   type Timer,
   type Wire,
-} from '../../../protocols/host.ts';
-import { copyMessage, invalidReply } from '../../../protocols/message.ts';
+} from '../../../../protocols/host.ts';
 import type { RandomStream } from '../../kernel/choices.ts';
 import type { EventHandle } from '../../kernel/event-queue.ts';
 import { SimulatedDisk } from '../disk/host-disk.ts';

@@ -1,6 +1,6 @@
 /** One life of a program, from boot to crash or stop. */
 
-import type { Clock, HostId, Shape } from '../../../protocols/host.ts';
+import type { Clock, HostId, Shape } from '../../../../protocols/host.ts';
 import type { Packet } from '../network/packet.ts';
 import type { ListeningPlace } from '../programs/process-host.ts';
 import type { Sockets } from '../sockets/api.ts';

@@ -12,7 +12,7 @@
  *    the state behind everything that it sent, and never see a state that only a dead incarnation had.
  */
 
-import type { AnyProgram, DiskError, DiskErrorCode, HostId } from '../../../protocols/host.ts';
+import type { AnyProgram, DiskError, DiskErrorCode, HostId } from '../../../../protocols/host.ts';
 import { hashText } from '../../kernel/choices.ts';
 import type { EventHandle } from '../../kernel/event-queue.ts';
 import { invariant } from '../../kernel/invariant.ts';
@@ -21,8 +21,8 @@ import type { DiskFaultHooks } from '../disk/disk-faults.ts';
 import type { Sampler } from '../distribution.ts';
 import type { LostWrites } from '../events.ts';
 import type { Packet } from '../network/packet.ts';
+import type { DatabaseServer } from '../programs/database-server.ts';
 import type { ListeningPlace, ProgramOutput } from '../programs/process-host.ts';
-import type { Service } from '../programs/service.ts';
 import type { Storage } from '../spec.ts';
 import { actingAs } from './actor.ts';
 import { MachineClock } from './clock.ts';
@@ -68,7 +68,7 @@ export class Machine implements MachineContext {
   readonly lookupFaults: (() => boolean)[] = [];
   incarnation: Incarnation | undefined;
   /** The database server that the machine runs, if it runs one. */
-  service: Service | undefined;
+  database: DatabaseServer | undefined;
   paused = false;
   /** While this is set, the machine does not boot. */
   staysDown = false;
@@ -382,7 +382,7 @@ export class Machine implements MachineContext {
 
   /** @param writesLost is filled with the files that lose writes */
   #losePower(storage: Exclude<Storage, 'keep'>, writesLost: LostWrites[]): number {
-    if (this.service !== undefined) return this.service.losePower(storage);
+    if (this.database !== undefined) return this.database.losePower(storage);
     const { choices, disks } = this.world;
     const draw = (limit: number, label: string) => choices.below(limit, `${this.id} ${label}`);
     return this.files.losePower(draw, storage, (loss, file) => {
@@ -400,7 +400,7 @@ export class Machine implements MachineContext {
     this.world.observers.aboutToEnd(this.index);
     incarnation.end();
     for (const task of incarnation.stopping?.afterwards ?? []) this.world.at(this.world.loop.nowUs, task);
-    this.service?.ended();
+    this.database?.ended();
     this.incarnation = undefined;
     this.paused = false;
     this.#updateMayDefer();

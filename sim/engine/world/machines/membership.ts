@@ -2,7 +2,7 @@
  * Changes the members of a cluster, as an operator would: one change after another, through the protocol's own client
  * library. Also knows which servers are members, as far as the operator can.
  */
-import { type AnyProgram, type Host, type HostId, isCallError } from '../../../protocols/host.ts';
+import { type AnyProgram, type Host, type HostId, isCallError } from '../../../../protocols/host.ts';
 
 /** What the client library of a protocol with changing members offers. */
 interface MembersClient {

@@ -1,5 +1,5 @@
 /** The orderly stop of an ordinary process: it gets a signal, and is killed if it has not exited after its grace period. */
-import type { HostId } from '../../../protocols/host.ts';
+import type { HostId } from '../../../../protocols/host.ts';
 
 export interface ShutdownPolicy {
   readonly graceMs: number;

@@ -1,5 +1,5 @@
 /** The faults in force on the network, which consults them for each packet. */
-import type { Ratio } from '../../../protocols/host.ts';
+import type { Ratio } from '../../../../protocols/host.ts';
 import type { EventHandle } from '../../kernel/event-queue.ts';
 import type { Sampler } from '../distribution.ts';
 import type { Bandwidth } from '../spec.ts';

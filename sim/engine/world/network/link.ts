@@ -1,5 +1,5 @@
 /** What each link does to packets, compiled from the specification of the network. */
-import type { HostId, Ratio } from '../../../protocols/host.ts';
+import type { HostId, Ratio } from '../../../../protocols/host.ts';
 import { createSampler, type Sampler } from '../distribution.ts';
 import type { Bandwidth, LinkSpec, NetworkSpec } from '../spec.ts';
 

@@ -1,5 +1,5 @@
 /** What a packet meets on its way: the link between its machines, and the faults in force. */
-import type { HostId } from '../../../protocols/host.ts';
+import type { HostId } from '../../../../protocols/host.ts';
 import type { Choices } from '../../kernel/choices.ts';
 import type { EventOrder } from '../event-order.ts';
 import type { NetworkSpec } from '../spec.ts';
@@ -22,7 +22,7 @@ import { aspects, PacketDraws } from './packet-draws.ts';
 export class NetworkPath {
   links: Links;
   readonly draws: PacketDraws;
-  // The faults in force. `sim/world/faults` adds and removes them.
+  // The faults in force. `sim/engine/world/faults` adds and removes them.
   readonly partitions: Partition[] = [];
   readonly packetFaults: PacketFault[] = [];
   readonly holds: Hold[] = [];

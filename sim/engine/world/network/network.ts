@@ -2,7 +2,7 @@
  * Carries packets between machines, which are given by index: as datagrams, or over the TCP connections of `sockets/`. Both
  * put their packets on the `Wire`, and `network-path.ts` knows the links and the faults on the way.
  */
-import type { HostId, Ratio } from '../../../protocols/host.ts';
+import type { HostId, Ratio } from '../../../../protocols/host.ts';
 import type { Sockets } from '../sockets/api.ts';
 import { MessageTransport } from '../sockets/messages.ts';
 import { Ports, type PortsContext } from '../sockets/ports.ts';
@@ -51,7 +51,7 @@ export class Network {
   readonly wire: Wire;
   readonly path: NetworkPath;
   readonly counters: NetworkCounters;
-  /** Names that lookups resolve to another machine than their own, as after the failover of a service. */
+  /** Names that lookups resolve to another machine than their own, as after the failover of a database. */
   readonly aliases = new Map<string, string>();
   readonly #context: NetworkContext;
   /** The kinds of messages, by their full name. */

@@ -6,7 +6,7 @@
  * These are the most frequent draws of a run. They are made with hashes of the labels, and the labels become strings
  * only while a tape is recorded or replayed.
  */
-import type { HostId, Ratio } from '../../../protocols/host.ts';
+import type { HostId, Ratio } from '../../../../protocols/host.ts';
 import { type Choices, combineHashes, hashText } from '../../kernel/choices.ts';
 import type { Packet } from './packet.ts';
 

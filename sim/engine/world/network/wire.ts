@@ -1,5 +1,5 @@
 /** What datagrams and streams share: it schedules the arrival of packets, and counts and traces those that are lost. */
-import type { HostId } from '../../../protocols/host.ts';
+import type { HostId } from '../../../../protocols/host.ts';
 import type { Choices } from '../../kernel/choices.ts';
 import type { EventHandle } from '../../kernel/event-queue.ts';
 import type { Fingerprint } from '../../kernel/fingerprint.ts';

@@ -1,5 +1,5 @@
-/** What programs do outside their own memory, and on whose behalf. Processes and services report it; drivers and checks read it. */
-import type { HostId } from '../../../protocols/host.ts';
+/** What programs do outside their own memory, and on whose behalf. Processes and databases report it; drivers and checks read it. */
+import type { HostId } from '../../../../protocols/host.ts';
 import type { SourceLocation } from '../../source-location.ts';
 import { withoutIds } from './path-ids.ts';
 
@@ -87,7 +87,7 @@ export interface KeptConnection {
   readonly statement: { readonly text: string; readonly kind: string } | undefined;
 }
 
-/** A connection to a service, as its server sees it at the end of a run. */
+/** A connection to a database, as its server sees it at the end of a run. */
 export interface ServedConnection {
   readonly number: number;
   /** The machine at the other end. */

@@ -1,4 +1,4 @@
-/** A machine whose program is a database server that lives outside the simulator. `sim/services` implements it. */
+/** A machine whose program is a database server that lives outside the simulator. `sim/programs/databases` implements it. */
 import type { Storage } from '../spec.ts';
 import type { KeptConnection, ServedConnection } from './accesses.ts';
 
@@ -8,8 +8,8 @@ import type { KeptConnection, ServedConnection } from './accesses.ts';
  *
  * A result of Postgres is a list of rows, as objects. For Redis, the parameters are further words of the command.
  */
-export interface Service {
-  /** Why the service cannot be simulated any further, as a sentence. If this is set, the run has been stopped. */
+export interface DatabaseServer {
+  /** Why the database cannot be simulated any further, as a sentence. If this is set, the run has been stopped. */
   readonly failure: string | undefined;
   /** Whether `queryNow` and `contents` can be used: the server is up, not paused, and not in the middle of something. */
   readonly isAvailable: boolean;

@@ -1,5 +1,5 @@
 /** What load balancers learn of deployments, and what becomes of the requests that they pass on. Times are in virtual microseconds. */
-import type { HostId } from '../../../protocols/host.ts';
+import type { HostId } from '../../../../protocols/host.ts';
 import { guessRoute } from './accesses.ts';
 
 /** The orderly stop of an ordinary process. */

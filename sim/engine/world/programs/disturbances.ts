@@ -1,6 +1,6 @@
 type DisturbanceKind = 'disconnect' | 'delay' | 'mock';
 
-/** Faults that programs inject themselves, as the mock for an outside service does when it fails a call. */
+/** Faults that programs inject themselves, as the mock for an outside database does when it fails a call. */
 export class Disturbances {
   /** When each disturbance was in force, in virtual microseconds. */
   readonly periods: { readonly fromUs: number; readonly toUs: number; readonly kind: DisturbanceKind }[] = [];

@@ -1,5 +1,5 @@
 /** The functions that the main modules of programs export, for workloads that call them. */
-import type { Host, HostId } from '../../../protocols/host.ts';
+import type { Host, HostId } from '../../../../protocols/host.ts';
 
 /** A process whose main module has been loaded. */
 export interface Exporter {

@@ -1,6 +1,6 @@
 /** What a simulated operating system process needs besides a `Host`: it ends by itself, and has sockets and an output. */
 
-import type { Host } from '../../../protocols/host.ts';
+import type { Host } from '../../../../protocols/host.ts';
 import type { ShutdownPolicy } from '../machines/shutdown.ts';
 import type { Ready } from '../machines/stall-order.ts';
 import type { Sockets } from '../sockets/api.ts';

@@ -1,14 +1,14 @@
-/** What the ordinary programs and the services of a run share. */
+/** What the ordinary programs and the databases of a run share. */
 
 import type { HostEventFields, StatementFacts } from '../events.ts';
 import type { Observers } from '../observers.ts';
 import { Absences } from './absences.ts';
 import { Accesses } from './accesses.ts';
+import type { DatabaseServer } from './database-server.ts';
 import { Deployments } from './deployments.ts';
 import { Disturbances } from './disturbances.ts';
 import { ExportedFunctions } from './exported.ts';
 import type { ProgramInspector } from './inspector.ts';
-import type { Service } from './service.ts';
 import { SetUp } from './set-up.ts';
 import { SqliteDatabases } from './sqlite-databases.ts';
 import type { Store } from './store.ts';
@@ -29,9 +29,9 @@ export class SharedRunState {
   readonly absences = new Absences();
   readonly exported = new ExportedFunctions();
   readonly sqlite = new SqliteDatabases();
-  /** The Postgres services that are no replicas, by name. */
-  readonly postgres = new Map<string, Service>();
-  /** The stores of services and mocks. */
+  /** The Postgres databases that are no replicas, by name. */
+  readonly postgres = new Map<string, DatabaseServer>();
+  /** The stores of databases and mocks. */
   readonly stores = new Set<Store>();
   readonly inspectors: ProgramInspector[] = [];
   /** Whether someone looks at the trace. The run must be the same either way. */
@@ -56,7 +56,7 @@ export class SharedRunState {
     this.#world.observers.record('statement', this.#world.indexOf(host), () => facts);
   }
 
-  /** Likewise for what a service does by itself. */
+  /** Likewise for what a database does by itself. */
   traceInStore<T extends 'expiry' | 'push'>(type: T, host: string, facts: HostEventFields<T>): void {
     this.#world.observers.record(type, this.#world.indexOf(host), () => facts);
   }

@@ -1,4 +1,4 @@
-/** The SQLite databases that programs have opened. `sim/process/sqlite` implements them. */
+/** The SQLite databases that programs have opened. `sim/programs/process/sqlite` implements them. */
 import { type Change, type RowVersion, rowChanges, type Store } from './store.ts';
 
 export interface SqliteDatabase {

@@ -1,5 +1,5 @@
 /** The addresses and names of machines. All are in one IPv4 network, 10.0.0.0/16; IPv6 reaches only the machine itself. */
-import type { HostId } from '../../../protocols/host.ts';
+import type { HostId } from '../../../../protocols/host.ts';
 import { type BindOptions, type Endpoint, SocketError } from './api.ts';
 
 const mappedPrefix = '::ffff:';

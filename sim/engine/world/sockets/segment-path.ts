@@ -1,5 +1,5 @@
 /** The way of TCP segments from one network stack to another. Each transmission meets the faults of its own moment. */
-import type { Ratio } from '../../../protocols/host.ts';
+import type { Ratio } from '../../../../protocols/host.ts';
 import type { Link } from '../network/link.ts';
 import type { Carrier, MessageKind, MessageKinds, Packet } from '../network/packet.ts';
 import { aspects } from '../network/packet-draws.ts';

@@ -1,9 +1,9 @@
 /** Reads requests and their responses in the format of HAR 1.2, in which the preload writes them too. */
 import { readFile } from 'node:fs/promises';
 import { z } from 'zod';
-import { parsed } from '../../http/messages.ts';
-import { parseBody } from '../../http/servers/routes.ts';
-import { fileTrouble, UsageError } from '../../usage-error.ts';
+import { fileTrouble, UsageError } from '../../../platform/usage-error.ts';
+import { parsed } from '../../../web/http/messages.ts';
+import { parseBody } from '../../../web/http/servers/routes.ts';
 
 interface RecordedMessage {
   /** By their names in lower case. */

@@ -1,8 +1,8 @@
 /** Remembers the values of recorded responses, to tell where those of later requests came from. */
 
-import { isObject } from '../../check/plain.ts';
-import { guesses, wordsOf } from '../../project/guesses.ts';
-import type { RouteLink } from '../../routes/route.ts';
+import { isObject } from '../../../check/plain.ts';
+import { guesses, wordsOf } from '../../../web/guesses.ts';
+import type { RouteLink } from '../../../web/routes/route.ts';
 import type { RecordedExchange } from './har.ts';
 import { isIdName, type Vocabulary } from './vocabulary.ts';
 

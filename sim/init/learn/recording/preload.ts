@@ -1,5 +1,5 @@
 /** The script that each Node process of a recorded command loads first. Its functions are copied as text and must be self-contained. */
-import type { Untyped } from '../../routes/reader.ts';
+import type { Untyped } from '../../../web/routes/reader.ts';
 
 type Require = (name: string) => Untyped;
 

@@ -3,10 +3,11 @@ import { spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { parse, sep } from 'node:path';
 import { quote } from 'shell-quote';
-import { isInPackage, relativePath } from '../../paths.ts';
-import { preloadsOf, typeScriptHooks } from '../../process/node-arguments.ts';
-import { textIn, workspaceAround } from '../../project/commands/files.ts';
-import { guesses } from '../../project/guesses.ts';
+import { isInPackage, relativePath } from '../../../platform/paths.ts';
+import { UsageError } from '../../../platform/usage-error.ts';
+import { textIn, workspaceAround } from '../../../programs/commands/files.ts';
+import { preloadsOf, typeScriptHooks } from '../../../programs/process/node-arguments.ts';
+import { guesses } from '../../../web/guesses.ts';
 import {
   type Database,
   override,
@@ -15,10 +16,9 @@ import {
   serviceAt,
   settingOf,
   usualDatabases,
-} from '../../project/reading/environment.ts';
-import { programName, type ServiceProject } from '../../project/reading/project.ts';
-import { asRelative, type NodeCommand, programOf } from '../../project/reading/scripts.ts';
-import { UsageError } from '../../usage-error.ts';
+} from '../../reading/environment.ts';
+import { programName, type ServiceProject } from '../../reading/project.ts';
+import { asRelative, type NodeCommand, programOf } from '../../reading/scripts.ts';
 import type { WatchedProcess } from './preload.ts';
 import { sourceText } from './vocabulary.ts';
 

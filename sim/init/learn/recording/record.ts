@@ -1,5 +1,5 @@
-import type { Loaded } from '../../load/load.ts';
-import { UsageError } from '../../usage-error.ts';
+import { UsageError } from '../../../platform/usage-error.ts';
+import type { Loaded } from '../../../sweep/load/load.ts';
 import { type Purpose, recordCommand, type Say } from './command.ts';
 import { readHar } from './har.ts';
 import { programsIn, type WatchedStart } from './programs.ts';

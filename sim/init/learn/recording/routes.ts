@@ -1,9 +1,9 @@
 /** Turns recorded requests into routes, without their credentials and personal data. */
 
 import { unescape as decoded } from 'node:querystring';
-import { isObject } from '../../check/plain.ts';
-import { parametersIn, shapeOf } from '../../routes/paths.ts';
-import { type ServiceRoute, titleOf } from '../../routes/route.ts';
+import { isObject } from '../../../check/plain.ts';
+import { parametersIn, shapeOf } from '../../../web/routes/paths.ts';
+import { type ServiceRoute, titleOf } from '../../../web/routes/route.ts';
 import { usualHeader } from '../requests/names.ts';
 import type { RecordedExchange } from './har.ts';
 import { RecordedValues } from './origins.ts';

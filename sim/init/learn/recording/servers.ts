@@ -6,19 +6,19 @@ import { createServer as createListener, type Socket } from 'node:net';
 import { dirname, join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { createSecureContext, TLSSocket } from 'node:tls';
-import type { MockSpec } from '../../http/servers/notation.ts';
-import { findRoute, parseBody } from '../../http/servers/routes.ts';
-import { SmtpSession } from '../../http/servers/smtp.ts';
-import { fillJson } from '../../http/template.ts';
-import type { Loaded } from '../../load/load.ts';
-import { mailPorts } from '../../process/missing.ts';
-import { mockCredentials } from '../../process/web/mock-certificate.ts';
-import { imageOf, planServices } from '../../project/migrations/preparation.ts';
-import { entriesOf, type ServiceSpec } from '../../scenario/machines/spec.ts';
-import { directAddress, type Instance, type Server } from '../../services/engine.ts';
-import { kinds } from '../../services/kinds.ts';
-import { protocolVersion } from '../../services/postgres/wire.ts';
-import { ServiceSession } from '../../services/session.ts';
+import { type DatabaseSpec, entriesOf } from '../../../engine/scenario/machines/spec.ts';
+import { directAddress, type Instance, type Server } from '../../../programs/databases/engine.ts';
+import { kinds } from '../../../programs/databases/kinds.ts';
+import { protocolVersion } from '../../../programs/databases/postgres/wire.ts';
+import { DatabaseSession } from '../../../programs/databases/session.ts';
+import { mailPorts } from '../../../programs/process/missing.ts';
+import { mockCredentials } from '../../../programs/process/web/mock-certificate.ts';
+import type { Loaded } from '../../../sweep/load/load.ts';
+import { imageOf, planDatabases } from '../../../sweep/load/migrations/preparation.ts';
+import type { MockSpec } from '../../../web/http/servers/notation.ts';
+import { findRoute, parseBody } from '../../../web/http/servers/routes.ts';
+import { SmtpSession } from '../../../web/http/servers/smtp.ts';
+import { fillJson } from '../../../web/http/template.ts';
 
 export class ThrowawayServers {
   /** The connection handler for each port. */
@@ -45,7 +45,7 @@ export class ThrowawayServers {
   ): Promise<void> {
     this.#startMocks(entriesOf(machines, 'mock').map(([, spec]) => spec as MockSpec));
     const context = { machines, date, catalogue, folder: process.cwd() };
-    for (const { name, spec, engine } of await planServices(context)) {
+    for (const { name, spec, engine } of await planDatabases(context)) {
       const port = Number(spec.settings.port ?? kinds[spec.service].dialect.port);
       if (spec.service === 'postgres' && engine.command) this.#postgres ??= { port, command: engine.command };
       this.#startDatabase(port, engine.instantiate(await imageOf(name, context), spec), spec);
@@ -85,7 +85,7 @@ export class ThrowawayServers {
     for (const cleanUp of this.#cleanUps.splice(0)) cleanUp();
   }
 
-  #startDatabase(port: number, instance: Instance, spec: ServiceSpec): void {
+  #startDatabase(port: number, instance: Instance, spec: DatabaseSpec): void {
     const isPostgres = port === this.#postgres?.port;
     if (isPostgres) this.login = { user: spec.user ?? 'postgres', database: spec.database ?? 'postgres' };
     const monotonicUs = () => Math.round(performance.now() * 1000);
@@ -136,7 +136,7 @@ export class ThrowawayServers {
   }
 
   /** Creates the user and the database that a start-up message names, the latter as a copy of the scenario's if nobody is using that. */
-  #admit(server: Server, spec: ServiceSpec, message: Buffer): Promise<void> {
+  #admit(server: Server, spec: DatabaseSpec, message: Buffer): Promise<void> {
     const pairs = [...message.toString('utf8', 8).matchAll(/([^\0]+)\0([^\0]*)\0/g)];
     const { user = '', database = user } = Object.fromEntries(pairs.map(([, key, value]) => [key, value]));
     const isKnown = user === this.login?.user && database === this.login?.database;
@@ -147,7 +147,7 @@ export class ThrowawayServers {
       (name) => `"${name.replaceAll('"', '""')}"`,
     );
     const create = (done: () => void) => {
-      const session = new ServiceSession(server, kinds.postgres.dialect, {
+      const session = new DatabaseSession(server, kinds.postgres.dialect, {
         ...spec,
         user: 'postgres',
         database: 'template1',

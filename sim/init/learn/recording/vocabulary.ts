@@ -2,11 +2,11 @@
 
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { isObject } from '../../check/plain.ts';
-import { relativePath } from '../../paths.ts';
-import { foldersBelow, textIn } from '../../project/commands/files.ts';
-import { flattened, type Schema } from '../../routes/json-schema.ts';
-import { objectSchema } from '../../routes/schemas.ts';
+import { isObject } from '../../../check/plain.ts';
+import { relativePath } from '../../../platform/paths.ts';
+import { foldersBelow, textIn } from '../../../programs/commands/files.ts';
+import { flattened, type Schema } from '../../../web/routes/json-schema.ts';
+import { objectSchema } from '../../../web/routes/schemas.ts';
 
 const codeFile = /\.([cm]?[jt]sx?|prisma|graphql|gql)$/;
 /** Files to ignore, because they contain the same accounts and passwords that end up in a recording. */

@@ -1,6 +1,7 @@
 /** Finds out from error messages which fields a service objects to. A wrong reading only costs another attempt. */
-import { parsed } from '../../http/messages.ts';
-import { fieldName, fieldNames, guesses } from '../../project/guesses.ts';
+
+import { fieldName, fieldNames, guesses } from '../../../web/guesses.ts';
+import { parsed } from '../../../web/http/messages.ts';
 import { plainText, type Reaction } from './reaction.ts';
 
 export interface FieldComplaint {

@@ -1,11 +1,11 @@
 /** The fields of a request that is being worked out, with the values that each has had. */
 
-import type { FullStep } from '../../http/requests/notation.ts';
-import { asText, escapeTemplate, variablesIn } from '../../http/template.ts';
-import { guesses, someList } from '../../project/guesses.ts';
-import { flattened, type Schema } from '../../routes/json-schema.ts';
-import { parametersIn, shapeOf } from '../../routes/paths.ts';
-import type { ServiceRoute } from '../../routes/route.ts';
+import { guesses, someList } from '../../../web/guesses.ts';
+import type { FullStep } from '../../../web/http/requests/notation.ts';
+import { asText, escapeTemplate, variablesIn } from '../../../web/http/template.ts';
+import { flattened, type Schema } from '../../../web/routes/json-schema.ts';
+import { parametersIn, shapeOf } from '../../../web/routes/paths.ts';
+import type { ServiceRoute } from '../../../web/routes/route.ts';
 import type { LearntRequest, SentField } from '../knowledge.ts';
 import { isRemoval, nounOf, routeSubject, routeWords, stemOf, subjectOf, usualHeader } from './names.ts';
 import type { RequestPlace } from './reads.ts';

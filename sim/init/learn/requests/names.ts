@@ -1,8 +1,8 @@
 /** What the names of routes, fields and headers suggest. They only decide what is tried; the service decides what works. */
 
-import { asText } from '../../http/template.ts';
-import { guesses, wordsOf } from '../../project/guesses.ts';
-import type { ServiceRoute } from '../../routes/route.ts';
+import { guesses, wordsOf } from '../../../web/guesses.ts';
+import { asText } from '../../../web/http/template.ts';
+import type { ServiceRoute } from '../../../web/routes/route.ts';
 import type { RouteFeature } from '../knowledge.ts';
 
 /** A cache for `nounOf`. Each field is compared with each column, and a large application has a thousand columns. */

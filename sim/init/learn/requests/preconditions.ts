@@ -1,6 +1,6 @@
 /** Looks for the circumstances in which a well-formed request succeeds: after another write, on another kind of thing, or as another user. */
-import type { FullStep } from '../../http/requests/notation.ts';
-import { isWrite, type ServiceRoute, titleOf } from '../../routes/route.ts';
+import type { FullStep } from '../../../web/http/requests/notation.ts';
+import { isWrite, type ServiceRoute, titleOf } from '../../../web/routes/route.ts';
 import type { LearntRequest } from '../knowledge.ts';
 import { withFields } from './fields.ts';
 import { effectsOf, hasWorked, type Reaction } from './reaction.ts';

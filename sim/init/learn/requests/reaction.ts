@@ -1,8 +1,8 @@
 /** What a service has done with one request, and what that means. */
-import { isWorking } from '../../check/index.ts';
-import type { CookieJar } from '../../http/client/cookies.ts';
-import type { Outgoing, Received } from '../../http/messages.ts';
-import { guesses } from '../../project/guesses.ts';
+import { isWorking } from '../../../check/index.ts';
+import { guesses } from '../../../web/guesses.ts';
+import type { CookieJar } from '../../../web/http/client/cookies.ts';
+import type { Outgoing, Received } from '../../../web/http/messages.ts';
 import type { Obstacle } from '../knowledge.ts';
 import type { WatchedReads } from './reads.ts';
 import type { Column } from './tables.ts';

@@ -3,8 +3,8 @@
  * The comparisons serve as they do in fuzzers (Aschermann et al., *REDQUEEN*, NDSS 2019, §III).
  */
 import { types } from 'node:util';
-import type { Untyped } from '../../process/node-library.ts';
-import type { InspectedThread, ProgramInspector } from '../../world/programs/inspector.ts';
+import type { InspectedThread, ProgramInspector } from '../../../engine/world/programs/inspector.ts';
+import type { Untyped } from '../../../sandbox/modules/node-internals.ts';
 
 /** Where a field is in a request: `['body', 'items', '0', 'id']`. It begins with `body`, `query`, `parameters`, `headers` or `cookies`. */
 export type RequestPlace = readonly string[];

@@ -2,11 +2,12 @@
  * Searches for a request that a route accepts. After each failure it repairs the fields that the service has complained about, or else adds
  * those that the program has looked for, or else changes one field and keeps the change if the request gets further.
  */
-import type { FullStep } from '../../http/requests/notation.ts';
-import { fillText } from '../../http/template.ts';
-import { guesses, someList, wordsOf } from '../../project/guesses.ts';
-import { flattened, type Schema } from '../../routes/json-schema.ts';
-import { isWrite, type ServiceRoute } from '../../routes/route.ts';
+
+import { guesses, someList, wordsOf } from '../../../web/guesses.ts';
+import type { FullStep } from '../../../web/http/requests/notation.ts';
+import { fillText } from '../../../web/http/template.ts';
+import { flattened, type Schema } from '../../../web/routes/json-schema.ts';
+import { isWrite, type ServiceRoute } from '../../../web/routes/route.ts';
 import type { HeaderTemplates, LearntRequest } from '../knowledge.ts';
 import { complaintsIn, type FieldComplaint } from './complaints.ts';
 import { holdsFields, type Preferences, type RequestField, RequestFields } from './fields.ts';

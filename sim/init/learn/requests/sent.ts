@@ -1,9 +1,9 @@
 /** What a step sends in each place, whoever has written it. */
-import { bodyText, parsed } from '../../http/messages.ts';
-import { fill } from '../../http/requests/fill.ts';
-import type { FullStep } from '../../http/requests/notation.ts';
-import { planRequests } from '../../http/requests/plan.ts';
-import type { ServiceRoute } from '../../routes/route.ts';
+import { bodyText, parsed } from '../../../web/http/messages.ts';
+import { fill } from '../../../web/http/requests/fill.ts';
+import type { FullStep } from '../../../web/http/requests/notation.ts';
+import { planRequests } from '../../../web/http/requests/plan.ts';
+import type { ServiceRoute } from '../../../web/routes/route.ts';
 import type { RequestPlace } from './reads.ts';
 
 type Sent = readonly [path: RequestPlace, value: unknown];

@@ -1,11 +1,11 @@
 /** One client of the service in one run. Before it sends a template, it sends the requests that produce the template's variables. */
-import { CookieJar } from '../../http/client/cookies.ts';
-import type { Received } from '../../http/messages.ts';
-import { fill } from '../../http/requests/fill.ts';
-import type { FullStep } from '../../http/requests/notation.ts';
-import { planRequests } from '../../http/requests/plan.ts';
-import { find } from '../../http/responses/captures.ts';
-import { variablesIn } from '../../http/template.ts';
+import { CookieJar } from '../../../web/http/client/cookies.ts';
+import type { Received } from '../../../web/http/messages.ts';
+import { fill } from '../../../web/http/requests/fill.ts';
+import type { FullStep } from '../../../web/http/requests/notation.ts';
+import { planRequests } from '../../../web/http/requests/plan.ts';
+import { find } from '../../../web/http/responses/captures.ts';
+import { variablesIn } from '../../../web/http/template.ts';
 import type { LearntRequest, ServiceKnowledge, SignIn, ValueSource } from '../knowledge.ts';
 import { hasPassed, hasWorked, isUnauthorized, type Reaction, type ServiceProbe } from './reaction.ts';
 import { literal } from './values.ts';

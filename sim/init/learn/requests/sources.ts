@@ -1,9 +1,10 @@
 /** Finds the values in responses that other requests may need, and ranks them for a field. */
-import type { Received } from '../../http/messages.ts';
-import { guesses, wordsOf } from '../../project/guesses.ts';
-import { shapeOf } from '../../routes/paths.ts';
-import type { RouteLink } from '../../routes/route.ts';
-import { formatJsonPath } from '../../scenario/json-path.ts';
+
+import { formatJsonPath } from '../../../engine/scenario/json-path.ts';
+import { guesses, wordsOf } from '../../../web/guesses.ts';
+import type { Received } from '../../../web/http/messages.ts';
+import { shapeOf } from '../../../web/routes/paths.ts';
+import type { RouteLink } from '../../../web/routes/route.ts';
 import type { LearntRequest, ServiceKnowledge, ValueSource } from '../knowledge.ts';
 import { nounOf, routeSubject, stemOf, subjectOf } from './names.ts';
 import { effectsOf, obstacleIn, type Reaction } from './reaction.ts';

@@ -1,7 +1,8 @@
 /** An update that always sends the same values soon stores what is there already. No read can be stale after that, so one of them must vary. */
-import { variablesIn } from '../../http/template.ts';
-import { freshVariables } from '../../http/workload/variables.ts';
-import { wordsOf } from '../../project/guesses.ts';
+
+import { wordsOf } from '../../../web/guesses.ts';
+import { variablesIn } from '../../../web/http/template.ts';
+import { freshVariables } from '../../../web/http/workload/variables.ts';
 import type { LearntRequest } from '../knowledge.ts';
 import { withFields } from './fields.ts';
 import { freeName, nounOf } from './names.ts';

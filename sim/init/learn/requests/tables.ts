@@ -1,7 +1,7 @@
 /** The tables of a service's Postgres or SQLite, with their constraints and what the seeds have put there. */
 
-import { guesses } from '../../project/guesses.ts';
-import type { SqliteDatabase } from '../../world/programs/sqlite-databases.ts';
+import type { SqliteDatabase } from '../../../engine/world/programs/sqlite-databases.ts';
+import { guesses } from '../../../web/guesses.ts';
 
 export interface Column {
   readonly store: 'postgres' | 'sqlite';

@@ -1,8 +1,8 @@
 /** Values to try for a field that is not a reference. Strings vary with `{key}`. */
 import { sample, stringMatching } from 'fast-check';
-import { escapeTemplate } from '../../http/template.ts';
-import { fieldValues, guesses, someList, suggestedBy, wordsOf } from '../../project/guesses.ts';
-import type { Schema } from '../../routes/json-schema.ts';
+import { fieldValues, guesses, someList, suggestedBy, wordsOf } from '../../../web/guesses.ts';
+import { escapeTemplate } from '../../../web/http/template.ts';
+import type { Schema } from '../../../web/routes/json-schema.ts';
 import type { Column } from './tables.ts';
 
 export interface ValueClues {

@@ -6,16 +6,16 @@
 import { existsSync, rmSync } from 'node:fs';
 import { isDeepStrictEqual } from 'node:util';
 import { type Document, type Node, parse, parseDocument, type YAMLMap } from 'yaml';
-import { withBases, writtenBases } from '../../load/drafts.ts';
-import { learntFileOf } from '../../load/scenario-files.ts';
-import { writeWhole, writeWithFolder } from '../../modules/whole-file.ts';
-import { textIn } from '../../project/commands/files.ts';
-import { type DraftMock, mocksIn, mocksText } from '../../project/draft/mocks.ts';
-import { maskedExcept } from '../../project/secrets/secrets.ts';
-import { basesOf } from '../../scenario/notation/extends.ts';
-import { type DataMap, isMap } from '../../scenario/notation/source.ts';
-import { readYaml } from '../../scenario/notation/yaml.ts';
-import { badScenarios, UsageError, unwritable } from '../../usage-error.ts';
+import { type DataMap, isMap } from '../../../engine/scenario/notation/source.ts';
+import { readYaml } from '../../../engine/scenario/notation/yaml.ts';
+import { badScenarios, UsageError, unwritable } from '../../../platform/usage-error.ts';
+import { textIn } from '../../../programs/commands/files.ts';
+import { maskedExcept } from '../../../programs/secrets/secrets.ts';
+import { writeWhole, writeWithFolder } from '../../../sandbox/modules/whole-file.ts';
+import { basesOf } from '../../../sweep/extends.ts';
+import { withBases, writtenBases } from '../../../sweep/load/drafts.ts';
+import { learntFileOf } from '../../../sweep/load/scenario-files.ts';
+import { type DraftMock, mocksIn, mocksText } from '../../draft/mocks.ts';
 import { newScenarioText } from './text.ts';
 
 export class ScenarioFiles {

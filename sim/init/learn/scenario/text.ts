@@ -1,13 +1,13 @@
 /** The text of a service's scenario, and of the file with what was learnt. */
 import { stringify } from 'yaml';
-import { asWritten } from '../../http/requests/local-steps.ts';
-import type { FullStep, RequestSettings } from '../../http/requests/notation.ts';
-import type { Database } from '../../project/reading/environment.ts';
-import { programName, type ServiceProject } from '../../project/reading/project.ts';
-import { type NodeCommand, schemaLine } from '../../project/reading/scripts.ts';
-import { titleOf } from '../../routes/route.ts';
-import { writeStep } from '../../scenario/machines/service.ts';
-import { writeVariables } from '../../scenario/machines/variables.ts';
+import { writeStep } from '../../../engine/scenario/machines/database.ts';
+import { writeVariables } from '../../../engine/scenario/machines/variables.ts';
+import { asWritten } from '../../../web/http/requests/local-steps.ts';
+import type { FullStep, RequestSettings } from '../../../web/http/requests/notation.ts';
+import { titleOf } from '../../../web/routes/route.ts';
+import type { Database } from '../../reading/environment.ts';
+import { programName, type ServiceProject } from '../../reading/project.ts';
+import { type NodeCommand, schemaLine } from '../../reading/scripts.ts';
 import type { RouteCoverage } from '../coverage.ts';
 import type { LearntWorkload } from './workload.ts';
 import { basePathOf, prefixed } from './written.ts';

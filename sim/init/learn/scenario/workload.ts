@@ -1,10 +1,11 @@
 /** Turns what was learnt into the keys of a workload. */
-import type { FullStep } from '../../http/requests/notation.ts';
-import { lineOf, mentions, type RequestLine } from '../../http/requests/routes.ts';
-import { variablesIn } from '../../http/template.ts';
-import { guesses, wordsOf } from '../../project/guesses.ts';
-import { shapeOf } from '../../routes/paths.ts';
-import { isWrite, type ServiceRoute } from '../../routes/route.ts';
+
+import { guesses, wordsOf } from '../../../web/guesses.ts';
+import type { FullStep } from '../../../web/http/requests/notation.ts';
+import { lineOf, mentions, type RequestLine } from '../../../web/http/requests/routes.ts';
+import { variablesIn } from '../../../web/http/template.ts';
+import { shapeOf } from '../../../web/routes/paths.ts';
+import { isWrite, type ServiceRoute } from '../../../web/routes/route.ts';
 import type {
   HeaderTemplates,
   LearntRequest,

@@ -1,15 +1,15 @@
 /** What the owner's part of a scenario means for learning. */
 import { z } from 'zod';
-import { asRequest } from '../../http/requests/local-steps.ts';
+import { type DataMap, isMap } from '../../../engine/scenario/notation/source.ts';
+import { mergePatch } from '../../../sweep/extends.ts';
+import { asRequest } from '../../../web/http/requests/local-steps.ts';
 import {
   type FullStep,
   type RequestSettings,
   requestKeys,
   type SetUpStep,
-} from '../../http/requests/notation.ts';
-import { fillJson, variablesIn } from '../../http/template.ts';
-import { mergePatch } from '../../scenario/notation/extends.ts';
-import { type DataMap, isMap } from '../../scenario/notation/source.ts';
+} from '../../../web/http/requests/notation.ts';
+import { fillJson, variablesIn } from '../../../web/http/template.ts';
 import type { SignIn } from '../knowledge.ts';
 import { learntStep } from '../sign-in/entry.ts';
 import type { ChangedRequests } from './workload.ts';

@@ -1,6 +1,6 @@
 /** The steps with which a client signs in. */
-import type { FullStep } from '../../http/requests/notation.ts';
-import { type ServiceRoute, titleOf } from '../../routes/route.ts';
+import type { FullStep } from '../../../web/http/requests/notation.ts';
+import { type ServiceRoute, titleOf } from '../../../web/routes/route.ts';
 import { type LearntRequest, type SignIn, unobserved } from '../knowledge.ts';
 import type { RequestAttempt } from '../requests/search.ts';
 import type { Credential } from './gate.ts';

@@ -1,10 +1,11 @@
 /** Finds the routes that refuse anonymous clients, and how the service expects a client to present its session. */
-import { CookieJar, partsOfCookie } from '../../http/client/cookies.ts';
-import type { Received } from '../../http/messages.ts';
-import type { FullStep } from '../../http/requests/notation.ts';
-import { find } from '../../http/responses/captures.ts';
-import { guesses } from '../../project/guesses.ts';
-import { isWrite, type ServiceRoute, titleOf } from '../../routes/route.ts';
+
+import { guesses } from '../../../web/guesses.ts';
+import { CookieJar, partsOfCookie } from '../../../web/http/client/cookies.ts';
+import type { Received } from '../../../web/http/messages.ts';
+import type { FullStep } from '../../../web/http/requests/notation.ts';
+import { find } from '../../../web/http/responses/captures.ts';
+import { isWrite, type ServiceRoute, titleOf } from '../../../web/routes/route.ts';
 import { type HeaderTemplates, type LearntRequest, unobserved } from '../knowledge.ts';
 import { isCredential, isLogout, isRemoval, routeWords, usualHeader } from '../requests/names.ts';
 import { hasWorked, isUnauthorized, type Reaction } from '../requests/reaction.ts';

@@ -1,7 +1,8 @@
 /** Reads the codes that a service sends by mail. */
-import type { Received } from '../../http/messages.ts';
-import { guesses } from '../../project/guesses.ts';
-import type { ServiceRoute } from '../../routes/route.ts';
+
+import { guesses } from '../../../web/guesses.ts';
+import type { Received } from '../../../web/http/messages.ts';
+import type { ServiceRoute } from '../../../web/routes/route.ts';
 import { type LearntRequest, unobserved } from '../knowledge.ts';
 import type { TrialSession } from '../requests/session.ts';
 

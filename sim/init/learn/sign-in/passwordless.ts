@@ -1,11 +1,12 @@
 /** Signs in without a password: with tokens that are signed with a secret of the scenario, or by the mock of a provider. */
-import { CookieJar } from '../../http/client/cookies.ts';
-import type { Received } from '../../http/messages.ts';
-import { asRequest } from '../../http/requests/local-steps.ts';
-import type { SetUpStep, SignStep } from '../../http/requests/notation.ts';
-import { variablesIn } from '../../http/template.ts';
-import { guesses } from '../../project/guesses.ts';
-import { titleOf } from '../../routes/route.ts';
+
+import { guesses } from '../../../web/guesses.ts';
+import { CookieJar } from '../../../web/http/client/cookies.ts';
+import type { Received } from '../../../web/http/messages.ts';
+import { asRequest } from '../../../web/http/requests/local-steps.ts';
+import type { SetUpStep, SignStep } from '../../../web/http/requests/notation.ts';
+import { variablesIn } from '../../../web/http/template.ts';
+import { titleOf } from '../../../web/routes/route.ts';
 import type { LearntRequest } from '../knowledge.ts';
 import { isCredential, isLogout, routeWords } from '../requests/names.ts';
 import { RequestSearch } from '../requests/search.ts';

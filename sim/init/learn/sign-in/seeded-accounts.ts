@@ -1,8 +1,8 @@
 /** Guesses how to log in to the accounts that a project's seeds have created in the simulated database. */
 import { readdirSync } from 'node:fs';
 import { parseEnv } from 'node:util';
-import { foldersBelow, isFile, textIn } from '../../project/commands/files.ts';
-import { type Guess, guesses } from '../../project/guesses.ts';
+import { foldersBelow, isFile, textIn } from '../../../programs/commands/files.ts';
+import { type Guess, guesses } from '../../../web/guesses.ts';
 import type { ServiceProbe } from '../requests/reaction.ts';
 import { userTables } from './user-rows.ts';
 

@@ -1,10 +1,11 @@
 /** Gets accounts: one for each client if anybody may sign up, and that of an administrator if the service has one. */
-import { CookieJar } from '../../http/client/cookies.ts';
-import type { Received } from '../../http/messages.ts';
-import type { FullStep } from '../../http/requests/notation.ts';
-import { escapeTemplate } from '../../http/template.ts';
-import { type Guess, guesses } from '../../project/guesses.ts';
-import { isWrite, type ServiceRoute, titleOf } from '../../routes/route.ts';
+
+import { type Guess, guesses } from '../../../web/guesses.ts';
+import { CookieJar } from '../../../web/http/client/cookies.ts';
+import type { Received } from '../../../web/http/messages.ts';
+import type { FullStep } from '../../../web/http/requests/notation.ts';
+import { escapeTemplate } from '../../../web/http/template.ts';
+import { isWrite, type ServiceRoute, titleOf } from '../../../web/routes/route.ts';
 import type { LearntRequest, SignIn } from '../knowledge.ts';
 import { routeWords } from '../requests/names.ts';
 import { effectsOf, hasPassed, hasWorked, obstacleIn, type Reaction } from '../requests/reaction.ts';

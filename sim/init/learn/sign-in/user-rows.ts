@@ -1,7 +1,8 @@
 /** Makes up the row of a user, and the claims that a service reads in that user's token. Experiments decide what is kept. */
-import type { SignStep } from '../../http/requests/notation.ts';
-import { escapeTemplate } from '../../http/template.ts';
-import { type Guess, guesses } from '../../project/guesses.ts';
+
+import { type Guess, guesses } from '../../../web/guesses.ts';
+import type { SignStep } from '../../../web/http/requests/notation.ts';
+import { escapeTemplate } from '../../../web/http/template.ts';
 import { nounOf } from '../requests/names.ts';
 import type { Column } from '../requests/tables.ts';
 

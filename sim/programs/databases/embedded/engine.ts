@@ -3,11 +3,15 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { gunzipSync, gzipSync } from 'node:zlib';
-import { version as ownVersion, runsFromSource } from '../../installation.ts';
-import { findOptional, installedVersion, MissingPackageError } from '../../modules/optional-packages.ts';
-import { installCommand, packageManagerOf } from '../../modules/package-manager.ts';
-import type { ServiceSpec } from '../../scenario/machines/spec.ts';
-import { EmbeddedLimit, type Image, type ServiceEngine, ServiceError } from '../engine.ts';
+import type { DatabaseSpec } from '../../../engine/scenario/machines/spec.ts';
+import { version as ownVersion, runsFromSource } from '../../../platform/installation.ts';
+import {
+  findOptional,
+  installedVersion,
+  MissingPackageError,
+} from '../../../sandbox/modules/optional-packages.ts';
+import { installCommand, packageManagerOf } from '../../../sandbox/modules/package-manager.ts';
+import { type DatabaseEngine, DatabaseError, EmbeddedLimit, type Image } from '../engine.ts';
 import { cachedFile, digest } from '../real/cache.ts';
 import { type Apply, instanceOf, type Remote, type ServerEffect } from '../remote.ts';
 import type { Creation } from './messages.ts';
@@ -29,15 +33,15 @@ let workerEntry: Promise<URL> | undefined;
 
 /**
  * @param from the folder of the scenario, from which the package is looked for
- * @throws ServiceError the package is missing, or the service needs what it cannot do
+ * @throws DatabaseError the package is missing, or the database needs what it cannot do
  */
-export async function embeddedEngine(spec: ServiceSpec, from: string): Promise<ServiceEngine> {
+export async function embeddedEngine(spec: DatabaseSpec, from: string): Promise<DatabaseEngine> {
   checkSpec(spec);
   const { entry, version } = findPackage(spec.service, from);
   workerEntry ??= findWorker();
   const worker = await workerEntry;
   const title = `${packages[spec.service].title} ${version}`;
-  const open = (instanceSpec: ServiceSpec, data: Uint8Array | undefined, apply: Apply) =>
+  const open = (instanceSpec: DatabaseSpec, data: Uint8Array | undefined, apply: Apply) =>
     openRemote(ServerThread.take(worker), { type: 'create', entry, spec: instanceSpec, data }, apply);
   const initdb = (path: string) => {
     const remote = open(
@@ -61,7 +65,7 @@ export async function embeddedEngine(spec: ServiceSpec, from: string): Promise<S
   };
 }
 
-function checkSpec({ service, replicaOf, locale, user = 'default', settings }: ServiceSpec): void {
+function checkSpec({ service, replicaOf, locale, user = 'default', settings }: DatabaseSpec): void {
   if (replicaOf !== undefined) throw new EmbeddedLimit('a replica');
   if (locale !== undefined) throw new EmbeddedLimit('a locale');
   if (service === 'postgres') return;
@@ -70,21 +74,21 @@ function checkSpec({ service, replicaOf, locale, user = 'default', settings }: S
   if (setting !== undefined) throw new EmbeddedLimit(`the setting ${setting}`);
 }
 
-function findPackage(service: ServiceSpec['service'], from: string) {
+function findPackage(service: DatabaseSpec['service'], from: string) {
   const { name, release, path } = packages[service];
   try {
     return findOptional('engine: embedded', { name, release }, from, path);
   } catch (error) {
     if (!(error instanceof MissingPackageError)) throw error;
-    throw new ServiceError(
+    throw new DatabaseError(
       error.message,
       `install it: ${commandsToInstall([service], from).join(', then ')}`,
     );
   }
 }
 
-/** The commands that install the packages of these services. There are none if the project in `from`, an absolute path, has them. */
-export function commandsToInstall(services: readonly ServiceSpec['service'][], from: string): string[] {
+/** The commands that install the packages of these databases. There are none if the project in `from`, an absolute path, has them. */
+export function commandsToInstall(services: readonly DatabaseSpec['service'][], from: string): string[] {
   const manifest = join(from, 'package.json');
   const missing = [...new Set(services)]
     .map((service) => packages[service])
@@ -109,7 +113,7 @@ export function commandsToInstall(services: readonly ServiceSpec['service'][], f
 
 async function findWorker(): Promise<URL> {
   if (!runsFromSource) return new URL('./embedded-worker.js', import.meta.url);
-  const { bundle } = await import('../../threads/bundle.ts');
+  const { bundle } = await import('../../../sandbox/threads/bundle.ts');
   return new URL(await bundle(fileURLToPath(new URL('./worker.ts', import.meta.url))));
 }
 

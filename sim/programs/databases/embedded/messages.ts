@@ -1,6 +1,6 @@
 /** What a machine and the thread of its embedded server exchange. */
 import type { MessagePort } from 'node:worker_threads';
-import type { ServiceSpec } from '../../scenario/machines/spec.ts';
+import type { DatabaseSpec } from '../../../engine/scenario/machines/spec.ts';
 import type { RemoteCall, ServerEffect } from '../remote.ts';
 
 export interface Setup {
@@ -16,7 +16,7 @@ export interface Creation {
   readonly type: 'create';
   /** The absolute path of the package's CommonJS module. */
   readonly entry: string;
-  readonly spec: ServiceSpec;
+  readonly spec: DatabaseSpec;
   /** The data of a snapshot; undefined for a server that has never run. */
   readonly data: Uint8Array | undefined;
 }
@@ -32,7 +32,7 @@ export type ThreadAnswer =
     }
   /**
    * The thread cannot be used after either of these answers. `text` is the message of an `EmbeddedLimit` or a
-   * `ServiceError`, respectively.
+   * `DatabaseError`, respectively.
    */
   | { readonly type: 'refused' | 'failed'; readonly text: string };
 
@@ -46,7 +46,7 @@ export interface AdapterContext extends Creation {
   loading<T>(task: () => Promise<T>): Promise<T>;
 }
 
-/** The data of one service, and its server. No method is called before the previous one has finished. */
+/** The data of one database, and its server. No method is called before the previous one has finished. */
 export interface Adapter {
   /** Whether timers that the package sets fire. */
   readonly hasTimers: boolean;

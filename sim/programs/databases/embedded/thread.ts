@@ -1,8 +1,8 @@
 /** Calls the thread of an embedded server synchronously. */
 import { MessageChannel, type MessagePort, receiveMessageOnPort, Worker } from 'node:worker_threads';
-import { unguarded } from '../../guards/guards.ts';
-import { expectSlowEvent } from '../../guards/pump.ts';
-import { EmbeddedLimit, ServiceError } from '../engine.ts';
+import { unguarded } from '../../../sandbox/guards/guards.ts';
+import { expectSlowEvent } from '../../../sandbox/guards/pump.ts';
+import { DatabaseError, EmbeddedLimit } from '../engine.ts';
 import { type Question, type Setup, slots, type ThreadAnswer } from './messages.ts';
 
 /** The time limit for questions that run no query. */
@@ -16,7 +16,7 @@ export class ServerThread {
   readonly #port: MessagePort;
   readonly #flags = new Int32Array(new SharedArrayBuffer(8));
   /** Why the thread has ended. */
-  #error: ServiceError | undefined;
+  #error: DatabaseError | undefined;
 
   /** @param entry the URL of worker.ts, as JavaScript */
   static take(entry: URL): ServerThread {
@@ -35,7 +35,7 @@ export class ServerThread {
   /**
    * Sends a question to the thread, and waits for the answer.
    * @param turnMsMax how much real time the server may take
-   * @throws ServiceError if the server fails; every later question then throws the same error
+   * @throws DatabaseError if the server fails; every later question then throws the same error
    */
   ask(question: Question, turnMsMax = loadingMsMax): Extract<ThreadAnswer, { type: 'done' }> {
     if (this.#error !== undefined) throw this.#error;
@@ -45,9 +45,9 @@ export class ServerThread {
     unguarded(() => void this.#worker.terminate());
     if (answer?.type === 'refused') this.#error = new EmbeddedLimit(answer.text);
     else if (answer !== undefined)
-      this.#error = new ServiceError(`the embedded engine has failed: ${answer.text}`);
+      this.#error = new DatabaseError(`the embedded engine has failed: ${answer.text}`);
     else
-      this.#error = new ServiceError(`the server did not respond within ${turnMsMax / 1000} s of real time`);
+      this.#error = new DatabaseError(`the server did not respond within ${turnMsMax / 1000} s of real time`);
     throw this.#error;
   }
 

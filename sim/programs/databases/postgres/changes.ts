@@ -1,8 +1,13 @@
 /** Reads and undoes the changes in a Postgres server, at a cost that depends on their size. `change-log.ts` is the server's part. */
-import { type Change, type RowVersion, rowChanges, type Store } from '../../world/programs/store.ts';
+import {
+  type Change,
+  type RowVersion,
+  rowChanges,
+  type Store,
+} from '../../../engine/world/programs/store.ts';
 import { QueryError } from '../dialect.ts';
-import { ServiceSession } from '../session.ts';
-import { succeeds, type TrackedService } from '../tracked.ts';
+import { DatabaseSession } from '../session.ts';
+import { succeeds, type TrackedServer } from '../tracked.ts';
 import { installation, prefix, trackingMark } from './change-log.ts';
 
 interface Log {
@@ -30,15 +35,15 @@ const moving = (from: string, to: string): string =>
   `with moved as (delete from ${prefix}_${from} returning *) insert into ${prefix}_${to} select * from moved`;
 
 export class PostgresStore implements Store {
-  readonly #service: TrackedService;
+  readonly #server: TrackedServer;
   readonly #main: TrackedDatabase;
   #all: TrackedDatabase[];
   #savedNames = '';
   #firstNames: string | undefined;
 
-  constructor(service: TrackedService) {
-    this.#service = service;
-    this.#main = new TrackedDatabase(service, service.spec.database ?? 'postgres');
+  constructor(server: TrackedServer) {
+    this.#server = server;
+    this.#main = new TrackedDatabase(server, server.spec.database ?? 'postgres');
     this.#all = [this.#main];
   }
 
@@ -64,10 +69,10 @@ export class PostgresStore implements Store {
 
   save(): void {
     const { databases } = this.#main.log();
-    if (databases.join() !== this.#savedNames && this.#service.spec.engine !== 'embedded') {
+    if (databases.join() !== this.#savedNames && this.#server.spec.engine !== 'embedded') {
       this.#all = this.#existing();
       for (const name of databases.filter((name) => !this.#all.some((known) => known.name === name))) {
-        const database = new TrackedDatabase(this.#service, name);
+        const database = new TrackedDatabase(this.#server, name);
         // Every server has this database, and few programs use it beside their own.
         if (name === 'postgres' && database.isEmpty()) database.close();
         else this.#all.push(database);
@@ -85,8 +90,8 @@ export class PostgresStore implements Store {
 
 class TrackedDatabase {
   readonly name: string;
-  readonly #service: TrackedService;
-  #connection: { readonly session: ServiceSession; readonly boot: number } | undefined;
+  readonly #server: TrackedServer;
+  #connection: { readonly session: DatabaseSession; readonly boot: number } | undefined;
   #known: { readonly log: Log; readonly activity: number } | undefined;
   #schema: string | undefined;
   /** Undefined if the saved state is lost, as after a wipe. */
@@ -97,8 +102,8 @@ class TrackedDatabase {
   #deadEntries = 0;
   readonly #tablesWithDeadRows = new Set<number>();
 
-  constructor(service: TrackedService, name: string) {
-    this.#service = service;
+  constructor(server: TrackedServer, name: string) {
+    this.#server = server;
     this.name = name;
   }
 
@@ -107,12 +112,12 @@ class TrackedDatabase {
   }
 
   close(): void {
-    this.#service.call(() => this.#connection?.session.close());
+    this.#server.call(() => this.#connection?.session.close());
   }
 
   /** Installs the log if it is missing. Asks the server only if somebody has used it since the last time. */
   log(): Log {
-    const activity = this.#service.activity();
+    const activity = this.#server.activity();
     if (this.#known?.activity === activity) return this.#known.log;
     const read = `select ${prefix}_read() as value`;
     let log: Log;
@@ -137,7 +142,7 @@ class TrackedDatabase {
           row: parseRow(json),
         }),
       );
-      return rowChanges({ store: 'postgres', place: `${this.#service.id}/${name}` }, key, versions);
+      return rowChanges({ store: 'postgres', place: `${this.#server.id}/${name}` }, key, versions);
     });
   }
 
@@ -218,10 +223,10 @@ class TrackedDatabase {
 
   /** The column `value` in the first row of the last statement. */
   #value<T>(text: string): T {
-    const { call, boots, dialect, spec } = this.#service;
+    const { call, boots, dialect, spec } = this.#server;
     return call((server) => {
       if (this.#connection?.boot !== boots() || this.#connection.session.isClosed) {
-        const session = new ServiceSession(server, dialect, {
+        const session = new DatabaseSession(server, dialect, {
           ...spec,
           user: 'postgres',
           database: this.name,

@@ -1,6 +1,6 @@
 /** A Postgres client for `init` and for direct queries. A result is the rows of the last statement, as objects. */
-import type { ServiceSpec } from '../../scenario/machines/spec.ts';
-import { type Client, type Done, QueryError, type ServiceRequest } from '../dialect.ts';
+import type { DatabaseSpec } from '../../../engine/scenario/machines/spec.ts';
+import { type Client, type DatabaseRequest, type Done, QueryError } from '../dialect.ts';
 import { type FieldReader, Framer, integer, message, protocolVersion } from './wire.ts';
 
 const bigint = (text: string) => (Number.isSafeInteger(Number(text)) ? Number(text) : text);
@@ -22,18 +22,18 @@ export class PostgresClient implements Client {
   readonly #startup: Buffer;
   readonly #framer = new Framer();
   /** The requests that have no result yet. The first one has been sent, unless the session is still starting. */
-  readonly #queue: { readonly request: ServiceRequest; readonly done: Done }[] = [];
+  readonly #queue: { readonly request: DatabaseRequest; readonly done: Done }[] = [];
   #state: 'new' | 'starting' | 'open' | 'closed' = 'new';
   #columns: ReturnType<FieldReader['columns']> = [];
   #rows: object[] = [];
   #result: object[] | QueryError = [];
 
-  constructor({ user = 'postgres', database = 'postgres' }: ServiceSpec, send: (bytes: Uint8Array) => void) {
+  constructor({ user = 'postgres', database = 'postgres' }: DatabaseSpec, send: (bytes: Uint8Array) => void) {
     this.#send = send;
     this.#startup = message('', integer(protocolVersion, 4), 'user', user, 'database', database, '');
   }
 
-  request(request: ServiceRequest, done: Done): void {
+  request(request: DatabaseRequest, done: Done): void {
     this.#queue.push({ request, done });
     if (this.#state === 'closed') this.closed();
     else if (this.#state === 'new') {
@@ -92,7 +92,7 @@ export class PostgresClient implements Client {
   }
 }
 
-function encode({ text, parameters = [] }: ServiceRequest): Buffer {
+function encode({ text, parameters = [] }: DatabaseRequest): Buffer {
   if (parameters.length === 0) return message('Q', text);
   const none = integer(0, 2);
   return Buffer.concat([

@@ -1,6 +1,6 @@
 /** Turns the bytes of a Postgres connection into statements with their results. */
 
-import type { NamedValue } from '../../world/events.ts';
+import type { NamedValue } from '../../../engine/world/events.ts';
 import {
   type Decoder,
   type Effect,

@@ -5,8 +5,8 @@ import { constants } from 'node:os';
 import { dirname, join } from 'node:path';
 import { deserialize, serialize } from 'node:v8';
 import { gunzipSync, gzipSync } from 'node:zlib';
-import type { ServiceSpec } from '../../scenario/machines/spec.ts';
-import { type Image, type ServiceEngine, ServiceError } from '../engine.ts';
+import type { DatabaseSpec } from '../../../engine/scenario/machines/spec.ts';
+import { type DatabaseEngine, DatabaseError, type Image } from '../engine.ts';
 import { cachedFile, digest } from '../real/cache.ts';
 import { findProgram, realInstance, versionText } from '../real/instance.ts';
 import { libraryPath, withLibrary } from '../real/library.ts';
@@ -51,17 +51,17 @@ const required = (major: number): Record<string, string> => ({
   ...(major >= 18 && { io_method: 'sync' }),
 });
 
-/** @throws ServiceError it is not installed, or cannot be simulated here */
-export function installedPostgres(): ServiceEngine {
+/** @throws DatabaseError it is not installed, or cannot be simulated here */
+export function installedPostgres(): DatabaseEngine {
   const library = libraryPath();
   const found = findProgram(['postgres'], versionedFolders());
-  if (found === undefined) throw new ServiceError('Postgres is not installed', install);
+  if (found === undefined) throw new DatabaseError('Postgres is not installed', install);
   const command = realpathSync(found);
   const text = versionText(command);
   const version = /\d+(\.\d+)?/.exec(text)?.[0] ?? '0';
   const major = Number.parseInt(version, 10);
   if (major < majorMin)
-    throw new ServiceError(`${command} is Postgres ${version}; ${majorMin} or later is needed`, install);
+    throw new DatabaseError(`${command} is Postgres ${version}; ${majorMin} or later is needed`, install);
   return {
     title: `Postgres ${version}`,
     command,
@@ -112,8 +112,8 @@ function isKnownLanguage(tag: string): boolean {
   }
 }
 
-const wrongLocale = (locale: string, reason: string): ServiceError =>
-  new ServiceError(
+const wrongLocale = (locale: string, reason: string): DatabaseError =>
+  new DatabaseError(
     `Postgres cannot use the locale ${locale}: ${reason}`,
     'name a UTF-8 locale that "locale -a" lists, or a language tag such as en-US, which needs no installed locale',
   );
@@ -145,7 +145,7 @@ function initdb(command: string, locale: string): Image {
     if (status === 0) return workspace.snapshot();
     if (String(stderr).includes('No space left')) throw diskFull();
     const reason = error?.message ?? String(stderr).trim();
-    if (locale === 'C') throw new ServiceError(`${command} has failed: ${reason}`);
+    if (locale === 'C') throw new DatabaseError(`${command} has failed: ${reason}`);
     throw wrongLocale(locale, /error: (.*)/.exec(reason)?.[1] ?? reason);
   } finally {
     workspace.release();
@@ -153,7 +153,7 @@ function initdb(command: string, locale: string): Image {
 }
 
 /** Direct queries come from the loopback address. */
-function accessRules({ password }: ServiceSpec): string {
+function accessRules({ password }: DatabaseSpec): string {
   const method = password === undefined ? 'trust' : 'scram-sha-256';
   return `host all all 127.0.0.1/32 trust\nhost all all all ${method}\nhost replication all all ${method}\n`;
 }
@@ -163,7 +163,7 @@ function replicaSettings({
   user = 'postgres',
   password,
   settings,
-}: ServiceSpec): Record<string, string> {
+}: DatabaseSpec): Record<string, string> {
   if (replicaOf === undefined) return {};
   const parameters = { host: replicaOf, port: settings.port ?? '5432', user, password: password ?? '' };
   const quoted = Object.entries(parameters).map(

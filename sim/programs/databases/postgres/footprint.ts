@@ -11,8 +11,8 @@ import type {
   UpdateStmt,
   WithClause,
 } from 'libpg-query';
-import { unguarded } from '../../guards/guards.ts';
-import type { SqlSyntax, StatementFootprint } from '../../world/programs/accesses.ts';
+import type { SqlSyntax, StatementFootprint } from '../../../engine/world/programs/accesses.ts';
+import { unguarded } from '../../../sandbox/guards/guards.ts';
 import { anything } from '../dialect.ts';
 import { isBuiltIn } from './functions.ts';
 

@@ -3,7 +3,7 @@ import { createHash, randomUUID } from 'node:crypto';
 import { accessSync, chmodSync, constants, renameSync, rmSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
-import { isPrivateFile, privateFolder } from '../../private-folder.ts';
+import { isPrivateFile, privateFolder } from '../../../platform/private-folder.ts';
 import { temporaryFolder } from './temporary.ts';
 
 export const digest = (...parts: readonly (string | Uint8Array)[]): string =>

@@ -2,8 +2,8 @@
 import { spawnSync } from 'node:child_process';
 import { accessSync, constants } from 'node:fs';
 import { delimiter, resolve } from 'node:path';
-import { unguarded } from '../../guards/guards.ts';
-import { type Image, type Instance, ServiceError } from '../engine.ts';
+import { unguarded } from '../../../sandbox/guards/guards.ts';
+import { DatabaseError, type Image, type Instance } from '../engine.ts';
 import { checkPreloading } from './library.ts';
 import { type Launch, RealServer } from './server.ts';
 import { serverAccount } from './temporary.ts';
@@ -47,7 +47,7 @@ export function findProgram(names: readonly string[], others: readonly string[] 
 
 /**
  * What a program prints for `--version`.
- * @throws ServiceError it cannot be run with the account of the servers, or with the library
+ * @throws DatabaseError it cannot be run with the account of the servers, or with the library
  */
 export function versionText(program: string): string {
   const account = serverAccount();
@@ -60,7 +60,7 @@ export function versionText(program: string): string {
     checkPreloading(program);
     return stdout;
   }
-  throw new ServiceError(
+  throw new DatabaseError(
     `${program} cannot be run: ${error?.message ?? stderr.trim()}`,
     account.uid === undefined
       ? undefined

@@ -2,12 +2,12 @@
 import { spawnSync } from 'node:child_process';
 import { closeSync, openSync, readFileSync, readSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
-import { packageRoot } from '../../installation.ts';
-import { ServiceError } from '../engine.ts';
+import { packageRoot } from '../../../platform/installation.ts';
+import { DatabaseError } from '../engine.ts';
 import { cachedFile, digest } from './cache.ts';
 import { serverAccount } from './temporary.ts';
 
-const pathOf = (name: string) => fileURLToPath(new URL(`sim/services/${name}`, packageRoot));
+const pathOf = (name: string) => fileURLToPath(new URL(`sim/programs/databases/${name}`, packageRoot));
 const sources = ['real/preload.c', 'postgres/hooks.c', 'redis/module.c'].map(pathOf);
 const header = pathOf('real/preload.h');
 /** Fortified headers would define some of the same functions. */
@@ -27,7 +27,7 @@ interface ProgramOptions {
 
 /**
  * The path of the compiled library.
- * @throws ServiceError this is not Linux with glibc, or there is no compiler
+ * @throws DatabaseError this is not Linux with glibc, or there is no compiler
  */
 export function libraryPath(): string {
   compiled ??= cachedFile(
@@ -54,7 +54,7 @@ export function withLibrary<T>({ env, stdio }: ProgramOptions, start: (options: 
 /**
  * Checks that a program loads the library. A server that ignored it, as one that a script starts does, would use the
  * real network and never report.
- * @throws ServiceError
+ * @throws DatabaseError
  */
 export function checkPreloading(program: string): void {
   const magic = Buffer.alloc(4);
@@ -62,7 +62,7 @@ export function checkPreloading(program: string): void {
   readSync(fd, magic);
   closeSync(fd);
   if (magic.toString('latin1', 1) !== 'ELF') {
-    throw new ServiceError(
+    throw new DatabaseError(
       `${program} is a script`,
       'put the folder that contains the actual server binary first in PATH',
     );
@@ -72,7 +72,7 @@ export function checkPreloading(program: string): void {
     (options) => spawnSync(program, ['--version'], { ...options, ...serverAccount(), cwd: '/' }),
   );
   if (status === probeStatus) return;
-  throw new ServiceError(
+  throw new DatabaseError(
     `${program} does not load ${libraryPath()}. ${String(stderr ?? '').trim()}`.trim(),
     'the server must be linked dynamically with glibc, and XDG_CACHE_HOME must not be mounted with noexec',
   );
@@ -82,7 +82,7 @@ function glibcVersion(): string {
   const version =
     process.platform === 'linux' && spawnSync('getconf', ['GNU_LIBC_VERSION'], { encoding: 'utf8' }).stdout;
   if (version) return version;
-  throw new ServiceError('real servers can be simulated only on Linux with glibc');
+  throw new DatabaseError('real servers can be simulated only on Linux with glibc');
 }
 
 function compile(output: string): void {
@@ -92,13 +92,13 @@ function compile(output: string): void {
   });
   const hint = 'install a compiler and the C library headers: apt-get install gcc libc6-dev';
   if (error !== undefined)
-    throw new ServiceError(
+    throw new DatabaseError(
       `a C compiler is needed for a one-time build step, but ${compiler} was not found`,
       hint,
     );
   if (status !== 0) {
     const reason = stderr.split('\n').find((line) => line.includes('error')) ?? stderr.trim();
-    throw new ServiceError(
+    throw new DatabaseError(
       `a C compiler is needed for a one-time build step, but ${compiler} failed: ${reason}`,
       hint,
     );

@@ -10,16 +10,16 @@
 import { spawn } from 'node:child_process';
 import { closeSync, constants, openSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { unguarded } from '../../guards/guards.ts';
-import { expectSlowEvent } from '../../guards/pump.ts';
-import type { Endpoint } from '../../world/sockets/api.ts';
+import type { Endpoint } from '../../../engine/world/sockets/api.ts';
+import { unguarded } from '../../../sandbox/guards/guards.ts';
+import { expectSlowEvent } from '../../../sandbox/guards/pump.ts';
 import {
+  DatabaseError,
   directAddress,
   type Peer,
   type Server,
   type ServerConnection,
   type ServerEnvironment,
-  ServiceError,
 } from '../engine.ts';
 import {
   activities,
@@ -317,7 +317,7 @@ export class RealServer implements Server {
   /** Handles the reports of a process until it parks or ends. */
   #listenTo(process: Process, turn?: ProcessTurn): void {
     const startMs = performance.now();
-    let error: ServiceError | undefined;
+    let error: DatabaseError | undefined;
     let report = process.channel.next();
     for (; report !== undefined && report.kind !== reportKind.parked; report = process.channel.next()) {
       if (report.kind === reportKind.diskFull) error = diskFull();
@@ -431,22 +431,22 @@ export class RealServer implements Server {
     }
   }
 
-  #died(): ServiceError {
+  #died(): DatabaseError {
     const lines = readFileSync(this.#workspace.log, 'utf8').split('\n');
     const messages = lines.map((line) => line.replace(redisLogPrefix, '').trim()).filter(Boolean);
     const log =
       messages.length === 0 ? '' : `; its log ends with: ${messages.slice(-logLinesShown).join(' | ')}`;
-    return new ServiceError(`the server exited unexpectedly${log}`);
+    return new DatabaseError(`the server exited unexpectedly${log}`);
   }
 
-  #endless(): ServiceError {
-    return new ServiceError(
+  #endless(): DatabaseError {
+    return new DatabaseError(
       `the server has been busy for ${this.#environment.turnMsMax / 1000} s of real time without a break`,
       'make sure that every query or script finishes on its own: while the server is busy, no virtual time passes and no timeout fires',
     );
   }
 
-  #fail(error: ServiceError): never {
+  #fail(error: DatabaseError): never {
     this.kill();
     throw error;
   }

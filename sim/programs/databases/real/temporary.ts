@@ -3,8 +3,8 @@ import { execFileSync } from 'node:child_process';
 import { chmodSync, readdirSync, readFileSync, statfsSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { createTemporaryFolder } from '../../modules/temporary-folder.ts';
-import { ServiceError } from '../engine.ts';
+import { createTemporaryFolder } from '../../../sandbox/modules/temporary-folder.ts';
+import { DatabaseError } from '../engine.ts';
 
 /** The process id that the first process of every server sees. */
 export const firstPid = 100;
@@ -41,8 +41,8 @@ export function serverAccount(): { readonly uid?: number; readonly gid?: number 
   return account;
 }
 
-export const diskFull = (): ServiceError =>
-  new ServiceError(
+export const diskFull = (): DatabaseError =>
+  new DatabaseError(
     `the temporary folder ${parentFolder()} is full`,
     'free up space there, or set TMPDIR to another folder',
   );
@@ -60,7 +60,7 @@ export function writingFiles<T>(task: () => T): T {
     const { code, message } = error as NodeJS.ErrnoException;
     if (code === 'ENOSPC' || code === 'EDQUOT') throw diskFull();
     if (code === undefined) throw error;
-    throw new ServiceError(`its files cannot be written: ${message}`, 'set TMPDIR to another folder');
+    throw new DatabaseError(`its files cannot be written: ${message}`, 'set TMPDIR to another folder');
   }
 }
 

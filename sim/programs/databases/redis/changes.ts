@@ -3,10 +3,10 @@
  * as it does for clients with a cache. All keys are read again only after a flush or a restart.
  */
 import { isUtf8 } from 'node:buffer';
-import type { Change, Store } from '../../world/programs/store.ts';
+import type { Change, Store } from '../../../engine/world/programs/store.ts';
 import { QueryError } from '../dialect.ts';
 import { directAddress, type Server, type ServerConnection } from '../engine.ts';
-import { succeeds, type TrackedService } from '../tracked.ts';
+import { succeeds, type TrackedServer } from '../tracked.ts';
 import { encodeCommand, Parser, trackingCommand, type Value } from './wire.ts';
 
 type Command = readonly unknown[];
@@ -52,7 +52,7 @@ const readers: Readonly<Record<string, readonly [(reply: never) => unknown, ...C
 };
 
 export class RedisStore implements Store {
-  readonly #service: TrackedService;
+  readonly #server: TrackedServer;
   readonly #saved = new Map<KeyId, Entry>();
   /** How long each saved key that expires had left to live. */
   readonly #lifetimesMs = new Map<KeyId, number>();
@@ -69,8 +69,8 @@ export class RedisStore implements Store {
   #boot = 0;
   #activity = -1;
 
-  constructor(service: TrackedService) {
-    this.#service = service;
+  constructor(server: TrackedServer) {
+    this.#server = server;
   }
 
   changes(): Change[] {
@@ -82,7 +82,7 @@ export class RedisStore implements Store {
         ...(before && { before: JSON.parse(before.json) }),
         ...(after && { after: JSON.parse(after.json) }),
       };
-      return [{ store: 'redis', place: `${this.#service.id}/${keyOf(id)}`, ...sides }];
+      return [{ store: 'redis', place: `${this.#server.id}/${keyOf(id)}`, ...sides }];
     });
   }
 
@@ -93,13 +93,13 @@ export class RedisStore implements Store {
       const renewed = this.#forKeys(lifetimes.map(([id, ms]) => [id, ['PEXPIRE', keyOf(id), ms]]));
       this.#written?.clear();
       for (const [at, [id, ms]] of lifetimes.entries()) {
-        this.#saved.get(id)!.expiresMs = this.#service.wallMs() + ms;
+        this.#saved.get(id)!.expiresMs = this.#server.wallMs() + ms;
         if (renewed[at] === 0) this.#current.set(id, undefined);
       }
       // These keys are read again, because a blocked client may take what comes back.
       this.#forKeys([...this.#current].flatMap(([id, entry]) => this.#restoring(id, entry)));
       this.#current.clear();
-      return this.#service.isPrimary();
+      return this.#server.isPrimary();
     });
   }
 
@@ -108,7 +108,7 @@ export class RedisStore implements Store {
     for (const id of new Set([...this.#current.keys(), ...this.#lifetimesMs.keys()])) {
       const entry = this.#alive((this.#current.has(id) ? this.#current : this.#saved).get(id));
       if (!this.#first?.has(id)) this.#first?.set(id, [this.#saved.get(id), this.#lifetimesMs.get(id)]);
-      this.#keep(id, entry, entry && entry.expiresMs - this.#service.wallMs());
+      this.#keep(id, entry, entry && entry.expiresMs - this.#server.wallMs());
     }
     this.#current.clear();
     this.#first ??= new Map();
@@ -139,12 +139,12 @@ export class RedisStore implements Store {
   }
 
   #alive(entry: Entry | undefined): Entry | undefined {
-    return entry !== undefined && entry.expiresMs > this.#service.wallMs() ? entry : undefined;
+    return entry !== undefined && entry.expiresMs > this.#server.wallMs() ? entry : undefined;
   }
 
   /** Brings `#current` up to date. */
   #refresh(): void {
-    const { isAvailable, boots, call, spec, activity } = this.#service;
+    const { isAvailable, boots, call, spec, activity } = this.#server;
     if (!isAvailable() || this.#connection === undefined || this.#boot !== boots()) {
       call((server) => this.#connect(server));
       this.#send([['HELLO', 3, ...(spec.password === undefined ? [] : ['AUTH', 'default', spec.password])]]);
@@ -194,7 +194,7 @@ export class RedisStore implements Store {
         json: JSON.stringify({ value: parse(reply), ...(leftMs >= 0 && { expires: true }) }),
         dump: Buffer.from(dump),
         hasGroups: groups.length > 0,
-        expiresMs: leftMs < 0 ? Number.POSITIVE_INFINITY : this.#service.wallMs() + leftMs,
+        expiresMs: leftMs < 0 ? Number.POSITIVE_INFINITY : this.#server.wallMs() + leftMs,
       });
     }
   }
@@ -212,10 +212,10 @@ export class RedisStore implements Store {
   /** @throws QueryError one of the commands has failed, or has to wait */
   #send(commands: readonly Command[]): Value[] {
     if (commands.length === 0) return [];
-    this.#service.call(() => this.#connection?.write(Buffer.concat(commands.map(encodeCommand))));
+    this.#server.call(() => this.#connection?.write(Buffer.concat(commands.map(encodeCommand))));
     const replies = this.#replies.splice(0);
     if (replies.length < commands.length) {
-      this.#service.call(() => this.#connection?.reset());
+      this.#server.call(() => this.#connection?.reset());
       this.#connection = undefined;
       throw new QueryError('WAIT', 'the command has to wait');
     }

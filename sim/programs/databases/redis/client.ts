@@ -1,6 +1,6 @@
 /** A Redis client for `init` and for direct queries. A result is a text, a number, null, or a list of results. */
-import type { ServiceSpec } from '../../scenario/machines/spec.ts';
-import { type Client, type Done, QueryError, type ServiceRequest } from '../dialect.ts';
+import type { DatabaseSpec } from '../../../engine/scenario/machines/spec.ts';
+import { type Client, type DatabaseRequest, type Done, QueryError } from '../dialect.ts';
 import { encodeCommand, Parser, type Value, wordsOf } from './wire.ts';
 
 export class RedisClient implements Client {
@@ -11,12 +11,12 @@ export class RedisClient implements Client {
   #password: string | undefined;
   #isClosed = false;
 
-  constructor({ password }: ServiceSpec, send: (bytes: Uint8Array) => void) {
+  constructor({ password }: DatabaseSpec, send: (bytes: Uint8Array) => void) {
     this.#send = send;
     this.#password = password;
   }
 
-  request({ text, parameters = [] }: ServiceRequest, done: Done): void {
+  request({ text, parameters = [] }: DatabaseRequest, done: Done): void {
     const password = this.#password;
     this.#password = undefined;
     if (password !== undefined) this.request({ text: 'AUTH', parameters: [password] }, () => {});

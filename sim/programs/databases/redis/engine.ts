@@ -1,7 +1,7 @@
 /** The installed Redis or Valkey. */
 import { constants } from 'node:os';
-import type { ServiceSpec } from '../../scenario/machines/spec.ts';
-import { type ServiceEngine, ServiceError } from '../engine.ts';
+import type { DatabaseSpec } from '../../../engine/scenario/machines/spec.ts';
+import { type DatabaseEngine, DatabaseError } from '../engine.ts';
 import { findProgram, realInstance, versionText } from '../real/instance.ts';
 import { libraryPath, preloadedPath } from '../real/library.ts';
 
@@ -24,14 +24,14 @@ const required = {
   'repl-diskless-sync': 'no',
 };
 
-/** @throws ServiceError it is not installed, or cannot be simulated here */
-export function installedRedis(): ServiceEngine {
+/** @throws DatabaseError it is not installed, or cannot be simulated here */
+export function installedRedis(): DatabaseEngine {
   libraryPath();
   const command = findProgram(['redis-server', 'valkey-server']);
-  if (command === undefined) throw new ServiceError('neither Redis nor Valkey is installed', install);
+  if (command === undefined) throw new DatabaseError('neither Redis nor Valkey is installed', install);
   const [, name = 'Redis', version = '0'] = /^(\w+) .*?v=([\d.]+)/.exec(versionText(command)) ?? [];
   if (Number.parseInt(version, 10) < majorMin) {
-    throw new ServiceError(`${command} is ${name} ${version}; ${majorMin} or later is needed`, install);
+    throw new DatabaseError(`${command} is ${name} ${version}; ${majorMin} or later is needed`, install);
   }
   const launch = { command, args: [configurationFile], stopSignal: constants.signals.SIGTERM, censor };
   return {
@@ -42,7 +42,7 @@ export function installedRedis(): ServiceEngine {
   };
 }
 
-function configuration({ settings, user, password }: ServiceSpec): string {
+function configuration({ settings, user, password }: DatabaseSpec): string {
   const secret = password === undefined ? undefined : JSON.stringify(password);
   const rule = password === undefined ? 'nopass' : JSON.stringify(`>${password}`);
   const all = {

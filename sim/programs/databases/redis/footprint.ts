@@ -1,5 +1,5 @@
 /** What a command reads and writes, according to the command table of Redis. */
-import type { StatementFootprint } from '../../world/programs/accesses.ts';
+import type { StatementFootprint } from '../../../engine/world/programs/accesses.ts';
 import { anything, QueryError } from '../dialect.ts';
 import type { Value } from './wire.ts';
 

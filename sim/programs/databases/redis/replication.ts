@@ -1,10 +1,10 @@
 /**
  * Replicas of Redis, and a failover as managed services have it. Each replica pings the primary over the network. One that gets no
- * answer for long enough is promoted, whatever it has missed, and the name of the service leads to it from then on. Another member
+ * answer for long enough is promoted, whatever it has missed, and the name of the database leads to it from then on. Another member
  * follows the new primary when it reaches it or restarts, and then drops its clients.
  */
-import { addressOf } from '../../world/sockets/addresses.ts';
-import type { StreamSocket } from '../../world/sockets/api.ts';
+import { addressOf } from '../../../engine/world/sockets/addresses.ts';
+import type { StreamSocket } from '../../../engine/world/sockets/api.ts';
 import { QueryError } from '../dialect.ts';
 import type { RunningServer } from '../machine.ts';
 import { encodeCommand } from './wire.ts';

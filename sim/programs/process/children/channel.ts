@@ -1,7 +1,8 @@
 /** The channel between a parent and the child that it has forked. Messages travel as bytes, and connections beside them. */
-import { unsupported } from '../../guards/unsupported.ts';
+import { unsupported } from '../../../sandbox/guards/unsupported.ts';
+import type { Untyped } from '../../../sandbox/modules/node-internals.ts';
 import type { StreamHandle } from '../net/stream-handle.ts';
-import type { NodeLibrary, Untyped } from '../node-library.ts';
+import type { NodeLibrary } from '../node-library.ts';
 
 /** Node sends the next connection only when the last one has been acknowledged, and keeps its own handle open until then. */
 export function carryConnections(

@@ -1,9 +1,10 @@
 /** The module `child_process` of a simulated process: Node's own, on simulated bindings. No real process is ever started. */
 
 import { basename } from 'node:path/posix';
-import { unsupported } from '../../guards/unsupported.ts';
+import { unsupported } from '../../../sandbox/guards/unsupported.ts';
+import type { Untyped } from '../../../sandbox/modules/node-internals.ts';
 import { LoopHandle, type SocketProcess, type UvStatus } from '../net/system.ts';
-import { bindClass, type Untyped } from '../node-library.ts';
+import { bindClass } from '../node-library.ts';
 import { commandLauncher } from './command-launcher.ts';
 import type { Commands } from './commands.ts';
 import { type Launcher, type RunningChild, type SpawnRequest, wordsOf } from './launcher.ts';

@@ -1,6 +1,6 @@
 /** Starts the children that are not Node. Each ignores its input, writes its output and exits. */
 
-import type { StreamSocket } from '../../world/sockets/api.ts';
+import type { StreamSocket } from '../../../engine/world/sockets/api.ts';
 import { attempt, type SocketProcess, statusOf } from '../net/system.ts';
 import { signalNames } from '../system/supervision.ts';
 import type { CommandOutput, Commands } from './commands.ts';

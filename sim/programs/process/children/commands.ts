@@ -1,6 +1,6 @@
 /** The commands of a machine, other than Node. None is really run: each has the output that the scenario gives it, or is missing. */
 import { basename } from 'node:path/posix';
-import { unsupported } from '../../guards/unsupported.ts';
+import { unsupported } from '../../../sandbox/guards/unsupported.ts';
 import { kernel } from '../system/os.ts';
 import { commandsIn, shellLineOf } from './shell.ts';
 

@@ -1,7 +1,7 @@
 /** Starts the children that run Node. Each is one more process on the machine of its parent, and ends when the machine's program does. */
 import { posix } from 'node:path';
-import { unsupported } from '../../guards/unsupported.ts';
-import type { StreamSocket } from '../../world/sockets/api.ts';
+import type { StreamSocket } from '../../../engine/world/sockets/api.ts';
+import { unsupported } from '../../../sandbox/guards/unsupported.ts';
 import type { StreamHandle } from '../net/stream-handle.ts';
 import { attempt, type SocketProcess } from '../net/system.ts';
 import { type NodeArguments, parseNodeArguments } from '../node-arguments.ts';

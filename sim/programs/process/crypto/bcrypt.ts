@@ -2,8 +2,8 @@
  * Keeps bcrypt from dominating a sweep. Hashes are remembered, but that does not help with a new salt. So a salt that is drawn after the
  * set-up gets a mark, and a marked salt is hashed at the lowest cost, whichever cost it names. All other hashes are the real ones.
  */
-import type { SetUp } from '../../world/programs/set-up.ts';
-import type { Untyped } from '../node-library.ts';
+import type { SetUp } from '../../../engine/world/programs/set-up.ts';
+import type { Untyped } from '../../../sandbox/modules/node-internals.ts';
 import { memoized } from './memo.ts';
 
 const costMin = 4;

@@ -3,10 +3,11 @@
  * OpenSSL's random numbers. Where these would matter, Node still does the operation first, so that errors are its own.
  */
 import { constants, createHash, type KeyObject } from 'node:crypto';
-import { unguarded } from '../../guards/guards.ts';
-import { unsupported } from '../../guards/unsupported.ts';
+import { unguarded } from '../../../sandbox/guards/guards.ts';
+import { unsupported } from '../../../sandbox/guards/unsupported.ts';
+import { nodeInternals, type Untyped } from '../../../sandbox/modules/node-internals.ts';
 import type { EventLoop } from '../loop/event-loop.ts';
-import { derive, type LibraryPart, nodeInternals, type Untyped } from '../node-library.ts';
+import { derive, type LibraryPart } from '../node-library.ts';
 import {
   agreementClasses,
   arrayBufferOf,

@@ -1,7 +1,7 @@
 /** The parts of the binding `crypto` that generate keys and primes. */
 import { createPublicKey, createSecretKey, type KeyObject } from 'node:crypto';
-import { unsupported } from '../../guards/unsupported.ts';
-import { nodeInternals, type Untyped } from '../node-library.ts';
+import { unsupported } from '../../../sandbox/guards/unsupported.ts';
+import { nodeInternals, type Untyped } from '../../../sandbox/modules/node-internals.ts';
 import { bytesOf, integerOf } from './integers.ts';
 import { mapped, type Prepare, realBinding, realJob } from './jobs.ts';
 import {

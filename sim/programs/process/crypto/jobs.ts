@@ -2,8 +2,9 @@
  * The *jobs* of Node's binding `crypto`: operations that run at once, or on the thread pool. Here, each computes its result at
  * once. One that Node would run on the thread pool delivers it in a later event.
  */
+
+import { nodeInternals, type Untyped } from '../../../sandbox/modules/node-internals.ts';
 import type { EventLoop } from '../loop/event-loop.ts';
-import { nodeInternals, type Untyped } from '../node-library.ts';
 
 /** An error or a result, as a synchronous job returns it. */
 export type JobOutcome = readonly [error: unknown, result?: Untyped];

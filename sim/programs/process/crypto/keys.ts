@@ -3,8 +3,8 @@
  * secrets are then replaced.
  */
 import { createECDH, createPrivateKey, generateKeyPairSync, type KeyObject } from 'node:crypto';
-import { unguarded } from '../../guards/guards.ts';
-import { unsupported } from '../../guards/unsupported.ts';
+import { unguarded } from '../../../sandbox/guards/guards.ts';
+import { unsupported } from '../../../sandbox/guards/unsupported.ts';
 import { elementsIn, encode, encodeInteger, encodeIntegers, integersIn, membersOf, tags } from './der.ts';
 import { bitLength, bytesOf, integerOf, inverse, power } from './integers.ts';
 import { memoized } from './memo.ts';

@@ -1,9 +1,9 @@
 /** The random numbers of a simulated thread, which follow from the seed of the run. */
 import { type Cipher, createCipheriv, createHash } from 'node:crypto';
-import type { Random } from '../../../protocols/host.ts';
-import { unguarded } from '../../guards/guards.ts';
-import { framesOf, stackHere, whereIn } from '../../guards/nondeterminism.ts';
-import type { ProcessHost } from '../../world/programs/process-host.ts';
+import type { Random } from '../../../../protocols/host.ts';
+import type { ProcessHost } from '../../../engine/world/programs/process-host.ts';
+import { unguarded } from '../../../sandbox/guards/guards.ts';
+import { framesOf, stackHere, whereIn } from '../../../sandbox/guards/nondeterminism.ts';
 import { bitLength, integerOf } from './integers.ts';
 
 const word = (random: Random): number => random.below(2 ** 32, 'process');

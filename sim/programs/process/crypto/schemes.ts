@@ -7,7 +7,7 @@ import {
   privateEncrypt,
   publicEncrypt,
 } from 'node:crypto';
-import { unsupported } from '../../guards/unsupported.ts';
+import { unsupported } from '../../../sandbox/guards/unsupported.ts';
 import { elementsIn, encodeIntegers, integersIn } from './der.ts';
 import { bitLength, bytesOf, integerOf, inverse, power } from './integers.ts';
 import { groupOf, orderOf, partsOf, pointOf, scalarOf } from './keys.ts';

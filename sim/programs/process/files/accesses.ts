@@ -1,8 +1,8 @@
 /** Reports what a program does with files. */
 
 import { posix } from 'node:path';
-import type { AccessOrigin, PendingResult } from '../../world/programs/accesses.ts';
-import type { ProcessHost } from '../../world/programs/process-host.ts';
+import type { AccessOrigin, PendingResult } from '../../../engine/world/programs/accesses.ts';
+import type { ProcessHost } from '../../../engine/world/programs/process-host.ts';
 import type { EventLoop } from '../loop/event-loop.ts';
 import { followFile } from '../sqlite/file.ts';
 import { reportAccess } from '../tasks/report.ts';

@@ -3,7 +3,7 @@
  * not checked.
  */
 import { isUtf8 } from 'node:buffer';
-import { nodeInternals } from '../node-library.ts';
+import { nodeInternals } from '../../../sandbox/modules/node-internals.ts';
 
 export type PathArgument = string | Uint8Array;
 

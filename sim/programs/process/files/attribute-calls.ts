@@ -1,7 +1,7 @@
 /** The functions of Node's binding `fs` that read or change the attributes of files. */
 import { constants } from 'node:fs';
-import type { StoredFiles } from '../../world/disk/disk.ts';
-import { nodeInternals } from '../node-library.ts';
+import type { StoredFiles } from '../../../engine/world/disk/disk.ts';
+import { nodeInternals } from '../../../sandbox/modules/node-internals.ts';
 import { checkDescriptor, decodePath, modeOf, numbersOf, type PathArgument } from './arguments.ts';
 import { type Descriptors, deviceAt } from './descriptors.ts';
 import { Errno, errno } from './errors.ts';

@@ -1,6 +1,6 @@
 /** The functions of Node's binding `fs` that open files, or work on open ones. */
 import { constants } from 'node:fs';
-import type { DiskOperation } from '../../world/disk/disk-faults.ts';
+import type { DiskOperation } from '../../../engine/world/disk/disk-faults.ts';
 import {
   bytesOf,
   checkDescriptor,

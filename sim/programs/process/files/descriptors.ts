@@ -1,7 +1,7 @@
 /** The open files of a process. A descriptor refers to an inode, so it follows renames, and survives the last name of its file. */
 
-import type { ImmediateDisk } from '../../world/disk/immediate-disk.ts';
-import type { StoredFile } from '../../world/disk/stored-file.ts';
+import type { ImmediateDisk } from '../../../engine/world/disk/immediate-disk.ts';
+import type { StoredFile } from '../../../engine/world/disk/stored-file.ts';
 import { fileConstants } from '../system/linux.ts';
 import { errno } from './errors.ts';
 import { Inode, statFields } from './inodes.ts';

@@ -1,6 +1,6 @@
 /** The errors of system calls on files. */
 import { getSystemErrorMap } from 'node:util';
-import { isDiskError } from '../../../protocols/host.ts';
+import { isDiskError } from '../../../../protocols/host.ts';
 
 /** What a system call throws. It has only a code, because the paths in Node's errors are those that the program gave. */
 export class Errno extends Error {

@@ -1,5 +1,5 @@
 /** What Node's `FileHandle` wraps. */
-import { nodeInternals } from '../node-library.ts';
+import { nodeInternals } from '../../../sandbox/modules/node-internals.ts';
 import type { contentCalls } from './content-calls.ts';
 import type { Requests } from './requests.ts';
 

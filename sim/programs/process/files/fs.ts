@@ -1,9 +1,10 @@
 /** The modules `fs` and `fs/promises` of a simulated process: Node's own, on bindings for the simulated disk. */
 
 import { constants } from 'node:fs';
-import type { SimulatedDisk } from '../../world/disk/host-disk.ts';
-import type { ProcessHost } from '../../world/programs/process-host.ts';
-import { bindClass, derive, nodeInternals } from '../node-library.ts';
+import type { SimulatedDisk } from '../../../engine/world/disk/host-disk.ts';
+import type { ProcessHost } from '../../../engine/world/programs/process-host.ts';
+import { nodeInternals } from '../../../sandbox/modules/node-internals.ts';
+import { bindClass, derive } from '../node-library.ts';
 import type { Project } from '../project.ts';
 import type { Runtime } from '../runtime.ts';
 import { FileAccesses } from './accesses.ts';

@@ -1,7 +1,7 @@
 /** What a file system knows about a file besides its names and its content. */
 import { constants } from 'node:fs';
-import type { StoredFiles } from '../../world/disk/disk.ts';
-import type { StoredFile } from '../../world/disk/stored-file.ts';
+import type { StoredFiles } from '../../../engine/world/disk/disk.ts';
+import type { StoredFile } from '../../../engine/world/disk/stored-file.ts';
 
 const { S_IFDIR, S_IFLNK, S_IFMT, S_IFREG } = constants;
 

@@ -1,7 +1,7 @@
 /** The functions of Node's bindings `fs` and `fs_dir` that list, create, change and remove names. */
 import { constants } from 'node:fs';
 import { posix } from 'node:path';
-import type { Random } from '../../../protocols/host.ts';
+import type { Random } from '../../../../protocols/host.ts';
 import { decodePath, encoded, type PathArgument } from './arguments.ts';
 import { Errno, errno } from './errors.ts';
 import { type Requests, type Steps, step } from './requests.ts';

@@ -2,9 +2,9 @@
  * Each function of the bindings is written once, as a sequence of steps. A synchronous call takes all steps at once. Any other waits
  * for the disk before each of them, so that other programs can come in between, and a crash, too.
  */
-import type { DiskOperation } from '../../world/disk/disk-faults.ts';
-import type { ImmediateDisk } from '../../world/disk/immediate-disk.ts';
-import type { AccessOrigin, PendingResult } from '../../world/programs/accesses.ts';
+import type { DiskOperation } from '../../../engine/world/disk/disk-faults.ts';
+import type { ImmediateDisk } from '../../../engine/world/disk/immediate-disk.ts';
+import type { AccessOrigin, PendingResult } from '../../../engine/world/programs/accesses.ts';
 import { errorFor, type SystemCall } from './errors.ts';
 
 /** What the disk does in one go. */

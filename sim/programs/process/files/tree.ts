@@ -7,7 +7,7 @@
  */
 import { constants } from 'node:fs';
 import { posix } from 'node:path';
-import type { StoredFiles } from '../../world/disk/disk.ts';
+import type { StoredFiles } from '../../../engine/world/disk/disk.ts';
 import type { Project } from '../project.ts';
 import { homeFolder } from '../system/os.ts';
 import { errno, type SystemCall } from './errors.ts';

@@ -1,7 +1,7 @@
 /** `Date` with the clock and the time zone of a simulated process. */
-import { mainGlobal } from '../../guards/main-realm.ts';
-import { running } from '../../guards/running.ts';
-import type { Untyped } from '../node-library.ts';
+import { mainGlobal } from '../../../sandbox/guards/main-realm.ts';
+import { running } from '../../../sandbox/guards/running.ts';
+import type { Untyped } from '../../../sandbox/modules/node-internals.ts';
 import type { Global } from '../realm/intrinsics.ts';
 import { type TimeZone, timeZoneOf } from './time-zone.ts';
 

@@ -1,5 +1,5 @@
 /** `Intl` and the methods that use it. The default locale of a simulated process is American English, whatever the real one is. */
-import type { Untyped } from '../node-library.ts';
+import type { Untyped } from '../../../sandbox/modules/node-internals.ts';
 import type { Global } from '../realm/intrinsics.ts';
 import type { TimeZone } from './time-zone.ts';
 

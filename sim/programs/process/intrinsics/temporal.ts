@@ -1,6 +1,6 @@
 /** `Temporal.Now` with the clock and the time zone of a simulated process. The rest of `Temporal` only computes. */
 import { runInContext } from 'node:vm';
-import type { Untyped } from '../node-library.ts';
+import type { Untyped } from '../../../sandbox/modules/node-internals.ts';
 import type { Global } from '../realm/intrinsics.ts';
 import type { TimeZone } from './time-zone.ts';
 

@@ -2,8 +2,9 @@
  * The module `async_hooks` of a thread. Before Node 24, `AsyncLocalStorage` is built on hooks, which are called for every promise of
  * the real process and make it several times slower. So the hooks of a thread are only enabled during slices in which it runs.
  */
-import { afterSlice, running } from '../../guards/running.ts';
-import { derive, type NodeLibrary, nodeInternals, type Untyped } from '../node-library.ts';
+import { afterSlice, running } from '../../../sandbox/guards/running.ts';
+import { nodeInternals, type Untyped } from '../../../sandbox/modules/node-internals.ts';
+import { derive, type NodeLibrary } from '../node-library.ts';
 import { type EventLoop, Scope } from './event-loop.ts';
 
 export function addAsyncHooks(library: NodeLibrary, loop: EventLoop): void {

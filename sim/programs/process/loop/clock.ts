@@ -3,7 +3,7 @@
  * Instead, a thread that keeps reading the clock within one callback moves *ahead* of its machine, and then runs no callback until
  * the machine has caught up. As with a real blocked event loop, its timers and messages are late.
  */
-import type { Clock } from '../../../protocols/host.ts';
+import type { Clock } from '../../../../protocols/host.ts';
 
 /** How often a callback may read the clock before that takes time. */
 const readsFree = 1000;

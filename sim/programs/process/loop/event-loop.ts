@@ -10,14 +10,15 @@
  */
 
 import { AsyncResource } from 'node:async_hooks';
-import type { Host, Timer } from '../../../protocols/host.ts';
-import { mainProcess } from '../../guards/main-realm.ts';
-import { expectSlowEvent } from '../../guards/pump.ts';
-import { type RunningThread, setRunning } from '../../guards/running.ts';
-import type { Ready } from '../../world/machines/stall-order.ts';
-import type { ProcessHost } from '../../world/programs/process-host.ts';
+import type { Host, Timer } from '../../../../protocols/host.ts';
+import type { Ready } from '../../../engine/world/machines/stall-order.ts';
+import type { ProcessHost } from '../../../engine/world/programs/process-host.ts';
+import { mainProcess } from '../../../sandbox/guards/main-realm.ts';
+import { expectSlowEvent } from '../../../sandbox/guards/pump.ts';
+import { type RunningThread, setRunning } from '../../../sandbox/guards/running.ts';
+import { nodeInternals, type Untyped } from '../../../sandbox/modules/node-internals.ts';
 import { ActiveHandles, Handle } from '../active-handles.ts';
-import { type NodeLibrary, nodeInternals, type Untyped } from '../node-library.ts';
+import type { NodeLibrary } from '../node-library.ts';
 import { Tasks } from '../tasks/tasks.ts';
 import { ThreadClock } from './clock.ts';
 import { TimerBinding } from './timers.ts';

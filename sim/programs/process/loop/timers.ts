@@ -1,7 +1,8 @@
 /** What libuv does for the module `timers`, of which each thread has a copy: it keeps one alarm, and calls back. */
-import type { Clock, Timer } from '../../../protocols/host.ts';
-import { mainGlobal } from '../../guards/main-realm.ts';
-import { derive, type NodeLibrary, nodeInternals, type Untyped } from '../node-library.ts';
+import type { Clock, Timer } from '../../../../protocols/host.ts';
+import { mainGlobal } from '../../../sandbox/guards/main-realm.ts';
+import { nodeInternals, type Untyped } from '../../../sandbox/modules/node-internals.ts';
+import { derive, type NodeLibrary } from '../node-library.ts';
 import type { ThreadClock } from './clock.ts';
 
 /** What timers need of their event loop. */

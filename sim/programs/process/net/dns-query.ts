@@ -1,7 +1,7 @@
 /** A question to DNS servers that are programs on simulated machines. */
-import type { Timer } from '../../../protocols/host.ts';
-import type { ProcessHost } from '../../world/programs/process-host.ts';
-import type { DatagramSocket, Endpoint } from '../../world/sockets/api.ts';
+import type { Timer } from '../../../../protocols/host.ts';
+import type { ProcessHost } from '../../../engine/world/programs/process-host.ts';
+import type { DatagramSocket, Endpoint } from '../../../engine/world/sockets/api.ts';
 import { type DnsAnswer, decodeAnswer, encodeQuestion, type RecordType } from './dns-message.ts';
 import { attempt } from './system.ts';
 

@@ -1,8 +1,8 @@
 /** The binding `pipe_wrap`: Unix sockets. Each has an empty file, which stays behind if its process is killed. */
 
-import { unsupported } from '../../guards/unsupported.ts';
-import type { StreamSocket } from '../../world/sockets/api.ts';
-import { nodeInternals } from '../node-library.ts';
+import type { StreamSocket } from '../../../engine/world/sockets/api.ts';
+import { unsupported } from '../../../sandbox/guards/unsupported.ts';
+import { nodeInternals } from '../../../sandbox/modules/node-internals.ts';
 import { StreamHandle } from './stream-handle.ts';
 import { type SocketProcess, statusOf, UvRequest, type UvStatus } from './system.ts';
 

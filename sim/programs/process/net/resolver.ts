@@ -1,5 +1,7 @@
 /** The binding `cares_wrap`. The names of machines are the only ones, and they have only IPv4 addresses. */
-import { derive, nodeInternals } from '../node-library.ts';
+
+import { nodeInternals } from '../../../sandbox/modules/node-internals.ts';
+import { derive } from '../node-library.ts';
 import { DnsChannel, lookUp } from './dns-channel.ts';
 import { isIPv6, type SocketProcess, statusOf, UvRequest, type UvStatus } from './system.ts';
 

@@ -1,5 +1,5 @@
 /** What all handles have in common that Node reads and writes as streams: sockets, pipes and the streams of HTTP/2. */
-import { nodeInternals, type Untyped } from '../node-library.ts';
+import { nodeInternals, type Untyped } from '../../../sandbox/modules/node-internals.ts';
 
 let binding: Untyped;
 

@@ -1,7 +1,7 @@
 /** What the handles of TCP and Unix sockets have in common: a stream of libuv on a socket of the world. */
 
-import type { AccessOrigin, Claim, Dialled } from '../../world/programs/accesses.ts';
-import type { ListeningSocket, SocketErrorCode, StreamSocket } from '../../world/sockets/api.ts';
+import type { AccessOrigin, Claim, Dialled } from '../../../engine/world/programs/accesses.ts';
+import type { ListeningSocket, SocketErrorCode, StreamSocket } from '../../../engine/world/sockets/api.ts';
 import { noteRefusedConnection } from '../missing.ts';
 import { streamBinding, writeMethods } from './stream-base.ts';
 import { attempt, LoopHandle, statusOf, UvRequest, type UvStatus } from './system.ts';

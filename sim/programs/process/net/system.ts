@@ -1,11 +1,12 @@
 /** What the simulated bindings of sockets have in common. */
 import net from 'node:net';
-import { originalOf } from '../../guards/guards.ts';
-import type { ProcessHost } from '../../world/programs/process-host.ts';
-import type { Endpoint, SocketError } from '../../world/sockets/api.ts';
+import type { ProcessHost } from '../../../engine/world/programs/process-host.ts';
+import type { Endpoint, SocketError } from '../../../engine/world/sockets/api.ts';
+import { originalOf } from '../../../sandbox/guards/guards.ts';
+import { nodeInternals } from '../../../sandbox/modules/node-internals.ts';
 import type { Handle } from '../active-handles.ts';
 import type { EventLoop } from '../loop/event-loop.ts';
-import { type NodeLibrary, nodeInternals } from '../node-library.ts';
+import type { NodeLibrary } from '../node-library.ts';
 
 // Captured at load, because guards replace it during a run.
 const isIP = originalOf(net.isIP);

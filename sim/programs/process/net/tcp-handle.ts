@@ -1,7 +1,8 @@
 /** The binding `tcp_wrap`. */
-import { unsupported } from '../../guards/unsupported.ts';
-import type { BindOptions, Endpoint, StreamSocket } from '../../world/sockets/api.ts';
-import { nodeInternals } from '../node-library.ts';
+
+import type { BindOptions, Endpoint, StreamSocket } from '../../../engine/world/sockets/api.ts';
+import { unsupported } from '../../../sandbox/guards/unsupported.ts';
+import { nodeInternals } from '../../../sandbox/modules/node-internals.ts';
 import { StreamHandle } from './stream-handle.ts';
 import {
   attempt,

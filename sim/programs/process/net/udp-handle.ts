@@ -1,7 +1,8 @@
 /** The binding `udp_wrap`. */
-import { unsupported } from '../../guards/unsupported.ts';
-import type { DatagramSocket, Endpoint } from '../../world/sockets/api.ts';
-import { nodeInternals } from '../node-library.ts';
+
+import type { DatagramSocket, Endpoint } from '../../../engine/world/sockets/api.ts';
+import { unsupported } from '../../../sandbox/guards/unsupported.ts';
+import { nodeInternals } from '../../../sandbox/modules/node-internals.ts';
 import {
   attempt,
   canonical,

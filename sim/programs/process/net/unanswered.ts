@@ -1,6 +1,6 @@
 /** Notes which HTTP requests someone still waits for, for the checks `requests-answered` and `graceful-shutdown`. */
 import type http from 'node:http';
-import type { Host } from '../../../protocols/host.ts';
+import type { Host } from '../../../../protocols/host.ts';
 
 /** A request that the program has sent. `res` is its response, once that has begun. */
 type Request = http.ClientRequest & { readonly res?: unknown };

@@ -1,7 +1,7 @@
 /** Calls an asynchronous function of a native addon, and blocks until it has finished, so that virtual time can stand still. */
 import { MessageChannel, receiveMessageOnPort, Worker } from 'node:worker_threads';
-import { unguarded } from '../../guards/guards.ts';
-import { setRunning } from '../../guards/running.ts';
+import { unguarded } from '../../../sandbox/guards/guards.ts';
+import { setRunning } from '../../../sandbox/guards/running.ts';
 
 /** Messages turn buffers into plain arrays of bytes, which addons do not accept. */
 const helperCode = `

@@ -1,8 +1,9 @@
 /** Applies the allow list: what a process gets for a built-in module, and for a global variable of Node. */
-import { findDescriptor, originalOf, unguarded } from '../../guards/guards.ts';
-import { mainGlobal } from '../../guards/main-realm.ts';
-import { insteadDefault, unsupported } from '../../guards/unsupported.ts';
-import { defineLazy, nodeInternals } from '../node-library.ts';
+import { findDescriptor, originalOf, unguarded } from '../../../sandbox/guards/guards.ts';
+import { mainGlobal } from '../../../sandbox/guards/main-realm.ts';
+import { insteadDefault, unsupported } from '../../../sandbox/guards/unsupported.ts';
+import { nodeInternals } from '../../../sandbox/modules/node-internals.ts';
+import { defineLazy } from '../node-library.ts';
 import { type AllowListEntry, globals, handMade, languageGlobals, modules, namesIn } from './allow-list.ts';
 import type { Global } from './intrinsics.ts';
 import { watch } from './shared-objects.ts';

@@ -5,12 +5,12 @@
 
 import { createRequire } from 'node:module';
 import { dirname } from 'node:path';
-import { unguarded } from '../../guards/guards.ts';
-import { unsupported } from '../../guards/unsupported.ts';
-import type { Loader } from '../../modules/loader.ts';
-import { withSlashes } from '../../paths.ts';
+import { withSlashes } from '../../../platform/paths.ts';
+import { unguarded } from '../../../sandbox/guards/guards.ts';
+import { unsupported } from '../../../sandbox/guards/unsupported.ts';
+import type { Loader } from '../../../sandbox/modules/loader.ts';
+import type { Untyped } from '../../../sandbox/modules/node-internals.ts';
 import { typeScriptHooks } from '../node-arguments.ts';
-import type { Untyped } from '../node-library.ts';
 
 const hook = new RegExp(`/node_modules/(${typeScriptHooks})/(?!node_modules/).*\\.[cm]?js$`);
 

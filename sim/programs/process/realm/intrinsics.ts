@@ -4,8 +4,8 @@
  * comparisons.
  */
 import { types } from 'node:util';
-import { mainGlobal } from '../../guards/main-realm.ts';
-import { nodeInternals, type Untyped } from '../node-library.ts';
+import { mainGlobal } from '../../../sandbox/guards/main-realm.ts';
+import { nodeInternals, type Untyped } from '../../../sandbox/modules/node-internals.ts';
 
 export type Global = typeof globalThis;
 

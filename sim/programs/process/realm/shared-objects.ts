@@ -5,8 +5,8 @@
  * events. An object that has changed is *contested* from then on, and the run starts again. Changes to contested objects are
  * taken out when their process ends a turn, and put back when it begins the next.
  */
-import { restartRun } from '../../guards/restart.ts';
-import { afterSlice } from '../../guards/running.ts';
+import { restartRun } from '../../../sandbox/guards/restart.ts';
+import { afterSlice } from '../../../sandbox/guards/running.ts';
 import { isIntrinsic } from './intrinsics.ts';
 
 /** The properties that differ; undefined for a deleted one. */

@@ -3,8 +3,8 @@
  * runners and packages add theirs. Node's are those that the scripts which start Node name.
  */
 import { runInNewContext } from 'node:vm';
-import { mainGlobal } from '../../guards/main-realm.ts';
-import { nodeInternals } from '../node-library.ts';
+import { mainGlobal } from '../../../sandbox/guards/main-realm.ts';
+import { nodeInternals } from '../../../sandbox/modules/node-internals.ts';
 
 export interface OwnNames {
   /** The global variables that every context has. */

@@ -1,10 +1,10 @@
 /** The addon of the package better-sqlite3, as one process sees it. */
 import { createRequire } from 'node:module';
 import { arch, platform } from 'node:process';
-import { unguarded } from '../../guards/guards.ts';
-import { unsupported } from '../../guards/unsupported.ts';
+import { unguarded } from '../../../sandbox/guards/guards.ts';
+import { unsupported } from '../../../sandbox/guards/unsupported.ts';
+import type { Untyped } from '../../../sandbox/modules/node-internals.ts';
 import type { SocketProcess } from '../net/system.ts';
-import type { Untyped } from '../node-library.ts';
 import { SqliteConnection } from './connection.ts';
 import { databaseAt, impossibleFile } from './database.ts';
 import type { NativeConnection } from './native.ts';

@@ -2,8 +2,8 @@
  * Reads and undoes the changes in an SQLite database. It keeps a copy of the saved rows, and temporary triggers on each connection say
  * which rows to compare with it. Nothing is added to the database itself.
  */
-import type { SqliteDatabases } from '../../world/programs/sqlite-databases.ts';
-import type { Change, Store } from '../../world/programs/store.ts';
+import type { SqliteDatabases } from '../../../engine/world/programs/sqlite-databases.ts';
+import type { Change, Store } from '../../../engine/world/programs/store.ts';
 import { changesSchema } from './footprint.ts';
 import type { NativeConnection } from './native.ts';
 import { noteFunction, quoted, SavedTable } from './saved-table.ts';

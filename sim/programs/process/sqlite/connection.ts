@@ -1,7 +1,7 @@
 /** A program's connection to the real SQLite. The objects of better-sqlite3 and `node:sqlite` have the same methods where it matters here. */
-import { unsupported } from '../../guards/unsupported.ts';
+import { unsupported } from '../../../sandbox/guards/unsupported.ts';
+import type { Untyped } from '../../../sandbox/modules/node-internals.ts';
 import type { SocketProcess } from '../net/system.ts';
-import type { Untyped } from '../node-library.ts';
 import type { OpenConnection, PrivateDatabase } from './database.ts';
 import { type NativeConnection, override } from './native.ts';
 import { type Execution, SqliteReporter } from './reporter.ts';

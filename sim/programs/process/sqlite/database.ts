@@ -6,10 +6,10 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, posix } from 'node:path';
-import { unguarded } from '../../guards/guards.ts';
-import { foldersFrom } from '../../modules/resolver.ts';
-import { createTemporaryFolder } from '../../modules/temporary-folder.ts';
-import type { SqliteDatabase } from '../../world/programs/sqlite-databases.ts';
+import type { SqliteDatabase } from '../../../engine/world/programs/sqlite-databases.ts';
+import { unguarded } from '../../../sandbox/guards/guards.ts';
+import { foldersFrom } from '../../../sandbox/modules/resolver.ts';
+import { createTemporaryFolder } from '../../../sandbox/modules/temporary-folder.ts';
 import { sourcesOf } from '../crypto/randomness.ts';
 import type { SocketProcess } from '../net/system.ts';
 import { SqliteStore, type TrackedDatabase } from './changes.ts';

@@ -1,4 +1,4 @@
-import type { ProcessHost } from '../../world/programs/process-host.ts';
+import type { ProcessHost } from '../../../engine/world/programs/process-host.ts';
 import { refuseInSqlite } from './sql.ts';
 
 /** Notices what a program does to the file of a database, which holds only a note. */

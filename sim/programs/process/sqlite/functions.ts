@@ -1,5 +1,5 @@
 /** Replaces the functions of SQLite that read the real clock or real randomness. A connection may override built-in functions. */
-import { unsupported } from '../../guards/unsupported.ts';
+import { unsupported } from '../../../sandbox/guards/unsupported.ts';
 import type { NativeConnection } from './native.ts';
 
 export interface SqlEnvironment {

@@ -1,5 +1,5 @@
 /** What the simulation needs from a real connection, whichever library has opened it. Programs notice none of these calls. */
-import type { Untyped } from '../node-library.ts';
+import type { Untyped } from '../../../sandbox/modules/node-internals.ts';
 
 export interface NativeConnection {
   readonly isInTransaction: boolean;

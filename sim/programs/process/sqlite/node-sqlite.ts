@@ -1,8 +1,8 @@
 /** The module `node:sqlite` of a simulated process. */
-import { unguarded } from '../../guards/guards.ts';
-import { unsupported } from '../../guards/unsupported.ts';
+import { unguarded } from '../../../sandbox/guards/guards.ts';
+import { unsupported } from '../../../sandbox/guards/unsupported.ts';
+import { nodeInternals, type Untyped } from '../../../sandbox/modules/node-internals.ts';
 import type { SocketProcess } from '../net/system.ts';
-import { nodeInternals, type Untyped } from '../node-library.ts';
 import { SqliteConnection } from './connection.ts';
 import { databaseAt, impossibleFile } from './database.ts';
 import { type NativeConnection, override } from './native.ts';

@@ -1,9 +1,9 @@
 /** Reports the statements of one connection to SQLite as a service would: as accesses, and in the trace. */
 
-import type { NamedValue } from '../../world/events.ts';
-import type { Access, StatementFootprint } from '../../world/programs/accesses.ts';
+import type { NamedValue } from '../../../engine/world/events.ts';
+import type { Access, StatementFootprint } from '../../../engine/world/programs/accesses.ts';
+import type { Untyped } from '../../../sandbox/modules/node-internals.ts';
 import type { SocketProcess } from '../net/system.ts';
-import type { Untyped } from '../node-library.ts';
 import type { PrivateDatabase } from './database.ts';
 import { changesSchema, syntaxOf, tablesUsedBy } from './footprint.ts';
 import type { NativeConnection } from './native.ts';

@@ -1,5 +1,5 @@
 /** The saved rows of one table of SQLite, and how the present ones differ from them. */
-import type { RowVersion } from '../../world/programs/store.ts';
+import type { RowVersion } from '../../../engine/world/programs/store.ts';
 import type { NativeConnection } from './native.ts';
 
 type Row = RowVersion['row'];

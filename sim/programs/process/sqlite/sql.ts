@@ -1,5 +1,5 @@
 /** Splits SQL into statements, and refuses those that would reach the real disk. */
-import { unsupported } from '../../guards/unsupported.ts';
+import { unsupported } from '../../../sandbox/guards/unsupported.ts';
 
 export interface SqlStatement {
   readonly text: string;

@@ -1,7 +1,7 @@
 /** How a thread ends: by itself, with `process.exit`, or because of an error. The events of `process` are those of Node. */
 import { inspect } from 'node:util';
+import { nodeInternals, type Untyped } from '../../../sandbox/modules/node-internals.ts';
 import type { EventLoop } from '../loop/event-loop.ts';
-import { nodeInternals, type Untyped } from '../node-library.ts';
 
 const exitCodes = { uncaught: 1, handlerFailed: 7, unsettled: 13 };
 

@@ -2,7 +2,7 @@
 import fs from 'node:fs';
 import os from 'node:os';
 import { fileURLToPath, pathToFileURL } from 'node:url';
-import { simulatedPaths } from '../../paths.ts';
+import { simulatedPaths } from '../../../platform/paths.ts';
 import { derive, type LibraryPart } from '../node-library.ts';
 
 /** The real signals, and those that Windows lacks. */

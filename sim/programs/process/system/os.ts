@@ -1,6 +1,6 @@
 /** What a simulated process finds out about its machine. It is the same on every real one: Linux, with one processor. */
 
-import type { ProcessHost } from '../../world/programs/process-host.ts';
+import type { ProcessHost } from '../../../engine/world/programs/process-host.ts';
 import { statusOf } from '../net/system.ts';
 import type { LibraryPart } from '../node-library.ts';
 

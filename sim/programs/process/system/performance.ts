@@ -1,7 +1,8 @@
 /** The module `perf_hooks` of a thread, on its clock. Memory is never collected, so there are no entries of the type `gc`. */
-import { unsupported } from '../../guards/unsupported.ts';
+import { unsupported } from '../../../sandbox/guards/unsupported.ts';
+import { nodeInternals, type Untyped } from '../../../sandbox/modules/node-internals.ts';
 import type { EventLoop } from '../loop/event-loop.ts';
-import { derive, type LibraryPart, nodeInternals, type Untyped } from '../node-library.ts';
+import { derive, type LibraryPart } from '../node-library.ts';
 import { bootMs } from './os.ts';
 
 /** @param originMs the wall-clock time at which the process started */

@@ -1,5 +1,7 @@
 /** `process.report`. Packages read it to find out which C library the machine has. */
-import type { NodeLibrary, Untyped } from '../node-library.ts';
+
+import type { Untyped } from '../../../sandbox/modules/node-internals.ts';
+import type { NodeLibrary } from '../node-library.ts';
 import { kernel } from './os.ts';
 
 const glibcVersion = '2.36';

@@ -1,7 +1,7 @@
 /** What Node's shared modules get instead of a guarded function while a simulated thread runs: `console.time` calls `process.hrtime`. */
-import { type RunningThread, running } from '../../guards/running.ts';
+import { type RunningThread, running } from '../../../sandbox/guards/running.ts';
+import { nodeInternals, type Untyped } from '../../../sandbox/modules/node-internals.ts';
 import type { EventLoop } from '../loop/event-loop.ts';
-import { nodeInternals, type Untyped } from '../node-library.ts';
 
 // Captured at load, because guards replace it during a run.
 const RealDate = Date;

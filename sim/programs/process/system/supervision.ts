@@ -1,7 +1,7 @@
 /** What the end of a process means for its machine, and how signals reach it. */
 
-import { tidyStack } from '../../guards/nondeterminism.ts';
-import type { ProcessHost } from '../../world/programs/process-host.ts';
+import type { ProcessHost } from '../../../engine/world/programs/process-host.ts';
+import { tidyStack } from '../../../sandbox/guards/nondeterminism.ts';
 import type { EventLoop } from '../loop/event-loop.ts';
 import { linesOfError } from '../tasks/causes.ts';
 import type { Ending } from './lifetime.ts';

@@ -1,6 +1,8 @@
 /** The modules `zlib` and `stream/web` of a thread. A chunk is compressed at once, and its result arrives in a later event. */
+
+import { nodeInternals, type Untyped } from '../../../sandbox/modules/node-internals.ts';
 import type { EventLoop } from '../loop/event-loop.ts';
-import { derive, type LibraryPart, nodeInternals, type Untyped } from '../node-library.ts';
+import { derive, type LibraryPart } from '../node-library.ts';
 
 const engines = ['Zlib', 'BrotliEncoder', 'BrotliDecoder', 'ZstdCompress', 'ZstdDecompress'];
 

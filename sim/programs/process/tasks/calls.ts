@@ -2,11 +2,11 @@
 
 import type http from 'node:http';
 import type { Socket } from 'node:net';
-import type { OutgoingCall } from '../../world/programs/accesses.ts';
-import type { ProcessHost } from '../../world/programs/process-host.ts';
-import type { StreamSocket } from '../../world/sockets/api.ts';
+import type { OutgoingCall } from '../../../engine/world/programs/accesses.ts';
+import type { ProcessHost } from '../../../engine/world/programs/process-host.ts';
+import type { StreamSocket } from '../../../engine/world/sockets/api.ts';
+import type { Untyped } from '../../../sandbox/modules/node-internals.ts';
 import type { SocketProcess } from '../net/system.ts';
-import type { Untyped } from '../node-library.ts';
 import { callersHere, lastLinesOf } from './causes.ts';
 import { reportAccess } from './report.ts';
 

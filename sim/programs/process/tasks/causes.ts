@@ -3,11 +3,11 @@
  * program has asked for it, when its line is no longer on the stack. That takes a stack trace for each promise, so only recorded runs do it.
  */
 import { AsyncLocalStorage, createHook, executionAsyncResource } from 'node:async_hooks';
-import { unguarded } from '../../guards/guards.ts';
-import { framesOf, isNodeFrame, isOwnFrame, whereIn } from '../../guards/nondeterminism.ts';
-import { isInPackage } from '../../paths.ts';
-import { locationText, type SourceLocation } from '../../source-location.ts';
-import type { AccessOrigin, CallingLine, Task } from '../../world/programs/accesses.ts';
+import { locationText, type SourceLocation } from '../../../engine/source-location.ts';
+import type { AccessOrigin, CallingLine, Task } from '../../../engine/world/programs/accesses.ts';
+import { isInPackage } from '../../../platform/paths.ts';
+import { unguarded } from '../../../sandbox/guards/guards.ts';
+import { framesOf, isNodeFrame, isOwnFrame, whereIn } from '../../../sandbox/guards/nondeterminism.ts';
 import { framesOfCallingPackage, packageFolderOf, quotedAt } from './packages.ts';
 
 /** Where a promise, a tick or another resource was created. Stacks are only formatted when somebody asks. */

@@ -4,9 +4,9 @@
  * promises. With any other library, a statement belongs to the task that writes it to the socket.
  */
 
-import { withSlashes } from '../../paths.ts';
-import type { AccessOrigin, Claim, Task } from '../../world/programs/accesses.ts';
-import type { Untyped } from '../node-library.ts';
+import type { AccessOrigin, Claim, Task } from '../../../engine/world/programs/accesses.ts';
+import { withSlashes } from '../../../platform/paths.ts';
+import type { Untyped } from '../../../sandbox/modules/node-internals.ts';
 import { socketBelow } from './calls.ts';
 import type { Tasks } from './tasks.ts';
 

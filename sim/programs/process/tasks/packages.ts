@@ -1,7 +1,8 @@
 /** Says which of the packages on a stack has asked for something, as opposed to the ORM and the client library that have carried it out. */
-import { readSource } from '../../modules/whole-file.ts';
-import { withSlashes } from '../../paths.ts';
-import type { SourceLocation } from '../../source-location.ts';
+
+import type { SourceLocation } from '../../../engine/source-location.ts';
+import { withSlashes } from '../../../platform/paths.ts';
+import { readSource } from '../../../sandbox/modules/whole-file.ts';
 
 /** The libraries that speak to a server, or lend its connections. Programs hand them to packages that do not depend on them. */
 const clientLibraries = /^(pg|pg-pool|pg-protocol|postgres|ioredis|@redis\/client|better-sqlite3)$/;

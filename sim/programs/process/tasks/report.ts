@@ -1,6 +1,6 @@
 /** Reports file operations and outgoing calls, as services report their statements. */
-import type { Access, AccessOrigin, PendingResult } from '../../world/programs/accesses.ts';
-import type { ProcessHost } from '../../world/programs/process-host.ts';
+import type { Access, AccessOrigin, PendingResult } from '../../../engine/world/programs/accesses.ts';
+import type { ProcessHost } from '../../../engine/world/programs/process-host.ts';
 
 interface CarriedOut extends Pick<Access, 'host' | 'store' | 'reads' | 'writes' | 'error' | 'repeatsUs'> {
   readonly origin: AccessOrigin;

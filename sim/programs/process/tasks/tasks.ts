@@ -2,9 +2,10 @@
  * Knows on whose behalf the code of a thread runs. The task travels with Node's async context. Programs can see their stack, so it has the
  * same frames whether or not tasks are followed.
  */
-import { afterSlice } from '../../guards/running.ts';
-import type { AccessOrigin } from '../../world/programs/accesses.ts';
-import type { SharedRunState } from '../../world/programs/run-state.ts';
+
+import type { AccessOrigin } from '../../../engine/world/programs/accesses.ts';
+import type { SharedRunState } from '../../../engine/world/programs/run-state.ts';
+import { afterSlice } from '../../../sandbox/guards/running.ts';
 import { callersHere, causesHook, origins } from './causes.ts';
 
 export class Tasks {

@@ -2,9 +2,9 @@
  * Waiting for shared memory. All threads of a simulation take turns on one real thread, so one that blocks cannot be suspended.
  * Instead, `Atomics.wait` runs the workers of its process until one of them notifies it.
  */
-import { unsupported } from '../../guards/unsupported.ts';
+import { unsupported } from '../../../sandbox/guards/unsupported.ts';
+import type { Untyped } from '../../../sandbox/modules/node-internals.ts';
 import type { EventLoop } from '../loop/event-loop.ts';
-import type { Untyped } from '../node-library.ts';
 
 // Captured at load, because guards replace them during a run.
 const { load, store, wait, notify } = Atomics as Untyped;

@@ -1,7 +1,8 @@
 /** `MessageChannel` and `BroadcastChannel`. A message is copied when it is posted, and arrives in the poll phase of its receiver. */
+
+import { nodeInternals, type Untyped } from '../../../sandbox/modules/node-internals.ts';
 import type { Handle } from '../active-handles.ts';
 import type { EventLoop } from '../loop/event-loop.ts';
-import { nodeInternals, type Untyped } from '../node-library.ts';
 
 /** A value on its way to another thread. */
 export interface Parcel {

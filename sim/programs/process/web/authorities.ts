@@ -1,5 +1,7 @@
 /** Whom a process trusts: none of the public authorities, and nothing that the real machine has added to them. */
-import { type NodeLibrary, nodeInternals, type Untyped } from '../node-library.ts';
+
+import { nodeInternals, type Untyped } from '../../../sandbox/modules/node-internals.ts';
+import type { NodeLibrary } from '../node-library.ts';
 
 type Pem = string | ArrayBufferView;
 

@@ -1,5 +1,7 @@
 /** `fetch`, `WebSocket` and their classes: each process has its own copy of undici, the package that Node bundles for them. */
-import type { NodeLibrary, Untyped } from '../node-library.ts';
+
+import type { Untyped } from '../../../sandbox/modules/node-internals.ts';
+import type { NodeLibrary } from '../node-library.ts';
 
 const undici = 'internal/deps/undici/undici';
 

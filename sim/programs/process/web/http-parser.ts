@@ -1,7 +1,8 @@
 /** The binding `http_parser`: Node's own parser, and a list of connections that measures timeouts in virtual time. */
-import type { Clock } from '../../../protocols/host.ts';
-import type { ProcessHost } from '../../world/programs/process-host.ts';
-import { bindClass, derive, nodeInternals, type Untyped } from '../node-library.ts';
+import type { Clock } from '../../../../protocols/host.ts';
+import type { ProcessHost } from '../../../engine/world/programs/process-host.ts';
+import { nodeInternals, type Untyped } from '../../../sandbox/modules/node-internals.ts';
+import { bindClass, derive } from '../node-library.ts';
 
 /** How far the request on a connection has come. */
 interface Progress {

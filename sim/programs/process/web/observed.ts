@@ -2,10 +2,10 @@
 
 import { EventEmitter } from 'node:events';
 import type http from 'node:http';
-import type { OutgoingCall } from '../../world/programs/accesses.ts';
+import type { OutgoingCall } from '../../../engine/world/programs/accesses.ts';
+import { nodeInternals, type Untyped } from '../../../sandbox/modules/node-internals.ts';
 import type { SocketProcess } from '../net/system.ts';
 import { Unanswered } from '../net/unanswered.ts';
-import { nodeInternals, type Untyped } from '../node-library.ts';
 import { announceCall, callFrom, followRequest } from '../tasks/calls.ts';
 
 interface Served {

@@ -1,6 +1,7 @@
 /** Connects OpenSSL, which only computes, with a simulated socket. */
+
+import { nodeInternals, type Untyped } from '../../../sandbox/modules/node-internals.ts';
 import type { SocketProcess } from '../net/system.ts';
-import { nodeInternals, type Untyped } from '../node-library.ts';
 import { type Hello, readHello } from './client-hello.ts';
 import { RecordExchange } from './tls-records.ts';
 import { emitRead, Transport, type TransportStatus, uv } from './transport.ts';

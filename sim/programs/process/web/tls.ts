@@ -1,6 +1,8 @@
 /** The module `tls` of a simulated process: Node's own, with the real OpenSSL, on simulated sockets. */
+
+import { nodeInternals, type Untyped } from '../../../sandbox/modules/node-internals.ts';
 import type { SocketProcess } from '../net/system.ts';
-import { derive, type LibraryPart, nodeInternals, type Untyped } from '../node-library.ts';
+import { derive, type LibraryPart } from '../node-library.ts';
 import { createAuthorities } from './authorities.ts';
 import { judge } from './certificates.ts';
 import { TlsLink } from './tls-link.ts';

@@ -1,6 +1,8 @@
 /** One of Node's stream handles, as a protocol on top of it sees it: a socket, a TLS connection, or a wrapped `Duplex`. */
+
+import { nodeInternals, type Untyped } from '../../../sandbox/modules/node-internals.ts';
 import { streamBinding } from '../net/stream-base.ts';
-import { type NodeLibrary, nodeInternals, type Untyped } from '../node-library.ts';
+import type { NodeLibrary } from '../node-library.ts';
 
 /** The result of a function of libuv: 0, or the negative number of an error. */
 export type TransportStatus = number;

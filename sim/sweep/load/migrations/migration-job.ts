@@ -1,17 +1,17 @@
-/** The job of a worker that prepares the data of services with migration programs. */
-import { catalogue } from '../../../scenarios/catalogue.ts';
-import { ModuleError } from '../../modules/module-error.ts';
-import { ServiceError } from '../../services/engine.ts';
-import type { JobContext } from '../../threads/job.ts';
-import { type MigrationJob, type MigrationResult, planServices, prepare } from './preparation.ts';
+/** The job of a worker that prepares the data of databases with migration programs. */
+import { catalogue } from '../../../../scenarios/catalogue.ts';
+import { DatabaseError } from '../../../programs/databases/engine.ts';
+import { ModuleError } from '../../../sandbox/modules/module-error.ts';
+import type { JobContext } from '../../../sandbox/threads/job.ts';
+import { type MigrationJob, type MigrationResult, planDatabases, prepare } from './preparation.ts';
 
 export async function work(job: MigrationJob, { heartbeat }: JobContext): Promise<MigrationResult> {
   try {
     const context = { ...job, catalogue, heartbeat };
-    return await prepare(await planServices(context), context);
+    return await prepare(await planDatabases(context), context);
   } catch (error) {
     if (error instanceof ModuleError) return { problems: error.problems };
-    if (error instanceof ServiceError) return { message: error.message, hint: error.hint };
+    if (error instanceof DatabaseError) return { message: error.message, hint: error.hint };
     throw error;
   }
 }

@@ -1,31 +1,31 @@
 /** Runs a migration program in a small simulation without faults. So its result is the same each time, and it can reach no real database. */
 
 import { resolve } from 'node:path';
-import type { Host } from '../../../protocols/host.ts';
-import type { Role } from '../../../protocols/protocol.ts';
-import { evidenceLines } from '../../../reports/terminal/unhealthy.ts';
-import { LoopError } from '../../guards/endless-loop.ts';
-import { runGuarded } from '../../harness/guarded.ts';
-import { reasonOf } from '../../harness/watched.ts';
-import { mockProgram } from '../../http/servers/mock.ts';
-import type { MockSpec } from '../../http/servers/notation.ts';
-import { type Catalogue, type Outcome, readScenario } from '../../index.ts';
-import type { Heartbeat } from '../../kernel/heartbeat.ts';
-import { ModuleError, near } from '../../modules/module-error.ts';
-import type { Driver } from '../../run/driver.ts';
-import { healthOf } from '../../run/judging/unhealthy.ts';
-import { testHostId } from '../../scenario/hosts.ts';
-import { isCommand } from '../../scenario/machines/command.ts';
+import type { Host } from '../../../../protocols/host.ts';
+import type { Role } from '../../../../protocols/protocol.ts';
+import { evidenceLines } from '../../../../reports/terminal/unhealthy.ts';
+import { type Catalogue, type Outcome, readScenario } from '../../../engine/index.ts';
+import type { Heartbeat } from '../../../engine/kernel/heartbeat.ts';
+import type { Driver } from '../../../engine/run/driver.ts';
+import { healthOf } from '../../../engine/run/judging/unhealthy.ts';
+import { testHostId } from '../../../engine/scenario/hosts.ts';
+import { isCommand } from '../../../engine/scenario/machines/command.ts';
 import {
   entriesOf,
   type Machines,
   type ProgramSpec,
   withoutMachineFaults,
-} from '../../scenario/machines/spec.ts';
-import type { Image, Instance } from '../../services/engine.ts';
-import type { ImageBuilder } from '../../services/init.ts';
-import { type ServicePlan, serviceProgram } from '../../services/machine.ts';
-import type { Machine } from '../../world/machines/machine.ts';
+} from '../../../engine/scenario/machines/spec.ts';
+import type { Machine } from '../../../engine/world/machines/machine.ts';
+import type { Image, Instance } from '../../../programs/databases/engine.ts';
+import type { ImageBuilder } from '../../../programs/databases/init.ts';
+import { type DatabasePlan, databaseProgram } from '../../../programs/databases/machine.ts';
+import { LoopError } from '../../../sandbox/guards/endless-loop.ts';
+import { runGuarded } from '../../../sandbox/harness/guarded.ts';
+import { reasonOf } from '../../../sandbox/harness/watched.ts';
+import { ModuleError, near } from '../../../sandbox/modules/module-error.ts';
+import { mockProgram } from '../../../web/http/servers/mock.ts';
+import type { MockSpec } from '../../../web/http/servers/notation.ts';
 import { infrastructureRole } from '../programs.ts';
 
 /** The machine of a migration program. */
@@ -37,11 +37,11 @@ const migrationTimeMax = '10m';
  */
 const importCycle = { error: /before initialization|Class extends value undefined/, attemptsMax: 5 };
 
-export const serviceRole = (name: string, plan: ServicePlan): Role => ({
+export const databaseRole = (name: string, plan: DatabasePlan): Role => ({
   prefix: name,
   isNamed: true,
   count: 1,
-  program: () => serviceProgram(plan),
+  program: () => databaseProgram(plan),
 });
 
 export interface Migration {
@@ -60,7 +60,7 @@ export interface MigrationContext {
 }
 
 /**
- * Runs a program next to the services and mocks, and leaves each service with its new data.
+ * Runs a program next to the databases and mocks, and leaves each database with its new data.
  * @throws ModuleError the program has failed
  */
 export async function migrate(
@@ -78,7 +78,7 @@ export async function migrate(
   const machines: Record<string, object> = {};
   for (const [name, { engine, dialect, spec, image }] of services) {
     const instantiate = () => instances.set(name, engine.instantiate(image, spec)).get(name)!;
-    roles.set(name, () => serviceRole(name, { spec, dialect, instantiate }));
+    roles.set(name, () => databaseRole(name, { spec, dialect, instantiate }));
     machines[name] = { service: spec.service };
   }
   const mocks = entriesOf(withoutMachineFaults(context.machines), 'mock');
@@ -132,7 +132,7 @@ export async function migrate(
   for (const [name, image] of images) services.get(name)!.image = image;
 }
 
-/** Waits for the migration to exit, shuts the services down, and ends the run. */
+/** Waits for the migration to exit, shuts the databases down, and ends the run. */
 const untilExit = (
   services: readonly string[],
   onStarted: (machine: Machine) => unknown,
@@ -149,7 +149,7 @@ const untilExit = (
         .machine(name)
         .stop()
         .then(() => onStopped(name));
-    const stopServices = () => Promise.all(services.map(stop)).then(() => end());
+    const stopDatabases = () => Promise.all(services.map(stop)).then(() => end());
     const unfinished = `it did not exit within ${migrationTimeMax} of virtual time; it must close its connections`;
     let hasExited = false;
     return {
@@ -157,7 +157,7 @@ const untilExit = (
         if (host.id !== testHostId) return;
         const look = () => {
           hasExited = machine.boots > 0 && !machine.up;
-          if (hasExited) void stopServices();
+          if (hasExited) void stopDatabases();
           else host.clock.after(100, look);
         };
         look();

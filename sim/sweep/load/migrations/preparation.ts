@@ -1,31 +1,31 @@
-/** Runs the `init` of services. A migration program may use every service, so a scenario that has one prepares them all together. */
+/** Runs the `init` of databases. A migration program may use every database, so a scenario that has one prepares them all together. */
 
 import { isMainThread } from 'node:worker_threads';
-import { performWatched } from '../../harness/watched.ts';
-import { ModuleError } from '../../modules/module-error.ts';
-import { hashOfFiles } from '../../process/project.ts';
-import { sha256 } from '../../program-hash.ts';
 import {
+  type DatabaseSpec,
   entriesOf,
   type InitProgram,
   type Machines,
   type ProgramSpec,
-  type ServiceSpec,
   withoutMachineFaults,
-} from '../../scenario/machines/spec.ts';
-import type { Problem } from '../../scenario/problem.ts';
-import { containerCommands } from '../../services/container.ts';
-import { embeddedEngine } from '../../services/embedded/engine.ts';
-import { type Image, type ServiceEngine, ServiceError } from '../../services/engine.ts';
+} from '../../../engine/scenario/machines/spec.ts';
+import type { Problem } from '../../../engine/scenario/problem.ts';
+import { sha256 } from '../../../platform/program-hash.ts';
+import { withVariable } from '../../../platform/shell.ts';
+import { containerCommands } from '../../../programs/databases/container.ts';
+import { embeddedEngine } from '../../../programs/databases/embedded/engine.ts';
+import { type DatabaseEngine, DatabaseError, type Image } from '../../../programs/databases/engine.ts';
 import {
   ImageBuilder,
   type InitScript,
   type Prepared,
   readSteps,
   sharedImages,
-} from '../../services/init.ts';
-import { kinds } from '../../services/kinds.ts';
-import { withVariable } from '../../shell.ts';
+} from '../../../programs/databases/init.ts';
+import { kinds } from '../../../programs/databases/kinds.ts';
+import { hashOfFiles } from '../../../programs/process/project.ts';
+import { performWatched } from '../../../sandbox/harness/watched.ts';
+import { ModuleError } from '../../../sandbox/modules/module-error.ts';
 import { loadCommand, roleOf } from '../programs.ts';
 import { type Migration, type MigrationContext, migrate, migrator } from './migration.ts';
 
@@ -33,14 +33,14 @@ type Step = (InitScript | Migration) & { readonly hash: string; filesUsed?(): st
 
 interface Planned {
   readonly name: string;
-  readonly spec: ServiceSpec;
-  readonly engine: ServiceEngine;
+  readonly spec: DatabaseSpec;
+  readonly engine: DatabaseEngine;
   readonly steps: readonly Step[];
 }
 
 export type MigrationJob = Pick<MigrationContext, 'machines' | 'folder' | 'date'>;
 
-/** The images, or what a `ModuleError` or a `ServiceError` says. */
+/** The images, or what a `ModuleError` or a `DatabaseError` says. */
 export type MigrationResult =
   | Prepared
   | { readonly problems: readonly Problem[] }
@@ -52,11 +52,11 @@ const primariesOf = (machines: Machines) =>
 /**
  * The data with which a primary starts.
  * @throws ModuleError a statement or a migration has failed
- * @throws ServiceError a server does not start
+ * @throws DatabaseError a server does not start
  */
 export async function imageOf(name: string, context: MigrationContext): Promise<Image> {
   const { machines, folder, date } = context;
-  const all = await planServices(context);
+  const all = await planDatabases(context);
   const hasProgram = all.some(({ steps }) => steps.some((step) => 'role' in step));
   const planned = all.filter((service) => hasProgram || service.name === name);
   const inputs = planned.map(({ engine, steps, ...entry }) => [
@@ -95,7 +95,7 @@ export async function imageOf(name: string, context: MigrationContext): Promise<
 }
 
 /** The primaries whose servers are available. A missing server is reported, or replayed, when its own entry is loaded. */
-export async function planServices(context: MigrationContext): Promise<Planned[]> {
+export async function planDatabases(context: MigrationContext): Promise<Planned[]> {
   const planned: Planned[] = [];
   for (const [name, spec] of primariesOf(context.machines)) {
     const engine = await findEngine(spec, context.folder).catch(() => undefined);
@@ -105,7 +105,7 @@ export async function planServices(context: MigrationContext): Promise<Planned[]
   return planned;
 }
 
-/** Runs the scripts with which each `init` begins, and then the other steps, service by service. */
+/** Runs the scripts with which each `init` begins, and then the other steps, database by database. */
 export async function prepare(planned: readonly Planned[], context: MigrationContext): Promise<Prepared> {
   const builders = new Map<string, ImageBuilder>();
   for (const { name, spec, engine, steps } of planned) {
@@ -133,30 +133,30 @@ function leadingScripts(steps: readonly Step[]): InitScript[] {
 
 async function prepareInWorker(job: MigrationJob): Promise<Prepared> {
   const watched = await performWatched<MigrationResult>('migration-job', import.meta.url, job);
-  if ('reason' in watched) throw new ServiceError(`"init" has failed: ${watched.reason}`);
+  if ('reason' in watched) throw new DatabaseError(`"init" has failed: ${watched.reason}`);
   const { result } = watched;
   if ('images' in result) return result;
   throw 'problems' in result
     ? new ModuleError(result.problems)
-    : new ServiceError(result.message, result.hint);
+    : new DatabaseError(result.message, result.hint);
 }
 
-export async function findEngine(spec: ServiceSpec, folder: string): Promise<ServiceEngine> {
+export async function findEngine(spec: DatabaseSpec, folder: string): Promise<DatabaseEngine> {
   if (spec.engine === 'embedded') return embeddedEngine(spec, folder);
   try {
     return kinds[spec.service].installed();
   } catch (error) {
-    if (!(error instanceof ServiceError)) throw error;
+    if (!(error instanceof DatabaseError)) throw error;
     const ways = [
       ...(error.hint === undefined ? [] : [error.hint]),
       `use skerry's container: ${containerCommands().join(', then ')}`,
       `use the embedded engines, which find fewer bugs: ${withVariable('SKERRY_ENGINE', 'embedded', 'npx skerry run')}`,
     ];
-    throw new ServiceError(error.message, ways.join('; or '));
+    throw new DatabaseError(error.message, ways.join('; or '));
   }
 }
 
-export async function loadSteps(name: string, spec: ServiceSpec, { machines, folder }: MigrationJob) {
+export async function loadSteps(name: string, spec: DatabaseSpec, { machines, folder }: MigrationJob) {
   const { dialect } = kinds[spec.service];
   await dialect.load();
   const steps: Step[] = [];
@@ -183,7 +183,7 @@ export async function loadSteps(name: string, spec: ServiceSpec, { machines, fol
   return steps;
 }
 
-/** A migration often loads the configuration of the application, so it gets the variables and mocks of the program that uses its service. */
+/** A migration often loads the configuration of the application, so it gets the variables and mocks of the program that uses its database. */
 function programOf(step: InitProgram, service: string, machines: Machines): ProgramSpec {
   const programs = entriesOf(machines, 'program').map(([, spec]) => spec);
   const asHost = new RegExp(`(^|@|//)${service}($|[:/])`);

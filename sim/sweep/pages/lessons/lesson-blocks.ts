@@ -1,7 +1,7 @@
 /** What the yaml blocks of a lesson may contain. `reports/page/lesson/lesson.ts` says what it means. */
 import { z } from 'zod';
-import { tools } from '../../../reports/page/cluster/actions.ts';
-import { duration, signedDuration } from '../../scenario/notation/values.ts';
+import { tools } from '../../../../reports/page/cluster/actions.ts';
+import { duration, signedDuration } from '../../../engine/scenario/notation/values.ts';
 
 const name = z.string().min(1).optional();
 

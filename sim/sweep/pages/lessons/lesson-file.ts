@@ -5,10 +5,16 @@ import { basename, dirname, join } from 'node:path';
 import { Marked, type Token, type Tokens } from 'marked';
 import { parse, YAMLError } from 'yaml';
 import type { z } from 'zod';
-import type { Challenge, Html, Lesson, LessonStep, Prediction } from '../../../reports/page/lesson/lesson.ts';
-import type { Problem } from '../../index.ts';
+import type {
+  Challenge,
+  Html,
+  Lesson,
+  LessonStep,
+  Prediction,
+} from '../../../../reports/page/lesson/lesson.ts';
+import type { Problem } from '../../../engine/index.ts';
+import { formatPath } from '../../../engine/scenario/problem.ts';
 import { type Loaded, loadScenario } from '../../load/load.ts';
-import { formatPath } from '../../scenario/problem.ts';
 import { setupOf } from '../page.ts';
 import { challengeBlock, stepBlock } from './lesson-blocks.ts';
 

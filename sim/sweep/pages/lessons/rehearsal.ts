@@ -1,10 +1,10 @@
 /** Goes through a lesson as its page would, so that its author hears of mistakes before a class does. */
-import type { TimedAction } from '../../../reports/page/cluster/actions.ts';
-import { Playback } from '../../../reports/page/cluster/playback.ts';
-import { isFair, reachedUs, solve } from '../../../reports/page/lesson/challenge.ts';
-import { momentOf, passageOf, startOf } from '../../../reports/page/lesson/cues.ts';
-import { PlaygroundBranches } from '../../../reports/page/simulator/branches.ts';
-import type { Outcome } from '../../index.ts';
+import type { TimedAction } from '../../../../reports/page/cluster/actions.ts';
+import { Playback } from '../../../../reports/page/cluster/playback.ts';
+import { isFair, reachedUs, solve } from '../../../../reports/page/lesson/challenge.ts';
+import { momentOf, passageOf, startOf } from '../../../../reports/page/lesson/cues.ts';
+import { PlaygroundBranches } from '../../../../reports/page/simulator/branches.ts';
+import type { Outcome } from '../../../engine/index.ts';
 import type { Loaded } from '../../load/load.ts';
 import type { LoadedLesson } from './lesson-file.ts';
 

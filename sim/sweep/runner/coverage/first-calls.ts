@@ -1,5 +1,5 @@
 /** Finds out which functions a thread calls for the first time, with V8's own counters. */
-import { startCounters } from '../../harness/v8-counters.ts';
+import { startCounters } from '../../../sandbox/harness/v8-counters.ts';
 
 /**
  * The least time between two queries of V8's counters. A query takes some milliseconds, which is longer than a small

@@ -2,11 +2,11 @@
 import type { Profiler } from 'node:inspector';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { tokenizer } from 'acorn';
-import { startCounters } from '../../harness/v8-counters.ts';
-import { packageRoot } from '../../installation.ts';
-import { near } from '../../modules/module-error.ts';
-import type { Compiled, SourceFile } from '../../modules/sources.ts';
-import { isInPackage } from '../../paths.ts';
+import { packageRoot } from '../../../platform/installation.ts';
+import { isInPackage } from '../../../platform/paths.ts';
+import { startCounters } from '../../../sandbox/harness/v8-counters.ts';
+import { near } from '../../../sandbox/modules/module-error.ts';
+import type { Compiled, SourceFile } from '../../../sandbox/modules/sources.ts';
 
 /** The lines with code of one source file, and those that were executed. */
 export interface ExecutedLines {

@@ -1,8 +1,13 @@
 /** Measures what the runs of a seed exercise, in a worker. */
-import type { Outcome, Scenario } from '../../index.ts';
-import type { LoadedModule } from '../../modules/modules.ts';
-import { faultKinds } from '../../scenario/faults/kinds.ts';
-import { type Coverage, combinedCoverage, exercisedIn, type FileCoverage } from '../../search/coverage.ts';
+import type { Outcome, Scenario } from '../../../engine/index.ts';
+import { faultKinds } from '../../../engine/scenario/faults/kinds.ts';
+import {
+  type Coverage,
+  combinedCoverage,
+  exercisedIn,
+  type FileCoverage,
+} from '../../../engine/search/coverage.ts';
+import type { LoadedModule } from '../../../sandbox/modules/modules.ts';
 import { type ExecutedLines, LineCounter } from './line-counter.ts';
 
 export class CoverageMeter {

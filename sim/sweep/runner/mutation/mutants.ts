@@ -7,9 +7,9 @@
 import { fileURLToPath } from 'node:url';
 import { type Expression, getLineInfo, type Node, type PrivateIdentifier, parse, type Super } from 'acorn';
 import { simple } from 'acorn-walk';
-import { packageRoot, runsFromSource } from '../../installation.ts';
-import type { SourceFile } from '../../modules/sources.ts';
-import type { Mutant, MutationKind } from '../../search/mutation.ts';
+import type { Mutant, MutationKind } from '../../../engine/search/mutation.ts';
+import { packageRoot, runsFromSource } from '../../../platform/installation.ts';
+import type { SourceFile } from '../../../sandbox/modules/sources.ts';
 import { activeMutant } from '../job-data.ts';
 import { type CodeSpan, replacementsIn } from './stryker.ts';
 

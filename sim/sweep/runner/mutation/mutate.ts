@@ -1,7 +1,13 @@
 /** Runs scenarios with bugs planted in their protocol, to find out which of them no check notices. */
-import { type JudgedMutant, judgeSweep, type Mutant, type Mutation, type Outcome } from '../../index.ts';
+import {
+  type JudgedMutant,
+  judgeSweep,
+  type Mutant,
+  type Mutation,
+  type Outcome,
+} from '../../../engine/index.ts';
+import { loadModule } from '../../../sandbox/modules/modules.ts';
 import type { Loaded } from '../../load/load.ts';
-import { loadModule } from '../../modules/modules.ts';
 import { abortedOutcome } from '../aborted.ts';
 import type { Job, JobResult, Shared } from '../job-data.ts';
 import { startWorkers } from '../worker-pool.ts';

@@ -1,8 +1,8 @@
 /** The mutants that Stryker knows for any program: changed conditions, operators and methods. */
 import type { Instrumenter } from '@stryker-mutator/instrumenter';
-import { remembered } from '../../modules/cache.ts';
-import { importOptional } from '../../modules/optional-packages.ts';
-import type { MutationKind } from '../../search/mutation.ts';
+import type { MutationKind } from '../../../engine/search/mutation.ts';
+import { remembered } from '../../../sandbox/modules/cache.ts';
+import { importOptional } from '../../../sandbox/modules/optional-packages.ts';
 
 /** Offsets in the code. */
 export interface CodeSpan {

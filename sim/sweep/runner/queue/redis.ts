@@ -1,8 +1,8 @@
 /** The connection to Redis, and what the queue in it contains. */
 import type { Redis } from 'ioredis';
-import type { Scenario } from '../../index.ts';
-import { importOptional } from '../../modules/optional-packages.ts';
-import type { ErrorData } from '../../threads/job.ts';
+import type { Scenario } from '../../../engine/index.ts';
+import { importOptional } from '../../../sandbox/modules/optional-packages.ts';
+import type { ErrorData } from '../../../sandbox/threads/job.ts';
 import type { Job, JobResult } from '../job-data.ts';
 
 /** The queue of all tasks. Answers have a queue for each sweep. */

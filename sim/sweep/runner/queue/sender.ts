@@ -2,9 +2,9 @@
 
 import { randomUUID } from 'node:crypto';
 import type { Queue } from 'bullmq';
-import { version } from '../../installation.ts';
+import { version } from '../../../platform/installation.ts';
+import { relativePath } from '../../../platform/paths.ts';
 import type { Loaded } from '../../load/load.ts';
-import { relativePath } from '../../paths.ts';
 import type { JobBatch, JobRunner } from '../worker-pool.ts';
 import {
   aliveKey,

@@ -1,10 +1,10 @@
 /** Performs tasks from the queue; see `sender.ts`. */
 import type { Job as Entry, Queue } from 'bullmq';
-import { getOrCreate } from '../../check/collections.ts';
-import { version } from '../../installation.ts';
+import { getOrCreate } from '../../../check/collections.ts';
+import { version } from '../../../platform/installation.ts';
+import { ModuleError } from '../../../sandbox/modules/module-error.ts';
+import { errorAsData } from '../../../sandbox/threads/job.ts';
 import { type Loaded, loadFromValue } from '../../load/load.ts';
-import { ModuleError } from '../../modules/module-error.ts';
-import { errorAsData } from '../../threads/job.ts';
 import type { JobResult } from '../job-data.ts';
 import { WorkerPool } from '../worker-pool.ts';
 import {

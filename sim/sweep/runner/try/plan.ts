@@ -1,17 +1,17 @@
 /** Turns a scenario and the arguments of `skerry try` into a workload. The scenario needs nothing but its machines. */
 import { existsSync, readFileSync } from 'node:fs';
 import { dirname } from 'node:path';
-import { requestIssues } from '../../http/requests/issues.ts';
-import { type RequestSettings, requestKeys } from '../../http/requests/notation.ts';
+import { hintFor } from '../../../engine/scenario/nearest.ts';
+import { check } from '../../../engine/scenario/notation/issues.ts';
+import { type DataMap, type Draft, isMap } from '../../../engine/scenario/notation/source.ts';
+import { readYaml } from '../../../engine/scenario/notation/yaml.ts';
+import type { Issue } from '../../../engine/scenario/problem.ts';
+import { badScenarios, UsageError } from '../../../platform/usage-error.ts';
+import { requestIssues } from '../../../web/http/requests/issues.ts';
+import { type RequestSettings, requestKeys } from '../../../web/http/requests/notation.ts';
 import { readDraft, withBases, writtenBases } from '../../load/drafts.ts';
 import { type Loaded, loadScenario } from '../../load/load.ts';
 import { learntFileOf } from '../../load/scenario-files.ts';
-import { hintFor } from '../../scenario/nearest.ts';
-import { check } from '../../scenario/notation/issues.ts';
-import { type DataMap, type Draft, isMap } from '../../scenario/notation/source.ts';
-import { readYaml } from '../../scenario/notation/yaml.ts';
-import type { Issue } from '../../scenario/problem.ts';
-import { badScenarios, UsageError } from '../../usage-error.ts';
 
 export interface TryPlan {
   readonly loaded: Loaded;

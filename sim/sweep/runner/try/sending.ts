@@ -1,15 +1,15 @@
 /** The run of `skerry try`: the clients sign in as in any other run, and the first of them sends each request once. */
-import type { ProgramClient } from '../../../protocols/clients.ts';
-import type { Host } from '../../../protocols/host.ts';
-import { type Flow, planRequests, type RequestTemplate } from '../../http/requests/plan.ts';
-import type { Bindings, Note } from '../../http/workload/memory.ts';
-import { isSuccess, User } from '../../http/workload/user.ts';
-import { lasting } from '../../http/workload/variables.ts';
-import type { ActiveDriver, DriverContext } from '../../run/driver.ts';
-import { Clients } from '../../run/drivers/clients.ts';
-import type { SetUpFailure, WorkloadContext } from '../../scenario/catalogue/content.ts';
-import { workloadOf } from '../../scenario/notation/workload-model.ts';
-import type { Machine } from '../../world/machines/machine.ts';
+import type { ProgramClient } from '../../../../protocols/clients.ts';
+import type { Host } from '../../../../protocols/host.ts';
+import type { ActiveDriver, DriverContext } from '../../../engine/run/driver.ts';
+import { Clients } from '../../../engine/run/drivers/clients.ts';
+import type { SetUpFailure, WorkloadContext } from '../../../engine/scenario/catalogue/content.ts';
+import { workloadOf } from '../../../engine/scenario/notation/workload-model.ts';
+import type { Machine } from '../../../engine/world/machines/machine.ts';
+import { type Flow, planRequests, type RequestTemplate } from '../../../web/http/requests/plan.ts';
+import type { Bindings, Note } from '../../../web/http/workload/memory.ts';
+import { isSuccess, User } from '../../../web/http/workload/user.ts';
+import { lasting } from '../../../web/http/workload/variables.ts';
 import type { TryPlan } from './plan.ts';
 
 /** A request whose turn has come. */

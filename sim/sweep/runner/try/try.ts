@@ -1,16 +1,16 @@
 /** Starts a scenario once, without faults, sends some requests, and collects what each has done. */
-import type { ProgramActivity, TriedRequest, TryReport } from '../../../reports/commands/try.ts';
-import { isWorking } from '../../check/index.ts';
-import { LoopError, whereItLoops } from '../../guards/endless-loop.ts';
-import { runGuarded } from '../../harness/guarded.ts';
-import { bodyText, parsed } from '../../http/messages.ts';
-import type { Driver } from '../../run/driver.ts';
-import { healthOf } from '../../run/judging/unhealthy.ts';
-import type { Outcome } from '../../run/outcome.ts';
-import { faultFreeScenario } from '../../scenario/fault-free.ts';
-import { formatProblem } from '../../scenario/problem.ts';
-import { locationText } from '../../source-location.ts';
-import type { TraceEvent, TraceEventOf } from '../../world/events.ts';
+import type { ProgramActivity, TriedRequest, TryReport } from '../../../../reports/commands/try.ts';
+import { isWorking } from '../../../check/index.ts';
+import type { Driver } from '../../../engine/run/driver.ts';
+import { healthOf } from '../../../engine/run/judging/unhealthy.ts';
+import type { Outcome } from '../../../engine/run/outcome.ts';
+import { faultFreeScenario } from '../../../engine/scenario/fault-free.ts';
+import { formatProblem } from '../../../engine/scenario/problem.ts';
+import { locationText } from '../../../engine/source-location.ts';
+import type { TraceEvent, TraceEventOf } from '../../../engine/world/events.ts';
+import { LoopError, whereItLoops } from '../../../sandbox/guards/endless-loop.ts';
+import { runGuarded } from '../../../sandbox/harness/guarded.ts';
+import { bodyText, parsed } from '../../../web/http/messages.ts';
 import { planTry } from './plan.ts';
 import { type Attempt, Sending } from './sending.ts';
 

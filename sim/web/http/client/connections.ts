@@ -4,9 +4,10 @@
  */
 
 import type { Socket } from 'node:net';
-import type { Clock, Timer } from '../../../protocols/host.ts';
-import type { NodeLibrary, Untyped } from '../../process/node-library.ts';
-import { announceCall } from '../../process/tasks/calls.ts';
+import type { Clock, Timer } from '../../../../protocols/host.ts';
+import type { NodeLibrary } from '../../../programs/process/node-library.ts';
+import { announceCall } from '../../../programs/process/tasks/calls.ts';
+import type { Untyped } from '../../../sandbox/modules/node-internals.ts';
 
 export interface Head {
   readonly status: number;

@@ -1,10 +1,10 @@
 /** Sends one HTTP request as a client would: with cookies, redirects, a time-out and retries. */
 
-import type { ProgramClient } from '../../../protocols/clients.ts';
-import { type Host, isRefused, isTimedOut, Refused, TimedOut } from '../../../protocols/host.ts';
-import { type Answer, isServerFailure } from '../../check/index.ts';
-import type { ServerChoice } from '../../scenario/catalogue/server-choice.ts';
-import { entryNamedBy } from '../../scenario/hosts.ts';
+import type { ProgramClient } from '../../../../protocols/clients.ts';
+import { type Host, isRefused, isTimedOut, Refused, TimedOut } from '../../../../protocols/host.ts';
+import { type Answer, isServerFailure } from '../../../check/index.ts';
+import type { ServerChoice } from '../../../engine/scenario/catalogue/server-choice.ts';
+import { entryNamedBy } from '../../../engine/scenario/hosts.ts';
 import { type Outgoing, parsed, type Received } from '../messages.ts';
 import { classify } from '../responses/classify.ts';
 import type { CookieJar } from './cookies.ts';

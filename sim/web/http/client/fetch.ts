@@ -4,7 +4,7 @@
  * response, unless that is a stream of events, which has no end.
  */
 import { brotliDecompressSync, unzipSync } from 'node:zlib';
-import { unguarded } from '../../guards/guards.ts';
+import { unguarded } from '../../../sandbox/guards/guards.ts';
 import { encodeBody } from './body.ts';
 import type { Connections, Destination, Head } from './connections.ts';
 import { redirectOf, redirectsMax } from './redirects.ts';

@@ -1,5 +1,5 @@
 /** Performs the steps `sql` and `sign` of a scenario. */
-import type { ProcessHost } from '../../world/programs/process-host.ts';
+import type { ProcessHost } from '../../../engine/world/programs/process-host.ts';
 import { localUrls } from '../requests/local-steps.ts';
 import type { SignStep, StatementStep } from '../requests/notation.ts';
 import { signToken } from '../servers/tokens.ts';

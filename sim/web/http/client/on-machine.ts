@@ -3,11 +3,11 @@
 import type http from 'node:http';
 import type net from 'node:net';
 import type tls from 'node:tls';
-import type { Host } from '../../../protocols/host.ts';
-import { EventLoop } from '../../process/loop/event-loop.ts';
-import { derive, NodeLibrary } from '../../process/node-library.ts';
-import { addHttp } from '../../process/web/web.ts';
-import type { ProcessHost } from '../../world/programs/process-host.ts';
+import type { Host } from '../../../../protocols/host.ts';
+import type { ProcessHost } from '../../../engine/world/programs/process-host.ts';
+import { EventLoop } from '../../../programs/process/loop/event-loop.ts';
+import { derive, NodeLibrary } from '../../../programs/process/node-library.ts';
+import { addHttp } from '../../../programs/process/web/web.ts';
 import { localUrls } from '../requests/local-steps.ts';
 import { Connections } from './connections.ts';
 import { clientFetch } from './fetch.ts';

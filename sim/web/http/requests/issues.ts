@@ -1,15 +1,15 @@
 /** What can be wrong with the requests of a scenario as a whole. */
 
-import { entryNamedBy } from '../../scenario/hosts.ts';
-import { postgresPrimaries } from '../../scenario/invariants.ts';
-import { jsonPathProblem } from '../../scenario/json-path.ts';
-import type { Machines } from '../../scenario/machines/spec.ts';
-import { hintFor } from '../../scenario/nearest.ts';
-import { unknownName } from '../../scenario/notation/issues.ts';
-import { needsSelfModel } from '../../scenario/notation/workload-model.ts';
-import type { Issue } from '../../scenario/problem.ts';
-import type { WorkloadSpec } from '../../scenario/scenario.ts';
-import { isComparedSerially } from '../../scenario/serial.ts';
+import { entryNamedBy } from '../../../engine/scenario/hosts.ts';
+import { postgresPrimaries } from '../../../engine/scenario/invariants.ts';
+import { jsonPathProblem } from '../../../engine/scenario/json-path.ts';
+import type { Machines } from '../../../engine/scenario/machines/spec.ts';
+import { hintFor } from '../../../engine/scenario/nearest.ts';
+import { unknownName } from '../../../engine/scenario/notation/issues.ts';
+import { needsSelfModel } from '../../../engine/scenario/notation/workload-model.ts';
+import type { Issue } from '../../../engine/scenario/problem.ts';
+import type { WorkloadSpec } from '../../../engine/scenario/scenario.ts';
+import { isComparedSerially } from '../../../engine/scenario/serial.ts';
 import { escapeHint, templateProblem } from '../template.ts';
 import type { RequestSettings } from './notation.ts';
 import {

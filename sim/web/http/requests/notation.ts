@@ -1,9 +1,9 @@
 /** The keys of `workload` that describe HTTP requests, as scenario files write them. */
 
 import { z } from 'zod';
-import { reject, report, whenValid } from '../../scenario/notation/issues.ts';
-import { formatDuration } from '../../scenario/notation/units.ts';
-import { duration, map, nameOf, text, whole } from '../../scenario/notation/values.ts';
+import { reject, report, whenValid } from '../../../engine/scenario/notation/issues.ts';
+import { formatDuration } from '../../../engine/scenario/notation/units.ts';
+import { duration, map, nameOf, text, whole } from '../../../engine/scenario/notation/values.ts';
 import { captureProblem } from '../responses/captures.ts';
 
 const line = text(10_000)

@@ -1,5 +1,5 @@
 /** Finds values in a response. The queries follow those of Hurl: `$.user.token`, `header Location`, `cookie sid`, `regex id=(\d+)`. */
-import { hashText } from '../../../protocols/hash.ts';
+import { hashText } from '../../../../protocols/building-blocks/hash.ts';
 import {
   endsAtEmptyData,
   formatJsonPath,
@@ -7,8 +7,8 @@ import {
   jsonPathProblem,
   select,
   stepsOf,
-} from '../../scenario/json-path.ts';
-import type { ProblemDetails } from '../../scenario/problem.ts';
+} from '../../../engine/scenario/json-path.ts';
+import type { ProblemDetails } from '../../../engine/scenario/problem.ts';
 import { partsOfCookie } from '../client/cookies.ts';
 import type { Received } from '../messages.ts';
 

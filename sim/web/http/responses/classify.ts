@@ -1,5 +1,5 @@
 /** What a response means. This is decided here, once, when it arrives. Everything else reads the result from `Received.answer`. */
-import type { AnswerKind } from '../../check/index.ts';
+import type { AnswerKind } from '../../../check/index.ts';
 import { bodyText, type Outgoing, type Received } from '../messages.ts';
 import { isGraphQl } from '../requests/graphql.ts';
 

@@ -1,10 +1,10 @@
 /** Turns a classified response into the reply of its operation. */
-import { always } from '../../../protocols/assert.ts';
-import { Refused } from '../../../protocols/host.ts';
-import { isServerFailure } from '../../check/index.ts';
-import { writtenValue } from '../../scenario/catalogue/key-writes.ts';
-import type { Reply } from '../../scenario/catalogue/session.ts';
-import { endsAtEmptyData, isSingular, select } from '../../scenario/json-path.ts';
+import { always } from '../../../../protocols/assert.ts';
+import { Refused } from '../../../../protocols/host.ts';
+import { isServerFailure } from '../../../check/index.ts';
+import { writtenValue } from '../../../engine/scenario/catalogue/key-writes.ts';
+import type { Reply } from '../../../engine/scenario/catalogue/session.ts';
+import { endsAtEmptyData, isSingular, select } from '../../../engine/scenario/json-path.ts';
 import type { Received } from '../messages.ts';
 
 /** An error after which the outcome of an operation is unknown. */

@@ -5,10 +5,10 @@
 
 import type http from 'node:http';
 import type net from 'node:net';
-import type { Timer } from '../../../protocols/host.ts';
-import { announceCall, callOn, socketBelow } from '../../process/tasks/calls.ts';
-import type { Forwarded, OrderlyStop, Release } from '../../world/programs/deployments.ts';
-import type { ProcessHost } from '../../world/programs/process-host.ts';
+import type { Timer } from '../../../../protocols/host.ts';
+import type { Forwarded, OrderlyStop, Release } from '../../../engine/world/programs/deployments.ts';
+import type { ProcessHost } from '../../../engine/world/programs/process-host.ts';
+import { announceCall, callOn, socketBelow } from '../../../programs/process/tasks/calls.ts';
 import { modulesOn } from '../client/on-machine.ts';
 import { type Connection, IdleConnections } from './idle-connections.ts';
 import { type BalancerSpec, serverOf } from './notation.ts';

@@ -1,6 +1,6 @@
 /** The idle connections that a load balancer keeps to one replica. */
 import type net from 'node:net';
-import type { Clock, Timer } from '../../../protocols/host.ts';
+import type { Clock, Timer } from '../../../../protocols/host.ts';
 
 /** The default of `keepalive_timeout` in nginx's `ngx_http_upstream_module`. Like nginx, the balancer ignores what a replica announces. */
 const idleMsMax = 60_000;

@@ -1,5 +1,5 @@
-import type { RecordedCall } from '../../scenario/catalogue/content.ts';
-import type { Change, Store } from '../../world/programs/store.ts';
+import type { RecordedCall } from '../../../engine/scenario/catalogue/content.ts';
+import type { Change, Store } from '../../../engine/world/programs/store.ts';
 
 /** The sizes of the collections that only grow, and a copy of the other one. */
 interface SavedRecords extends Record<'effects' | 'responses' | 'fetchedMail', number> {

@@ -5,15 +5,15 @@ import type http from 'node:http';
 import type { Socket } from 'node:net';
 import querystring from 'node:querystring';
 import type { SecureContext } from 'node:tls';
-import { unguarded } from '../../guards/guards.ts';
-import { mailPorts } from '../../process/missing.ts';
-import { callOn, callReporter, socketBelow } from '../../process/tasks/calls.ts';
-import { reportAccess } from '../../process/tasks/report.ts';
-import { mockCredentials } from '../../process/web/mock-certificate.ts';
-import type { RecordedCall } from '../../scenario/catalogue/content.ts';
-import { withoutIds } from '../../world/programs/path-ids.ts';
-import type { ProcessHost } from '../../world/programs/process-host.ts';
-import type { ServiceProgram } from '../../world/world.ts';
+import type { RecordedCall } from '../../../engine/scenario/catalogue/content.ts';
+import { withoutIds } from '../../../engine/world/programs/path-ids.ts';
+import type { ProcessHost } from '../../../engine/world/programs/process-host.ts';
+import type { AttachedProgram } from '../../../engine/world/world.ts';
+import { mailPorts } from '../../../programs/process/missing.ts';
+import { callOn, callReporter, socketBelow } from '../../../programs/process/tasks/calls.ts';
+import { reportAccess } from '../../../programs/process/tasks/report.ts';
+import { mockCredentials } from '../../../programs/process/web/mock-certificate.ts';
+import { unguarded } from '../../../sandbox/guards/guards.ts';
 import { modulesOn } from '../client/on-machine.ts';
 import { signPath } from '../requests/local-steps.ts';
 import { fillJson, fillText } from '../template.ts';
@@ -51,7 +51,7 @@ export function mockProgram(spec: MockSpec) {
     host.run.stores.add(records);
     new Mock(host, spec, records).start();
   };
-  const attach: ServiceProgram['attach'] = ({ id, index }, { network, names }) => {
+  const attach: AttachedProgram['attach'] = ({ id, index }, { network, names }) => {
     const { hosts, port } = placesOf(spec.issuer);
     // A mock that names a host itself takes precedence.
     for (const name of hosts)

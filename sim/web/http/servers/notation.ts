@@ -1,13 +1,26 @@
 /** The kinds of machines that speak HTTP for skerry: load balancers, and mocks of outside APIs. */
 
 import { z } from 'zod';
-import type { Ratio } from '../../../protocols/host.ts';
-import { entryNamedBy } from '../../scenario/hosts.ts';
-import type { MachineKind } from '../../scenario/machines/kind.ts';
-import type { InfrastructureSpec, MachineSpec, Machines } from '../../scenario/machines/spec.ts';
-import { type Context, reject, report, unknownName, whenValid } from '../../scenario/notation/issues.ts';
-import { formatDuration, formatOdds } from '../../scenario/notation/units.ts';
-import { duration, map, odds, positiveDuration, text, whole } from '../../scenario/notation/values.ts';
+import type { Ratio } from '../../../../protocols/host.ts';
+import { entryNamedBy } from '../../../engine/scenario/hosts.ts';
+import type { MachineKind } from '../../../engine/scenario/machines/kind.ts';
+import type { InfrastructureSpec, MachineSpec, Machines } from '../../../engine/scenario/machines/spec.ts';
+import {
+  type Context,
+  reject,
+  report,
+  unknownName,
+  whenValid,
+} from '../../../engine/scenario/notation/issues.ts';
+import { formatDuration, formatOdds } from '../../../engine/scenario/notation/units.ts';
+import {
+  duration,
+  map,
+  odds,
+  positiveDuration,
+  text,
+  whole,
+} from '../../../engine/scenario/notation/values.ts';
 import { escapeHint, templateProblem, variablesIn } from '../template.ts';
 
 type Json = z.core.util.JSONType;

@@ -1,6 +1,6 @@
 /** What the load balancer and the mocks have in common. */
 import type http from 'node:http';
-import type { Host } from '../../../protocols/host.ts';
+import type { Host } from '../../../../protocols/host.ts';
 
 export type Http = typeof http;
 

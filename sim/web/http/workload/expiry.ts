@@ -5,7 +5,7 @@
  *
  * Times are in milliseconds since the start of the run.
  */
-import type { Doubt } from '../../scenario/catalogue/content.ts';
+import type { Doubt } from '../../../engine/scenario/catalogue/content.ts';
 
 /** What a client presents to the service. */
 export interface Credentials {

@@ -1,9 +1,9 @@
 /** What clients do with the requests that a scenario lists. */
 
-import type { Reader, WorkloadContext } from '../../scenario/catalogue/content.ts';
-import { operateOnKeys } from '../../scenario/catalogue/key-writes.ts';
-import type { Invocation } from '../../scenario/catalogue/session.ts';
-import { think } from '../../scenario/catalogue/think.ts';
+import type { Reader, WorkloadContext } from '../../../engine/scenario/catalogue/content.ts';
+import { operateOnKeys } from '../../../engine/scenario/catalogue/key-writes.ts';
+import type { Invocation } from '../../../engine/scenario/catalogue/session.ts';
+import { think } from '../../../engine/scenario/catalogue/think.ts';
 import type { Flow, RequestTemplate } from '../requests/plan.ts';
 import type { Bindings } from './memory.ts';
 import { isSuccess, type Sent, type User } from './user.ts';

@@ -1,5 +1,5 @@
-import type { SetUpFailure } from '../../scenario/catalogue/content.ts';
-import { parseStack } from '../../source-location.ts';
+import type { SetUpFailure } from '../../../engine/scenario/catalogue/content.ts';
+import { parseStack } from '../../../engine/source-location.ts';
 import { encodeBody } from '../client/body.ts';
 import type { Outgoing, Received } from '../messages.ts';
 import type { Identity } from './memory.ts';

@@ -1,5 +1,5 @@
 /** How clients log in again. `expiry.ts` decides when. */
-import type { WorkloadContext } from '../../scenario/catalogue/content.ts';
+import type { WorkloadContext } from '../../../engine/scenario/catalogue/content.ts';
 import type { CookieJar } from '../client/cookies.ts';
 import { parsed, type Received } from '../messages.ts';
 import { fill } from '../requests/fill.ts';

@@ -3,8 +3,8 @@
  * can repeat those requests with its own. A long random text is recognised by itself. A short value such as `7` could be anything,
  * so it only counts if the function was seen to read it.
  */
-import type { WorkloadContext } from '../../scenario/catalogue/content.ts';
-import { formatJsonPath, type PathStep, select } from '../../scenario/json-path.ts';
+import type { WorkloadContext } from '../../../engine/scenario/catalogue/content.ts';
+import { formatJsonPath, type PathStep, select } from '../../../engine/scenario/json-path.ts';
 import { bodyText, type Outgoing, parsed, percentDecoded, type Received } from '../messages.ts';
 import type { Template } from '../requests/fill.ts';
 import { escapeTemplate } from '../template.ts';

@@ -1,12 +1,12 @@
 /** Describes the requests of a scenario for `model: self`. */
-import type { WorkloadContext } from '../../scenario/catalogue/content.ts';
+import type { WorkloadContext } from '../../../engine/scenario/catalogue/content.ts';
 import type {
   ListedRequest,
   RequestVariable,
   SerialSupport,
-} from '../../scenario/catalogue/serial-support.ts';
-import { keyNames } from '../../scenario/hosts.ts';
-import type { WorkloadSpec } from '../../scenario/scenario.ts';
+} from '../../../engine/scenario/catalogue/serial-support.ts';
+import { keyNames } from '../../../engine/scenario/hosts.ts';
+import type { WorkloadSpec } from '../../../engine/scenario/scenario.ts';
 import { bodyText, type Outgoing, parsed } from '../messages.ts';
 import { isGraphQl, isReadRequest } from '../requests/graphql.ts';
 import type { RequestPlan, RequestTemplate } from '../requests/plan.ts';

@@ -1,7 +1,7 @@
 /** The requests before a run, and a trial of the others. What goes wrong here is a mistake in the scenario. */
-import { isRefused } from '../../../protocols/host.ts';
-import { isServerFailure } from '../../check/index.ts';
-import type { SetUpFailure } from '../../scenario/catalogue/content.ts';
+import { isRefused } from '../../../../protocols/host.ts';
+import { isServerFailure } from '../../../check/index.ts';
+import type { SetUpFailure } from '../../../engine/scenario/catalogue/content.ts';
 import { listens, send } from '../client/exchange.ts';
 import type { Outgoing, Received } from '../messages.ts';
 import { fill } from '../requests/fill.ts';

@@ -1,13 +1,13 @@
 /** One client, which sends requests and records them as operations. */
 
-import type { ProgramClient } from '../../../protocols/clients.ts';
-import { hashText } from '../../../protocols/hash.ts';
-import type { Host } from '../../../protocols/host.ts';
-import type { Route } from '../../check/index.ts';
-import type { WorkloadContext } from '../../scenario/catalogue/content.ts';
-import { ServerChoice } from '../../scenario/catalogue/server-choice.ts';
-import type { Invocation, Reply, Session } from '../../scenario/catalogue/session.ts';
-import type { Gate } from '../../scenario/interruption.ts';
+import { hashText } from '../../../../protocols/building-blocks/hash.ts';
+import type { ProgramClient } from '../../../../protocols/clients.ts';
+import type { Host } from '../../../../protocols/host.ts';
+import type { Route } from '../../../check/index.ts';
+import type { WorkloadContext } from '../../../engine/scenario/catalogue/content.ts';
+import { ServerChoice } from '../../../engine/scenario/catalogue/server-choice.ts';
+import type { Invocation, Reply, Session } from '../../../engine/scenario/catalogue/session.ts';
+import type { Gate } from '../../../engine/scenario/interruption.ts';
 import { drawHangUpMs, type Sender, sendWithRetries } from '../client/exchange.ts';
 import { bodyText, type Outgoing, type Received } from '../messages.ts';
 import { fill, type Template } from '../requests/fill.ts';

@@ -1,7 +1,7 @@
 /** Chooses the values of the variables in requests. They come from small pools, so that requests collide. */
 
-import type { Host } from '../../../protocols/host.ts';
-import type { WorkloadContext } from '../../scenario/catalogue/content.ts';
+import type { Host } from '../../../../protocols/host.ts';
+import type { WorkloadContext } from '../../../engine/scenario/catalogue/content.ts';
 import type { RequestPlan, RequestTemplate } from '../requests/plan.ts';
 import { variablesIn } from '../template.ts';
 import { type Bindings, createMemory, isReference, type Memory } from './memory.ts';

@@ -1,14 +1,18 @@
 /** The workload `http`: clients send requests to the programs of machines, and record them as operations. */
 
-import { type ProgramClient, programClients } from '../../../protocols/clients.ts';
-import type { Host } from '../../../protocols/host.ts';
-import type { ConfiguredWorkload, Workload, WorkloadContext } from '../../scenario/catalogue/content.ts';
-import { patientProgress } from '../../scenario/catalogue/grace.ts';
-import { preservingWrites, writesOption } from '../../scenario/catalogue/key-writes.ts';
-import { think } from '../../scenario/catalogue/think.ts';
-import type { WorkloadSpec } from '../../scenario/scenario.ts';
-import { isComparedSerially } from '../../scenario/serial.ts';
-import { timeoutOption } from '../../scenario/temporary.ts';
+import { type ProgramClient, programClients } from '../../../../protocols/clients.ts';
+import type { Host } from '../../../../protocols/host.ts';
+import type {
+  ConfiguredWorkload,
+  Workload,
+  WorkloadContext,
+} from '../../../engine/scenario/catalogue/content.ts';
+import { patientProgress } from '../../../engine/scenario/catalogue/grace.ts';
+import { preservingWrites, writesOption } from '../../../engine/scenario/catalogue/key-writes.ts';
+import { think } from '../../../engine/scenario/catalogue/think.ts';
+import type { WorkloadSpec } from '../../../engine/scenario/scenario.ts';
+import { isComparedSerially } from '../../../engine/scenario/serial.ts';
+import { timeoutOption } from '../../../engine/scenario/temporary.ts';
 import { patientAnswers } from '../checks.ts';
 import { requestIssues } from '../requests/issues.ts';
 import { type RequestSettings, requestKeys } from '../requests/notation.ts';

@@ -2,7 +2,7 @@
 import { execFileSync } from 'node:child_process';
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { UsageError } from '../../usage-error.ts';
+import { UsageError } from '../../../platform/usage-error.ts';
 
 export interface ChangedFile {
   /** The real absolute path. */

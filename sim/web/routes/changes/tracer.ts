@@ -1,11 +1,11 @@
 /** Finds out which functions of the user's code each request runs, with V8's own counters. */
 import type { Profiler } from 'node:inspector';
 import { fileURLToPath } from 'node:url';
-import { unguarded } from '../../guards/guards.ts';
-import { expectSlowEvent } from '../../guards/pump.ts';
-import { startCounters } from '../../harness/v8-counters.ts';
-import type { SourceFile } from '../../modules/sources.ts';
-import { isInPackage } from '../../paths.ts';
+import { isInPackage } from '../../../platform/paths.ts';
+import { unguarded } from '../../../sandbox/guards/guards.ts';
+import { expectSlowEvent } from '../../../sandbox/guards/pump.ts';
+import { startCounters } from '../../../sandbox/harness/v8-counters.ts';
+import type { SourceFile } from '../../../sandbox/modules/sources.ts';
 import type { CodeTrace, Span, TracedFunction } from './affected.ts';
 import { lineStartsIn } from './git.ts';
 

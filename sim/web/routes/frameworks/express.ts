@@ -1,5 +1,5 @@
 /** Express 4 and 5. */
-import { capturedBy } from '../../modules/inspector.ts';
+import { capturedBy } from '../../../sandbox/modules/inspector.ts';
 import { routesAt } from '../paths.ts';
 import { type RouteReader, readEach, type Untyped } from '../reader.ts';
 import type { ServiceRoute } from '../route.ts';

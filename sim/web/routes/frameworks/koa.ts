@@ -1,5 +1,5 @@
 /** Koa with @koa/router or koa-router, also through koa-mount and koa-compose. */
-import { capturedBy } from '../../modules/inspector.ts';
+import { capturedBy } from '../../../sandbox/modules/inspector.ts';
 import { routesAt } from '../paths.ts';
 import { type RouteReader, readEach, type Untyped } from '../reader.ts';
 import type { ServiceRoute } from '../route.ts';

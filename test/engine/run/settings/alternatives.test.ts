@@ -1,11 +1,17 @@
 /** What seeds draw from the values that a file lists under `vary`. */
 import { expect, test } from 'vitest';
-import { catalogue } from '../../../scenarios/catalogue.ts';
-import { parseScenario, type Scenario, shrink, type Trial, writeScenario } from '../../../sim/index.ts';
-import { Choices } from '../../../sim/kernel/choices.ts';
-import { hasSetting, withSettings } from '../../../sim/run/settings/chosen.ts';
-import { drawSettings } from '../../../sim/run/settings/draw.ts';
-import { outcomeOf } from '../../determinism/runs.ts';
+import { catalogue } from '../../../../scenarios/catalogue.ts';
+import {
+  parseScenario,
+  type Scenario,
+  shrink,
+  type Trial,
+  writeScenario,
+} from '../../../../sim/engine/index.ts';
+import { Choices } from '../../../../sim/engine/kernel/choices.ts';
+import { hasSetting, withSettings } from '../../../../sim/engine/run/settings/chosen.ts';
+import { drawSettings } from '../../../../sim/engine/run/settings/draw.ts';
+import { outcomeOf } from '../../../determinism/runs.ts';
 
 function scenarioOf(lines: string): Scenario {
   const parsed = parseScenario(`schema: 1\nname: varied\nfaults: []${lines}`, { file: 'x.yaml', catalogue });

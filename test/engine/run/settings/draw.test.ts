@@ -1,14 +1,20 @@
 /** What seeds draw when a scenario leaves it open. */
 import { describe, expect, test } from 'vitest';
-import type { Host } from '../../../protocols/host.ts';
-import type { OptionTable } from '../../../protocols/options.ts';
-import type { Protocol, Role } from '../../../protocols/protocol.ts';
-import { catalogue as builtIn } from '../../../scenarios/catalogue.ts';
-import { makePump } from '../../../sim/guards/pump.ts';
-import { type Outcome, parseScenario, readScenario, simulate, writeScenario } from '../../../sim/index.ts';
-import { withModule } from '../../../sim/scenario/catalogue/catalogue.ts';
-import { seedsBetween } from '../../../sim/search/seeds.ts';
-import { toScript } from '../../../sim/search/shrink/script.ts';
+import type { Host } from '../../../../protocols/host.ts';
+import type { OptionTable } from '../../../../protocols/options.ts';
+import type { Protocol, Role } from '../../../../protocols/protocol.ts';
+import { catalogue as builtIn } from '../../../../scenarios/catalogue.ts';
+import {
+  type Outcome,
+  parseScenario,
+  readScenario,
+  simulate,
+  writeScenario,
+} from '../../../../sim/engine/index.ts';
+import { withModule } from '../../../../sim/engine/scenario/catalogue/catalogue.ts';
+import { seedsBetween } from '../../../../sim/engine/search/seeds.ts';
+import { toScript } from '../../../../sim/engine/search/shrink/script.ts';
+import { makePump } from '../../../../sim/sandbox/guards/pump.ts';
 
 type Value = string | number | null;
 type Wire = { ask(request: { key: string; value?: Value }): Value };

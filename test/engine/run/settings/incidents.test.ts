@@ -1,16 +1,16 @@
 /** The long faults that seeds of programs draw. */
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { runGuarded } from '../../../sim/harness/guarded.ts';
-import type { ScenarioValue } from '../../../sim/main.ts';
-import { settingsOf } from '../../../sim/run/build.ts';
-import { withSettings } from '../../../sim/run/settings/chosen.ts';
-import { writeScenario } from '../../../sim/scenario/notation/write.ts';
-import { parseSeed } from '../../../sim/search/seed.ts';
-import { seedsBetween } from '../../../sim/search/seeds.ts';
-import { toScript } from '../../../sim/search/shrink/script.ts';
-import { loadInput } from '../../../sim/testing/input.ts';
-import { projectOf } from '../../process/projects.ts';
+import { settingsOf } from '../../../../sim/engine/run/build.ts';
+import { withSettings } from '../../../../sim/engine/run/settings/chosen.ts';
+import { writeScenario } from '../../../../sim/engine/scenario/notation/write.ts';
+import { parseSeed } from '../../../../sim/engine/search/seed.ts';
+import { seedsBetween } from '../../../../sim/engine/search/seeds.ts';
+import { toScript } from '../../../../sim/engine/search/shrink/script.ts';
+import type { ScenarioValue } from '../../../../sim/main.ts';
+import { runGuarded } from '../../../../sim/sandbox/harness/guarded.ts';
+import { loadInput } from '../../../../sim/testing/input.ts';
+import { projectOf } from '../../../programs/process/projects.ts';
 
 const store = `require('node:http').createServer((_, response) => response.end()).listen(80);`;
 const givesUp = `

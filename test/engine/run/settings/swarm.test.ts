@@ -1,13 +1,13 @@
 /** How seeds draw the kinds of faults, their frequency and their length. */
 import { describe, expect, test } from 'vitest';
-import { catalogue } from '../../../scenarios/catalogue.ts';
-import { parseScenario, readScenario, type Scenario, writeScenario } from '../../../sim/index.ts';
-import { loadScenario } from '../../../sim/load/load.ts';
-import { buildRun, settingsOf } from '../../../sim/run/build.ts';
-import { withSettings } from '../../../sim/run/settings/chosen.ts';
-import { isOpen } from '../../../sim/scenario/open.ts';
-import { parseSeed } from '../../../sim/search/seed.ts';
-import { outcomeOf } from '../../determinism/runs.ts';
+import { catalogue } from '../../../../scenarios/catalogue.ts';
+import { parseScenario, readScenario, type Scenario, writeScenario } from '../../../../sim/engine/index.ts';
+import { buildRun, settingsOf } from '../../../../sim/engine/run/build.ts';
+import { withSettings } from '../../../../sim/engine/run/settings/chosen.ts';
+import { isOpen } from '../../../../sim/engine/scenario/open.ts';
+import { parseSeed } from '../../../../sim/engine/search/seed.ts';
+import { loadScenario } from '../../../../sim/sweep/load/load.ts';
+import { outcomeOf } from '../../../determinism/runs.ts';
 
 function scenarioOf(lines: string): Scenario {
   const text = `schema: 1\nname: swarm\nprotocol: election\nduration: 1s\nrecovery: 1s\n${lines}`;

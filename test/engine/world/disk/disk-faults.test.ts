@@ -1,11 +1,11 @@
 /** Disk faults as a program experiences them, and programs that do not catch disk errors. */
 import { describe, expect, test } from 'vitest';
-import { CorruptFile } from '../../../protocols/checksum.ts';
-import { DiskError, isDiskError } from '../../../protocols/host.ts';
-import { chooseCore } from '../../../sim/world/faults/core.ts';
-import { type FaultOptions, Faults, type StartedFault } from '../../../sim/world/faults/faults.ts';
-import type { DiskFault, Fault, FaultOf } from '../../../sim/world/spec.ts';
-import type { World } from '../../../sim/world/world.ts';
+import { CorruptFile } from '../../../../protocols/building-blocks/checksum.ts';
+import { DiskError, isDiskError } from '../../../../protocols/host.ts';
+import { chooseCore } from '../../../../sim/engine/world/faults/core.ts';
+import { type FaultOptions, Faults, type StartedFault } from '../../../../sim/engine/world/faults/faults.ts';
+import type { DiskFault, Fault, FaultOf } from '../../../../sim/engine/world/spec.ts';
+import type { World } from '../../../../sim/engine/world/world.ts';
 import {
   idle,
   type LooseHost,

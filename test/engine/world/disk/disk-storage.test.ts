@@ -1,7 +1,7 @@
 /** What each kind of power loss does, also after syncs that failed or lied. */
 import { describe, expect, test } from 'vitest';
-import { type DiskTraits, StoredFiles } from '../../../sim/world/disk/disk.ts';
-import type { FileLoss } from '../../../sim/world/disk/power-loss.ts';
+import { type DiskTraits, StoredFiles } from '../../../../sim/engine/world/disk/disk.ts';
+import type { FileLoss } from '../../../../sim/engine/world/disk/power-loss.ts';
 
 const sector = 4096;
 const bytes = (text: string) => new TextEncoder().encode(text);

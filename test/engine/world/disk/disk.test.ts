@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { DiskError } from '../../../protocols/host.ts';
-import { StoredFiles } from '../../../sim/world/disk/disk.ts';
+import { DiskError } from '../../../../protocols/host.ts';
+import { StoredFiles } from '../../../../sim/engine/world/disk/disk.ts';
 
 const bytes = (text: string) => new TextEncoder().encode(text);
 const keepAll = () => 0;

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { StoredFiles } from '../../../sim/world/disk/disk.ts';
-import { type ContentChange, FileContent } from '../../../sim/world/disk/file-content.ts';
+import { StoredFiles } from '../../../../sim/engine/world/disk/disk.ts';
+import { type ContentChange, FileContent } from '../../../../sim/engine/world/disk/file-content.ts';
 
 const change = fc.oneof(
   fc.record({ offset: fc.nat(40), bytes: fc.uint8Array({ maxLength: 20 }) }),

@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
-import type { HostId } from '../../../protocols/host.ts';
-import { Faults } from '../../../sim/world/faults/faults.ts';
-import type { FaultOf } from '../../../sim/world/spec.ts';
-import type { World } from '../../../sim/world/world.ts';
+import type { HostId } from '../../../../protocols/host.ts';
+import { Faults } from '../../../../sim/engine/world/faults/faults.ts';
+import type { FaultOf } from '../../../../sim/engine/world/spec.ts';
+import type { World } from '../../../../sim/engine/world/world.ts';
 import { idle, type LooseHost, ms, run, type Setting, seconds, worldOf } from '../fixture.ts';
 
 const epochMs = Date.UTC(2026, 0, 1);

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { Refused } from '../../../protocols/host.ts';
+import { Refused } from '../../../../protocols/host.ts';
 import { idle, type LooseHost, ms, play, recorder, run, worldOf } from '../fixture.ts';
 
 const constant = (valueUs: number) => ({ dist: 'constant' as const, valueUs });

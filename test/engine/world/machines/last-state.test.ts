@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { DiskError } from '../../../protocols/host.ts';
+import { DiskError } from '../../../../protocols/host.ts';
 import { type LooseHost, ms, run, seconds, worldOf } from '../fixture.ts';
 
 interface Seen {

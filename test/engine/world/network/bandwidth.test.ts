@@ -1,9 +1,9 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { Faults } from '../../../sim/world/faults/faults.ts';
-import { LinkQueue } from '../../../sim/world/network/link-queue.ts';
-import type { Fault, NetworkSpec } from '../../../sim/world/spec.ts';
-import type { World } from '../../../sim/world/world.ts';
+import { Faults } from '../../../../sim/engine/world/faults/faults.ts';
+import { LinkQueue } from '../../../../sim/engine/world/network/link-queue.ts';
+import type { Fault, NetworkSpec } from '../../../../sim/engine/world/spec.ts';
+import type { World } from '../../../../sim/engine/world/world.ts';
 import { type LooseHost, ms, recorder, run, seconds, worldOf } from '../fixture.ts';
 
 const latency = { dist: 'constant', valueUs: 1 * ms } as const;

@@ -1,8 +1,8 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { MessageFreezer } from '../../../protocols/message.ts';
-import { withFlippedBit } from '../../../sim/world/network/corruption.ts';
-import type { Fault } from '../../../sim/world/spec.ts';
+import { MessageFreezer } from '../../../../protocols/building-blocks/message.ts';
+import { withFlippedBit } from '../../../../sim/engine/world/network/corruption.ts';
+import type { Fault } from '../../../../sim/engine/world/spec.ts';
 import { type LooseHost, ms, recorder, run, seconds, worldOf } from '../fixture.ts';
 import { expectRate, flow, startUs } from '../flow.ts';
 
@@ -110,7 +110,7 @@ describe('without checksums', () => {
     };
     const n2 = (host: LooseHost) => host.on('put', (ask) => void got.push(ask));
     const world = worldOf({ servers: { n1, n2 }, network: { corrupt, checksums: false }, observer });
-    const { Faults } = await import('../../../sim/world/faults/faults.ts');
+    const { Faults } = await import('../../../../sim/engine/world/faults/faults.ts');
     const active = fault && new Faults(world).start(fault, { label: 'fault 1' });
     await run(world);
     return { got, world, trace, asked, active };

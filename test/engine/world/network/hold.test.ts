@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
-import { Faults } from '../../../sim/world/faults/faults.ts';
-import type { Fault } from '../../../sim/world/spec.ts';
-import type { World } from '../../../sim/world/world.ts';
+import { Faults } from '../../../../sim/engine/world/faults/faults.ts';
+import type { Fault } from '../../../../sim/engine/world/spec.ts';
+import type { World } from '../../../../sim/engine/world/world.ts';
 import { type LooseHost, ms, recorder, run, serversOf, worldOf } from '../fixture.ts';
 
 const holdUs = 30 * ms;

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
-import { Faults, type StartedFault } from '../../../sim/world/faults/faults.ts';
-import { Nemesis } from '../../../sim/world/faults/nemesis.ts';
-import type { Fault, FaultKind, FaultOf } from '../../../sim/world/spec.ts';
+import { Faults, type StartedFault } from '../../../../sim/engine/world/faults/faults.ts';
+import { Nemesis } from '../../../../sim/engine/world/faults/nemesis.ts';
+import type { Fault, FaultKind, FaultOf } from '../../../../sim/engine/world/spec.ts';
 import { idle, ms, run, seconds, serversOf, worldOf } from '../fixture.ts';
 import { type Flow, flow, startUs } from '../flow.ts';
 

@@ -1,9 +1,9 @@
 import { describe, expect, test } from 'vitest';
-import { isRefused, isTimedOut } from '../../../protocols/host.ts';
-import { Faults } from '../../../sim/world/faults/faults.ts';
-import { Nemesis } from '../../../sim/world/faults/nemesis.ts';
-import type { Fault, NetworkSpec, Storage } from '../../../sim/world/spec.ts';
-import type { World } from '../../../sim/world/world.ts';
+import { isRefused, isTimedOut } from '../../../../protocols/host.ts';
+import { Faults } from '../../../../sim/engine/world/faults/faults.ts';
+import { Nemesis } from '../../../../sim/engine/world/faults/nemesis.ts';
+import type { Fault, NetworkSpec, Storage } from '../../../../sim/engine/world/spec.ts';
+import type { World } from '../../../../sim/engine/world/world.ts';
 import { type LooseHost, ms, recorder, run, seconds, serversOf, worldOf } from '../fixture.ts';
 import { expectRate, type Flow, flow, startUs } from '../flow.ts';
 

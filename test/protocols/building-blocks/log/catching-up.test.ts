@@ -1,9 +1,9 @@
 /** How fast a server gets the entries that it missed. */
 import { expect } from 'vitest';
-import type { Protocol } from '../../../protocols/protocol.ts';
-import { raft } from '../../../protocols/raft/index.ts';
-import { primarySecondary } from '../../../protocols/replication/main.ts';
-import { simulate } from '../../../sim/testing/vitest.ts';
+import type { Protocol } from '../../../../protocols/protocol.ts';
+import { raft } from '../../../../protocols/raft/index.ts';
+import { primarySecondary } from '../../../../protocols/replication/main.ts';
+import { simulate } from '../../../../sim/testing/vitest.ts';
 
 const rare = { heartbeatInterval: '200ms', batchEntriesMax: 1 };
 const led: readonly [Protocol, Readonly<Record<string, string | number>>][] = [

@@ -1,10 +1,10 @@
 /** Logs and snapshots for tests. */
-import { type Entry, encodeEntry } from '../../../protocols/log/entry.ts';
-import { KeyValues } from '../../../protocols/log/kv.ts';
-import { Log } from '../../../protocols/log/log.ts';
-import { freshness } from '../../../protocols/log/sessions.ts';
-import { type SnapshotPart, snapshotText } from '../../../protocols/log/snapshot.ts';
-import { ReplicatedState, type StateMachine } from '../../../protocols/log/state.ts';
+import { type Entry, encodeEntry } from '../../../../protocols/building-blocks/log/entry.ts';
+import { KeyValues } from '../../../../protocols/building-blocks/log/kv.ts';
+import { Log } from '../../../../protocols/building-blocks/log/log.ts';
+import { freshness } from '../../../../protocols/building-blocks/log/sessions.ts';
+import { type SnapshotPart, snapshotText } from '../../../../protocols/building-blocks/log/snapshot.ts';
+import { ReplicatedState, type StateMachine } from '../../../../protocols/building-blocks/log/state.ts';
 
 /** Entries that differ only in their terms. */
 export const entriesOf = (terms: readonly number[]): Entry[] =>

@@ -1,10 +1,10 @@
 /** A log on disk that begins with a snapshot: what was saved survives a crash, with the state that follows from it. */
 import { describe, expect, test } from 'vitest';
-import type { Disk } from '../../../protocols/host.ts';
-import type { Entry } from '../../../protocols/log/entry.ts';
-import { keyValues } from '../../../protocols/log/kv.ts';
-import { Replica } from '../../../protocols/log/replica.ts';
-import { logRules } from '../../../protocols/log/rules.ts';
+import type { Entry } from '../../../../protocols/building-blocks/log/entry.ts';
+import { keyValues } from '../../../../protocols/building-blocks/log/kv.ts';
+import { Replica } from '../../../../protocols/building-blocks/log/replica.ts';
+import { logRules } from '../../../../protocols/building-blocks/log/rules.ts';
+import type { Disk } from '../../../../protocols/host.ts';
 import { CrashDisk, quiet } from '../crash-disk.ts';
 import { rethrow } from './logs.ts';
 

@@ -1,14 +1,14 @@
 /** The log, and the decisions of replication, by the sentences of the extended Raft paper (§) and of the thesis. */
 import { describe, expect, test } from 'vitest';
-import { type Entry, encodeEntry } from '../../../protocols/log/entry.ts';
-import { Log } from '../../../protocols/log/log.ts';
+import { type Entry, encodeEntry } from '../../../../protocols/building-blocks/log/entry.ts';
+import { Log } from '../../../../protocols/building-blocks/log/log.ts';
 import {
   afterStart,
   committedIndex,
   conflictAt,
   followerCommit,
   keptTo,
-} from '../../../protocols/log/replication.ts';
+} from '../../../../protocols/building-blocks/log/replication.ts';
 import { entriesOf, logOf } from './logs.ts';
 
 describe('the log', () => {

@@ -1,9 +1,9 @@
 /** Reads without log entries (thesis §6.4), and commands that outlive their leader. */
 import { expect, test } from 'vitest';
-import { keyValues } from '../../../protocols/log/kv.ts';
-import { Replica } from '../../../protocols/log/replica.ts';
-import { ClientRequests } from '../../../protocols/log/requests.ts';
-import { logRules, readIndex } from '../../../protocols/log/rules.ts';
+import { keyValues } from '../../../../protocols/building-blocks/log/kv.ts';
+import { Replica } from '../../../../protocols/building-blocks/log/replica.ts';
+import { ClientRequests } from '../../../../protocols/building-blocks/log/requests.ts';
+import { logRules, readIndex } from '../../../../protocols/building-blocks/log/rules.ts';
 import { CrashDisk, quiet } from '../crash-disk.ts';
 import { rethrow } from './logs.ts';
 

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import type { Host } from '../../../protocols/host.ts';
-import { LeaderRoute, Redirection } from '../../../protocols/log/route.ts';
-import type { RaftWire } from '../../../protocols/raft/messages.ts';
+import { LeaderRoute, Redirection } from '../../../../protocols/building-blocks/log/route.ts';
+import type { Host } from '../../../../protocols/host.ts';
+import type { RaftWire } from '../../../../protocols/raft/messages.ts';
 
 const write = { session: 's1', seq: 3, relay: false, operation: { op: 'put', key: 'x', value: 1 } } as const;
 

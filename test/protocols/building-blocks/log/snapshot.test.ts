@@ -1,7 +1,11 @@
 /** Snapshots in transit (Ongaro & Ousterhout, §7, figure 13). */
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { IncomingSnapshot, type SnapshotPart, sendSnapshot } from '../../../protocols/log/snapshot.ts';
+import {
+  IncomingSnapshot,
+  type SnapshotPart,
+  sendSnapshot,
+} from '../../../../protocols/building-blocks/log/snapshot.ts';
 
 const snapshot = { lastIndex: 7, lastTerm: 2, text: 'the state after seven entries' };
 

@@ -1,10 +1,10 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { type Message, Refused } from '../../../protocols/host.ts';
-import type { Command, Entry } from '../../../protocols/log/entry.ts';
-import { KeyValues, type KvOperation } from '../../../protocols/log/kv.ts';
-import { freshness } from '../../../protocols/log/sessions.ts';
-import { ReplicatedState, type StateMachine } from '../../../protocols/log/state.ts';
+import type { Command, Entry } from '../../../../protocols/building-blocks/log/entry.ts';
+import { KeyValues, type KvOperation } from '../../../../protocols/building-blocks/log/kv.ts';
+import { freshness } from '../../../../protocols/building-blocks/log/sessions.ts';
+import { ReplicatedState, type StateMachine } from '../../../../protocols/building-blocks/log/state.ts';
+import { type Message, Refused } from '../../../../protocols/host.ts';
 import { rethrow } from './logs.ts';
 
 const put = (key: string, value: string | number | null): KvOperation => ({ kind: 'put', key, value });

@@ -1,6 +1,6 @@
 /** Load balancers, and deployments behind them. */
 import { expect, test } from 'vitest';
-import { assertBody, type TestWorld } from '../../../sim/main.ts';
+import { assertBody, type TestWorld } from '../../../../sim/main.ts';
 import { fixture, problemOf, sweepOf } from './scenarios.ts';
 
 const api = { run: fixture('replica.js'), count: 2 };

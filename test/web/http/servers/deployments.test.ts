@@ -2,10 +2,10 @@
 
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { remedies } from '../../../reports/words/patterns.ts';
-import { firstViolation } from '../../first-violation.ts';
-import { isRelease } from '../../release.ts';
-import { fencesOf, wording } from '../../reports/fences.ts';
+import { remedies } from '../../../../reports/words/patterns.ts';
+import { firstViolation } from '../../../first-violation.ts';
+import { isRelease } from '../../../release.ts';
+import { fencesOf, wording } from '../../../reports/fences.ts';
 import { fixture, sweepOf } from './scenarios.ts';
 
 const folder = 'scenarios/programs/deployment';

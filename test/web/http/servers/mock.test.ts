@@ -1,10 +1,10 @@
 /** Mocks for outside HTTP APIs. */
 
 import { describe, expect, test } from 'vitest';
-import { formatScenario, parseScenario } from '../../../sim/index.ts';
-import { assertBody, type TestWorld } from '../../../sim/main.ts';
-import { loadInput } from '../../../sim/testing/input.ts';
-import { firstViolation } from '../../first-violation.ts';
+import { formatScenario, parseScenario } from '../../../../sim/engine/index.ts';
+import { assertBody, type TestWorld } from '../../../../sim/main.ts';
+import { loadInput } from '../../../../sim/testing/input.ts';
+import { firstViolation } from '../../../first-violation.ts';
 import { fixture, problemOf, sweepOf } from './scenarios.ts';
 
 const shop = fixture('shop.js');

@@ -4,11 +4,11 @@ import { readFileSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { parse } from 'yaml';
-import { assertBody } from '../../../sim/main.ts';
-import { workplace } from '../../cli/skerry.ts';
-import { hasPackages, inPackages, withoutPackages } from '../../packages/installed.ts';
-import { projectOf } from '../../process/projects.ts';
-import { releaseTest } from '../../release.ts';
+import { assertBody } from '../../../../sim/main.ts';
+import { workplace } from '../../../cli/skerry.ts';
+import { hasPackages, inPackages, withoutPackages } from '../../../packages/installed.ts';
+import { projectOf } from '../../../programs/process/projects.ts';
+import { releaseTest } from '../../../release.ts';
 import { problemOf, sweepOf } from './scenarios.ts';
 
 const { folder, write, start } = workplace('built');

@@ -1,8 +1,8 @@
 /** What the tests of this folder have in common. */
 
 import { fileURLToPath } from 'node:url';
-import { check, type ScenarioError, type ScenarioValue } from '../../../sim/main.ts';
-import { onceUnlessRelease } from '../../release.ts';
+import { check, type ScenarioError, type ScenarioValue } from '../../../../sim/main.ts';
+import { onceUnlessRelease } from '../../../release.ts';
 
 export const fixture = (name: string) => fileURLToPath(new URL(`fixtures/${name}`, import.meta.url));
 

@@ -1,8 +1,8 @@
 /** The check `graceful-shutdown`, and the grace period. */
 import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
-import { assertBody, checkBody } from '../../../sim/main.ts';
-import { firstViolation } from '../../first-violation.ts';
+import { assertBody, checkBody } from '../../../../sim/main.ts';
+import { firstViolation } from '../../../first-violation.ts';
 import { fixture, sweepOf } from './scenarios.ts';
 
 const run = fixture('replica.js');
@@ -86,7 +86,7 @@ test('a program that ignores the signal is killed after 30 s, and only then is t
 
 describe('the scenario shutdown', () => {
   const scenario = (twin: string) => ({
-    extends: fileURLToPath(new URL(`../../../scenarios/programs/shutdown/${twin}.yaml`, import.meta.url)),
+    extends: fileURLToPath(new URL(`../../../../scenarios/programs/shutdown/${twin}.yaml`, import.meta.url)),
   });
 
   test('is found with the default checks', async () => {

@@ -1,8 +1,8 @@
 /** What a service must do after its faults, and what a sweep must have seen of it. */
 import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
-import { check, type ScenarioValue } from '../../../sim/main.ts';
-import { violationsOf } from '../../first-violation.ts';
+import { check, type ScenarioValue } from '../../../../sim/main.ts';
+import { violationsOf } from '../../../first-violation.ts';
 
 const run = fileURLToPath(new URL('fixtures/moods.mjs', import.meta.url));
 const api = 'http://api:8080';

@@ -2,7 +2,7 @@
 
 import { fileURLToPath } from 'node:url';
 import { describe } from 'vitest';
-import { sample } from '../../release.ts';
+import { sample } from '../../../release.ts';
 import { type Service, testService } from './services.ts';
 
 const api = 'http://api:8080';

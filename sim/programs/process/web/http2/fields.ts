@@ -1,5 +1,5 @@
 /** Header fields. They are sent as literals, without the tables and the Huffman code of HPACK (RFC 7541 §6.2.2 and §6.2.3). */
-import { unsupported } from '../../../guards/unsupported.ts';
+import { unsupported } from '../../../../sandbox/guards/unsupported.ts';
 
 export interface HeaderField {
   readonly name: string;

@@ -1,6 +1,8 @@
 /** The module `http2` of a simulated process: Node's own, on a simulated binding. The real one writes from the real event loop. */
+
+import type { Untyped } from '../../../../sandbox/modules/node-internals.ts';
 import type { SocketProcess } from '../../net/system.ts';
-import { bindClass, derive, type LibraryPart, type Untyped } from '../../node-library.ts';
+import { bindClass, derive, type LibraryPart } from '../../node-library.ts';
 import { type Callbacks, callbackNames } from './callbacks.ts';
 import { FilePart, StreamPipe } from './file-pipe.ts';
 import { Http2Session } from './session.ts';

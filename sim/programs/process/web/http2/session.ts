@@ -1,7 +1,7 @@
 /** The handle of an HTTP/2 session: the methods that Node's JavaScript calls. */
 import { AsyncResource } from 'node:async_hooks';
+import type { Untyped } from '../../../../sandbox/modules/node-internals.ts';
 import type { SocketProcess } from '../../net/system.ts';
-import type { Untyped } from '../../node-library.ts';
 import { Transport } from '../transport.ts';
 import type { Callbacks, SessionHandle } from './callbacks.ts';
 import { Http2Connection, type UnacknowledgedFrame } from './connection.ts';

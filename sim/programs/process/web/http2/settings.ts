@@ -1,5 +1,5 @@
 /** Settings and limits. Node's JavaScript passes them through arrays of the real binding, which are read and written at once. */
-import { nodeInternals, type Untyped } from '../../node-library.ts';
+import { nodeInternals, type Untyped } from '../../../../sandbox/modules/node-internals.ts';
 
 export const realBinding = (): Untyped => nodeInternals().binding('http2');
 

@@ -1,7 +1,8 @@
 /** The handle of an HTTP/2 stream. Node's JavaScript reads and writes it like that of a socket. */
+
+import { nodeInternals } from '../../../../sandbox/modules/node-internals.ts';
 import type { EventLoop } from '../../loop/event-loop.ts';
 import { streamBinding, writeMethods } from '../../net/stream-base.ts';
-import { nodeInternals } from '../../node-library.ts';
 import type { Answered } from '../observed.ts';
 import { emitRead, type TransportStatus, uv } from '../transport.ts';
 import { type HeaderField, type PackedFields, unpack, valueIn } from './fields.ts';
