@@ -1,6 +1,8 @@
 /** Everything built in that scenario files can name. To add a protocol family, list its folder here. */
+
 import type { Catalogue, Module } from '../sim/engine/index.ts';
 import { createCatalogue } from '../sim/engine/scenario/catalogue/catalogue.ts';
+import { webPlugin } from '../sim/web/plugin.ts';
 import * as caching from './caching/index.ts';
 import * as clocks from './clocks/index.ts';
 import * as coordination from './coordination/index.ts';
@@ -48,4 +50,4 @@ export const families: Readonly<Record<string, Module>> = {
   faults,
 };
 
-export const catalogue: Catalogue = createCatalogue(...Object.values(families));
+export const catalogue: Catalogue = createCatalogue(...Object.values(families), { plugins: [webPlugin] });

@@ -24,6 +24,9 @@ export {
   type MembersClient,
   memberClients,
 } from '../protocols/clients.ts';
+
+import './web/additions.ts';
+
 export type { OptionsOf, OptionTable, OptionValues } from '../protocols/options.ts';
 export type { Assumptions, Protocol, Role } from '../protocols/protocol.ts';
 export type { History, Operation } from './check/history.ts';

@@ -247,7 +247,7 @@ const layers: readonly Layer[] = [
     mayImport: [
       'jws',
       'letterparser',
-      'sim/engine/world/programs/path-ids.ts',
+      'sim/programs/requests.ts',
       'sim/web/http',
       'sim/engine/kernel',
       'sim/engine/scenario',

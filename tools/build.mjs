@@ -174,7 +174,7 @@ async function bundleSimulator() {
     plugins: [{ name: 'English only', setup: leaveOutLocales }],
     entryPoints: {
       serve: 'reports/page/simulator/serve.ts',
-      experiments: 'sim/engine/search/simulate.ts',
+      web: 'sim/web/plugin.ts',
       main: 'reports/page/simulator/skerry.ts',
       assert,
       host,

@@ -5,20 +5,35 @@
 
 import { execFileSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
-import { createGenerator } from 'ts-json-schema-generator';
+import {
+  createFormatter,
+  createParser,
+  createProgram,
+  DEFAULT_CONFIG,
+  SchemaGenerator,
+  ts,
+} from 'ts-json-schema-generator';
 import { reference } from '../reports/reference.ts';
 import { catalogue } from '../scenarios/catalogue.ts';
 import { editorJsonSchema, faultPages, scenarioJsonSchema } from '../sim/engine/scenario/index.ts';
 import { families, familyPage } from './family-pages.ts';
 
 const schema = scenarioJsonSchema(catalogue);
-const closedSchema = createGenerator({
+const config = {
+  ...DEFAULT_CONFIG,
   path: 'reports/formats/json.ts',
   tsconfig: 'tsconfig.json',
-  type: 'JsonReport',
   topRef: false,
   skipTypeCheck: true,
-}).createSchema('JsonReport');
+};
+const program = withMergedInterfaces(createProgram(config));
+const generator = new SchemaGenerator(
+  program,
+  createParser(program, config),
+  createFormatter(config),
+  config,
+);
+const closedSchema = generator.createSchema('JsonReport');
 // Later versions add fields. With the generator's own option for that, `Omit` and `Pick` would lose the types of inherited fields.
 const reportSchema = JSON.parse(JSON.stringify(closedSchema), (key, value) =>
   key === 'additionalProperties' && value === false ? undefined : value,
@@ -34,3 +49,22 @@ const run = (module: string, ...words: string[]) =>
   execFileSync(process.execPath, [`node_modules/${module}`, ...words], { stdio: 'inherit' });
 run('@biomejs/biome/bin/biome', 'format', '--write', 'schema.json', 'report.schema.json');
 run('typedoc/bin/typedoc');
+
+/** The generator only reads the first declaration of an interface. So that one gets what `sim/web/additions.ts` adds to it. */
+function withMergedInterfaces(program: ts.Program): ts.Program {
+  const checker = program.getTypeChecker();
+  const additions = program
+    .getSourceFiles()
+    .find(({ fileName }) => fileName.endsWith('sim/web/additions.ts'))!;
+  const interfaces = additions.statements
+    .filter(ts.isModuleDeclaration)
+    .flatMap(({ body }) => (body as ts.ModuleBlock).statements.filter(ts.isInterfaceDeclaration));
+  for (const { name, members, heritageClauses = [] } of interfaces) {
+    const first = checker.getSymbolAtLocation(name)!.declarations![0] as ts.InterfaceDeclaration;
+    Object.assign(first, {
+      members: [...first.members, ...members],
+      heritageClauses: [...(first.heritageClauses ?? []), ...heritageClauses],
+    });
+  }
+  return program;
+}

@@ -1,4 +1,5 @@
 /** The JSON report. `report.schema.json` describes it. Once released, its fields are never renamed or removed. */
+
 import type {
   Finding,
   Nondeterminism,
@@ -11,6 +12,7 @@ import type {
   SweepReason,
   Violation,
 } from '../../sim/engine/index.ts';
+import type { RaceResults } from '../../sim/web/index.ts';
 import { type FailureGroup, groupFailures } from '../groups.ts';
 import {
   expectedIn,
@@ -67,9 +69,11 @@ interface JsonRun extends Omit<RunRecord, 'tape'> {
 }
 
 /** The fields of an outcome that only the runner needs, or that the report has in another form. */
-type Unreported = 'record' | 'observed' | 'scripts' | 'violations' | 'reasons';
+type Unreported = 'record' | 'observed' | 'methodResults' | 'violations' | 'reasons';
 
-interface JsonResult extends Omit<Outcome, Unreported> {
+interface JsonResult
+  extends Omit<Outcome, Unreported>,
+    Pick<RaceResults, 'raceCoverage' | 'schedules' | 'notCompared'> {
   readonly scenario: string;
   /** False for the seeds that made the scenario miss its `expect`. */
   readonly expected: boolean;
@@ -146,21 +150,9 @@ function jsonResult(scenario: string, outcome: Outcome, expected: boolean): Json
     ...pick(outcome, 'faults', 'drawn', 'damage', 'halts', 'processes'),
     violations: outcome.violations.map((violation) => pick(violation, 'check', 'message', 'atUs', 'cause')),
     reasons: outcome.reasons.map(withMessage),
-    ...pick(
-      outcome,
-      'operations',
-      'exercised',
-      'raceCoverage',
-      'schedules',
-      'notCompared',
-      'idleFault',
-      'absences',
-      'availability',
-      'messages',
-      'syncs',
-      'figures',
-      'exposed',
-    ),
+    ...pick(outcome, 'operations', 'exercised'),
+    ...pick(outcome.methodResults ?? {}, 'raceCoverage', 'schedules', 'notCompared'),
+    ...pick(outcome, 'idleFault', 'absences', 'availability', 'messages', 'syncs', 'figures', 'exposed'),
     ...pick(outcome, 'nondeterminismSource', 'unsupported', 'unhealthy', 'sometimes', 'isAborted'),
   };
 }

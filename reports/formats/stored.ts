@@ -23,8 +23,22 @@ export function storedSweeps(
       { sweep, outcomes: [] as Outcome[], findings: [] as ReportedFinding[] },
     ]),
   );
-  for (const { scenario, expected: _, violations, ...outcome } of results) {
-    const facts = { ...outcome, violations: violations.map((violation) => ({ ...violation, about: {} })) };
+  for (const {
+    scenario,
+    expected: _,
+    violations,
+    raceCoverage,
+    schedules,
+    notCompared,
+    ...outcome
+  } of results) {
+    const facts: Outcome = {
+      ...outcome,
+      violations: violations.map((violation) => ({ ...violation, about: {} })),
+      ...((raceCoverage ?? schedules ?? notCompared) !== undefined && {
+        methodResults: { raceCoverage, schedules, notCompared },
+      }),
+    };
     stored.get(scenario)?.outcomes.push(keep(facts));
   }
   for (const finding of findings) {

@@ -1,5 +1,7 @@
 /** Who holds what, and waits for what, in a deadlock or behind a lock. */
-import type { CounterexampleStep, HangEvidence } from '../../sim/engine/index.ts';
+
+import type { CounterexampleStep } from '../../sim/engine/index.ts';
+import type { HangEvidence } from '../../sim/web/index.ts';
 import { counted } from '../numbers.ts';
 
 type EventStep = Extract<CounterexampleStep, { type: 'event' }>;

@@ -1,17 +1,15 @@
 /** A counterexample organised by request. The terminal and the page both render this model, each in its own way. */
+
 import type {
   CounterexampleStep,
-  Crash,
-  DifferingPart,
   Operation,
-  Pattern,
-  SerialEvidence,
   SourceLocation,
   StatementRole,
   TraceEventOf,
   Violation,
 } from '../../sim/engine/index.ts';
 import { locationText } from '../../sim/engine/source-location.ts';
+import type { Crash, DifferingPart, Pattern, SerialEvidence } from '../../sim/web/index.ts';
 import { cut } from '../printable.ts';
 import type { ReportedFinding, SourceExcerpt } from '../result.ts';
 import { answerText, invocationText, stepText } from '../words/counterexample.ts';

@@ -6,7 +6,7 @@ const headings: Readonly<Record<Absence['kind'], string>> = {
   command: 'commands that were not found',
   host: 'outside hosts that have no mock',
   mail: 'ports of localhost that have no mail server',
-  route: 'calls that no route of a mock matches, and that were accepted but not recorded',
+  answer: 'calls that no route of a mock matches, and that were accepted but not recorded',
   provider: 'OpenID Connect providers whose mock has no issuer',
   'power-loss': 'power loss and disk faults are not simulated for SQLite',
   step: 'parts of commands that were left out',

@@ -1,22 +1,29 @@
 /** What a sweep with `model: self` has tried, and what it has not. */
-import type { Outcome, RaceCoverage } from '../../sim/engine/index.ts';
+
+import type { Outcome } from '../../sim/engine/index.ts';
+import type { RaceCoverage } from '../../sim/web/index.ts';
 import { counted, duration } from '../numbers.ts';
 import type { Result } from '../result.ts';
+import { raceCoveragesOf } from './omissions.ts';
 import { abridged, routeLines } from './routes.ts';
 
 const routesMax = 3;
 
+/** How many other timings of a regression test some runs have tried. */
+export const timingsIn = (outcomes: readonly Outcome[]): number =>
+  outcomes.reduce(
+    (sum, { seed, methodResults }) => sum + (seed.endsWith('+timing') ? (methodResults?.schedules ?? 1) : 0),
+    0,
+  );
+
 /** A line that begins with `covered:`, followed by what was not. For other kinds of scenarios, at most a line about replicas that got no request. */
 export function coveredLines({ sweep, scenario, findings, replay }: Result): string[] {
   const { outcomes } = sweep;
-  const timings = outcomes.reduce(
-    (sum, { seed, schedules = 1 }) => sum + (seed.endsWith('+timing') ? schedules : 0),
-    0,
-  );
+  const timings = timingsIn(outcomes);
   if (replay !== undefined) return [];
   if (timings > 1)
     return [`covered: the saved run, and ${counted(timings, 'other timing')} of its operations and faults`];
-  const coverages = outcomes.flatMap(({ raceCoverage }) => raceCoverage ?? []);
+  const coverages = raceCoveragesOf(outcomes);
   const replicas = outcomes.flatMap(
     ({ exercised }) => (!scenario.workload.script && exercised?.replicas) || [],
   );
@@ -117,8 +124,7 @@ export function unsentLines(
 
 /** Lines about the writes that have succeeded without a visible effect, if there are any. */
 export function idleLines(outcomes: readonly Outcome[]): string[] {
-  const { writes = {}, idleFields = {} } =
-    outcomes.find(({ raceCoverage }) => raceCoverage)?.raceCoverage ?? {};
+  const { writes = {}, idleFields = {} } = raceCoveragesOf(outcomes)[0] ?? {};
   const idle = Object.keys(writes).filter((name) => !writes[name] && !(name in idleFields));
   return [
     ...(idle.length === 0 ? [] : [`changed nothing that skerry can see: ${abridged(idle)}`]),

@@ -1,5 +1,7 @@
 /** What the comparison with serial runs has left out, in words. */
-import type { Omission, SerialResults } from '../../sim/engine/index.ts';
+
+import type { Outcome } from '../../sim/engine/index.ts';
+import type { Omission, RaceCoverage } from '../../sim/web/index.ts';
 import { listed } from './faults.ts';
 
 /** In the order of the report: first what the scenario itself decides. */
@@ -33,15 +35,19 @@ const pathsMax = 8;
 const pathText = ([f = '', ...fields]: Omission['path']): string =>
   f.includes(' /') && fields.length > 0 ? `${f} → ${fields.join('.')}` : [f, ...fields].join('.');
 
-function unusedIgnores(outcomes: readonly SerialResults[]): readonly string[] {
-  const [first = [], ...others] = outcomes.flatMap(({ raceCoverage }) =>
-    raceCoverage ? [raceCoverage.unusedIgnores ?? []] : [],
-  );
+type Searched = Pick<Outcome, 'methodResults'>;
+
+/** What the race finder has tried in each part of its agenda. */
+export const raceCoveragesOf = (outcomes: readonly Searched[]): RaceCoverage[] =>
+  outcomes.flatMap(({ methodResults }) => methodResults?.raceCoverage ?? []);
+
+function unusedIgnores(outcomes: readonly Searched[]): readonly string[] {
+  const [first = [], ...others] = raceCoveragesOf(outcomes).map((coverage) => coverage.unusedIgnores ?? []);
   return first.filter((entry) => others.every((unused) => unused.includes(entry)));
 }
 
 /** A warning about the entries of `ignore` that have matched nothing in any experiment, if there are any. */
-export function unusedIgnoreLines(outcomes: readonly SerialResults[]): string[] {
+export function unusedIgnoreLines(outcomes: readonly Searched[]): string[] {
   const entries = unusedIgnores(outcomes).map((entry) => `"${entry}"`);
   return entries.length === 0
     ? []
@@ -51,10 +57,10 @@ export function unusedIgnoreLines(outcomes: readonly SerialResults[]): string[] 
 }
 
 /** A line for each reason that applied in some run: `reads during a write: list, show`. */
-export function omissionLines(outcomes: readonly SerialResults[]): string[] {
+export function omissionLines(outcomes: readonly Searched[]): string[] {
   const paths = new Map(Object.keys(titles).map((reason) => [reason, new Set<string>()]));
-  for (const { notCompared = [] } of outcomes) {
-    for (const { reason, path } of notCompared) paths.get(reason)!.add(pathText(path));
+  for (const { methodResults } of outcomes) {
+    for (const { reason, path } of methodResults?.notCompared ?? []) paths.get(reason)!.add(pathText(path));
   }
   for (const entry of unusedIgnores(outcomes)) paths.get('ignored')!.delete(entry);
   return Object.entries(titles).flatMap(([reason, title]) => {

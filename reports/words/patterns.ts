@@ -1,5 +1,7 @@
 /** The usual mistakes behind races and hangs, and their usual fixes. `docs/guides/fixes.md` lists them all. */
-import type { Crash, DataStore, Pattern } from '../../sim/engine/index.ts';
+
+import type { DataStore } from '../../sim/engine/index.ts';
+import type { Crash, Pattern } from '../../sim/web/index.ts';
 
 interface Remedy {
   readonly about: string;

@@ -1,7 +1,10 @@
 /** What a sweep has done about the routes of a service. */
-import type { Interruption, RouteRow, Sweep } from '../../sim/engine/index.ts';
+
+import type { Interruption, Sweep } from '../../sim/engine/index.ts';
+import type { RouteRow } from '../../sim/web/index.ts';
 import { counted } from '../numbers.ts';
 import type { Result } from '../result.ts';
+import { raceCoveragesOf } from './omissions.ts';
 
 const namesMax = 6;
 
@@ -89,7 +92,7 @@ const standingTexts: Readonly<Record<Exclude<RouteRow['standing'], 'requested' |
 
 export function routeSummaries({ sweep: { routes, outcomes } }: Result): RouteSummary[] {
   const rows = routes?.rows ?? [];
-  const coverages = outcomes.flatMap(({ raceCoverage }) => raceCoverage ?? []);
+  const coverages = raceCoveragesOf(outcomes);
   const pairs = coverages.flatMap(({ collided }) => collided);
   const routesOf = (f: string) => rows.filter(({ requests }) => requests.includes(f)).map(nameOf);
   const hasSucceeded = (f: string) => outcomes.some(({ exercised }) => exercised?.kinds[f]?.succeeded);

@@ -1,4 +1,5 @@
 /** Checks that fit any protocol. */
+
 import { duration, type OptionValues } from '../../protocols/options.ts';
 import {
   available,
@@ -12,13 +13,13 @@ import {
   type Operation,
   passed,
   progress,
-  serialEquivalenceCheck,
   serving,
   shownByOperations,
   type Verdict,
 } from '../../sim/check/index.ts';
 import type { Check } from '../../sim/engine/index.ts';
 import { grace } from '../../sim/engine/scenario/catalogue/grace.ts';
+import { serialEquivalenceCheck } from '../../sim/web/evidence.ts';
 
 const isLinearizable: Check = {
   name: 'linearizable',

@@ -48,7 +48,7 @@ const byType = { ok: 'success', fail: 'unavailable', info: 'none' } as const;
 /** For an operation whose workload does not classify answers, the kind follows from its type. */
 export const answerOf = ({ type, answer }: Ended): AnswerKind => answer?.kind ?? byType[type];
 
-/** Whether a write has worked. Learning a service and searching it for races both go by this: a doubtful success must have changed data. */
+/** Whether a write has worked. A doubtful success must have changed data. */
 export const isWorking = (answer: Answer, hasChangedData: boolean): boolean =>
   answer.kind === 'success' && (hasChangedData || !answer.isDoubtful);
 

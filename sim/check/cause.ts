@@ -4,7 +4,7 @@
  * From the worst to the mildest.
  * - `data`: wrong or lost data, or an effect that happens twice.
  * - `error`: an error, a hang or a crash.
- * - `warning`: a race that changes nothing but a status or only wastes work, or a lease that a fault has cost its holder.
+ * - `warning`: a mistake that only changes an answer or wastes work, or a lease that a fault has cost its holder.
  */
 const severities = ['data', 'error', 'warning'] as const;
 
@@ -22,23 +22,10 @@ export const faultClasses = [
 
 export type FaultClass = (typeof faultClasses)[number];
 
-/** What a request asks for, without any values. */
-export interface Route {
-  /** Such as `POST /orders/{order}`, or the name of a function. */
-  readonly name: string;
-  /** The label of the request, where one route may stand for different code, as `POST /graphql` does. */
-  readonly label?: string;
-}
-
-/** `POST /graphql (pay)`. */
-export const routeText = ({ name, label }: Route): string =>
-  label === undefined ? name : `${name} (${label})`;
-
 /** What a baseline knows a bug by. Unlike its name, this stays the same when files move or words change. */
 export interface BugIdentity {
-  /** Such as `race condition`. */
+  /** Such as `lost lease`. */
   readonly kind: string;
-  readonly routes?: readonly Route[];
   /** The tables, keys or files at stake, such as `db/booking`, or the machines. */
   readonly data?: readonly string[];
   /** Whatever else tells bugs of this kind apart. */
@@ -47,31 +34,20 @@ export interface BugIdentity {
   readonly thrownAt?: { readonly file: string; readonly line: number };
 }
 
+/** The usual terms for bugs. A plug-in adds its own, by declaration merging. */
+export interface BugKindsBySource {
+  readonly leases: 'lost lease' | 'two holders' | 'unnoticed loss' | 'stale release' | 'stale token';
+}
+
 /** The identity of a bug. Its name contains no seed, time, client, value or line number, so it stays the same when those change. */
 export interface Cause {
-  /** Such as `race condition in POST /bookings on db/booking`. No code looks inside. */
+  /** Such as `two holders of one lock`. No code looks inside. */
   readonly name: string;
   /** Absent if the name is that of the violated check. */
   readonly identity?: BugIdentity;
   readonly severity: Severity;
   /** The usual term, if there is a better one than the name of the check. */
-  readonly kind?:
-    | 'race condition'
-    | 'deadlock'
-    | 'partial write'
-    | 'unsafe retry'
-    | 'start-up race'
-    | 'endless refusal'
-    | 'stale replica'
-    | 'cache stampede'
-    | 'pool deadlock'
-    | 'hang'
-    | 'connection leak'
-    | 'lost lease'
-    | 'two holders'
-    | 'unnoticed loss'
-    | 'stale release'
-    | 'stale token';
+  readonly kind?: BugKindsBySource[keyof BugKindsBySource];
   /**
    * The faults of the run, if the name only says which guarantee was violated. Such bugs are told apart by the faults that remain
    * after shrinking.

@@ -6,35 +6,25 @@ import type { Operation } from './history.ts';
 import type { AnomalyName, IsolationLevel } from './transactions/levels.ts';
 import type { Key } from './transactions/transaction.ts';
 
-export type Evidence =
+export type Evidence = EvidenceBySource[keyof EvidenceBySource];
+
+/** A plug-in adds the evidence of its own checks here, by declaration merging. */
+export interface EvidenceBySource {
+  readonly checkers: CheckerEvidence;
+}
+
+type CheckerEvidence =
   | StatesEvidence
   | ErrorEvidence
   | AssertionEvidence
   | GoodputEvidence
   | LinearizabilityEvidence
-  | SerialEvidence
-  | HangEvidence
-  | LeakEvidence
-  | DeploymentEvidence
   | Anomaly
   | ReadsEvidence
   | ElementEvidence
   | ForkEvidence
   | BankEvidence
   | EventEvidence;
-
-/** Why a deployment has failed a request. `docs/races/dropped-requests.md` has a section for each. */
-export type DeploymentMistake =
-  | 'early shutdown'
-  | 'closed keep-alive connection'
-  | 'unfinished request'
-  | 'slow shutdown'
-  | 'early readiness';
-
-interface DeploymentEvidence {
-  readonly type: 'deployment';
-  readonly mistake: DeploymentMistake;
-}
 
 /** What one machine exposed. */
 export interface ShownState {
@@ -52,7 +42,7 @@ interface StatesEvidence {
 }
 
 /** A frame of a stack trace, whose file may be given as a URL. */
-type CodeLocation = { readonly file: string; readonly line: number; readonly column?: number };
+export type CodeLocation = { readonly file: string; readonly line: number; readonly column?: number };
 
 /** The evidence of `assertions`: the line that asserted, if known. */
 interface AssertionEvidence {
@@ -61,37 +51,10 @@ interface AssertionEvidence {
 }
 
 /** The evidence of `no-uncaught-error`: the class of the error, and the line that threw it, if known. */
-interface ErrorEvidence {
+export interface ErrorEvidence {
   readonly type: 'error';
   readonly name: string;
   readonly where?: CodeLocation;
-  /** Set if it has ended an ordinary program that is no member of a cluster. */
-  readonly crash?: Crash;
-}
-
-/** How a program has ended, and what it was doing. */
-export interface Crash {
-  readonly host: string;
-  /** Such as `TypeError: cart is undefined`. Absent if the program has exited without one. */
-  readonly error?: string;
-  /** Set if the program has decided to exit. */
-  readonly exitStatus?: number;
-  /** The lines that have led to the error, or else to the exit, innermost first. They are a package's if the program has none there. */
-  readonly lines: readonly CodeLocation[];
-  /** The request whose code was running. Absent for work in the background. */
-  readonly request?: InvolvedRequest;
-  /** The other requests that were under way since that one was sent, or else at the moment of the crash. */
-  readonly alongside: readonly InvolvedRequest[];
-  /** Set if it happened during a start, before any request, or after a fault: one of the world, of a connection, or of a mock. */
-  readonly occasion?: 'start' | 'fault' | 'disconnect' | 'delay' | 'mock';
-}
-
-export interface InvolvedRequest {
-  /** Such as `POST /orders/{order}`. */
-  readonly route: string;
-  /** The id of the request's operation. */
-  readonly operation: string;
-  readonly isAnswered: boolean;
 }
 
 /**
@@ -104,127 +67,6 @@ interface GoodputEvidence {
   readonly beforeUs: number;
   readonly after: number;
   readonly afterUs: number;
-}
-
-export const serialEquivalenceCheck = 'serial-equivalence';
-
-/** The evidence of `serial-equivalence`: the operations of an experiment, and the serial order that comes closest. */
-export interface SerialEvidence {
-  readonly type: 'serial';
-  /** In the order of their calls. */
-  readonly rows: readonly SerialRow[];
-  /** The read that shows a wrong final state, if the answers before it were right. */
-  readonly finalRead?: SerialRow;
-  /** The `place` of the wrong answer. */
-  readonly wrongPlace: number;
-
-  /** The `call` of each operation to blame, the likeliest first. */
-  readonly culprits: readonly number[];
-  /** The conflicting accesses of those operations. */
-  readonly conflicts: readonly Conflict[];
-  /** Whether the wrong answer is about another machine than those on which these accesses were made. */
-  readonly spansMachines: boolean;
-  /** The first few parts of the wrong answer that differ. Empty if it is another kind of answer altogether. */
-  readonly differences: readonly DifferingPart[];
-  /** The first few rows, keys, files and calls that differ. */
-  readonly changes: readonly ChangedData[];
-}
-
-/** A row, a key, a file or a call to a mock: before the operations, after the closest order, and after this run. Absent where it does not exist. */
-export interface ChangedData {
-  /** Such as `db/account`. */
-  readonly place: string;
-  /** The primary key of a row that existed before. */
-  readonly key?: Readonly<Record<string, unknown>>;
-  readonly before?: unknown;
-  readonly serial?: unknown;
-  readonly observed?: unknown;
-}
-
-/** A value, or an element of a list. One side is undefined if it lacks that part. */
-export interface DifferingPart {
-  readonly field: readonly string[];
-  readonly observed?: unknown;
-  readonly serial?: unknown;
-}
-
-/** An access of an operation that has a part in a violation. */
-export interface Conflict {
-  /** The id of the operation. Absent for work in the background. */
-  readonly operation?: string | undefined;
-  readonly atUs: number;
-  readonly reads: readonly string[];
-  readonly writes: readonly string[];
-  /**
-   * - `stale read`, `change`, `stale write`: one operation reads, another changes that, and the first acts on what it has read.
-   * - `early write`: others can see it before the commit that it belongs to.
-   * - `write`: it changes something that another operation uses at the same time.
-   * - `committed`: it has taken effect, although its operation was cut off or repeated. `failed`: it has not.
-   * - `cached read`: a replica keeps its result, also after a `change`.
-   * - `load`, `repeated load`: it fills a cache, for the first time or once more.
-   */
-  readonly role:
-    | 'stale read'
-    | 'change'
-    | 'stale write'
-    | 'early write'
-    | 'write'
-    | 'committed'
-    | 'failed'
-    | 'cached read'
-    | 'load'
-    | 'repeated load';
-}
-
-/** The evidence of `requests-answered`: the wait that most likely has caused all others. */
-export interface HangEvidence {
-  readonly type: 'hang';
-  /**
-   * `half-open`: a reply on a connection that the peer has forgotten. `pool`: a free connection. `second connection`: the same, while
-   * it holds one itself, and none of the other holders can go on either. `program`: nothing outside its own process. `each other`:
-   * the same, as do all requests of its burst.
-   */
-  readonly waitsFor: 'lock' | 'half-open' | 'reply' | 'pool' | 'second connection' | 'program' | 'each other';
-  /** The machine of the program that waits. */
-  readonly host: string;
-  /** The machine that should answer. */
-  readonly peer?: string;
-  readonly request: Pick<Holder, 'route' | 'operation'>;
-  readonly connection?: number;
-  /** Who has the lock, or the connections of the pool. */
-  readonly holders: readonly Holder[];
-  /** For a wait within the program: the other requests that were under way when it began. */
-  readonly alongside?: readonly InvolvedRequest[];
-}
-
-export interface Holder {
-  /** Such as `POST /orders/{order}`, or `background`. */
-  readonly route: string;
-  /** The id of the request's operation. */
-  readonly operation?: string | undefined;
-  readonly connection: number;
-  readonly hasAnswered: boolean;
-  /** Its program has lost the connection, and the server has not noticed. */
-  readonly isAbandoned: boolean;
-}
-
-/** The evidence of `connections-returned`: the first request that has kept a connection. */
-export interface LeakEvidence {
-  readonly type: 'leak';
-  readonly request: string;
-  readonly operation: string;
-  readonly isInTransaction: boolean;
-}
-
-export interface SerialRow {
-  readonly operation: Operation;
-  readonly wasRepeated?: true;
-  /**
-   * The place of the operation in the closest order, from 0, and its answer there. Absent if it is left out. A stale replica
-   * and a stampede need no order: no row has an answer there, and only a wrong answer has a place.
-   */
-  readonly place?: number;
-  readonly serial?: Pick<Operation, 'type' | 'answer' | 'output'>;
 }
 
 /** The evidence of `linearizable`. The operations of the violation are a *core*: they alone have no linearization. */

@@ -30,25 +30,11 @@ export {
   faultClasses,
   isSameCause,
   mayShow,
-  type Route,
-  routeText,
   type Severity,
 } from './cause.ts';
 export type { Checker, CheckerOption } from './checker.ts';
 export { checkers } from './checkers.ts';
 export { siblingsKept } from './consistency/siblings.ts';
-export type {
-  Conflict,
-  Crash,
-  DeploymentMistake,
-  DifferingPart,
-  HangEvidence,
-  Holder,
-  InvolvedRequest,
-  LeakEvidence,
-  SerialEvidence,
-} from './evidence.ts';
-export { type ChangedData, type SerialRow, serialEquivalenceCheck } from './evidence.ts';
 export { formatFinding } from './formats/findings.ts';
 export { readHistory } from './formats/read.ts';
 export { operationLine } from './formats/write.ts';

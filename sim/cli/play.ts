@@ -101,11 +101,7 @@ async function writePlayground(
   const sought = async () => (expectsFailure(loaded) ? findFailingSeed(loaded, { pool }) : undefined);
   const seed = checkSeed(given.text('seed')) ?? (await sought()) ?? loaded.scenario.seeds[0] ?? '1';
   const record = async () => {
-    const finding = buildFinding(
-      loaded.scenario,
-      await runFully(loaded, seed, { pool }),
-      loaded.catalogue.checks,
-    );
+    const finding = buildFinding(loaded.scenario, await runFully(loaded, seed, { pool }), loaded.catalogue);
     return { ...finding, replay: `skerry replay ${shellArguments([target, '--seed', seed], set)}` };
   };
   return write(folder, loaded.name.replace(/\W+/g, '-'), await playgroundPage(loaded, seed, record));

@@ -4,15 +4,12 @@ export type { Ratio } from '../../protocols/host.ts';
 export type { OptionTable, OptionValues } from '../../protocols/options.ts';
 export type { Protocol } from '../../protocols/protocol.ts';
 export * from '../check/index.ts';
-export { bodyDriver } from '../sweep/test-body/body-driver.ts';
-export type { InjectedFault, TestWorld } from '../sweep/test-body/test-world.ts';
 export type { CounterexampleStep, PacketEventType, StatementRole } from './explain/candidates.ts';
 export {
   buildCounterexample,
   type Counterexample,
 } from './explain/counterexample.ts';
 export * from './explain/finding.ts';
-export type { Pattern } from './explain/patterns.ts';
 export * from './explain/point-of-no-return.ts';
 export { Choices } from './kernel/choices.ts';
 export type { RunReason } from './run/judging/reason.ts';
@@ -20,6 +17,7 @@ export type { Probe } from './run/observing/probe.ts';
 export * from './run/outcome.ts';
 export * from './scenario/catalogue/catalogue.ts';
 export * from './scenario/catalogue/content.ts';
+export type { Module } from './scenario/catalogue/module.ts';
 export type { Invocation, Reply, Session } from './scenario/catalogue/session.ts';
 export * from './scenario/hosts.ts';
 export * from './scenario/index.ts';
@@ -42,7 +40,6 @@ export { type RunOptions, type RunSettings, simulate } from './search/simulate.t
 export { alternativesOf, faultFreeSeed } from './search/strategies/fault-free.ts';
 export { judgeSweep } from './search/sweep.ts';
 export type * from './search/sweep-result.ts';
-export type { RouteRow, TestedRoutes } from './search/tested-routes.ts';
 export type { FaultFacts, SourceLocation, TraceEvent, TraceEventOf } from './world/events.ts';
 export { epochUs } from './world/machines/clock.ts';
 export type { OperatorView } from './world/machines/membership.ts';

@@ -2,11 +2,13 @@
 
 import { type ClientKind, clientKind } from '../../protocols/clients.ts';
 import { printableInColor } from '../../reports/index.ts';
-import { bodyDriver, type TestWorld, type Workload } from '../engine/index.ts';
+import type { Workload } from '../engine/index.ts';
 import { readValue } from '../engine/scenario/notation/source.ts';
 import { masked } from '../programs/secrets/secrets.ts';
 import { withBases } from '../sweep/load/drafts.ts';
 import type { Loaded } from '../sweep/load/load.ts';
+import { bodyDriver } from '../sweep/test-body/body-driver.ts';
+import type { TestWorld } from '../sweep/test-body/test-world.ts';
 import { SimulationError } from './check.ts';
 import { callingLocation, foreignFrames, type TestLocation } from './commands.ts';
 import { type InputOptions, loadInput, ScenarioError, type ScenarioValue } from './input.ts';

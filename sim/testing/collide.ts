@@ -98,7 +98,7 @@ export async function collide(options: CollideOptions): Promise<{ readonly sched
       { ...result, thrown: errors.get(result.failure?.outcome.violations[0]?.message) },
       location,
     );
-  const { raceCoverage, notCompared = [] } = result.outcomes[0]!;
+  const { raceCoverage, notCompared = [] } = result.outcomes[0]!.methodResults ?? {};
   const [thrown] = errors.keys();
   if (thrown !== undefined)
     throw new SimulationError(
@@ -107,7 +107,7 @@ export async function collide(options: CollideOptions): Promise<{ readonly sched
       { frames: location.frames ?? [] },
     );
   const gaps = notCompared.filter(({ reason }) => ['too-many', 'unconfirmed', 'abandoned'].includes(reason));
-  for (const line of omissionLines([{ notCompared: gaps }]))
+  for (const line of omissionLines([{ methodResults: { notCompared: gaps } }]))
     console.warn(masked(`${loaded.name} has left out ${line}`));
   return { schedules: raceCoverage!.collisions + raceCoverage!.faults };
 }

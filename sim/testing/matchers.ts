@@ -1,4 +1,5 @@
 /** The matchers of `skerry/vitest`, independent of the test runner. */
+
 import { differenceText, printable, printableLines, reasonsText } from '../../reports/index.ts';
 import {
   formatFinding,
@@ -12,10 +13,10 @@ import {
   type Outcome,
   operationLine,
   readHistory,
-  type TestWorld,
   type Verdict,
   type Violation,
 } from '../engine/index.ts';
+import type { TestWorld } from '../sweep/test-body/test-world.ts';
 import { type CheckOptions, checkAt } from './check.ts';
 import type { TestLocation } from './commands.ts';
 import type { ScenarioValue } from './input.ts';

@@ -7,9 +7,11 @@
  *
  * @module skerry/vitest
  */
+
 import { expect, type TestContext, test } from 'vitest';
-import type { Model, TestWorld } from '../engine/index.ts';
+import type { Model } from '../engine/index.ts';
 import { near } from '../sandbox/modules/module-error.ts';
+import type { TestWorld } from '../sweep/test-body/test-world.ts';
 import { assertBodyAt, type BodyOptions } from './body.ts';
 import type { CheckOptions } from './check.ts';
 import { callingLocation } from './commands.ts';

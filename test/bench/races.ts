@@ -1,8 +1,10 @@
 /** `npm run bench -- races`: how many distinct interleavings `model: self` checks per second of processor time, and how long a race takes from the command to its report. */
+
 import { execFileSync, spawnSync } from 'node:child_process';
 import { cpSync, existsSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import type { Operation } from '../../sim/check/index.ts';
+import type { RaceResults } from '../../sim/web/races/results.ts';
 
 type Skerry = typeof import('../../sim/main.ts');
 
@@ -62,9 +64,11 @@ function processorSeconds(build: string, words: readonly string[], expected = /^
 async function countInterleavings(build: string): Promise<number> {
   const { check, loadScenario, sweep }: Skerry = await import(join(build, 'main.js'));
   const file = join(folder, 'shop/ok.yaml');
-  const parts = (await check(file, { seeds: 1 })).outcomes.flatMap(({ raceCoverage }) =>
-    raceCoverage?.parts ? raceCoverage : [],
-  );
+  const parts = (await check(file, { seeds: 1 })).outcomes.flatMap((outcome) => {
+    // Older builds have these results in the outcome itself.
+    const { raceCoverage } = outcome.methodResults ?? (outcome as RaceResults);
+    return raceCoverage?.parts ? raceCoverage : [];
+  });
   if (parts.length > 0) return parts.reduce((sum, { collisions }) => sum + collisions, 0);
   const loading = await loadScenario(file);
   if (!loading.ok) throw new Error('the shop cannot be loaded');

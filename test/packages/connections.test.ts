@@ -1,6 +1,7 @@
 /** Connections that requests keep, and those on which they hang. */
+
 import { describe, expect, test } from 'vitest';
-import { buildCounterexample } from '../../sim/engine/index.ts';
+import { counterexampleOf } from '../counterexample.ts';
 import { hasServers, withoutServers } from '../programs/databases/servers.ts';
 import { followed } from '../programs/process/followed.ts';
 import { hasPackages, inPackages, withoutPackages } from './installed.ts';
@@ -68,7 +69,7 @@ describe.skipIf(!hasPackages || !hasServers)(`a request (${withoutPackages}; ${w
     ];
     const checks = [{ 'requests-answered': { within: '200ms' } }];
     const run = await asking('grows', { faults, checks, duration: '1500ms' });
-    const { steps } = buildCounterexample((await run({ record: true })).outcome)!;
+    const { steps } = counterexampleOf((await run({ record: true })).outcome)!;
     const hung = steps
       .flatMap((step) => (step.type === 'event' && step.event.type === 'statement' ? step.event : []))
       .at(-1);

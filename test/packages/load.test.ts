@@ -53,7 +53,7 @@ describe.runIf(hasPackages && hasServers)(`load (${withoutPackages}; ${withoutSe
     const requests = { note: 'POST /notes', join: 'POST /members', export: 'POST /exports' };
     const { verdict, outcomes, findings } = await sweepOf({ run, args: ['fixed'], count: 2 }, requests);
     expect([verdict, findings]).toEqual(['passed', []]);
-    const all = outcomes.flatMap(({ raceCoverage }) => raceCoverage ?? []);
+    const all = outcomes.flatMap(({ methodResults }) => methodResults?.raceCoverage ?? []);
     expect(all.flatMap(({ bursts }) => Object.keys(bursts)).sort()).toEqual(['export', 'join', 'note']);
     expect(all.flatMap(({ limited }) => limited)).toEqual(['join']);
     expect(all.flatMap(({ startUps }) => Object.entries(startUps))).toEqual([

@@ -1,6 +1,7 @@
 /** Replication can announce a commit before it is visible. The same pair of queries shows that on a real, busy server. */
+
 import { describe, expect, test } from 'vitest';
-import { buildCounterexample } from '../../sim/engine/index.ts';
+import { counterexampleOf } from '../counterexample.ts';
 import { hasServers, withoutServers } from '../programs/databases/servers.ts';
 import { followed } from '../programs/process/followed.ts';
 import { hasPackages, inPackages, withoutPackages } from './installed.ts';
@@ -68,7 +69,7 @@ describe.skipIf(!hasPackages || !hasServers)(`replication (${withoutPackages}; $
   test('makes an outbox lose an order that it looks for only once, and the counterexample is about that order', async () => {
     const { outcome } = await (await shipping('hasty'))({ record: true });
     const [{ id }] = outcome.violations[0]!.about.rows as [{ id: string }];
-    const { steps, pattern } = buildCounterexample(outcome)!;
+    const { steps, pattern } = counterexampleOf(outcome)!;
     const shown = steps.flatMap((step) => {
       if (step.type !== 'event') return [];
       if (step.event.type === 'push') return step.event.text;

@@ -1,8 +1,8 @@
 /** The requests that provoke each race of docs/races in the programs of scenarios/packages/races. */
 
-import type { Pattern } from '../../sim/engine/index.ts';
 import type { Interruption } from '../../sim/engine/scenario/interruption.ts';
 import type { ScenarioValue } from '../../sim/main.ts';
+import type { Pattern } from '../../sim/web/explain/patterns.ts';
 import { inPackages } from './installed.ts';
 
 interface RaceRequest {

@@ -1,13 +1,14 @@
 /** The pages in docs/races quote code that runs: each bug fails as its page says, and each fix withstands the same requests. */
+
 import { readdirSync, readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import { violationText } from '../../reports/terminal/counterexample.ts';
 import { headlineOf } from '../../reports/words/crashes.ts';
-import { buildCounterexample } from '../../sim/engine/explain/counterexample.ts';
 import type { Outcome, ScenarioValue } from '../../sim/main.ts';
 import { runFully } from '../../sim/sweep/runner/one-run.ts';
 import { callingThread } from '../../sim/sweep/runner/perform.ts';
 import { loadInput } from '../../sim/testing/input.ts';
+import { counterexampleOf } from '../counterexample.ts';
 import { hasServers, withoutServers } from '../programs/databases/servers.ts';
 import { isRelease, releaseTest, sample } from '../release.ts';
 import { fencesOf, wording } from '../reports/fences.ts';
@@ -106,7 +107,7 @@ describe.runIf(hasPackages && hasServers)(`races (${withoutPackages}; ${withoutS
   test.each(sample(cases))('$name is reported as $pattern, in the words of its page', async (race) => {
     const outcome = await run(raceScenario(race === cacheCase ? 'ioredis/broken' : 'pg/broken', [race]));
     const violation = outcome.violations[0]!;
-    expect(buildCounterexample(outcome)?.pattern).toBe(race.pattern);
+    expect(counterexampleOf(outcome)?.pattern).toBe(race.pattern);
     expect(wordingWithCodes(pageOf(race.pattern))).toContain(
       wordingWithCodes(headlineOf(violation) ? violationText(violation) : violation.message),
     );
@@ -142,7 +143,7 @@ describe.runIf(hasPackages && hasServers)(`races (${withoutPackages}; ${withoutS
 
   releaseTest('writing through the cache fails without versions, and passes with them', async () => {
     const tempting = await run(raceScenario('ioredis/tempting', [cacheCase]));
-    expect(buildCounterexample(tempting)?.pattern).toBe('stale cache');
+    expect(counterexampleOf(tempting)?.pattern).toBe('stale cache');
     const { verdict, operations } = await run(raceScenario('ioredis/fixed', [cacheCase]));
     expect([verdict, operations.ok]).toEqual(['passed', operations.invoked]);
   });

@@ -56,7 +56,10 @@ describe.runIf(hasPackages)(`model: self (${withoutPackages})`, { timeout: 300_0
         { seeds: 1 },
       );
       expect(verdict).toBe('passed');
-      expect(outcomes[0]!.notCompared).toContainEqual({ reason: 'varying', path: ['db/post', 'n'] });
+      expect(outcomes[0]!.methodResults!.notCompared).toContainEqual({
+        reason: 'varying',
+        path: ['db/post', 'n'],
+      });
     });
   });
 });

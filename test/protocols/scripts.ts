@@ -1,7 +1,8 @@
 /** Runs the clients of a simulated protocol by scripts. */
+
 import type { Host, HostId } from '../../protocols/host.ts';
 import type { Protocol } from '../../protocols/protocol.ts';
-import type { InjectedFault, TestWorld } from '../../sim/engine/index.ts';
+import type { InjectedFault, TestWorld } from '../../sim/sweep/test-body/test-world.ts';
 import { assertBody, type BodyOptions } from '../../sim/testing/body.ts';
 
 /** What a script works with. */

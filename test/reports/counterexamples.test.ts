@@ -27,11 +27,16 @@ transcript(
     const budget = { runs: Number(runs) };
     const shrunk = await shrink(scenario, outcome, trial, { catalogue, nowMs: () => 0, budget });
     const finding = {
-      ...buildFinding(scenario, outcome, catalogue.checks, shrunk),
+      ...buildFinding(scenario, outcome, catalogue, shrunk),
       replay: `skerry replay ${name} --seed ${outcome.seed}`,
     };
     const passing = { ...scenario, expect: { verdict: 'passed' } } as const;
-    const sweep = { scenario: name, file: name, outcomes: [outcome], ...judgeSweep(passing, [outcome]) };
+    const sweep = {
+      scenario: name,
+      file: name,
+      outcomes: [outcome],
+      ...judgeSweep({ scenario: passing, catalogue }, [outcome]),
+    };
     const result = {
       sweep,
       scenario: passing,

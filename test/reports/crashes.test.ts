@@ -61,7 +61,9 @@ test('an entry of ignore that matches nothing gets a warning, and is not listed 
 });
 
 test('an entry of ignore need only match in one part of a sweep', () => {
-  const parts = [['a', 'b'], ['b']].map((unusedIgnores) => ({ raceCoverage: { unusedIgnores } }));
+  const parts = [['a', 'b'], ['b']].map((unusedIgnores) => ({
+    methodResults: { raceCoverage: { unusedIgnores } },
+  }));
   expect(unusedIgnoreLines(parts as never)).toEqual([expect.stringContaining('ignore, "b" matched')]);
 });
 

@@ -24,7 +24,7 @@ beforeAll(async () => {
   const { scenario } = loaded;
   const outcome = await failingRun(loaded);
   const expected = { ...scenario, expect: { verdict: 'passed' } } as const;
-  const finding = { ...buildFinding(scenario, outcome, catalogue.checks), replay: 'skerry replay <&">' };
+  const finding = { ...buildFinding(scenario, outcome, catalogue), replay: 'skerry replay <&">' };
   report = {
     version: '1',
     wallMs: 1500,
@@ -34,7 +34,7 @@ beforeAll(async () => {
           scenario: 'a/<&">\u0007\ufffe',
           file: 'a,b:c.yaml',
           outcomes: [outcome],
-          ...judgeSweep(expected, [outcome]),
+          ...judgeSweep({ scenario: expected, catalogue }, [outcome]),
         },
         scenario: expected,
         wallMs: 1500,

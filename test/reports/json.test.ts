@@ -19,8 +19,13 @@ describe('report.schema.json', () => {
     const loaded = await loadedNamed('zoo/raft-forgets-vote');
     const { name, file, scenario } = loaded;
     const outcome = await failingRun(loaded);
-    const finding = { ...buildFinding(scenario, outcome, catalogue.checks), replay: 'skerry replay x' };
-    const sweep = { scenario: name, file, outcomes: [finding.outcome], ...judgeSweep(scenario, [outcome]) };
+    const finding = { ...buildFinding(scenario, outcome, catalogue), replay: 'skerry replay x' };
+    const sweep = {
+      scenario: name,
+      file,
+      outcomes: [finding.outcome],
+      ...judgeSweep({ scenario, catalogue }, [outcome]),
+    };
     const result: Result = {
       sweep,
       scenario,

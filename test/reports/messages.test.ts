@@ -1,9 +1,11 @@
 /** Messages in counterexamples and diagrams. */
+
 import { expect, test } from 'vitest';
 import { buildDiagram } from '../../reports/diagram.ts';
 import { onOneLine } from '../../reports/printable.ts';
 import { messageText } from '../../reports/words/messages.ts';
-import { buildCounterexample, buildFinding } from '../../sim/engine/index.ts';
+import { buildFinding } from '../../sim/engine/index.ts';
+import { counterexampleOf } from '../counterexample.ts';
 import { loadedNamed } from '../determinism/runs.ts';
 import { failingRun } from '../zoo/pins.ts';
 
@@ -32,7 +34,7 @@ test('the message of a protocol reads as its name and fields, and stays short', 
 test('the diagram of a small run has every message', async () => {
   const loaded = await loadedNamed('presets/commit-blocked');
   const outcome = await failingRun(loaded);
-  const { arrows, untilUs } = buildDiagram(buildFinding(loaded.scenario, outcome, loaded.catalogue.checks))!;
+  const { arrows, untilUs } = buildDiagram(buildFinding(loaded.scenario, outcome, loaded.catalogue))!;
   const packets = outcome.record!.trace.filter(
     ({ type, atUs }) => (type === 'deliver' || type === 'lost') && atUs <= untilUs,
   );
@@ -44,7 +46,7 @@ test('the counterexample of a shrunk run has every operation', async () => {
   const outcome = await failingRun(await loadedNamed('presets/asynchronous-failover'));
   const called = outcome.record!.history.filter(({ callUs = 0 }) => callUs <= outcome.violations[0]!.atUs!);
   const history = called.slice(-15);
-  const { steps } = buildCounterexample(
+  const { steps } = counterexampleOf(
     { ...outcome, record: { ...outcome.record!, history } },
     { necessity: [] },
   )!;

@@ -1,10 +1,11 @@
 /** A counterexample says why a server has received a request twice. */
+
 import { expect, test } from 'vitest';
 import { diagramOfSteps } from '../../reports/diagram.ts';
 import { stepText } from '../../reports/words/counterexample.ts';
 import { arrowText } from '../../reports/words/diagram.ts';
 import { failed } from '../../sim/check/index.ts';
-import { buildCounterexample } from '../../sim/engine/index.ts';
+import { counterexampleOf } from '../counterexample.ts';
 import { checkOf, runOf } from '../engine/run/fixture.ts';
 
 /** c1 retries a write once. c2 sends so many other messages that the diagram has to choose. */
@@ -23,7 +24,7 @@ async function explained(...faults: string[]) {
     ],
     options: { record: 'full' },
   });
-  const { steps } = buildCounterexample(outcome, { necessity: [] })!;
+  const { steps } = counterexampleOf(outcome, { necessity: [] })!;
   const { arrows } = diagramOfSteps(outcome.record!, steps);
   return {
     packets: steps.filter(({ type }) => type === 'packet').map((step) => stepText(step)),

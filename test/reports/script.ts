@@ -4,6 +4,7 @@ import { type JsonReport, jsonReporter } from '../../reports/formats/json.ts';
 import { type Report, type Result, reporters, type Style } from '../../reports/index.ts';
 import { plainPalette } from '../../reports/palette.ts';
 import { plainStyle } from '../../reports/style.ts';
+import { catalogue } from '../../scenarios/catalogue.ts';
 import {
   type CounterexampleStep,
   judgeSweep,
@@ -190,7 +191,12 @@ function resultOf(from: Draft): Result {
     if (check !== undefined && !first.has(check)) first.set(check, outcome);
   }
   return {
-    sweep: { scenario: name, file, outcomes: from.outcomes, ...judgeSweep(scenario, from.outcomes) },
+    sweep: {
+      scenario: name,
+      file,
+      outcomes: from.outcomes,
+      ...judgeSweep({ scenario, catalogue }, from.outcomes),
+    },
     scenario,
     wallMs,
     seedsAsked: from.asked ?? from.outcomes.length,

@@ -4,9 +4,10 @@ import { expect, test } from 'vitest';
 import { plainStyle } from '../../reports/style.ts';
 import { counterexampleLines, violationText } from '../../reports/terminal/counterexample.ts';
 import { omissionLines } from '../../reports/words/omissions.ts';
-import { buildCounterexample, type Outcome } from '../../sim/engine/index.ts';
+import type { Outcome } from '../../sim/engine/index.ts';
 import type { Call } from '../../sim/web/races/experiment.ts';
 import { violationOf } from '../../sim/web/races/violation.ts';
+import { counterexampleOf } from '../counterexample.ts';
 import { access, call, judged, row, seen } from '../web/races/observations.ts';
 
 const booking = (client: number): Call => {
@@ -71,7 +72,7 @@ test('says who collided, with their statements side by side, the serial order, a
     states: [],
     hosts: [],
   };
-  const counterexample = buildCounterexample({
+  const counterexample = counterexampleOf({
     violations,
     record,
     virtualUs: 20_000,
@@ -125,7 +126,13 @@ test('lists what the runs of a sweep have not compared, each part once', () => {
     { reason: 'overlap', path: ['list'] },
     { reason: 'varying', path: ['GET /carts/*', 'tag'] },
   ] as const;
-  expect(omissionLines([{ notCompared: first }, {}, { notCompared: second }])).toEqual([
+  expect(
+    omissionLines([
+      { methodResults: { notCompared: first } },
+      {},
+      { methodResults: { notCompared: second } },
+    ]),
+  ).toEqual([
     'values that also vary one at a time, such as new ids and times: GET /carts/* → tag, book.at, list.*.at',
     'reads during a write: list',
     'headers',

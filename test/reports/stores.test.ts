@@ -1,8 +1,10 @@
 /** What a report says about the inside of a store. */
+
 import { expect, test } from 'vitest';
 import { plainStyle } from '../../reports/style.ts';
 import { counterexampleLines } from '../../reports/terminal/counterexample.ts';
-import { buildCounterexample, type Outcome, type Violation } from '../../sim/engine/index.ts';
+import type { Outcome, Violation } from '../../sim/engine/index.ts';
+import { counterexampleOf } from '../counterexample.ts';
 
 const command = (client: string, text: string, result: string, facts: object = {}) => ({
   ...{ type: 'statement', stage: 'done', host: 'cache', store: 'redis', reads: [], writes: [] },
@@ -26,7 +28,7 @@ function report(
   const trace = events.map(([ms, facts], seq) => ({ seq, event: seq, cause: -1, atUs: 1000 * ms, ...facts }));
   const violations = [{ check: 'assertions', message: '', about: {}, ...violation }];
   const outcome = { violations, record: { trace, history, faults: [] }, virtualUs: 1e6, processes: [] };
-  const counterexample = buildCounterexample(outcome as unknown as Outcome)!;
+  const counterexample = counterexampleOf(outcome as unknown as Outcome)!;
   return counterexampleLines({ counterexample }, undefined, { ...plainStyle, columns: 100 }).join('\n');
 }
 

@@ -1,11 +1,13 @@
 /** Tests with `simulate`: what a test body can do, and how failures are reported. */
+
 import { describe, expect, test } from 'vitest';
 import { type Host, isRefused, isTimedOut } from '../../protocols/host.ts';
 import { lockClients, singleServerLock } from '../../protocols/locks/main.ts';
 import type { Protocol } from '../../protocols/protocol.ts';
 import { raft } from '../../protocols/raft/index.ts';
-import { always, exposing, type TestWorld } from '../../sim/engine/index.ts';
+import { always, exposing } from '../../sim/engine/index.ts';
 import { readFailure } from '../../sim/sweep/findings/failure-file.ts';
+import type { TestWorld } from '../../sim/sweep/test-body/test-world.ts';
 import { assertBodyAt, type BodyResult, checkBody } from '../../sim/testing/body.ts';
 import { SimulationError } from '../../sim/testing/check.ts';
 import { ScenarioError } from '../../sim/testing/input.ts';

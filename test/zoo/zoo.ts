@@ -1,5 +1,7 @@
 /** The scenarios of known-bad protocols and of correct ones, and sweeps over them. */
+
 import { readdirSync } from 'node:fs';
+import { catalogue } from '../../scenarios/catalogue.ts';
 import { judgeSweep, type Outcome, type Sweep, simulate } from '../../sim/engine/index.ts';
 import { makePump } from '../../sim/sandbox/guards/pump.ts';
 import type { Loaded } from '../../sim/sweep/load/load.ts';
@@ -82,7 +84,7 @@ export const judged = ({ name, file, scenario }: Loaded, outcomes: readonly Outc
   scenario: name,
   file,
   outcomes,
-  ...judgeSweep(scenario, outcomes),
+  ...judgeSweep({ scenario, catalogue }, outcomes),
 });
 
 export const seedsTo = (last: number): string[] =>

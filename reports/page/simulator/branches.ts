@@ -31,7 +31,7 @@ export class PlaygroundBranches {
     const atLeast = actions.length === 0 ? given.atLeast : nothingRequired;
     const scenario: Scenario = { ...changed, atLeast, seeds: [seed], expect: { verdict: 'passed' } };
     const outcome = await this.#simulate(scenario, seed);
-    const finding = { ...buildFinding(scenario, outcome, this.#catalogue.checks), replay: '' };
+    const finding = { ...buildFinding(scenario, outcome, this.#catalogue), replay: '' };
     const { verdict, reasons, availability } = outcome;
     const { run, ...facts } = jsonFinding(name, finding);
     const by = outcome.violations[0]?.check;

@@ -1,6 +1,6 @@
 /** The simulator inside the page, in a worker: runs a scenario with a seed, and answers with everything that happened. */
 import type { Catalogue } from '../../../sim/engine/scenario/catalogue/catalogue.ts';
-import { simulateWorld } from '../../../sim/engine/search/single-world.ts';
+import { simulate } from '../../../sim/engine/search/simulate.ts';
 import type { SimulationReply, SimulationRequest } from '../data.ts';
 import { PlaygroundBranches } from './branches.ts';
 import { refuseGlobals } from './globals.ts';
@@ -12,7 +12,7 @@ export { createCatalogue, withModule } from '../../../sim/engine/scenario/catalo
 const throwIfRefused = refuseGlobals();
 
 /** Answers requests. The page sends the next one when it has the answer. */
-export function serve(catalogue: Catalogue, simulate = simulateWorld): void {
+export function serve(catalogue: Catalogue): void {
   const pump = browserPump();
   const branches = new PlaygroundBranches(catalogue, (scenario, seed) =>
     simulate(scenario, seed, catalogue, pump, { record: 'full' }).finally(throwIfRefused),

@@ -160,12 +160,12 @@ async function withPremise(
   const scenario = withPremiseOf(loaded.scenario, violation);
   if (scenario.premise === undefined) return scenario;
   const job = { seed: scenario.seeds[0]!, settings: { findsPremise: true, isAlone: true } };
-  const { oneAtATime } = (
+  const { methodResults } = (
     await whileDoing('sending its requests one at a time', terminal, () =>
       runOne({ ...loaded, scenario }, job, { pool }),
     )
   ).outcome;
-  return withSeenPremise(scenario, oneAtATime, stillFails);
+  return withSeenPremise(scenario, methodResults?.oneAtATime, stillFails);
 }
 
 const slugOf = (violation: Violation): string =>

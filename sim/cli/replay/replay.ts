@@ -199,7 +199,7 @@ async function showResult(
   const kept = finding.shrunk === undefined && outcome.verdict === 'passed' && subject.failure?.shrunk;
   const small = options.shrunk !== 'none' && kept && { ...loaded, scenario: kept.scenario };
   const shown = small
-    ? buildFinding(small.scenario, await runOnce(small, kept.seed, options), loaded.catalogue.checks)
+    ? buildFinding(small.scenario, await runOnce(small, kept.seed, options), loaded.catalogue)
     : finding;
   await lookInside(shown, given, context);
 
@@ -211,7 +211,7 @@ async function showResult(
       scenario: loaded.name,
       file: loaded.file,
       outcomes: [outcome],
-      ...judgeSweep(scenario, [outcome]),
+      ...judgeSweep({ ...loaded, scenario }, [outcome]),
       ...(timings?.verdict === 'inconclusive' && {
         verdict: timings.verdict,
         expected: false,
@@ -242,7 +242,7 @@ async function showState(
   const { scenario, seed } = shrunk ?? { scenario: loaded.scenario, seed: subject.seed };
   const outcome = await runOnce({ ...loaded, scenario }, seed, { ...options, untilUs });
   const replay = `skerry replay ${words}${shrunk ? '' : ' --no-shrink'}`;
-  const finding = { ...buildFinding(scenario, outcome, loaded.catalogue.checks), replay };
+  const finding = { ...buildFinding(scenario, outcome, loaded.catalogue), replay };
   await lookInside(finding, given, context);
   await new ResultPrinter(given, context.terminal, []).writePage(() => pageOf(loaded, finding));
   const name = shrunk ? `${loaded.name}, shrunk` : loaded.name;

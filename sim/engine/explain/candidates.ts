@@ -1,6 +1,6 @@
 /** The steps that a counterexample could have, each with a score: events, operations, packets, and the start of the recovery phase. */
 import { addTo, upperMedian } from '../../check/collections.ts';
-import type { Conflict, Operation, Subject, Violation } from '../../check/index.ts';
+import type { Operation, Subject, Violation } from '../../check/index.ts';
 import type { Tape } from '../kernel/choices.ts';
 import type { SourceLocation } from '../source-location.ts';
 import type { NamedValue, TraceEvent, TraceEventOf } from '../world/events.ts';
@@ -59,7 +59,12 @@ export type CounterexampleStep = { readonly atUs: number } & (
 
 type CounterexampleEventType = 'fault' | 'heal' | 'kill' | 'halt' | 'boot' | 'log';
 
-export type StatementRole = Conflict['role'] | 'takes the lock' | 'keeps the connection' | 'waits';
+export type StatementRole = StatementRolesBySource[keyof StatementRolesBySource];
+
+/** A plug-in adds its own roles here, by declaration merging. */
+export interface StatementRolesBySource {
+  readonly deadlocks: 'takes the lock' | 'waits';
+}
 
 /** A lock in a database. The table and the values that pick the row are those that both statements name. */
 export interface ContestedLock {
@@ -425,3 +430,19 @@ function packetsOf(trace: readonly TraceEvent[]): TracedPacket[] {
     return packets.map((packet) => ({ ...packet, ordinal: order.indexOf(packet.sent) }));
   });
 }
+
+/** @param count how many operations of its kind it stands for */
+export const operationStep = (operation: Operation, seq: number, count = 1): Candidate => ({
+  step: {
+    type: 'operation',
+    atUs: operation.returnUs ?? operation.callUs ?? 0,
+    operation,
+    ...(count > 1 && { alike: count - 1 }),
+  },
+  seq,
+  score: 0,
+});
+
+/** Whether a step is a fault, or what a fault has done to a machine. */
+export const isAboutFault = ({ step }: Candidate): boolean =>
+  step.type === 'event' && step.event.type !== 'log';

@@ -9,6 +9,7 @@ import type { Candidate } from './candidates.ts';
 import type { Scene } from './scene.ts';
 
 type Passage = TraceEventOf<'deliver' | 'lost'>;
+type EventTest = (event: TraceEvent) => boolean;
 
 /** The most messages that are shown for all operations together, for one of them, for one fault, and for a violation of the state. */
 const messagesMax = { all: 20, operation: 6, fault: 2, chain: 5 };
@@ -20,8 +21,12 @@ const lateFactor = 8;
 const fileCallsMax = 3;
 
 /** The messages that explain the chosen steps. */
-export function messageCandidates(chosen: readonly Candidate[], scene: Scene): Candidate[] {
-  const flow = new Flow(scene);
+export function messageCandidates(
+  chosen: readonly Candidate[],
+  scene: Scene,
+  repeatsOperation: EventTest,
+): Candidate[] {
+  const flow = new Flow(scene, repeatsOperation);
   const steps = chosen.map(({ step }) => step);
   const others = steps.flatMap((step) =>
     step.type === 'operation' && !scene.evidence.includes(step.operation) ? [step.operation] : [],
@@ -63,7 +68,7 @@ class Flow {
   readonly #effects = new Map<number, number[]>();
   readonly #lateUs: number;
 
-  constructor(scene: Scene) {
+  constructor(scene: Scene, repeatsOperation: EventTest) {
     const { trace, record } = scene;
     this.#scene = scene;
     for (const { event, cause, atUs, type } of trace) {
@@ -73,7 +78,7 @@ class Flow {
         addTo(this.#effects, cause, event);
     }
     const clients = new Set(record.hosts.flatMap(({ host, isServer }) => (isServer ? [] : [host])));
-    const services = new Set(
+    const databases = new Set(
       trace.flatMap((event) => (event.type === 'statement' && event.connection ? [event.host] : [])),
     );
     const last = new Map<string, Passage>();
@@ -84,10 +89,10 @@ class Flow {
     const all = [...last.values()].sort((left, right) => left.seq - right.seq);
     const delays = all.map((event) => this.underWayUs(event));
     this.#lateUs = Math.max(reactionUsMax, lateFactor * upperMedian(delays));
-    // Operations and statements already say what has reached a client of HTTP or a database in time.
-    const isToldAnyway = ({ from, to, content }: Passage) =>
-      [from, to].some(
-        (host) => services.has(host) || (clients.has(host) && /^([A-Z]+ \S+ )?HTTP\/1/.test(content!)),
+    // Operations and statements already say what has reached a client or a database in time.
+    const isToldAnyway = (event: Passage) =>
+      [event.from, event.to].some(
+        (host) => databases.has(host) || (clients.has(host) && repeatsOperation(event)),
       );
     this.#passages = all.filter(
       (event) => !isToldAnyway(event) || event.type === 'lost' || this.isLate(event),
@@ -177,10 +182,10 @@ const firstOfEach = <T>(items: readonly T[], keyOf: (item: T) => string): T[] =>
  * Whether a step tells nothing about a cluster: skerry logs every request and file call of a program, but messages show the requests,
  * and a file call only matters right before a power failure.
  */
-export function isRoutine({ step }: Candidate, { trace }: Scene): boolean {
+export function isRoutine({ step }: Candidate, { trace }: Scene, repeatsOperation: EventTest): boolean {
   if (step.type !== 'event' || step.event.type !== 'log') return false;
-  const { name, host, seq } = step.event;
-  if (name === 'http/request') return true;
+  const { host, seq } = step.event;
+  if (repeatsOperation(step.event)) return true;
   if (!isFileCall(step.event)) return false;
   let later = 0;
   for (let at = seq + 1; at < trace.length && later < fileCallsMax; at += 1) {

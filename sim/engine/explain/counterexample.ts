@@ -1,14 +1,13 @@
 /** Explains a failure: selects, from the record of a run, the few events that show how the violation came about. */
+
 import { addTo } from '../../check/collections.ts';
 import type { Outcome } from '../run/outcome.ts';
-import { type Candidate, type CounterexampleStep, candidatesIn, score } from './candidates.ts';
+import type { TraceEvent } from '../world/events.ts';
+import { type Candidate, type CounterexampleStep, candidatesIn, isAboutFault, score } from './candidates.ts';
 import { isRoutine, messageCandidates, withoutStrays } from './cluster.ts';
-import { crashSteps } from './crash.ts';
 import { withSidesOfDeadlock } from './deadlock.ts';
 import { withEffectsOfFaults } from './fault-effects.ts';
-import { hangSteps } from './hang.ts';
-import { type Pattern, patternOf } from './patterns.ts';
-import { raceSteps, staysInRace } from './race.ts';
+import type { Explainer } from './plugin.ts';
 import { retryCandidates } from './retries.ts';
 import { rowSteps } from './rows.ts';
 import { type CounterexampleOptions, Scene } from './scene.ts';
@@ -21,8 +20,6 @@ export interface Counterexample {
   readonly check: string;
   /** The guarantee that the check verifies, taken from its `about` text. */
   readonly guarantee?: string;
-  /** The common name for this kind of bug, if the violation involves requests. */
-  readonly pattern?: Pattern;
   /**
    * The steps in chronological order, ending with the violation. There are about 12, plus up to 16 statements executed by
    * databases. With these come the keys of theirs that have expired, and the arrivals of the messages that they have published.
@@ -54,48 +51,44 @@ const repeatedUs = 50_000;
 export function buildCounterexample(
   { violations, record, virtualUs, processes }: Outcome,
   options: CounterexampleOptions = {},
+  explainer?: Explainer,
 ): Counterexample | undefined {
   const [violation] = violations;
   if (violation === undefined || record === undefined) return undefined;
-  const scene = new Scene(violation, record, virtualUs, options);
+  const scene = new Scene(violation, record, virtualUs, options, explainer?.isAboutFinalState(violation));
+  const repeatsOperation = (event: TraceEvent) => explainer?.repeatsOperation(event) === true;
   const candidates = candidatesIn(scene);
   const survivors = candidates.filter(({ hasSurvived }) => hasSurvived);
-  const { evidence } = violation;
-  const isAboutRequests = ['serial', 'hang', 'leak'].includes(evidence?.type ?? '');
-  // A race or a hang brings its own operations and logs, so the usual ones must not take up the room that faults need.
-  const isCluster = options.isClusterOfPrograms === true && !isAboutRequests;
+  // If a plug-in brings its own operations and logs, the usual ones must not take up the room that faults need.
+  const isToldByPlugin = explainer?.tellsStoryOf(violation) === true;
+  const isCluster = options.isClusterOfPrograms === true && !isToldByPlugin;
   const others = candidates.filter(
     (candidate) =>
       !candidate.hasSurvived &&
-      (isAboutRequests ? staysInRace(candidate) : !(isCluster && isRoutine(candidate, scene))),
+      (isToldByPlugin
+        ? isAboutFault(candidate)
+        : !(isCluster && isRoutine(candidate, scene, repeatsOperation))),
   );
   const room = Math.max(othersMin, stepsMax - 1 - survivors.length);
   const events =
-    isCluster || (scene.isShrunk && processes === undefined && !isAboutRequests)
+    isCluster || (scene.isShrunk && processes === undefined && !isToldByPlugin)
       ? wholeStory(survivors, others, room, scene)
       : [...survivors, ...choose(others, room)];
-  const crash = evidence?.type === 'error' ? evidence.crash : undefined;
-  const chosen =
-    evidence?.type === 'serial'
-      ? raceSteps(violation, evidence, record.trace, events)
-      : evidence?.type === 'hang' || evidence?.type === 'leak'
-        ? hangSteps(evidence, record, events, violation.atUs)
-        : ((crash && crashSteps(crash, events, scene)) ??
-          rowSteps(events, scene) ?? [
-            ...(isCluster ? withoutStrays(events, scene) : events),
-            ...withSidesOfDeadlock(statementsAround(events, scene), scene),
-            ...(isCluster ? messageCandidates(events, scene) : []),
-          ]);
+  const chosen = explainer?.stepsOf(violation, events, scene) ??
+    rowSteps(events, scene) ?? [
+      ...(isCluster ? withoutStrays(events, scene) : events),
+      ...withSidesOfDeadlock(statementsAround(events, scene), scene),
+      ...(isCluster ? messageCandidates(events, scene, repeatsOperation) : []),
+    ];
   const { guarantee } = options;
   const steps = withEventsInStores(chosen, scene).map(({ step }) => {
     const where = step.type === 'operation' && record.responseLines?.[step.operation.id ?? ''];
     return where ? { ...step, where } : step;
   });
-  const pattern = patternOf(violation, steps);
   return {
     check: violation.check,
     ...(guarantee !== undefined && { guarantee }),
-    ...(pattern !== undefined && { pattern }),
+    ...explainer?.describe(violation, steps),
     steps: [...steps, { type: 'violation', atUs: scene.seenUs, violation }],
   };
 }

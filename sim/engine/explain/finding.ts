@@ -10,6 +10,7 @@ import { type Decision, decisionsOf } from '../search/shrink/decisions.ts';
 import type { Shrunk } from '../search/shrink/shrink.ts';
 import type { TraceEvent } from '../world/events.ts';
 import { buildCounterexample, type Counterexample } from './counterexample.ts';
+import { explainerOf } from './plugin.ts';
 import type { PointOfNoReturn } from './point-of-no-return.ts';
 
 /** A run that did not pass, together with the results of analysing it, such as the shrunk run and its counterexample. */
@@ -45,23 +46,24 @@ interface RecordedRun {
   readonly outcome: Outcome;
 }
 
-/**
- * @param outcome recorded in full
- * @param checks the catalogue's, for what the violated check guarantees
- */
+/** @param outcome recorded in full */
 export function buildFinding(
   scenario: Scenario,
   outcome: Outcome,
-  checks: Catalogue['checks'],
+  catalogue: Catalogue,
   shrunk?: Shrunk,
 ): Finding {
   const run = shrunk ?? { scenario, seed: outcome.seed, outcome };
-  const check = checks.get(run.outcome.violations[0]?.check ?? '');
-  const counterexample = buildCounterexample(run.outcome, {
-    ...shrunk,
-    isClusterOfPrograms: isClusterOfPrograms(scenario),
-    ...(check !== undefined && { guarantee: check.about, isMissing: check.kind === 'eventually' }),
-  });
+  const check = catalogue.checks.get(run.outcome.violations[0]?.check ?? '');
+  const counterexample = buildCounterexample(
+    run.outcome,
+    {
+      ...shrunk,
+      isClusterOfPrograms: isClusterOfPrograms(scenario),
+      ...(check !== undefined && { guarantee: check.about, isMissing: check.kind === 'eventually' }),
+    },
+    explainerOf(catalogue),
+  );
   const settings = (outcome.record?.settings ?? []).filter((setting) =>
     shrunk ? hasSetting(shrunk.scenario, setting) : !isShownAnyway(setting),
   );

@@ -1,9 +1,9 @@
 /** The steps that explain a failed invariant: what was done about the rows that it names, however long ago. */
+
 import { groupBy } from '../../check/collections.ts';
 import type { Subject } from '../../check/index.ts';
 import type { TraceEventOf } from '../world/events.ts';
-import { type Candidate, eventStep } from './candidates.ts';
-import { operationStep } from './race.ts';
+import { type Candidate, eventStep, operationStep } from './candidates.ts';
 import { identifiersOf, isUnique, statementsNaming, usingTablesOf } from './row-names.ts';
 import type { Scene } from './scene.ts';
 import { statementsMax, withoutRepetitions, withoutScriptLoading } from './statements.ts';

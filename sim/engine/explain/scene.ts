@@ -51,7 +51,14 @@ export class Scene {
   /** What happened shortly before one of these moments matters most. */
   readonly momentsUs: readonly number[];
 
-  constructor(violation: Violation, record: RunRecord, virtualUs: number, options: CounterexampleOptions) {
+  /** @param isOfFinalState whether the violation is about the final state, which any earlier event may have changed */
+  constructor(
+    violation: Violation,
+    record: RunRecord,
+    virtualUs: number,
+    options: CounterexampleOptions,
+    isOfFinalState = false,
+  ) {
     const { about = {}, atUs = virtualUs } = violation;
     this.record = record;
     this.options = options;
@@ -71,9 +78,6 @@ export class Scene {
           : [],
       ),
     );
-    // A fault on any machine can change the final state, even after the last operation.
-    const isOfFinalState =
-      violation.evidence?.type === 'serial' && violation.evidence.finalRead !== undefined;
     this.past = isOfFinalState
       ? new Set(this.trace.map(({ event }) => event))
       : causalPast(this.trace, endsOf(this.trace, judged.length > 0 ? this.evidence : [], this.hosts));

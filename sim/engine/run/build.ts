@@ -1,4 +1,5 @@
 /** Builds the parts of a run, and connects them. */
+
 import type { AnyProgram, Host } from '../../../protocols/host.ts';
 import type { Violation } from '../../check/index.ts';
 import { Choices, type ChoicesOptions } from '../kernel/choices.ts';
@@ -24,7 +25,6 @@ import { scriptDriver } from './drivers/script.ts';
 import { workloadDriver } from './drivers/workload.ts';
 import { Assertions, uncaughtViolation } from './judging/assertions.ts';
 import { CheckRunner } from './judging/check-runner.ts';
-import { explainedCrash } from './judging/crashes.ts';
 import { DataInvariants } from './judging/data-invariants.ts';
 import { createFaultTimeline } from './observing/availability.ts';
 import { LockRecorder } from './observing/locks.ts';
@@ -32,6 +32,8 @@ import { Recorder } from './observing/recorder.ts';
 import { Recording } from './observing/recording.ts';
 import { Phases } from './phases/phases.ts';
 import { Recovery } from './phases/recovery.ts';
+import type { AnalysedRun, RunAnalysis } from './plugin.ts';
+import { analysesOf } from './plugin.ts';
 import { type ChosenSetting, withSettings } from './settings/chosen.ts';
 import { drawSettings } from './settings/draw.ts';
 import { drawIncident } from './settings/incidents.ts';
@@ -52,16 +54,14 @@ export interface BuildOptions {
 }
 
 /** The parts of a run. */
-export interface Run extends DriverContext {
+export interface Run extends AnalysedRun {
   readonly driver: Driver;
-  readonly driving: ActiveDriver;
+  readonly analyses: readonly RunAnalysis[];
   readonly script: FaultScript;
   readonly checks: CheckRunner;
   readonly assertions: Assertions;
   readonly invariants: DataInvariants;
   readonly recording: Recording | undefined;
-  /** Whether it would keep the log of accesses even if it were not recorded. */
-  readonly followsRequests: boolean;
 }
 
 /** Every machine is about to boot, and no fault is scheduled yet. */
@@ -92,8 +92,12 @@ export function buildRun(given: Scenario, seed: Seed, catalogue: Catalogue, opti
         faults.areHeld || checks.violations.length > 0 ? undefined : run.invariants.observe(machine);
       if (violation !== undefined) end(violation);
     },
-    uncaught: (machine, error) =>
-      end(explainedCrash(uncaughtViolation(machine.id, error, world.nowUs), machine, run)),
+    uncaught(machine, error) {
+      const plain = uncaughtViolation(machine.id, error, world.nowUs);
+      end(
+        run.analyses.reduce((violation, analysis) => analysis.explainCrash(violation, machine, run), plain),
+      );
+    },
     ...(recording && {
       trace(event) {
         recording.trace.push(event);
@@ -141,6 +145,7 @@ export function buildRun(given: Scenario, seed: Seed, catalogue: Catalogue, opti
   const run: Run = {
     driver,
     driving,
+    analyses: analysesOf(catalogue),
     script: new FaultScript(world, faults, scenario.faults, scenario.durationUs),
     checks,
     invariants: new DataInvariants(scenario, catalogue, world),
@@ -194,13 +199,11 @@ export function finishedRun(run: Run): FinishedRun {
   const { model } = workload;
   const { faults, endUs } = createFaultTimeline(run.faults.started, run.world.nowUs);
   const { finalFaultsUs, doubt } = run.driving.report();
-  return {
+  const finished: FinishedRun = {
     isScripted: run.driver.isScripted,
-
     history: run.recorder.history(),
     faultTimeline: { faults: [...faults, ...run.world.programs.disturbances.periods], endUs },
     shutdowns: run.world.machines.some(({ shutdowns }) => shutdowns.length > 0) ? shutdownsOf(run) : [],
-    forwarded: undisturbedRequests(run),
     keptConnections: run.world.machines.flatMap(({ database }) => database?.keptConnections() ?? []),
     locks: run.locks,
     workload,
@@ -213,20 +216,8 @@ export function finishedRun(run: Run): FinishedRun {
     faultsEndUs: Math.max(durationUs, run.recovery.settledUs),
     plannedEndUs: Math.max((phaseUs?.from ?? 0) + recoveryUs, durationUs + recoveryUs),
   };
-}
-
-/** A fault can leave a program with broken connections long after its end. A call that a mock fails only concerns the requests of that time. */
-function undisturbedRequests({ world, faults }: Run): FinishedRun['forwarded'] {
-  const { deployments, disturbances } = world.programs;
-  const other = faults.started.find(
-    ({ line: { fault }, hosts }) =>
-      fault.kind !== 'restart' || fault.how !== 'stop' || !hosts.every((id) => deployments.replicas.has(id)),
-  );
-  return deployments.forwarded.filter(({ sentUs, end }) => {
-    const endUs = end?.atUs ?? world.nowUs;
-    if (other !== undefined && other.line.atUs <= endUs) return false;
-    return !disturbances.periods.some(({ fromUs, toUs }) => fromUs <= endUs && sentUs <= toUs);
-  });
+  for (const analysis of run.analyses) Object.assign(finished, analysis.factsOf(run));
+  return finished;
 }
 
 function shutdownsOf({ world, faults }: Run): FinishedRun['shutdowns'] {

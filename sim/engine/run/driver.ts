@@ -1,8 +1,14 @@
-/** A driver tells the clients of a run what to do. `drivers/` has those for workloads, scripts and test bodies. */
+/** A driver tells the clients of a run what to do. `drivers/` has those for workloads and scripts. */
+
 import type { AnyProgram } from '../../../protocols/host.ts';
-import type { Route, Verdict, Violation } from '../../check/index.ts';
+import type { Verdict, Violation } from '../../check/index.ts';
 import type { Catalogue } from '../scenario/catalogue/catalogue.ts';
-import type { ConfiguredWorkload, Doubt, SetUpFailure } from '../scenario/catalogue/content.ts';
+import type {
+  ConfiguredWorkload,
+  Doubt,
+  SetUpFailure,
+  WorkloadContext,
+} from '../scenario/catalogue/content.ts';
 import type { System } from '../scenario/machines/system.ts';
 import type { Recorder } from './observing/recorder.ts';
 import type { ReadBackRecord } from './outcome.ts';
@@ -35,9 +41,8 @@ export interface ActiveDriver {
   readonly boot: AnyProgram;
   /** The step in which clients read the final state, after the recovery phase. Undefined if this run has none. */
   finalReads?(): Step | undefined;
-
-  /** The route of the operation with this id. */
-  routeOf?(id: string): Route | undefined;
+  /** What its workload gets, if it uses the scenario's. */
+  readonly context?: WorkloadContext;
   report(): DriverReport;
 }
 

@@ -6,16 +6,10 @@ import type { GuardHooks } from './judging/guard-reports.ts';
 import type { Probe } from './observing/probe.ts';
 import type { Observer } from './strategy.ts';
 
-/** How far a run goes, and what its outcome contains. */
+/** How far a run goes, and what its outcome contains. A plug-in adds the controls of its search method, by declaration merging. */
 export interface RunControls extends Omit<BuildOptions, 'driver' | 'watchTrace' | 'timescales'> {
-  /** Leaves out the serial orders that a script is compared with. The verdict then says nothing about that check. */
-  readonly isAlone?: boolean;
-  /** Whether a seed that consists of many experiments ends at the first that damages data. */
-  readonly stopsAtDamage?: boolean;
   /** Only sets the system up and tries the requests, without faults. A mistake becomes a reason of the type `set-up`. */
   readonly isTrial?: boolean;
-  /** Also sends the requests of a regression test one at a time if the run fails. */
-  readonly findsPremise?: boolean;
   /** Measures how well clients were served by the operations of this function only. Default: by all. */
   readonly operation?: string;
   /** Stops the run at this virtual time, in microseconds. Only what was violated until then is reported. */

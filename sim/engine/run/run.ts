@@ -8,7 +8,6 @@ import type { Driver } from './driver.ts';
 import { measuredScenario, observeTimescales } from './fault-free-run.ts';
 import { withCause } from './judging/causes.ts';
 import { guardHooksOf, watchGuards } from './judging/guard-reports.ts';
-import { traceWaits } from './judging/hangs.ts';
 import { tryStart } from './judging/start-up.ts';
 import { judge } from './judging/verdict.ts';
 import { describeRun, measure } from './observing/measure.ts';
@@ -88,7 +87,7 @@ export async function runOnce(
     for (const cleanUp of run.world.programs.cleanUps) cleanUp();
     const { violations, ...judgement } = judge(run, stop, guardReports);
     const explained = violations.map((violation) => withCause(violation, run));
-    traceWaits(run);
+    for (const analysis of run.analyses) analysis.finish(run);
 
     const wallMs = pump.nowMs() - startMs;
     const outcome: Outcome = {

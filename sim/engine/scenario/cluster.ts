@@ -1,6 +1,7 @@
 /** Which systems are clusters. This decides how they are searched, and never how a run is judged. */
+
 import { entriesOf, type Machines, protocolsOf, runsProcesses, soleProtocol } from './machines/spec.ts';
-import { isComparedSerially } from './serial.ts';
+import { isComparedSerially } from './self-model.ts';
 
 interface Subject {
   readonly machines?: Machines | undefined;

@@ -8,8 +8,8 @@ const endlessUs = 24 * 3_600_000_000;
 
 /** The scenario without faults, checks and varied settings. */
 export function faultFreeScenario(scenario: Scenario): Scenario {
-  const { nemesis, buggify, varied, temporary, regression, premise, without, invariants, ...rest } = scenario;
-  const { script, ignore, rounds, ...workload } = scenario.workload;
+  const { nemesis, buggify, varied, temporary, regression, without, invariants, ...rest } = scenario;
+  const { script, ...workload } = scenario.workload;
   const { between, reset, ...network } = scenario.network;
   const never = [0, 1] as const;
   return {

@@ -1,7 +1,7 @@
 /** Saved failures as regression tests. */
 
 import type { Catalogue } from './catalogue/catalogue.ts';
-import { isStart } from './hosts.ts';
+import { notationsOf } from './catalogue/plugin.ts';
 import { withExistingHosts } from './hosts-named.ts';
 import { systemOf } from './machines/system.ts';
 import type { Scenario } from './scenario.ts';
@@ -15,18 +15,12 @@ export const nothingRequired: Scenario['atLeast'] = { operations: 0, overlapping
  */
 export function asRegression(scenario: Scenario, check: string, catalogue: Catalogue): Scenario {
   const { checks } = catalogue;
-  // Replicas only start as a script says in the experiments of this check.
-  const needed = scenario.workload.script?.some(isStart) ? [check, 'serial-equivalence'] : [check];
-
-  return {
+  const regression: Scenario = {
     ...withExistingHosts(scenario, systemOf(scenario, catalogue)),
-    checks: scenario.checks.filter(
-      ({ name }) => needed.includes(name) || checks.get(name)?.kind === 'always',
-    ),
+    checks: scenario.checks.filter(({ name }) => name === check || checks.get(name)?.kind === 'always'),
     regression: check,
-    // The fix of a harmful race may leave a harmless one.
-    ...(check === 'serial-equivalence' && { warnings: scenario.warnings ?? 'pass' }),
     atLeast: nothingRequired,
     expect: { verdict: 'passed' },
   };
+  return notationsOf(catalogue).reduce((made, notation) => notation.asRegression(made, scenario), regression);
 }

@@ -14,8 +14,6 @@ import type {
 } from '../world/spec.ts';
 import type { Interruption } from './interruption.ts';
 import type { Machines } from './machines/spec.ts';
-import type { PremiseStep } from './premise.ts';
-import type { SerialSettings } from './serial.ts';
 
 export interface Scenario {
   readonly schema: 1;
@@ -63,7 +61,7 @@ export interface Scenario {
   /** Seeds that run first, before any others. */
   readonly seeds: readonly string[];
   readonly expect: Expectation;
-  /** Whether a harmless race or a lost lease fails a sweep. If absent, it does not. */
+  /** Whether a violation that is only a warning, such as a lost lease, fails a sweep. If absent, it does not. */
   readonly warnings?: 'pass' | 'fail';
   readonly limits: Limits;
   /** The order of events at the same virtual time: random, or as they were scheduled. */
@@ -74,8 +72,6 @@ export interface Scenario {
    * show anything else.
    */
   readonly regression?: string;
-  /** What the requests of a regression test got one at a time when it was saved. */
-  readonly premise?: readonly PremiseStep[];
 }
 
 /** From the mildest to the harshest. The last two read, restart all servers, and read again. */
@@ -136,7 +132,7 @@ export type Changes = {
   readonly [Section in (typeof variedSections)[number]]?: Partial<Scenario[Section]>;
 } & Partial<Pick<Scenario, 'durationUs' | 'shortRunEvents' | 'temporary' | 'core' | 'killsOutsideCore'>>;
 
-export interface WorkloadSpec extends SerialSettings {
+export interface WorkloadSpec {
   readonly type: string;
   /** The number of clients. */
   readonly clients: number;

@@ -1,9 +1,10 @@
 /** Decides which seeds a sweep runs next. The choice depends only on the batches before, and so never on the workers. */
+
 import { hasLostDatabase } from '../run/judging/reason.ts';
-import type { AskedSeeds, SeedBatch } from '../run/method.ts';
 import type { Outcome } from '../run/outcome.ts';
 import type { Scenario } from '../scenario/index.ts';
 import type { Branches } from './branching.ts';
+import type { AskedSeeds, Searchable, SeedBatch } from './method.ts';
 import { methodOf } from './method.ts';
 import { hasOnlyWarnings, lacksEvidence } from './sweep.ts';
 import { hasTimings, timingSeeds } from './timings.ts';
@@ -53,13 +54,14 @@ const isTolerated = (scenario: Scenario, plan: Pick<SeedPlan, 'isTolerated'>, ou
  * @param branches adds branches of earlier runs to each batch
  */
 export function* batchesOf(
-  scenario: Scenario,
+  searched: Searchable,
   plan: SeedPlan,
   outcomes: readonly Outcome[],
   branches?: Branches,
 ): Generator<SeedBatch> {
+  const { scenario } = searched;
   const bailing = { ...plan, bail: true };
-  const ofMethod = methodOf(scenario).plan;
+  const ofMethod = methodOf(searched).plan;
   if (ofMethod !== undefined && plan.whole !== undefined)
     return yield* ofMethod.batches(plan.whole, outcomes, {
       stopsAt: (outcome) => endsSweep(scenario, plan, outcome),
@@ -76,12 +78,12 @@ export function* batchesOf(
 
   for (const seeds of branches ? growing(plan.seeds) : [plan.seeds]) if (seeds.length > 0) yield batch(seeds);
   const forEvidence = [...(plan.forEvidence ?? [])];
-  while (forEvidence.length > 0 && lacksEvidence(scenario, outcomes))
+  while (forEvidence.length > 0 && lacksEvidence(searched, outcomes))
     yield batch(forEvidence.splice(0, evidenceSeeds));
 
   const tried = new Set<string>();
   while (outcomes.length > 0 && !outcomes.some((outcome) => endsSweep(scenario, bailing, outcome))) {
-    const timings = plan.triesTimings && hasTimings(scenario) ? timingSeeds(scenario, outcomes) : [];
+    const timings = plan.triesTimings && hasTimings(scenario) ? timingSeeds(searched, outcomes) : [];
     const reserve = [...new Set([...timings, ...(plan.reserve ?? [])])].filter((seed) => !tried.has(seed));
     if (reserve.length === 0) return;
     for (const seed of reserve) tried.add(seed);
@@ -99,9 +101,9 @@ function* growing(seeds: readonly string[]): Generator<readonly string[]> {
 
 /** The seeds that a sweep must run to be complete, as far as its outcomes tell. */
 export function dueSeeds(
-  scenario: Scenario,
+  searched: Searchable,
   { seeds, whole }: Pick<SeedPlan, 'seeds' | 'whole'>,
   outcomes: readonly Outcome[],
 ): readonly string[] {
-  return (whole && methodOf(scenario).plan?.due(whole, outcomes)) ?? seeds;
+  return (whole && methodOf(searched).plan?.due(whole, outcomes)) ?? seeds;
 }

@@ -1,15 +1,16 @@
-/** Runs a seed that is given as text, with the strategy that it names. */
+/** Runs a seed that is given as text, with the search method of its scenario and the strategy that it names. */
 
-import { type RaceHooks, runExperiments, withOneAtATime } from '../../web/races/run.ts';
 import type { Pump } from '../kernel/loop.ts';
 import type { RunControls, RunHooks } from '../run/options.ts';
 import type { Outcome } from '../run/outcome.ts';
+import { runScenario } from '../run/run.ts';
 import type { Catalogue } from '../scenario/catalogue/catalogue.ts';
 import type { Scenario } from '../scenario/index.ts';
 import { observeCoveragePoints } from './branching.ts';
+import { methodOf } from './method.ts';
 import { parseSeed } from './seed.ts';
-import { simulateWorld } from './single-world.ts';
 import { observeAlternatives } from './strategies/fault-free.ts';
+import { retimed, timing } from './timings.ts';
 
 /** The observers by name. Settings refer to them by name, because a function cannot be sent to a worker. */
 const observers = { alternatives: observeAlternatives, 'coverage-points': observeCoveragePoints };
@@ -21,7 +22,7 @@ export interface RunSettings extends RunControls {
 }
 
 /** All options of a run. */
-export interface RunOptions extends RunSettings, Omit<RunHooks, 'observer'>, RaceHooks {}
+export interface RunOptions extends RunSettings, Omit<RunHooks, 'observer'> {}
 
 /**
  * Runs a scenario with one seed in this thread. The same arguments always lead to the same outcome, apart from `wallMs`.
@@ -35,10 +36,12 @@ export async function simulate(
   pump: Pump,
   { observe, ...options }: RunOptions = {},
 ): Promise<Outcome> {
-  const observer = observe && { observer: observers[observe] };
-  const outcome = await (runExperiments(scenario, parseSeed(seed), catalogue, pump, options) ??
-    simulateWorld(scenario, seed, catalogue, pump, Object.assign(options, observer)));
-  return scenario.regression === undefined
-    ? outcome
-    : withOneAtATime(outcome, scenario, catalogue, pump, options);
+  const parsed = parseSeed(seed);
+  const runWorld = () => {
+    const [played, chosen] =
+      parsed.strategy === timing ? retimed(scenario, parsed, catalogue) : [scenario, parsed];
+    const observer = observe && { observer: observers[observe] };
+    return runScenario(played, chosen, catalogue, pump, Object.assign(options, observer));
+  };
+  return methodOf({ scenario, catalogue }).run({ seed: parsed, catalogue, pump, options, runWorld });
 }

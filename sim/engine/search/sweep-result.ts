@@ -1,12 +1,10 @@
 /** The results of sweeps, as plain data. */
 
 import type { Availability } from '../../check/index.ts';
-import type { LostPremise } from '../../web/races/premise.ts';
 import type { RunReason } from '../run/judging/reason.ts';
 import type { GapInRun, Outcome } from '../run/outcome.ts';
 import type { FaultKind } from '../world/spec.ts';
 import type { Coverage } from './coverage.ts';
-import type { TestedRoutes } from './tested-routes.ts';
 
 /** How far an exhaustive exploration got. */
 export interface Explored {
@@ -36,8 +34,6 @@ export interface Sweep {
   readonly explored?: Explored;
   /** The coverage that the runs achieved, if it was measured. */
   readonly coverage?: Coverage;
-  /** With `model: self`: what was done about each route that the programs have. */
-  readonly routes?: TestedRoutes;
   /** The availability that clients experienced across all runs. Absent if they made no calls. */
   readonly availability?: SweepAvailability;
   /** The number of runs in which each coverage point was true, by name. */
@@ -87,18 +83,29 @@ export interface Medians {
 }
 
 /** Why a sweep is inconclusive, or does not have the expected verdict. */
-export type SweepReason =
+export type SweepReason = SweepReasonsBySource[keyof SweepReasonsBySource];
+
+/** A plug-in adds its own reasons here, by declaration merging. */
+export interface SweepReasonsBySource {
+  readonly engine: EngineReason;
+}
+
+/** No operation with this function succeeded in any run, or none after the faults. */
+export interface NeverSucceeded {
+  readonly type: 'never-succeeded';
+  readonly f: string;
+  readonly attempts: number;
+  readonly isAfterFaults: boolean;
+  /** The label of the answer that one of them got. */
+  readonly lastAnswer?: string;
+  /** The beginning of what the last error of the server said. */
+  readonly lastOutput?: string;
+}
+
+type EngineReason =
   | { readonly type: 'no-seeds' }
-  /** With `model: self`: no write has changed a store, called a mock or changed a later response. */
-  | { readonly type: 'never-worked'; readonly writes: readonly string[] }
-  /** The same, because the writes store what is there already. It has the fields that would have to vary, for each write. */
-  | { readonly type: 'never-changed'; readonly idleFields: Readonly<Record<string, readonly string[]>> }
-  /** The programs have routes that write, and that the scenario neither requests nor leaves out on purpose. */
-  | { readonly type: 'untested-routes'; readonly routes: readonly string[] }
   /** A signal has stopped the sweep, or the budget has stopped a regression test. */
   | { readonly type: 'interrupted' }
-  /** With `model: self`: no two operations that change something have overlapped in any run. */
-  | { readonly type: 'never-collided' }
   /** The sweep ran in shards, and the results of the listed ones are missing. Shards count from 1. */
   | { readonly type: 'missing-shards'; readonly shards: readonly number[]; readonly of: number }
   /** Too many runs are inconclusive. `aborted-seeds`: some runs were aborted; one is enough. */
@@ -115,30 +122,11 @@ export type SweepReason =
       readonly median: number;
       readonly required: number;
     }
-  /** One at a time, the requests of a regression test no longer get what they got when it was saved. */
-  | ({ readonly type: 'lost-premise' } & LostPremise)
-  /** The premise of a regression test cannot be checked, since another check fails when its requests are sent one at a time. */
-  | { readonly type: 'fails-in-turn' }
-  /** A regression test does not say what its requests got one at a time, and now all of them succeed. */
-  | { readonly type: 'no-premise'; readonly requests: number }
-  /** The requests of a regression test use transactions, and an embedded engine runs only one at a time. */
-  | { readonly type: 'kept-apart' }
   /** A failure was recorded with an env file that is not here. */
   | { readonly type: 'missing-env-file'; readonly file: string }
   /** In no run was anything requested, sent or asserted. */
   | { readonly type: 'nothing-happened' }
-  /** No operation with this function succeeded in any run, or none after the faults. `lastAnswer` is the label of what one of them got. */
-  | {
-      readonly type: 'never-succeeded';
-      readonly f: string;
-      readonly attempts: number;
-      readonly isAfterFaults: boolean;
-      readonly lastAnswer?: string;
-      /** The beginning of what the last error of the server said. */
-      readonly lastOutput?: string;
-      /** The route that it goes to, if its program does not have that. */
-      readonly unknownRoute?: string;
-    }
+  | NeverSucceeded
   /** The workload writes, but no answer in any run showed what it had written. */
   | { readonly type: 'never-read' }
   /** A coverage point was true in no run. */

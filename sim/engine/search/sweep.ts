@@ -7,6 +7,7 @@ import type { Scenario } from '../scenario/index.ts';
 import { isMaelstromNode, protocolsOf } from '../scenario/machines/spec.ts';
 import { isOpen } from '../scenario/open.ts';
 import type { FaultKind } from '../world/spec.ts';
+import type { Searchable, SearchMethod } from './method.ts';
 import { methodOf } from './method.ts';
 import { combinedAvailability, median, metricsOf } from './statistics.ts';
 import type { Medians, Sweep, SweepReason } from './sweep-result.ts';
@@ -39,10 +40,12 @@ interface SweepFacts {
  * coverage point was never true or a kind of fault never had an effect. Otherwise it has passed.
  */
 export function judgeSweep(
-  scenario: Scenario,
+  searched: Searchable,
   outcomes: readonly Outcome[],
   { isPart = false, areTolerated = false, isInterrupted = false }: SweepFacts = {},
 ): Pick<Sweep, 'verdict' | 'expected' | 'reasons' | 'medians' | 'availability' | 'sometimes' | 'metrics'> {
+  const { scenario } = searched;
+  const method = methodOf(searched);
   const medians = mediansOf(outcomes);
   const availability = combinedAvailability(outcomes);
   const sometimes = countSometimes(outcomes);
@@ -53,9 +56,15 @@ export function judgeSweep(
   const aborted = abortedReasons(outcomes);
   if (isInterrupted && failed.length === 0) aborted.push({ type: 'interrupted' });
   const isDecided = failed.length + aborted.length > 0 || isPart;
+  // A method that makes its own scripts goes on after a finding.
+  const cutShort = ended.filter((outcome) => method.scriptFor(outcome) === undefined);
   const inconclusive = isDecided
     ? aborted
-    : despiteAccepted(inconclusiveReasons(scenario, outcomes, medians, sometimes), outcomes, ended);
+    : despiteAccepted(
+        inconclusiveReasons(scenario, outcomes, method, medians, sometimes),
+        outcomes,
+        cutShort,
+      );
   const verdict = failed.length > 0 ? 'failed' : inconclusive.length > 0 ? 'inconclusive' : 'passed';
   const isStillMissing = isPart && verdict === 'passed';
   const unexpected = isStillMissing ? [] : unexpectedReasons(scenario, failed, verdict);
@@ -72,8 +81,8 @@ export function judgeSweep(
 }
 
 /** Whether a sweep is inconclusive only because something has not happened yet, so that further seeds may decide it. */
-export function lacksEvidence(scenario: Scenario, outcomes: readonly Outcome[]): boolean {
-  const { verdict, reasons } = judgeSweep(scenario, outcomes);
+export function lacksEvidence(searched: Searchable, outcomes: readonly Outcome[]): boolean {
+  const { verdict, reasons } = judgeSweep(searched, outcomes);
   const mayBeChance = ({ type }: SweepReason) =>
     type === 'inconclusive-seeds'
       ? outcomes.every((outcome) => isUneventful(outcome) || hasSeenTooLittle(outcome))
@@ -81,13 +90,12 @@ export function lacksEvidence(scenario: Scenario, outcomes: readonly Outcome[]):
   return verdict === 'inconclusive' && reasons.every(mayBeChance);
 }
 
-/** Runs that end at an accepted finding have no chance to show much.  Experiments go on after one. */
+/** Runs that end at an accepted finding have no chance to show much. */
 function despiteAccepted(
   reasons: SweepReason[],
   outcomes: readonly Outcome[],
-  ended: readonly Outcome[],
+  cutShort: readonly Outcome[],
 ): SweepReason[] {
-  const cutShort = ended.filter(({ scripts }) => scripts === undefined);
   return 2 * cutShort.length <= outcomes.length
     ? reasons
     : reasons.filter(({ type }) => type === 'inconclusive-seeds');
@@ -108,15 +116,16 @@ function abortedReasons(outcomes: readonly Outcome[]): SweepReason[] {
 function inconclusiveReasons(
   scenario: Scenario,
   outcomes: readonly Outcome[],
+  method: SearchMethod,
   medians: Medians,
   sometimes: Readonly<Record<string, number>>,
 ): SweepReason[] {
   const seeds = outcomes.length;
   if (seeds === 0) return [{ type: 'no-seeds' }];
   const inconclusive = outcomes.filter((outcome) => outcome.verdict === 'inconclusive');
-  const notShown = unproven(scenario, outcomes);
+  const notShown = unproven(scenario, outcomes, method);
   const refused = inconclusive.find(
-    ({ unsupported, seed }) => unsupported !== undefined || methodOf(scenario).isShare(seed),
+    ({ unsupported, seed }) => unsupported !== undefined || method.isShare(seed),
   );
   const isFew = seeds < rareSeedsMin;
   // A few runs cannot show how often a run is uneventful, so it is enough that one of them was eventful.

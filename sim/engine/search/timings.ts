@@ -9,6 +9,7 @@ import type { Seed, Strategy } from '../run/strategy.ts';
 import type { Catalogue } from '../scenario/catalogue/catalogue.ts';
 import type { Scenario } from '../scenario/index.ts';
 import { runsProcesses } from '../scenario/machines/spec.ts';
+import type { Searchable } from './method.ts';
 import { methodOf } from './method.ts';
 
 export const timing: Strategy = {
@@ -31,23 +32,16 @@ export const hasTimings = ({ regression, nemesis, workload, faults }: Scenario):
  * The seeds that must pass before the bug of a regression test counts as fixed.
  * @param outcomes its runs so far, at least one.
  */
-export function timingSeeds(scenario: Scenario, outcomes: readonly Outcome[]): string[] {
+export function timingSeeds(searched: Searchable, outcomes: readonly Outcome[]): string[] {
   const { min, max, events } = ofProtocols;
-  const fitting = runsProcesses(scenario.machines)
+  const fitting = runsProcesses(searched.scenario.machines)
     ? ofPrograms
     : Math.min(max, Math.max(min, Math.floor(events / outcomes[0]!.events)));
   return Array.from(
-    { length: methodOf(scenario).isMinimal ? 1 : fitting },
+    { length: methodOf(searched).isMinimal ? 1 : fitting },
     (_, index) => `${index + 1}+${timing.name}`,
   );
 }
-
-/** How many other timings some runs have tried. */
-export const timingsIn = (outcomes: readonly Outcome[]): number =>
-  outcomes.reduce(
-    (sum, { seed, schedules = 1 }) => sum + (seed.endsWith(`+${timing.name}`) ? schedules : 0),
-    0,
-  );
 
 /** The scenario and the random choices that a seed `N+timing` stands for. */
 export function retimed(scenario: Scenario, seed: Seed, { checks }: Catalogue): [Scenario, Seed] {

@@ -1,21 +1,29 @@
 /** What the runs of a sweep must have shown, all together, before it can pass. */
-import { replicaOf } from '../../web/races/experiment.ts';
-import { lostPremise } from '../../web/races/premise.ts';
-import { isLimited } from '../../web/races/sweep.ts';
+
 import { sumOfCounts } from '../run/observing/exercised.ts';
 import type { KindCounts, Outcome } from '../run/outcome.ts';
 import type { Scenario } from '../scenario/index.ts';
+import type { ScriptedOperation } from '../scenario/scenario.ts';
+import type { SearchMethod } from './method.ts';
 import type { SweepReason } from './sweep-result.ts';
 
 /**
  * Why the runs do not show that the system works: nothing happened, a kind of operation never succeeded or not after the faults, or
- * nothing that was written was read back, or no write worked or collided, unless there are only reads and their cache was tried. Scripts and scenarios that require no operations need not show that.
+ * nothing that was written was read back. The search method may ask for more. Scripts and scenarios that require no operations need not show that.
  */
-export function unproven(scenario: Scenario, outcomes: readonly Outcome[]): SweepReason[] {
+export function unproven(
+  scenario: Scenario,
+  outcomes: readonly Outcome[],
+  method: SearchMethod,
+): SweepReason[] {
   const { workload, regression, atLeast } = scenario;
   if (regression !== undefined) {
-    const gone = outdated(scenario, outcomes);
-    return gone.length > 0 ? gone : unconfirmed(scenario, outcomes);
+    const gone = outdated(
+      scenario,
+      outcomes,
+      ({ interrupt }, next) => interrupt !== undefined || next?.overlaps === true,
+    );
+    return gone.length > 0 ? gone : method.unproven(outcomes);
   }
   if (workload.script !== undefined || atLeast.operations === 0) return [];
   const kinds = new Map<string, KindCounts>();
@@ -31,46 +39,21 @@ export function unproven(scenario: Scenario, outcomes: readonly Outcome[]): Swee
   const unsuccessful = [...kinds].flatMap(([f, counts]) => withoutSuccess(f, counts));
   if (unsuccessful.length > 0) return unsuccessful;
   if (readsBack.has(false) && !readsBack.has(true)) return [{ type: 'never-read' }];
-  const coverages = outcomes.flatMap(({ raceCoverage }) => raceCoverage ?? []);
-  if (coverages.length === 0) return [];
-  const { writes, idleFields, unreached } = coverages[0]!;
-  const onlyReads = Object.keys(writes).length + unreached.length === 0;
-  if (onlyReads && coverages.some(({ caches }) => Object.keys(caches).length > 0)) return [];
-  if (onlyReads && isLimited(scenario)) return [];
-  if (!Object.values(writes).includes(true))
-    return Object.keys(idleFields).length > 0
-      ? [{ type: 'never-changed', idleFields }]
-      : [{ type: 'never-worked', writes: Object.keys(writes) }];
-  return coverages.some(({ collisions, faults }) => collisions + faults > 0)
-    ? []
-    : [{ type: 'never-collided' }];
+  return method.unproven(outcomes);
 }
 
-/** Why a regression test that passes does not show that its bug is fixed. */
-function unconfirmed({ premise }: Scenario, outcomes: readonly Outcome[]): SweepReason[] {
-  const seen = outcomes.find(({ oneAtATime }) => oneAtATime)?.oneAtATime;
-  if (seen === undefined) return [];
-  if (premise?.length && seen.hasFailed) return [{ type: 'fails-in-turn' }];
-  const lost = lostPremise(premise ?? [], seen);
-  if (lost !== undefined) return [{ type: 'lost-premise', ...lost }];
-  // If one request works and another is refused, they evidently still compete.
-  if (premise === undefined && seen.isRace && seen.steps.every(({ succeeds }) => succeeds))
-    return [{ type: 'no-premise', requests: seen.steps.length }];
-  return seen.areKeptApart ? [{ type: 'kept-apart' }] : [];
-}
-
-/** A regression test for a race tests nothing once one of its requests can no longer succeed, as when the route was renamed. */
-function outdated(
+/**
+ * A regression test without faults tests nothing once an operation that its bug needs can no longer succeed, as when it was renamed.
+ * @param isNeeded gets each operation of the script, and the one after it
+ */
+export function outdated(
   { workload: { script = [] }, faults }: Scenario,
   outcomes: readonly Outcome[],
+  isNeeded: (operation: ScriptedOperation, next: ScriptedOperation | undefined) => boolean,
 ): SweepReason[] {
   if (faults.length > 0 || outcomes.length < 2) return [];
-  const racing = script
-    .filter(
-      (move, at) => move.interrupt !== undefined || script[at + 1]?.overlaps || replicaOf(move) !== undefined,
-    )
-    .map(({ f }) => f);
-  return [...new Set(racing)].flatMap((f) => {
+  const needed = script.filter((operation, at) => isNeeded(operation, script[at + 1])).map(({ f }) => f);
+  return [...new Set(needed)].flatMap((f) => {
     const counts = outcomes.flatMap(({ exercised }) => exercised?.kinds[f] ?? []);
     return counts.length === 0
       ? []

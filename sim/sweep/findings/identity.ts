@@ -57,7 +57,10 @@ const mayBeTolerated = (
  * The violations of a run that count as separate bugs. One bug often violates several checks (a hang also stops progress), so a later
  * violation only counts if it is more severe, or if its cause is more specific than the name of its check.
  */
-export function distinctIn({ scenario }: FindingSubject, { violations, scripts }: Outcome): Violation[] {
+export function distinctIn(
+  { scenario }: FindingSubject,
+  { violations, methodResults }: Outcome,
+): Violation[] {
   if (scenario.expect.verdict === 'failed') return violations.slice(0, 1);
   return violations.filter((violation, at) => {
     const [{ check, evidence }, cause, earlier] = [
@@ -68,7 +71,9 @@ export function distinctIn({ scenario }: FindingSubject, { violations, scripts }
     const followsLeak = evidence?.type === 'hang' && earlier.some(({ kind }) => kind === 'connection leak');
     if (followsLeak || earlier.some(({ name }) => name === cause.name)) return false;
     return (
-      scripts !== undefined || cause.name !== check || earlier.every((other) => bySeverity(cause, other) < 0)
+      methodResults?.scripts !== undefined ||
+      cause.name !== check ||
+      earlier.every((other) => bySeverity(cause, other) < 0)
     );
   });
 }

@@ -1,9 +1,11 @@
 /** Reads the lines of the user's code that a counterexample points to, so that reports can show them. */
+
 import type { ReportedFinding, SourceExcerpt } from '../../../reports/index.ts';
-import type { Counterexample, Finding, Pattern, SourceLocation, Violation } from '../../engine/index.ts';
+import type { Counterexample, Finding, SourceLocation, Violation } from '../../engine/index.ts';
 import { locationText } from '../../engine/source-location.ts';
 import { shippedPath } from '../../platform/installation.ts';
 import { readSource } from '../../sandbox/modules/whole-file.ts';
+import type { Pattern } from '../../web/explain/patterns.ts';
 
 /** The number of lines shown before and after the line in question. */
 const context = 3;

@@ -109,7 +109,8 @@ export function withRenames(
     const entry = entries[identified.indexOf(finding)];
     if (entry === undefined) return finding;
     // Every sweep goes through the whole agenda, whereas other findings depend on their seeds.
-    const target = (finding.outcome.scripts === undefined && finding.file) || near(resolve(subject.file));
+    const target =
+      (finding.outcome.methodResults?.scripts === undefined && finding.file) || near(resolve(subject.file));
     return { ...finding, renamed: { entry, command: `skerry keep ${shellWord(target)} --accept renamed` } };
   });
 }
@@ -136,7 +137,7 @@ async function findingsIn(
   { baseline, isThorough }: TriageOptions,
 ): Promise<Identified[]> {
   const { name, faults } = firstCauseOf(runs[0]!);
-  const first = runs.find(({ scripts }) => scripts?.[name] !== undefined) ?? runs[0]!;
+  const first = runs.find(({ methodResults }) => methodResults?.scripts?.[name] !== undefined) ?? runs[0]!;
   const shrinks = mayShrink && examiner.isWorthShrinking(first);
   const examined = async (outcome: Outcome): Promise<Identified> => {
     const finding = await examiner.examine(outcome, shrinks);

@@ -1,14 +1,18 @@
 /** The types of scenarios that are written in TypeScript, with all built-in kinds of machines and workloads. */
+
 import type { z } from 'zod';
 import type { WrittenMachine } from '../../engine/scenario/machines/section.ts';
 import type { WrittenScenario } from '../../engine/scenario/notation/schema.ts';
 import type { requestKeys } from '../../web/http/requests/notation.ts';
 import type { balancerSchema, mockSchema } from '../../web/http/servers/notation.ts';
+import type { serialKeys } from '../../web/races/notation.ts';
+import type { premise } from '../../web/races/premise-notation.ts';
 
 /** A scenario as you write it in a file or module. Durations and probabilities are strings, and most keys are optional. */
 export interface ScenarioFile extends WrittenScenario {
   machines?: Record<string, WrittenMachine | z.input<typeof balancerSchema | typeof mockSchema>>;
-  workload?: WrittenScenario['workload'] & z.input<z.ZodObject<typeof requestKeys>>;
+  workload?: WrittenScenario['workload'] & z.input<z.ZodObject<typeof requestKeys & typeof serialKeys>>;
+  premise?: z.input<typeof premise>;
 }
 
 /** Changes to a value: any key of a map may be left out, or be `null` to remove it. */

@@ -5,9 +5,9 @@ import { dirname } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { gzipSync } from 'node:zlib';
 import type { BuildFailure, Plugin } from 'esbuild';
-import { serialEquivalenceCheck } from '../../check/index.ts';
 import { packageRoot } from '../../platform/installation.ts';
 import { masked } from '../../programs/secrets/secrets.ts';
+import { serialEquivalenceCheck } from '../../web/evidence.ts';
 
 /** The code of a simulator for browsers, or why there is none. */
 export type PageSimulator = { readonly code: string } | { readonly whyNotRunnable: string };
@@ -46,20 +46,20 @@ export function bundleSimulator(
     readFileSync(builtFile('page/library/families.json'), 'utf8'),
   );
   const used = [...names];
-  const hasExperiments = used.includes(serialEquivalenceCheck);
+  // Most pages do without the race finder, which is large.
+  const needsWeb = used.includes(serialEquivalenceCheck);
   const families = [...new Set(['general', ...used.flatMap((name) => known[name] ?? [])])].sort();
   const code = [
     `import { createCatalogue, serve, withModule } from 'skerry/serve';`,
     ...families.map((name, number) => `import * as family${number} from 'skerry/families/${name}';`),
-    `let catalogue = createCatalogue(${families.map((_, number) => `family${number}`).join(', ')});`,
+    needsWeb ? `import { webPlugin } from 'skerry/web'; const plugins = [webPlugin];` : 'const plugins = [];',
+    `let catalogue = createCatalogue(${families.map((_, number) => `family${number}`).join(', ')}, { plugins });`,
     ...[...modules].flatMap(([protocol, file], number) => [
       `import * as module${number} from ${JSON.stringify(file)};`,
       `const added${number} = withModule(catalogue, ${JSON.stringify(protocol)}, module${number});`,
       `if (added${number}.ok) catalogue = added${number}.catalogue;`,
     ]),
-    hasExperiments
-      ? `import { simulate } from 'skerry/experiments'; serve(catalogue, simulate);`
-      : 'serve(catalogue);',
+    'serve(catalogue);',
   ].join('\n');
   const simulator = bundled.get(code) ?? bundle(code, [...modules.values()][0]);
   // Users may change their modules while a program watches them.

@@ -4,7 +4,8 @@ import type { ReportedFinding } from '../../../reports/index.ts';
 import type { Finding, NotShrunkReason, Outcome, ShrinkBudget, ShrinkProgress } from '../../engine/index.ts';
 import { buildFinding, withoutRecord } from '../../engine/index.ts';
 import { focusedOn } from '../../engine/run/judging/causes.ts';
-import { asShrunk, scriptFor } from '../../engine/search/shrink/shrink.ts';
+import { methodOf } from '../../engine/search/method.ts';
+import { asShrunk } from '../../engine/search/shrink/shrink.ts';
 import { isWarning } from '../../engine/search/sweep.ts';
 import { shellArguments, shellWord } from '../../platform/shell.ts';
 import { writeWithFolder } from '../../sandbox/modules/whole-file.ts';
@@ -74,12 +75,12 @@ async function repeat(
   options: ExamineOptions,
 ): Promise<Finding> {
   if (outcome.isAborted || options.signal?.aborted) return { outcome };
-  const script = scriptFor(outcome);
+  const script = methodOf(loaded).scriptFor(outcome);
   if (script !== undefined) {
     const run = await runFully({ ...loaded, scenario: script }, script.seeds[0]!, options);
-    const shrunk = asShrunk(script, outcome, run);
+    const shrunk = asShrunk(script, outcome, run, outcome.operations.invoked);
     return shrunk
-      ? buildFinding(loaded.scenario, outcome, loaded.catalogue.checks, shrunk)
+      ? buildFinding(loaded.scenario, outcome, loaded.catalogue, shrunk)
       : { outcome, repeatedAs: run.fingerprint };
   }
   const recorded = outcome.record === undefined ? await runFully(loaded, outcome.seed, options) : outcome;
@@ -89,12 +90,7 @@ async function repeat(
     return { outcome: withoutRecord(outcome), repeatedAs: recorded.fingerprint };
   }
   const shrunk = shrinks ? await shrunkFailure(loaded, outcome, options) : undefined;
-  return buildFinding(
-    loaded.scenario,
-    focusedOn(recorded, outcome.violations[0]),
-    loaded.catalogue.checks,
-    shrunk,
-  );
+  return buildFinding(loaded.scenario, focusedOn(recorded, outcome.violations[0]), loaded.catalogue, shrunk);
 }
 
 export function isWorthShrinking(loaded: Loaded, outcome: Outcome, { what }: Shrinking): boolean {

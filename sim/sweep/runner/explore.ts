@@ -49,7 +49,7 @@ export async function explore(
   return {
     ...levels[0]!,
     outcomes,
-    ...judgeSweep(asExplored(loaded.scenario), outcomes),
+    ...judgeSweep({ ...loaded, scenario: asExplored(loaded.scenario) }, outcomes),
     nondeterministic: levels.flatMap(({ nondeterministic }) => nondeterministic),
     explored,
   };

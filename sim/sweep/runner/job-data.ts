@@ -4,10 +4,10 @@ import type { Difference, Outcome, RunSettings, Scenario, Violation } from '../.
 import type { Coverage } from '../../engine/search/coverage.ts';
 import type { ShrinkBudget } from '../../engine/search/shrink/budget.ts';
 import type { ShrinkProgress, Shrunk } from '../../engine/search/shrink/shrink.ts';
-import type { ListedRoutes } from '../../engine/search/tested-routes.ts';
 import type { Transcripts } from '../../programs/databases/replies.ts';
 import type { Servers } from '../../programs/databases/server-facts.ts';
 import type { CodeTrace } from '../../web/routes/changes/affected.ts';
+import type { ListedRoutes } from '../../web/routes/tested-routes.ts';
 
 /** Shared by all jobs of a sweep. */
 export interface Shared {

@@ -59,7 +59,7 @@ export async function work(job: Job, context: JobContext): Promise<JobResult> {
     );
     return { outcome, ...(outcome.verdict === 'passed' && { trace: tracer.trace(module!.sources()) }) };
   }
-  const isRepeated = job.coverage === 'all' && !methodOf(scenario).isShare(job.seed);
+  const isRepeated = job.coverage === 'all' && !methodOf({ scenario, catalogue }).isShare(job.seed);
   const measured =
     isRepeated &&
     (await meter!.measure(scenario, module, (variant, record) =>

@@ -10,6 +10,7 @@ import {
   type StoredSweep,
   storedSweeps,
 } from '../../../reports/index.ts';
+import { catalogue } from '../../../scenarios/catalogue.ts';
 import {
   judgeSweep,
   type Nondeterminism,
@@ -144,9 +145,11 @@ class MergedSweep {
     const expected = new Set(
       choices.flatMap((choice) => {
         const seeds = seedsOf(choice, scenario);
-        return dueSeeds(scenario, { seeds, whole: choice.kind === 'one' ? undefined : { seeds } }, [
-          ...this.#outcomes.values(),
-        ]);
+        return dueSeeds(
+          { scenario, catalogue },
+          { seeds, whole: choice.kind === 'one' ? undefined : { seeds } },
+          [...this.#outcomes.values()],
+        );
       }),
     );
     // Adds the seeds of branches, which no command has asked for.
@@ -172,7 +175,7 @@ class MergedSweep {
       scenario: name,
       file,
       outcomes,
-      ...withReasons(judgeSweep(scenario, outcomes, facts), missingShards(asked)),
+      ...withReasons(judgeSweep({ scenario, catalogue }, outcomes, facts), missingShards(asked)),
       ...(coverages.length > 0 && { coverage: combinedCoverage(coverages) }),
     };
     return {

@@ -16,7 +16,7 @@ export async function withReplies(
 ): Promise<Servers | undefined> {
   if (loaded.services === undefined) return undefined;
   // A seed of many experiments is never replayed. The script of its finding stands alone.
-  const runs = finding.outcome.scripts
+  const runs = finding.outcome.methodResults?.scripts
     ? []
     : [{ scenario: loaded.scenario, seed: finding.outcome.seed, outcome: finding.outcome }];
   const recorded: Transcripts[] = [];

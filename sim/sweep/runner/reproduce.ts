@@ -2,6 +2,7 @@
 
 import { dirname } from 'node:path';
 import type { Replay } from '../../../reports/index.ts';
+import { timingsIn } from '../../../reports/words/covered.ts';
 import {
   buildFinding,
   type Finding,
@@ -13,9 +14,9 @@ import {
 import { focusedOn } from '../../engine/run/judging/causes.ts';
 import { runsProcesses } from '../../engine/scenario/machines/spec.ts';
 import { methodOf } from '../../engine/search/method.ts';
-import { asShrunk, scriptFor } from '../../engine/search/shrink/shrink.ts';
+import { asShrunk } from '../../engine/search/shrink/shrink.ts';
 import { hasOnlyWarnings } from '../../engine/search/sweep.ts';
-import { hasTimings, timingsIn } from '../../engine/search/timings.ts';
+import { hasTimings } from '../../engine/search/timings.ts';
 import { version } from '../../platform/installation.ts';
 import { changedEnvFiles } from '../../programs/secrets/secrets.ts';
 import { near } from '../../sandbox/modules/module-error.ts';
@@ -47,11 +48,7 @@ export async function failingRun(loaded: Loaded, pool?: JobRunner): Promise<Load
   const run = (source: Loaded) =>
     runFully(source, source.scenario.seeds[0]!, { pool }).catch(() => undefined);
   const { original, file } = loaded;
-  if (
-    original === undefined ||
-    methodOf(loaded.scenario).isMinimal ||
-    (await run(loaded))?.verdict === 'failed'
-  )
+  if (original === undefined || methodOf(loaded).isMinimal || (await run(loaded))?.verdict === 'failed')
     return loaded;
   const outcome = await run(original);
   return outcome?.verdict === 'failed' && !showsOtherBug(outcome, await readFailure(file))
@@ -99,13 +96,13 @@ export interface Reproduction {
 export async function reproduce(subject: NamedRun, options: ReproduceOptions): Promise<Reproduction> {
   const { loaded, seed, failure } = subject;
   const { signal } = options;
-  const { checks } = loaded.catalogue;
+  const { catalogue } = loaded;
 
   const kept = failure?.shrunk;
   const small = kept && { ...loaded, scenario: withPremiseOf(kept.scenario, kept.violations[0]!) };
   const again = kept && small && focusedOn(await runOnce(small, kept.seed, options), kept.violations[0]);
   // The script of an experiment stands alone, whereas its seed may be another part of the agenda by now.
-  const standsAlone = again !== undefined && methodOf(kept!.scenario).isMinimal;
+  const standsAlone = again !== undefined && methodOf({ scenario: kept!.scenario, catalogue }).isMinimal;
   const original = standsAlone
     ? again
     : focusedOn(await runOnce(loaded, seed, options), failure?.violations[0]);
@@ -131,7 +128,7 @@ export async function reproduce(subject: NamedRun, options: ReproduceOptions): P
     nondeterministic: differences(subject, standsAlone ? undefined : original, again),
   };
   if ((verdict !== 'failed' || standsAlone) && small && again && verdictOf(again) !== 'passed') {
-    const finding = buildFinding(small.scenario, again, checks, stored);
+    const finding = buildFinding(small.scenario, again, catalogue, stored);
     return { ...facts, outcome: again, loaded: small, finding, isNewlyShrunk: false };
   }
   const test = small ?? loaded;
@@ -165,20 +162,25 @@ export async function reproduce(subject: NamedRun, options: ReproduceOptions): P
       doubts,
       outcome,
       loaded: source,
-      finding: buildFinding(source.scenario, outcome, checks),
+      finding: buildFinding(source.scenario, outcome, catalogue),
       isNewlyShrunk: false,
     };
   }
   const isWanted = options.shrunk === 'new' || (options.shrunk === 'any' && stored === undefined);
   const isPossible = original.verdict === 'failed' && original.record !== undefined && !loaded.isRealTime;
-  const script = scriptFor(original);
+  const script = methodOf(loaded).scriptFor(original);
   const fresh = script
-    ? asShrunk(script, original, await runOnce({ ...loaded, scenario: script }, script.seeds[0]!, options))
+    ? asShrunk(
+        script,
+        original,
+        await runOnce({ ...loaded, scenario: script }, script.seeds[0]!, options),
+        original.operations.invoked,
+      )
     : isWanted && isPossible
       ? await options.shrink(loaded, original)
       : undefined;
   const shrunk = fresh ?? (options.shrunk === 'none' ? undefined : stored);
-  const finding = buildFinding(loaded.scenario, original, checks, shrunk);
+  const finding = buildFinding(loaded.scenario, original, catalogue, shrunk);
   return { ...facts, outcome: original, loaded, finding, isNewlyShrunk: fresh !== undefined };
 }
 

@@ -10,10 +10,10 @@ import {
 } from '../../engine/index.ts';
 import { dueSeeds, endsSweep } from '../../engine/search/batches.ts';
 import { seedsForEvidence, seedsOf, seedsToFailure } from '../../engine/search/seeds.ts';
-import type { ListedRoutes } from '../../engine/search/tested-routes.ts';
 import { hasTimings, timingSeeds } from '../../engine/search/timings.ts';
 import { errorAsData } from '../../sandbox/threads/job.ts';
 import { hasRoutes, withRoutes } from '../../web/routes/table.ts';
+import type { ListedRoutes } from '../../web/routes/tested-routes.ts';
 import { firstUntolerated, isUnexpected, looksTolerated } from '../findings/identity.ts';
 import { areAllAccepted, type TriageOptions, triage } from '../findings/triage.ts';
 import { expectsFailure, type Loaded } from '../load/load.ts';
@@ -217,8 +217,8 @@ async function sweepScenario(
       progress?.note(
         outcome.verdict === 'failed' && isTolerated(outcome) ? { ...outcome, verdict: 'passed' } : outcome,
       );
-      if (outcome.raceCoverage !== undefined && parts++ === 0)
-        progress?.expect(dueSeeds(scenario, { seeds, whole: options.whole }, [outcome]).length - 1);
+      if (outcome.methodResults?.raceCoverage !== undefined && parts++ === 0)
+        progress?.expect(dueSeeds(loaded, { seeds, whole: options.whole }, [outcome]).length - 1);
       const untolerated = isUnexpected(scenario, outcome) && firstUntolerated(loaded, outcome, plan.baseline);
       if (untolerated) listener?.failed?.(loaded, outcome.seed, untolerated);
       if (outcome.verdict === 'failed' && isWorthShrinking(loaded, outcome, plan.shrink))
@@ -246,15 +246,15 @@ async function sweepScenario(
       isInProgram: false,
     } as const;
     const outcomes = [abortedOutcome(seeds[0] ?? '1', abort, loaded)];
-    return { scenario: name, file, outcomes, ...judgeSweep(scenario, outcomes), nondeterministic: [] };
+    return { scenario: name, file, outcomes, ...judgeSweep(loaded, outcomes), nondeterministic: [] };
   });
   const { outcomes, explored: { next } = {} } = result;
   // A regression test has only passed after all of its timings.
   const needsTimings =
     options.triesTimings && hasTimings(scenario) && outcomes[0] !== undefined && result.verdict !== 'failed';
   const due = needsTimings
-    ? [...seeds, ...timingSeeds(scenario, outcomes)]
-    : dueSeeds(scenario, { seeds, whole: options.whole }, outcomes);
+    ? [...seeds, ...timingSeeds(loaded, outcomes)]
+    : dueSeeds(loaded, { seeds, whole: options.whole }, outcomes);
   const tried = new Set(outcomes.map(({ seed }) => seed));
   const seedsAsked =
     changesMax === undefined
@@ -289,7 +289,11 @@ async function examined(
   };
   const judged =
     (facts.areTolerated || facts.isInterrupted) &&
-    judgeSweep(sweep.explored ? asExplored(loaded.scenario) : loaded.scenario, sweep.outcomes, facts);
+    judgeSweep(
+      sweep.explored ? { ...loaded, scenario: asExplored(loaded.scenario) } : loaded,
+      sweep.outcomes,
+      facts,
+    );
   const [first, ...others] = sweep.outcomes;
   const isMissing = plan.isRecorded && findings.length === 0 && first !== undefined && !plan.signal?.aborted;
   const outcomes = isMissing ? [await runFully(loaded, first.seed, plan), ...others] : sweep.outcomes;

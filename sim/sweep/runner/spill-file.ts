@@ -14,16 +14,10 @@ const inFile: ReadonlySet<string> = new Set<keyof Outcome>([
   'figures',
   'exposed',
   'observed',
-  'raceCoverage',
+  'methodResults',
 ]);
 /** The fields whose values are often the same in many runs. */
-const shared: ReadonlySet<string> = new Set<keyof Outcome>([
-  'violations',
-  'reasons',
-  'faults',
-  'sometimes',
-  'notCompared',
-]);
+const shared: ReadonlySet<string> = new Set<keyof Outcome>(['violations', 'reasons', 'faults', 'sometimes']);
 const sharedMax = 10_000;
 
 const blockLength = 64;

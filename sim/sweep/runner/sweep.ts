@@ -93,7 +93,7 @@ export async function sweep(loaded: Loaded, options: SweepOptions): Promise<Swee
     scenario: loaded.name,
     file: loaded.file,
     outcomes,
-    ...judgeSweep(loaded.scenario, outcomes, { isPart: options.isPart }),
+    ...judgeSweep(loaded, outcomes, { isPart: options.isPart }),
     ...(abandoned && { abandoned }),
     ...(options.coverage && {
       coverage: combinedCoverage(results.flatMap(({ coverage }) => coverage ?? [])),
@@ -112,13 +112,14 @@ async function runBatches(
   ending: AbortController,
 ): Promise<{ results: JobResult[]; abandoned?: Sweep['abandoned'] }> {
   const workers = options.jobs ?? availableParallelism();
+  const method = methodOf(loaded);
   const branches = options.branches ? new Branches() : undefined;
   const spillFile = new SpillFile();
   const results: JobResult[] = [];
   const outcomes: Outcome[] = [];
-  for (const { seeds, isLast } of batchesOf(loaded.scenario, options, outcomes, branches)) {
+  for (const { seeds, isLast } of batchesOf(loaded, options, outcomes, branches)) {
     // The first ordinary run is repeated.
-    const isOrdinary = (seed: string) => !methodOf(loaded.scenario).isShare(seed);
+    const isOrdinary = (seed: string) => !method.isShare(seed);
     const first = outcomes.some(({ seed }) => isOrdinary(seed)) ? -1 : seeds.findIndex(isOrdinary);
     const batch: (JobResult | undefined)[] = seeds.map(() => undefined);
     const observed: Outcome[] = [];
@@ -147,7 +148,8 @@ async function runBatches(
       },
       isLast: ({ outcome }) => isLast(outcome),
       isFollowedUp: ({ outcome }) =>
-        outcome.verdict === 'failed' || (seeds.length === 1 && outcome.raceCoverage !== undefined),
+        outcome.verdict === 'failed' ||
+        (seeds.length === 1 && outcome.methodResults?.raceCoverage !== undefined),
       onActivity: options.onActivity,
       signal: ending.signal,
       watchdogMs: options.watchdogMs,

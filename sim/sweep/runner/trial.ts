@@ -2,9 +2,9 @@
 
 import { startUpLines } from '../../../reports/terminal/unhealthy.ts';
 import { workloadOf } from '../../engine/scenario/notation/workload-model.ts';
-import type { ListedRoutes } from '../../engine/search/tested-routes.ts';
 import { ModuleError } from '../../sandbox/modules/module-error.ts';
 import { hasRoutes } from '../../web/routes/table.ts';
+import type { ListedRoutes } from '../../web/routes/tested-routes.ts';
 import type { Loaded } from '../load/load.ts';
 import type { Job } from './job-data.ts';
 import { type OneRunOptions, runOne } from './one-run.ts';

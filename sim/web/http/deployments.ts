@@ -1,8 +1,8 @@
 /** Judges deployments by what the clients of a load balancer saw. Times are in virtual microseconds. */
+
 import { groupBy } from '../../check/collections.ts';
 import {
   answerOf,
-  type DeploymentMistake,
   failed,
   type History,
   inconclusive,
@@ -10,11 +10,9 @@ import {
   passed,
   type Verdict,
 } from '../../check/index.ts';
-import type { FinishedRun } from '../../engine/scenario/catalogue/content.ts';
 import { isClient } from '../../engine/scenario/hosts.ts';
-
-type Forwarded = NonNullable<FinishedRun['forwarded']>[number];
-type Release = Forwarded['to'];
+import type { DeploymentMistake } from '../evidence.ts';
+import type { Forwarded, Release } from './forwarding.ts';
 
 export const gracefulShutdown = 'graceful-shutdown';
 

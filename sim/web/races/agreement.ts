@@ -2,9 +2,9 @@
  * Says whether the replicas of a program give the same answers after a write. The evidence for what may differ comes from *controls*:
  * the same experiment without the write. It performs no runs.
  */
+
 import { groupBy } from '../../check/collections.ts';
 import { answerOf } from '../../check/index.ts';
-import type { Omission } from '../../engine/run/outcome.ts';
 import { writtenBy } from '../../engine/world/programs/footprints.ts';
 import {
   type Call,
@@ -25,6 +25,7 @@ import {
   wordsOf,
 } from './noise.ts';
 import { answerIn, changedPart, type Declarations, namedValuesIn, parsed } from './result.ts';
+import type { Omission } from './results.ts';
 
 /** Two replicas have given different answers to one read. */
 export interface Disagreement {

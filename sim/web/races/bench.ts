@@ -8,7 +8,6 @@ import { answerOf, type Operation, type Violation } from '../../check/index.ts';
 import type { Run } from '../../engine/run/build.ts';
 import type { Driver } from '../../engine/run/driver.ts';
 import { Clients } from '../../engine/run/drivers/clients.ts';
-import { poolDeadlockIn, waitInMemory } from '../../engine/run/judging/hangs.ts';
 import type { Outcome } from '../../engine/run/outcome.ts';
 import type { WorkloadContext } from '../../engine/scenario/catalogue/content.ts';
 import type { Invocation } from '../../engine/scenario/catalogue/session.ts';
@@ -17,6 +16,7 @@ import { runsProcesses } from '../../engine/scenario/machines/spec.ts';
 import type { Machine } from '../../engine/world/machines/machine.ts';
 import { type Change, trackChanges } from '../../engine/world/programs/changes.ts';
 import { intersect, publishes, readBy, writtenBy } from '../../engine/world/programs/footprints.ts';
+import { poolDeadlockIn, waitInMemory } from '../judging/hangs.ts';
 import { isBurst, silenceUntilFailureUs, uuidsOf } from './burst.ts';
 import {
   type Call,
@@ -142,7 +142,7 @@ export class Bench {
         run.phases.isBusy = () => clients.setUpFailure === undefined || run.world.nowUs < 4 * patienceUs;
         return {
           boot: clients.afterSetUp(begin),
-          routeOf: (id) => run.workload.routeOf?.(clients.context, id),
+          context: clients.context,
           report: () => ({ setUpFailure: clients.setUpFailure }),
         };
       },

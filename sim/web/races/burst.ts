@@ -3,8 +3,8 @@
  * of requests that may have got through, instead of one for each permutation.
  */
 import { distinctBy } from '../../check/collections.ts';
-import type { ListedRequest } from '../../engine/scenario/catalogue/serial-support.ts';
 import { changedBy } from '../../engine/world/programs/footprints.ts';
+import type { ListedRequest } from '../serial-support.ts';
 import {
   type Call,
   type ClientMove,

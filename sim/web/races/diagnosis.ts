@@ -2,9 +2,10 @@
  * Says which operation is to blame for a group that no order explains. That is usually one which has acted on something that another
  * had changed in the meantime, so a handler that lacks a lock is one bug, however many other operations can get in its way.
  */
+
 import { addTo } from '../../check/collections.ts';
-import { type BugIdentity, type Cause, type Conflict, type Route, routeText } from '../../check/index.ts';
-import { type Access, guessRoute } from '../../engine/world/programs/accesses.ts';
+import type { BugIdentity, Cause } from '../../check/index.ts';
+import type { Access } from '../../engine/world/programs/accesses.ts';
 import {
   changedBy,
   type Footprint,
@@ -12,6 +13,9 @@ import {
   kindOfData,
   readBy,
 } from '../../engine/world/programs/footprints.ts';
+import { guessRoute } from '../../programs/requests.ts';
+import type { Conflict, Route } from '../evidence.ts';
+import { routeText } from '../evidence.ts';
 import { type Call, callsOf, type Observed, routeOf, routeTextOf, sortedRoutes } from './experiment.ts';
 import { scalarsIn } from './noise.ts';
 

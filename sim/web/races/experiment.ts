@@ -1,18 +1,14 @@
 /** An experiment is a state, a few requests and a schedule. All of it is plain data, and can be written as a script. */
-import {
-  answerOf,
-  isThrottled,
-  type Operation,
-  type Route,
-  routeText,
-  type Violation,
-} from '../../check/index.ts';
-import type { OperationTraits } from '../../engine/scenario/catalogue/serial-support.ts';
+
+import { answerOf, isThrottled, type Operation, type Violation } from '../../check/index.ts';
 import { isStart } from '../../engine/scenario/hosts.ts';
 import type { Interruption } from '../../engine/scenario/interruption.ts';
 import type { ScriptedOperation } from '../../engine/scenario/scenario.ts';
 import type { Change } from '../../engine/world/programs/changes.ts';
 import { changedBy, type Footprint, isSql } from '../../engine/world/programs/footprints.ts';
+import type { Route } from '../evidence.ts';
+import { routeText } from '../evidence.ts';
+import type { OperationTraits } from '../serial-support.ts';
 
 /** A request of one client. Its `interrupt` and `delayUs` are its part of the schedule. */
 export interface ClientMove extends Pick<ScriptedOperation, 'client' | 'f' | 'key' | 'value' | 'interrupt'> {

@@ -2,8 +2,8 @@
  * Compares a collision with one serial order from the same state (Burckhardt, Dern, Musuvathi and Tan, *Line-Up: A Complete and Automatic
  * Linearizability Checker*, PLDI 2010, §2), and says how much each difference matters. It performs no runs.
  */
+
 import { answerOf, bySeverity, isServerFailure, isThrottled, type Severity } from '../../check/index.ts';
-import type { Omission } from '../../engine/run/outcome.ts';
 import type { Change } from '../../engine/world/programs/changes.ts';
 import {
   changedBy,
@@ -36,6 +36,7 @@ import {
   isDeadEntry,
   resultLike,
 } from './result.ts';
+import type { Omission } from './results.ts';
 import type { Routine } from './routine.ts';
 import { wrongTimes } from './times.ts';
 

@@ -1,6 +1,6 @@
 /** Builds moves for the requests that a scenario lists. These are guesses: they choose what is tried, and never decide a verdict. */
 import { distinctBy } from '../../check/collections.ts';
-import type { ListedRequest, RequestVariable } from '../../engine/scenario/catalogue/serial-support.ts';
+import type { ListedRequest, RequestVariable } from '../serial-support.ts';
 import type { ClientMove } from './experiment.ts';
 
 /** Moves that are sent one after the other. The last one is of interest, and the others prepare its state. */

@@ -1,10 +1,12 @@
 /** Turns the many worlds of a search into the outcome of one seed. */
+
 import { distinctBy } from '../../check/collections.ts';
-import { serialEquivalenceCheck } from '../../check/index.ts';
 import { Fingerprint } from '../../engine/kernel/fingerprint.ts';
 import { sumOfCounts } from '../../engine/run/observing/exercised.ts';
-import type { KindCounts, Omission, Outcome } from '../../engine/run/outcome.ts';
-import { guessRoute } from '../../engine/world/programs/accesses.ts';
+import type { KindCounts, Outcome } from '../../engine/run/outcome.ts';
+import { guessRoute } from '../../programs/requests.ts';
+import { serialEquivalenceCheck } from '../evidence.ts';
+import type { Omission } from './results.ts';
 import type { TestedSystem } from './system.ts';
 
 /** Makes a run inconclusive, unless it has failed. */

@@ -1,15 +1,17 @@
 /** Sends the requests of a regression test one at a time, and says whether they can still show its bug. */
+
 import { answerOf, type Violation } from '../../check/index.ts';
-import type { OneAtATime, Outcome } from '../../engine/run/outcome.ts';
+import type { Outcome } from '../../engine/run/outcome.ts';
 import { entriesOf } from '../../engine/scenario/machines/spec.ts';
-import type { PremiseStep } from '../../engine/scenario/premise.ts';
 import type { Scenario } from '../../engine/scenario/scenario.ts';
 import { changedBy } from '../../engine/world/programs/footprints.ts';
 import { isBurst } from './burst.ts';
 import { dataIn } from './diagnosis.ts';
 import { type Call, hasSucceeded, isStartUp, roundsOf, statusOf } from './experiment.ts';
 import { Lab, unlessAbandoned } from './lab.ts';
+import type { PremiseStep } from './premise-notation.ts';
 import { experimentsIn } from './replay.ts';
+import type { OneAtATime } from './results.ts';
 import { isExperiment } from './sweep.ts';
 import type { TestedSystem } from './system.ts';
 

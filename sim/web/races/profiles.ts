@@ -3,7 +3,6 @@
 import { groupBy } from '../../check/collections.ts';
 import { isWorking } from '../../check/index.ts';
 import { entriesOf } from '../../engine/scenario/machines/spec.ts';
-import { guessRoute } from '../../engine/world/programs/accesses.ts';
 import {
   changedBy,
   type Footprint,
@@ -13,6 +12,7 @@ import {
   readBy,
   writtenBy,
 } from '../../engine/world/programs/footprints.ts';
+import { guessRoute } from '../../programs/requests.ts';
 import { type InTurn, quietUs } from './bench.ts';
 import {
   behaviourOf,

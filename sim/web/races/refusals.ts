@@ -2,7 +2,10 @@
  * A service may turn requests away for a while. If it still does so when it has been idle for hours, although the same requests one at a
  * time leave it open, then a slot, a lock or a count has leaked.
  */
-import { type Cause, type Route, routeText, type Violation } from '../../check/index.ts';
+
+import type { Cause, Violation } from '../../check/index.ts';
+import type { Route } from '../evidence.ts';
+import { routeText } from '../evidence.ts';
 import type { Retried } from './bench.ts';
 import {
   type ClientMove,

@@ -2,10 +2,12 @@
  * Judges a script. It runs from a fresh start, as does each serial order, so nothing that was undone can have a part in the verdict.
  * Only this can make a sweep fail.
  */
+
 import { distinctBy } from '../../check/collections.ts';
-import { answerOf, serialEquivalenceCheck, type Violation } from '../../check/index.ts';
-import type { Omission, Outcome } from '../../engine/run/outcome.ts';
+import { answerOf, type Violation } from '../../check/index.ts';
+import type { Outcome } from '../../engine/run/outcome.ts';
 import { writtenBy } from '../../engine/world/programs/footprints.ts';
+import { serialEquivalenceCheck } from '../evidence.ts';
 import { Bench, type InTurn, type Retried, WorldEnded } from './bench.ts';
 import { isBurst, likenessOf } from './burst.ts';
 import { Comparison, repetitionsMax, type SerialSampler } from './comparison.ts';
@@ -34,6 +36,8 @@ import { labelOf, Moves, withValues } from './moves.ts';
 import { notComparedIn, undecided } from './outcomes.ts';
 import { isEndless, refusalViolation, usualRetry } from './refusals.ts';
 import { compareReplicas } from './replicas.ts';
+import type { Omission } from './results.ts';
+import { withResults } from './results.ts';
 import { Routine } from './routine.ts';
 import { isCacheBurst, stampedeIn } from './stampedes.ts';
 import type { LaunchWorld, TestedSystem } from './system.ts';
@@ -183,7 +187,7 @@ export async function replayScript(
     if (!(error instanceof WorldEnded)) throw error;
     return outcome.verdict === 'failed' ? outcome : { ...error.outcome, seed: outcome.seed };
   }
-  const compared = { ...outcome, notCompared: notComparedIn(system, omissions) };
+  const compared = withResults(outcome, { notCompared: notComparedIn(system, omissions) });
   const all = [...outcome.violations, ...distinctBy(violations, ({ cause }) => cause)];
   return all.length === 0 ? compared : { ...compared, verdict: 'failed', violations: all, reasons: [] };
 }

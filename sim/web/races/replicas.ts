@@ -1,8 +1,9 @@
 /** Reads from every replica of a program after a write. `agreement.ts` has the rules by which their answers are compared. */
+
 import { distinctBy } from '../../check/collections.ts';
-import { type Cause, serialEquivalenceCheck, shownByOperations, type Violation } from '../../check/index.ts';
-import type { Omission } from '../../engine/run/outcome.ts';
+import { type Cause, shownByOperations, type Violation } from '../../check/index.ts';
 import { changedBy, intersect, readBy } from '../../engine/world/programs/footprints.ts';
+import { serialEquivalenceCheck } from '../evidence.ts';
 import { type Disagreement, judgeAgreement, withStaleLast } from './agreement.ts';
 import type { InTurn } from './bench.ts';
 import { marked } from './diagnosis.ts';
@@ -23,6 +24,7 @@ import { duplicateOf, labelOf, type MoveSequence, type Moves, withValues } from 
 import { type Meeting, ranks } from './pairs.ts';
 import { affects, dataOf, type Profiler } from './profiles.ts';
 import type { Declarations } from './result.ts';
+import type { Omission } from './results.ts';
 import { evidenceOf, nameOf, namesOf, roughly, sidesOf } from './violation.ts';
 
 /** Of the reads that a write does not seem to concern, so many go to each replica after it. */

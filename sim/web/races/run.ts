@@ -1,17 +1,19 @@
 /** What a seed means with `model: self`: a part of the agenda, the replay of a script, or all other schedules of a script. */
+
 import { distinctBy, groupBy } from '../../check/collections.ts';
-import { bySeverity, serialEquivalenceCheck, type Violation } from '../../check/index.ts';
+import { bySeverity, type Violation } from '../../check/index.ts';
 import { hashText } from '../../engine/kernel/choices.ts';
 import type { Pump } from '../../engine/kernel/loop.ts';
 import { guardHooksOf } from '../../engine/run/judging/guard-reports.ts';
 import type { RunControls, RunHooks } from '../../engine/run/options.ts';
-import type { Omission, OneAtATime, Outcome } from '../../engine/run/outcome.ts';
+import type { Outcome } from '../../engine/run/outcome.ts';
 import { runOnce, runScenario } from '../../engine/run/run.ts';
 import { plainSeed, type Seed } from '../../engine/run/strategy.ts';
 import type { Catalogue } from '../../engine/scenario/catalogue/catalogue.ts';
 import { asRegression } from '../../engine/scenario/regression.ts';
 import type { Scenario } from '../../engine/scenario/scenario.ts';
-import { type Agenda, type AgendaItem, agendaOf, burstSizes } from './agenda.ts';
+import { serialEquivalenceCheck } from '../evidence.ts';
+import { type AgendaItem, agendaOf, burstSizes } from './agenda.ts';
 import { quietUs, WorldEnded } from './bench.ts';
 import { isBurst } from './burst.ts';
 import {
@@ -33,31 +35,17 @@ import { tryBurst } from './overload.ts';
 import { needsPremise, sendInTurn } from './premise.ts';
 import { Profiler } from './profiles.ts';
 import { experimentsIn, replayScript } from './replay.ts';
+import type { Omission, OneAtATime } from './results.ts';
+import { withResults } from './results.ts';
 import { Routine } from './routine.ts';
 import { allowedFor, allowedLike } from './schedules.ts';
 import { type SearchContext, type Suspect, type TriedItem, tryItem, tryReplicas } from './search.ts';
 import { isCacheBurst, tryStampedes } from './stampedes.ts';
 import { RequestSurvey } from './survey.ts';
 import { hasAgenda, isExperiment, isJudgedSerially, isPartOfAgenda } from './sweep.ts';
-import {
-  type LaunchWorld,
-  steadyScenario,
-  type TargetedTest,
-  type TestedSystem,
-  testedSystem,
-} from './system.ts';
+import { type LaunchWorld, steadyScenario, type TestedSystem, testedSystem } from './system.ts';
 
-export interface RaceHooks {
-  /** Saves learning the agenda again for each seed. It must only be shared by runs of the same programs. */
-  readonly agendas?: WeakMap<Scenario, Agenda>;
-  /** Only sends each request once, and calls this afterwards with its name. After the start of a world or a pause, it gets no name. */
-  readonly onTour?: (request: string | undefined) => void;
-  readonly targeted?: TargetedTest | undefined;
-  /** Performs the recorded run that confirms a finding, and may remember it for the report. */
-  readonly remember?: (scenario: Scenario, seed: string, run: () => Promise<Outcome>) => Promise<Outcome>;
-}
-
-type Options = RunControls & RunHooks & RaceHooks;
+type Options = RunControls & RunHooks;
 
 /** Undefined if the seed is an ordinary run. */
 export function runExperiments(
@@ -103,12 +91,8 @@ export async function withOneAtATime(
   if (!options.findsPremise && !(isPlain && needsPremise(scenario, outcome))) return outcome;
   const seed = plainSeed(/^[^+~]*/.exec(outcome.seed)![0]);
   try {
-    return {
-      ...outcome,
-      oneAtATime: await new RaceRun(steadyScenario(scenario), seed, catalogue, pump, options).inTurn(
-        scenario.premise,
-      ),
-    };
+    const run = new RaceRun(steadyScenario(scenario), seed, catalogue, pump, options);
+    return withResults(outcome, { oneAtATime: await run.inTurn(scenario.premise) });
   } catch (error) {
     if (!(error instanceof WorldEnded)) throw error;
     return outcome.verdict === 'passed' ? { ...error.outcome, seed: outcome.seed } : outcome;
@@ -273,7 +257,7 @@ class RaceRun {
       !this.#system.support.requests.some((request) => request.name === f && !request.isSelected);
     const omissions = ambient.map((place): Omission => ({ reason: 'ambient', path: [place] }));
     return this.#concluded(
-      { ...onlyKinds(total, isSelected), raceCoverage },
+      withResults(onlyKinds(total, isSelected), { raceCoverage }),
       [...tried.values()],
       omissions,
       parts[index]![0],
@@ -334,7 +318,7 @@ class RaceRun {
       0,
     );
     return this.#concluded(
-      { ...totalOf(this.#seed, lab.outcomes), schedules },
+      withResults(totalOf(this.#seed, lab.outcomes), { schedules }),
       tried,
       [],
       items[0],
@@ -494,7 +478,9 @@ class RaceRun {
       ({ check, cause }) => isHint || check === serialEquivalenceCheck || cause!.severity === 'data',
     );
     this.#replays.set(name, isConfirmed || Number(this.#replays.get(name) ?? 0) + (isHint ? 2 : 1));
-    this.#expired.push(...(outcome.notCompared ?? []).filter(({ reason }) => reason === 'expired'));
+    this.#expired.push(
+      ...(outcome.methodResults?.notCompared ?? []).filter(({ reason }) => reason === 'expired'),
+    );
     for (const violation of outcome.violations)
       if (!this.#findings.has(violation.cause!.name))
         this.#findings.set(violation.cause!.name, { violation, script, outcome });
@@ -527,15 +513,17 @@ class RaceRun {
       this.#scriptOf(first ?? { state: [], round: [], probes: [], settleUs: 0 }, steady);
     if (this.#options.untilUs !== undefined) return this.replay(shown(), this.#options);
     const { record } = this.#options.record === 'full' ? await this.replay(shown(), this.#options) : {};
-    const passed = { ...total, notCompared, ...(record && { record }) };
+    const passed = { ...withResults(total, { notCompared }), ...(record && { record }) };
     if (findings.length === 0) return passed;
     const { unhealthy } = findings[0]!.outcome;
+    const scripts = Object.fromEntries(
+      findings.map(({ violation, script }) => [violation.cause!.name, script]),
+    );
     return {
-      ...passed,
+      ...withResults(passed, { scripts }),
       ...(unhealthy && { unhealthy }),
       verdict: 'failed',
       violations: findings.map(({ violation }) => violation),
-      scripts: Object.fromEntries(findings.map(({ violation, script }) => [violation.cause!.name, script])),
     };
   }
 }

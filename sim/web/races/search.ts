@@ -1,9 +1,10 @@
 /** Tries the schedules of an item of the agenda. What it finds is only a suspect until a fresh start has confirmed it. */
+
 import { distinctBy } from '../../check/collections.ts';
-import type { Cause, SerialEvidence } from '../../check/index.ts';
-import type { Omission, RaceCoverage } from '../../engine/run/outcome.ts';
+import type { Cause } from '../../check/index.ts';
 import type { Interruption } from '../../engine/scenario/interruption.ts';
 import { changedBy, type Footprint } from '../../engine/world/programs/footprints.ts';
+import type { SerialEvidence } from '../evidence.ts';
 import type { AgendaItem } from './agenda.ts';
 import { Comparison } from './comparison.ts';
 import {
@@ -27,6 +28,7 @@ import { mismatches } from './noise.ts';
 import { endlessRefusalAfter, refusalCause, retryAfter } from './refusals.ts';
 import { compareReplicas } from './replicas.ts';
 import { answerIn, isIgnored } from './result.ts';
+import type { Omission, RaceCoverage } from './results.ts';
 import {
   type AllowedFaults,
   disturbances,

@@ -2,10 +2,12 @@
  * A *stampede* is a burst of reads that all miss a cache, and each load the entry for themselves (Nishtala et al., *Scaling Memcache at
  * Facebook*, NSDI 2013, §3.2.1, where it is called a thundering herd). The evidence for a cache is that reads one at a time share a load.
  */
+
 import { distinctBy, groupBy } from '../../check/collections.ts';
-import { type Cause, serialEquivalenceCheck, shownByOperations, type Violation } from '../../check/index.ts';
+import { type Cause, shownByOperations, type Violation } from '../../check/index.ts';
 import type { Access } from '../../engine/world/programs/accesses.ts';
 import { kindOfData } from '../../engine/world/programs/footprints.ts';
+import { serialEquivalenceCheck } from '../evidence.ts';
 import type { AgendaItem, CachedRead } from './agenda.ts';
 import { burstOf, isBurst } from './burst.ts';
 import { dataIn, dataNames, marked } from './diagnosis.ts';

@@ -1,7 +1,7 @@
 /** Sends the listed requests one at a time, to find the states in which each of them does something. */
 import { distinctBy } from '../../check/collections.ts';
-import type { ListedRequest } from '../../engine/scenario/catalogue/serial-support.ts';
 import { intersect, isSql, readBy } from '../../engine/world/programs/footprints.ts';
+import type { ListedRequest } from '../serial-support.ts';
 import type { InTurn } from './bench.ts';
 import { burstOf } from './burst.ts';
 import { behaviourOf, type ClientMove, callsOf, isTurnedAway } from './experiment.ts';

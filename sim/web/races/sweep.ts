@@ -1,15 +1,10 @@
 /** Which seeds a sweep with `model: self` runs. */
-import { serialEquivalenceCheck } from '../../check/index.ts';
-import type {
-  AskedSeeds,
-  SearchMethod,
-  SeedBatch,
-  StoppingRules,
-  SweepPlan,
-} from '../../engine/run/method.ts';
+
 import type { Outcome } from '../../engine/run/outcome.ts';
 import { withoutMachineFaults } from '../../engine/scenario/machines/spec.ts';
 import type { Scenario } from '../../engine/scenario/scenario.ts';
+import type { AskedSeeds, SeedBatch, StoppingRules, SweepPlan } from '../../engine/search/method.ts';
+import { serialEquivalenceCheck } from '../evidence.ts';
 
 export const isJudgedSerially = ({ checks }: Scenario): boolean =>
   checks.some(({ name }) => name === serialEquivalenceCheck);
@@ -31,20 +26,10 @@ export const isExperiment = (scenario: Scenario): boolean =>
   scenario.faults.length === 0 &&
   scenario.nemesis === undefined;
 
-/** Undefined unless the scenario has `model: self`. */
-export const raceMethodOf = (scenario: Scenario): SearchMethod | undefined =>
-  isJudgedSerially(scenario)
-    ? {
-        isShare: (seed) => isPartOfAgenda(scenario, seed),
-        isMinimal: isExperiment(scenario),
-        ...(hasAgenda(scenario) && { plan: new AgendaPlan(scenario) }),
-      }
-    : undefined;
-
 /** After a milder finding, a sweep that should stop looks for damaged data in so many more parts. */
 const partsAfterMildFinding = 3;
 
-class AgendaPlan implements SweepPlan {
+export class AgendaPlan implements SweepPlan {
   readonly #scenario: Scenario;
 
   constructor(scenario: Scenario) {
@@ -60,7 +45,8 @@ class AgendaPlan implements SweepPlan {
     outcomes: readonly Outcome[],
   ): string[] {
     const { nemesis, faults, machines, varied = [], seeds: pinned } = this.#scenario;
-    const length = outcomes.find(({ raceCoverage }) => raceCoverage)?.raceCoverage?.parts ?? count;
+    const length =
+      outcomes.flatMap(({ methodResults }) => methodResults?.raceCoverage ?? [])[0]?.parts ?? count;
     const isVaried =
       nemesis !== undefined ||
       faults.length + varied.length > 0 ||
@@ -80,8 +66,8 @@ class AgendaPlan implements SweepPlan {
     outcomes: readonly Outcome[],
     { stopsAt, mayBail, takesAnyFailure }: StoppingRules,
   ): Generator<SeedBatch> {
-    const isMild = ({ scripts, violations }: Outcome) =>
-      scripts !== undefined && !takesAnyFailure && violations[0]!.cause!.severity !== 'data';
+    const isMild = ({ methodResults, violations }: Outcome) =>
+      methodResults?.scripts !== undefined && !takesAnyFailure && violations[0]!.cause!.severity !== 'data';
     // If one part cannot run, the others cannot either.
     const isLast = (outcome: Outcome) =>
       (stopsAt(outcome) && !isMild(outcome)) ||

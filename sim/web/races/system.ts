@@ -4,10 +4,10 @@ import type { Driver } from '../../engine/run/driver.ts';
 import type { Outcome } from '../../engine/run/outcome.ts';
 import type { Catalogue } from '../../engine/scenario/catalogue/catalogue.ts';
 import type { WorkloadContext } from '../../engine/scenario/catalogue/content.ts';
-import type { SerialSupport } from '../../engine/scenario/catalogue/serial-support.ts';
 import { faultFreeScenario } from '../../engine/scenario/fault-free.ts';
 import { workloadOf } from '../../engine/scenario/notation/workload-model.ts';
 import type { Scenario } from '../../engine/scenario/scenario.ts';
+import type { SerialSupport } from '../serial-support.ts';
 import type { Call, ClientMove, Round } from './experiment.ts';
 import type { Declarations } from './result.ts';
 
@@ -79,7 +79,7 @@ export const finishesLater = (
 /** The scenario in which only a schedule disturbs anything. Its latency is constant, so that a schedule means the same in every run. */
 export function steadyScenario(scenario: Scenario): Scenario {
   const { name, checks, invariants, recoveryUs, durationUs, workload } = scenario;
-  const steady = faultFreeScenario(scenario);
+  const { premise: _, ...steady } = faultFreeScenario(scenario);
   const { latency } = steady.network;
   return {
     ...steady,

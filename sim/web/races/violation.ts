@@ -1,15 +1,10 @@
 /** Says what no serial order explains, in the words of the workload. */
-import {
-  type Cause,
-  type ChangedData,
-  type SerialEvidence,
-  type SerialRow,
-  serialEquivalenceCheck,
-  shownByOperations,
-  type Violation,
-} from '../../check/index.ts';
+
+import { type Cause, shownByOperations, type Violation } from '../../check/index.ts';
 import type { Change } from '../../engine/world/programs/changes.ts';
 import { isSql, readBy, writtenBy } from '../../engine/world/programs/footprints.ts';
+import type { ChangedData, SerialEvidence, SerialRow } from '../evidence.ts';
+import { serialEquivalenceCheck } from '../evidence.ts';
 import { dataIn, diagnose } from './diagnosis.ts';
 import {
   areStarts,

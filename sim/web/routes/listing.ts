@@ -1,7 +1,6 @@
 /** Asks the programs of a trial run for their routes. */
 import type { Host } from '../../../protocols/host.ts';
 import type { TrialInspection } from '../../engine/run/drivers/trial.ts';
-import type { ListedRoutes, ServedRoute } from '../../engine/search/tested-routes.ts';
 import { send } from '../http/client/exchange.ts';
 import { fill } from '../http/requests/fill.ts';
 import type { RequestSettings } from '../http/requests/notation.ts';
@@ -10,6 +9,7 @@ import { User } from '../http/workload/user.ts';
 import { RouteFinder } from './finder.ts';
 import { programsOf } from './programs.ts';
 import { isWrite, type ServiceRoute } from './route.ts';
+import type { ListedRoutes, ServedRoute } from './tested-routes.ts';
 
 /** How long a program gets for each question. It may not answer at all to a path that it does not know. */
 const timeoutMs = 2_000;

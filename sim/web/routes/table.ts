@@ -1,12 +1,12 @@
 /** Measures a sweep against the routes that its programs have today. */
 import { distinctBy } from '../../check/collections.ts';
 import type { Outcome, Scenario, Sweep, SweepReason } from '../../engine/index.ts';
-import type { ListedRoutes, RouteRow, ServedRoute, TestedRoutes } from '../../engine/search/tested-routes.ts';
 import type { RequestSettings } from '../http/requests/notation.ts';
 import { planRequests, type RequestTemplate, stepsOf } from '../http/requests/plan.ts';
 import { isSelected, lineOf, namesRoute, routesFor, titleOf } from '../http/requests/routes.ts';
 import { hasAgenda } from '../races/sweep.ts';
 import { programAt, programsOf } from './programs.ts';
+import type { ListedRoutes, RouteRow, ServedRoute, TestedRoutes } from './tested-routes.ts';
 
 /** Whether a pass of the scenario says something about a whole service. */
 export const hasRoutes = (scenario: Scenario): boolean =>
@@ -92,7 +92,8 @@ export function withRoutes<Judged extends Pick<Sweep, 'outcomes' | 'verdict' | '
   const { routes: claim = 'all' }: RequestSettings = scenario.workload.settings ?? {};
   const claimsAll = claim === 'all' || claim.includes('*');
   // Without a whole part of the agenda, nothing tells which routes webhooks call.
-  const isKnown = sweep.outcomes.some(({ raceCoverage }) => raceCoverage !== undefined) && !isPart;
+  const isKnown =
+    sweep.outcomes.some(({ methodResults }) => methodResults?.raceCoverage !== undefined) && !isPart;
   const untested = routes.rows.flatMap(({ title, isWrite, standing }) =>
     isWrite && standing === 'untested' && claimsAll && isKnown ? title : [],
   );

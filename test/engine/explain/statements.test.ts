@@ -7,8 +7,6 @@ import type { Scene } from '../../../sim/engine/explain/scene.ts';
 import {
   lockingAmong,
   statementsAround,
-  statementsOf,
-  statementsOfRace,
   withoutFailedLookups,
   withoutRetries,
 } from '../../../sim/engine/explain/statements.ts';
@@ -17,6 +15,7 @@ import { attributed } from '../../../sim/engine/run/observing/attribution.ts';
 import type { CallingLine } from '../../../sim/engine/world/programs/accesses.ts';
 import { footprintOf, loadParser } from '../../../sim/programs/databases/postgres/footprint.ts';
 import { framesOfCallingPackage } from '../../../sim/programs/process/tasks/packages.ts';
+import { statementsOf, statementsOfRace } from '../../../sim/web/explain/race-statements.ts';
 import { projectOf } from '../../programs/process/projects.ts';
 
 await loadParser();

@@ -143,7 +143,12 @@ test('what is durable once it was sent may still decrease in a crash, but not wh
 
 test('a sweep without restarts does not show that anything is durable', async () => {
   const setup = declaring('durable', { fields: 'count' }, { server: counter(stores['never syncs']), client });
-  expect(judgeSweep(scenarioOf(setup), new Array(100).fill(await runOf(setup)))).toMatchObject({
+  expect(
+    judgeSweep(
+      { scenario: scenarioOf(setup), catalogue: { plugins: [] } },
+      new Array(100).fill(await runOf(setup)),
+    ),
+  ).toMatchObject({
     verdict: 'inconclusive',
     reasons: [{ type: 'never-true', check: expect.stringContaining('durable') }],
   });

@@ -7,13 +7,15 @@ import { Branches } from '../../../sim/engine/search/branching.ts';
 import { scenarioOf } from '../run/fixture.ts';
 import { broken, outcome } from './outcomes.ts';
 
+const catalogue = { plugins: [] };
+
 const protocol = scenarioOf({});
 const seedsTo = (last: number) => Array.from({ length: last }, (_, index) => String(index + 1));
 
 /** The seeds of each batch, if every seed has the outcome that `run` gives it. */
 function batches(plan: SeedPlan, run = (_seed: string) => outcome(0), scenario: Scenario = protocol) {
   const [all, outcomes]: [(readonly string[])[], Outcome[]] = [[], []];
-  for (const { seeds, isLast } of batchesOf(scenario, plan, outcomes)) {
+  for (const { seeds, isLast } of batchesOf({ scenario, catalogue }, plan, outcomes)) {
     all.push(seeds);
     outcomes.push(...seeds.map((seed) => ({ ...run(seed), seed })));
     if (outcomes.slice(-seeds.length).some(isLast)) break;
@@ -29,7 +31,7 @@ test('the seeds of a protocol all run at once', () => {
 });
 
 test('with branches, later batches wait for the outcomes of earlier ones', () => {
-  const all = [...batchesOf(protocol, { seeds: seedsTo(150) }, [], new Branches())];
+  const all = [...batchesOf({ scenario: protocol, catalogue }, { seeds: seedsTo(150) }, [], new Branches())];
   expect(all.map(({ seeds }) => seeds.length)).toEqual([64, 64, 22]);
 });
 
@@ -43,7 +45,7 @@ describe('the reserve', () => {
   });
 
   test('stops at its first failure, even without bail', () => {
-    const all = [...batchesOf(protocol, plan, [outcome(1)])];
+    const all = [...batchesOf({ scenario: protocol, catalogue }, plan, [outcome(1)])];
     expect(all.map(({ isLast }) => isLast(broken(3, 'linearizable')))).toEqual([false, true]);
   });
 });

@@ -164,7 +164,7 @@ describe('a shrunk failure', () => {
   });
 
   test('has a counterexample with every necessary fault', () => {
-    const { steps, guarantee: promise } = buildFinding(scenario, shrunk.outcome, catalogue.checks, shrunk)
+    const { steps, guarantee: promise } = buildFinding(scenario, shrunk.outcome, catalogue, shrunk)
       .counterexample!;
     const faults = steps.filter(
       (step) => step.type === 'event' && ['fault', 'kill'].includes(step.event.type),

@@ -1,6 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import type { Outcome } from '../../../sim/engine/run/outcome.ts';
 import type { AtLeast, Expectation } from '../../../sim/engine/scenario/index.ts';
+import type { Scenario } from '../../../sim/engine/scenario/scenario.ts';
 import { judgeSweep } from '../../../sim/engine/search/sweep.ts';
 import type { SweepReason } from '../../../sim/engine/search/sweep-result.ts';
 import type { NemesisSpec } from '../../../sim/engine/world/spec.ts';
@@ -14,6 +15,9 @@ const expecting = (expect: Expectation, atLeast: Partial<AtLeast> = {}) =>
 
 const scenario = expecting({ verdict: 'passed' });
 
+const judged = (swept: Scenario, ...rest: [readonly Outcome[], Parameters<typeof judgeSweep>[2]?]) =>
+  judgeSweep({ scenario: swept, catalogue: { plugins: [] } }, ...rest);
+
 const held = (count: number, change: Partial<Outcome> = {}) =>
   Array.from({ length: count }, (_, index) => outcome(index + 1, change));
 
@@ -25,13 +29,13 @@ test('one aborted run makes a sweep inconclusive, and is never expected', () => 
   const lost = outcome(100, { verdict: 'inconclusive', isAborted: true, reasons });
   const first = { seed: '100', reasons };
   const reason = { type: 'aborted-seeds', inconclusive: 1, seeds: 100, first };
-  expect(judgeSweep(scenario, [...held(99), lost])).toMatchObject({
+  expect(judged(scenario, [...held(99), lost])).toMatchObject({
     verdict: 'inconclusive',
     expected: false,
     reasons: [reason],
   });
   const known = expecting({ verdict: 'failed' });
-  const swept = judgeSweep(known, [...held(98), broken(99, 'linearizable'), lost]);
+  const swept = judged(known, [...held(98), broken(99, 'linearizable'), lost]);
   expect(swept).toMatchObject({ verdict: 'failed', expected: false, reasons: [reason] });
 });
 
@@ -41,34 +45,34 @@ test('a part of a sweep need not show what all parts together must', () => {
     sometimes: { 'leader-replaced': false },
     operations: { ...held(1)[0]!.operations, ok: 0 },
   });
-  expect(judgeSweep(known, never, { isPart: true })).toMatchObject({
+  expect(judged(known, never, { isPart: true })).toMatchObject({
     verdict: 'passed',
     expected: true,
     reasons: [],
   });
-  expect(judgeSweep(scenario, [], { isPart: true })).toMatchObject({ verdict: 'passed', expected: true });
-  expect(judgeSweep(scenario, [broken(1, 'x')], { isPart: true })).toMatchObject({
+  expect(judged(scenario, [], { isPart: true })).toMatchObject({ verdict: 'passed', expected: true });
+  expect(judged(scenario, [broken(1, 'x')], { isPart: true })).toMatchObject({
     verdict: 'failed',
     expected: false,
   });
-  expect(judgeSweep(known, [broken(1, 'x')], { isPart: true })).toMatchObject({
+  expect(judged(known, [broken(1, 'x')], { isPart: true })).toMatchObject({
     verdict: 'failed',
     expected: false,
   });
 });
 
 test('a sweep has passed if all runs have', () => {
-  expect(judgeSweep(scenario, held(10))).toMatchObject({ verdict: 'passed', expected: true, reasons: [] });
+  expect(judged(scenario, held(10))).toMatchObject({ verdict: 'passed', expected: true, reasons: [] });
 });
 
 test('a sweep has failed if a single run has', () => {
-  const swept = judgeSweep(scenario, [...held(98), unknown(99), broken(100, 'linearizable')]);
+  const swept = judged(scenario, [...held(98), unknown(99), broken(100, 'linearizable')]);
   expect(swept).toMatchObject({ verdict: 'failed', expected: false });
 });
 
 describe('a sweep is inconclusive', () => {
   test('without seeds', () => {
-    const swept = judgeSweep(scenario, []);
+    const swept = judged(scenario, []);
     expect(swept).toMatchObject({
       verdict: 'inconclusive',
       expected: false,
@@ -79,16 +83,16 @@ describe('a sweep is inconclusive', () => {
   test('if more than half of the runs are, when seeds draw their length', () => {
     const drawing = { ...scenario, varied: [{ path: 'duration' }] };
     const half = [...held(10), ...Array.from({ length: 10 }, (_, index) => unknown(11 + index))];
-    expect(judgeSweep(drawing, half).verdict).toBe('passed');
-    expect(judgeSweep(drawing, [...half, unknown(21)]).verdict).toBe('inconclusive');
+    expect(judged(drawing, half).verdict).toBe('passed');
+    expect(judged(drawing, [...half, unknown(21)]).verdict).toBe('inconclusive');
   });
 
   test('if a checker gives up in more than a tenth of the runs, although other settings are drawn', () => {
     const drawing = { ...scenario, varied: [{ path: 'disk.sync' }] };
     const reasons = [{ type: 'check', check: 'linearizable', text: 'gave up' }] as const;
     const five = (change: Partial<Outcome>) => [...held(15), ...held(5, change)];
-    expect(judgeSweep(drawing, five(unknown(1))).verdict).toBe('passed');
-    expect(judgeSweep(drawing, five({ verdict: 'inconclusive', reasons })).verdict).toBe('inconclusive');
+    expect(judged(drawing, five(unknown(1))).verdict).toBe('passed');
+    expect(judged(drawing, five({ verdict: 'inconclusive', reasons })).verdict).toBe('inconclusive');
   });
 
   test('if less than a tenth of the runs do enough, when seeds draw settings', () => {
@@ -97,14 +101,14 @@ describe('a sweep is inconclusive', () => {
       varied: [{ path: 'disk.sync' }],
     };
     const busy = { operations: { invoked: 100, ok: 100, fail: 0, info: 0, overlapping: 50 } };
-    expect(judgeSweep(drawing, [...held(18), ...held(2, busy)]).verdict).toBe('passed');
-    expect(judgeSweep(drawing, [...held(19), ...held(1, busy)]).verdict).toBe('inconclusive');
+    expect(judged(drawing, [...held(18), ...held(2, busy)]).verdict).toBe('passed');
+    expect(judged(drawing, [...held(19), ...held(1, busy)]).verdict).toBe('inconclusive');
   });
 
   test('if more than a tenth of the runs are', () => {
     const tenth = [...held(18), unknown(19), unknown(20)];
-    expect(judgeSweep(scenario, tenth)).toMatchObject({ verdict: 'passed', reasons: [] });
-    const { verdict, expected, reasons } = judgeSweep(scenario, [...tenth, unknown(21)]);
+    expect(judged(scenario, tenth)).toMatchObject({ verdict: 'passed', reasons: [] });
+    const { verdict, expected, reasons } = judged(scenario, [...tenth, unknown(21)]);
     expect({ verdict, expected }).toEqual({ verdict: 'inconclusive', expected: false });
     const first = { seed: '19', reasons: [{ type: 'no-operations' }] };
     expect(reasons).toEqual([{ type: 'inconclusive-seeds', inconclusive: 3, seeds: 21, first }]);
@@ -115,20 +119,20 @@ describe('a sweep is inconclusive', () => {
     [{ overlapping: [41, 100] }, { of: 'overlapping', median: 0.4, required: 0.41 }],
     [{ faults: 4 }, { of: 'faults', median: 3, required: 4 }],
   ])('if the median is below what the scenario requires: %j', (atLeast, reason) => {
-    const swept = judgeSweep(expecting({ verdict: 'passed' }, atLeast), held(3));
+    const swept = judged(expecting({ verdict: 'passed' }, atLeast), held(3));
     expect(swept).toMatchObject({ verdict: 'inconclusive', reasons: [{ type: 'too-few', ...reason }] });
   });
 
   test('but not if one of a few runs has done enough', () => {
     const demanding = expecting({ verdict: 'passed' }, { faults: 4 });
     const busy = outcome(99, { faults: { kill: 4 } });
-    expect(judgeSweep(demanding, [...held(3), unknown(4), busy]).verdict).toBe('passed');
-    expect(judgeSweep(demanding, [...held(19), busy]).verdict).toBe('inconclusive');
+    expect(judged(demanding, [...held(3), unknown(4), busy]).verdict).toBe('passed');
+    expect(judged(demanding, [...held(19), busy]).verdict).toBe('inconclusive');
     const gaveUp = outcome(4, {
       verdict: 'inconclusive',
       reasons: [{ type: 'check', check: 'x', text: '', budget: 'steps' }],
     });
-    expect(judgeSweep(demanding, [gaveUp, busy]).verdict).toBe('inconclusive');
+    expect(judged(demanding, [gaveUp, busy]).verdict).toBe('inconclusive');
   });
 
   test('if a kind of operation succeeded in no run, or in none after the faults, unless the scenario is exempt', () => {
@@ -138,22 +142,22 @@ describe('a sweep is inconclusive', () => {
       });
     const [never, early, always] = [withPuts(1, 0, 0), withPuts(2, 5, 0), withPuts(3, 5, 1)];
     const reason = { type: 'never-succeeded', f: 'put' };
-    expect(judgeSweep(scenario, [never]).reasons).toEqual([{ ...reason, attempts: 9, isAfterFaults: false }]);
-    expect(judgeSweep(scenario, [never, early]).reasons).toEqual([
+    expect(judged(scenario, [never]).reasons).toEqual([{ ...reason, attempts: 9, isAfterFaults: false }]);
+    expect(judged(scenario, [never, early]).reasons).toEqual([
       { ...reason, attempts: 6, isAfterFaults: true },
     ]);
-    expect(judgeSweep(scenario, [never, early, always]).verdict).toBe('passed');
+    expect(judged(scenario, [never, early, always]).verdict).toBe('passed');
     const exempt = [
       { ...scenario, regression: 'progress' },
       { ...scenario, workload: { ...scenario.workload, script: [] } },
       expecting({ verdict: 'passed' }, { operations: 0 }),
     ];
-    expect(exempt.map((entry) => judgeSweep(entry, [never]).verdict)).toEqual(['passed', 'passed', 'passed']);
+    expect(exempt.map((entry) => judged(entry, [never]).verdict)).toEqual(['passed', 'passed', 'passed']);
   });
 
   test('but not if the median is exactly what the scenario requires', () => {
     const atLeast = { operations: 10, overlapping: [40, 100], faults: 3 } as const;
-    const swept = judgeSweep(expecting({ verdict: 'passed' }, atLeast), held(3));
+    const swept = judged(expecting({ verdict: 'passed' }, atLeast), held(3));
     expect(swept).toMatchObject({ verdict: 'passed', reasons: [] });
   });
 
@@ -161,22 +165,22 @@ describe('a sweep is inconclusive', () => {
     const kinds = ['kill', 'pause'] as const;
     const nemesis = { faults: kinds.map((kind) => ({ kind, weight: 1 })) } as unknown as NemesisSpec;
     const changed = { ...scenario, nemesis };
-    expect(judgeSweep(changed, held(19))).toMatchObject({ verdict: 'passed' });
+    expect(judged(changed, held(19))).toMatchObject({ verdict: 'passed' });
     const reasons = [{ type: 'idle-nemesis', kind: 'pause', seeds: 20 }];
-    expect(judgeSweep(changed, held(20))).toMatchObject({ verdict: 'inconclusive', reasons });
-    expect(judgeSweep({ ...changed, without: ['pause'] }, held(20))).toMatchObject({ verdict: 'passed' });
+    expect(judged(changed, held(20))).toMatchObject({ verdict: 'inconclusive', reasons });
+    expect(judged({ ...changed, without: ['pause'] }, held(20))).toMatchObject({ verdict: 'passed' });
   });
 
   test('if a coverage point was true in none of at least 20 seeds', () => {
     const never = { sometimes: { 'leader-replaced': false } };
-    expect(judgeSweep(scenario, held(19, never))).toMatchObject({ verdict: 'passed' });
-    expect(judgeSweep(scenario, held(20, never))).toMatchObject({
+    expect(judged(scenario, held(19, never))).toMatchObject({ verdict: 'passed' });
+    expect(judged(scenario, held(20, never))).toMatchObject({
       verdict: 'inconclusive',
       reasons: [{ type: 'never-true', check: 'leader-replaced', seeds: 20 }],
       sometimes: { 'leader-replaced': 0 },
     });
     const once = [...held(19, never), outcome(20, { sometimes: { 'leader-replaced': true } })];
-    expect(judgeSweep(scenario, once)).toMatchObject({
+    expect(judged(scenario, once)).toMatchObject({
       verdict: 'passed',
       sometimes: { 'leader-replaced': 1 },
     });
@@ -188,18 +192,18 @@ describe('a scenario that expects a violation', () => {
   const notBroken = { type: 'not-failed', expected: 'election-safety' };
 
   test('is satisfied by one failed run', () => {
-    const swept = judgeSweep(knownBad, [...held(9), broken(10, 'election-safety')]);
+    const swept = judged(knownBad, [...held(9), broken(10, 'election-safety')]);
     expect(swept).toMatchObject({ verdict: 'failed', expected: true, reasons: [] });
   });
 
   test('allows other violations after the expected one', () => {
-    const swept = judgeSweep(knownBad, [broken(1, 'election-safety', 'linearizable')]);
+    const swept = judged(knownBad, [broken(1, 'election-safety', 'linearizable')]);
     expect(swept.expected).toBe(true);
   });
 
   test('does not allow another violation first, in any seed', () => {
     const other = broken(2, 'linearizable', 'election-safety');
-    const swept = judgeSweep(knownBad, [broken(1, 'election-safety'), other]);
+    const swept = judged(knownBad, [broken(1, 'election-safety'), other]);
     expect(swept).toMatchObject({ verdict: 'failed', expected: false });
     expect(swept.reasons).toEqual([
       { type: 'other-check', seed: '2', check: 'linearizable', expected: 'election-safety' },
@@ -207,26 +211,26 @@ describe('a scenario that expects a violation', () => {
   });
 
   test('is not satisfied by a sweep that passed', () => {
-    const swept = judgeSweep(knownBad, held(5));
+    const swept = judged(knownBad, held(5));
     expect(swept).toMatchObject({ verdict: 'passed', expected: false, reasons: [notBroken] });
   });
 
   test('is not satisfied by an inconclusive sweep', () => {
-    const swept = judgeSweep(knownBad, [unknown(1)]);
+    const swept = judged(knownBad, [unknown(1)]);
     expect(swept).toMatchObject({ verdict: 'inconclusive', expected: false });
     expect(swept.reasons).toMatchObject([{ type: 'inconclusive-seeds' }, notBroken]);
   });
 
   test('accepts any check if it names none', () => {
     const any = expecting({ verdict: 'failed' });
-    expect(judgeSweep(any, [broken(1, 'linearizable')])).toMatchObject({ expected: true, reasons: [] });
-    expect(judgeSweep(any, held(1)).reasons).toEqual([{ type: 'not-failed' }]);
+    expect(judged(any, [broken(1, 'linearizable')])).toMatchObject({ expected: true, reasons: [] });
+    expect(judged(any, held(1)).reasons).toEqual([{ type: 'not-failed' }]);
   });
 });
 
 describe('medians', () => {
   test('are the lower median of an even number of runs', () => {
-    const swept = judgeSweep(
+    const swept = judged(
       scenario,
       [40, 10, 30, 20].map((events, index) => outcome(index + 1, { events })),
     );
@@ -241,6 +245,6 @@ describe('medians', () => {
 
   test('ignore failed operations in the proportion of overlapping ones', () => {
     const idle = { invoked: 3, ok: 0, fail: 3, info: 0, overlapping: 0 };
-    expect(judgeSweep(scenario, [outcome(1, { operations: idle })]).medians.overlapping).toBe(0);
+    expect(judged(scenario, [outcome(1, { operations: idle })]).medians.overlapping).toBe(0);
   });
 });

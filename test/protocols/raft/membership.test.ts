@@ -1,4 +1,5 @@
 /** Membership changes, by the sentences of the thesis (§4.1, §4.2), as decisions and in a running cluster. */
+
 import { describe, expect, test } from 'vitest';
 import { CatchUp } from '../../../protocols/building-blocks/log/catch-up.ts';
 import {
@@ -13,7 +14,7 @@ import { Log } from '../../../protocols/building-blocks/log/log.ts';
 import type { ReplicatedState } from '../../../protocols/building-blocks/log/state.ts';
 import { learnerClients, memberClients } from '../../../protocols/clients.ts';
 import { type RaftView, raft } from '../../../protocols/raft/index.ts';
-import type { TestWorld } from '../../../sim/engine/index.ts';
+import type { TestWorld } from '../../../sim/sweep/test-body/test-world.ts';
 import { simulate } from '../../../sim/testing/vitest.ts';
 
 const three = ['n1', 'n2', 'n3'];

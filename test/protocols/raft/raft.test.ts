@@ -1,8 +1,9 @@
 /** Raft servers and clients together, with and without faults. */
+
 import { expect, test } from 'vitest';
 import { isRefused, isTimedOut } from '../../../protocols/host.ts';
 import { type RaftView, raft } from '../../../protocols/raft/index.ts';
-import type { TestWorld } from '../../../sim/engine/index.ts';
+import type { TestWorld } from '../../../sim/sweep/test-body/test-world.ts';
 import { assertHolds, check } from '../../../sim/testing/check.ts';
 import type { ScenarioValue } from '../../../sim/testing/input.ts';
 import { simulate } from '../../../sim/testing/vitest.ts';

@@ -1,4 +1,5 @@
 /** What clients on both sides of a partition experience: c1 reaches n1, c2 reaches n2 and n3. */
+
 import { expect, test } from 'vitest';
 import { memberClients } from '../../../protocols/clients.ts';
 import { type HostId, isRefused, isTimedOut } from '../../../protocols/host.ts';
@@ -10,7 +11,7 @@ import {
   objectsClients,
   siblingsClients,
 } from '../../../protocols/replication/main.ts';
-import type { TestWorld } from '../../../sim/engine/index.ts';
+import type { TestWorld } from '../../../sim/sweep/test-body/test-world.ts';
 import { simulate } from '../../../sim/testing/vitest.ts';
 import { until } from '../../contract/lab.ts';
 import { nodeLab } from '../../contract/node.ts';

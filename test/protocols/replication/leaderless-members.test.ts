@@ -1,4 +1,5 @@
 /** Changing the members of a leaderless store. */
+
 import { describe, expect, test } from 'vitest';
 import { memberClients } from '../../../protocols/clients.ts';
 import type { Host } from '../../../protocols/host.ts';
@@ -10,7 +11,7 @@ import {
 } from '../../../protocols/replication/leaderless/configuration.ts';
 import { handoverQuorum } from '../../../protocols/replication/leaderless/level.ts';
 import { type LeaderlessView, leaderless } from '../../../protocols/replication/main.ts';
-import type { TestWorld } from '../../../sim/engine/index.ts';
+import type { TestWorld } from '../../../sim/sweep/test-body/test-world.ts';
 import { simulate } from '../../../sim/testing/vitest.ts';
 import { nodeLab } from '../../contract/node.ts';
 

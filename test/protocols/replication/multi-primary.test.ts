@@ -1,4 +1,5 @@
 /** Two primaries that are cut off from each other accept writes, and resolve conflicts afterwards. */
+
 import { describe, expect, test } from 'vitest';
 import { kvClients, memberClients, type Value } from '../../../protocols/clients.ts';
 import type { Host } from '../../../protocols/host.ts';
@@ -11,7 +12,7 @@ import {
   siblingsClients,
 } from '../../../protocols/replication/main.ts';
 import { partNamed, partText } from '../../../protocols/replication/multi-primary/parts.ts';
-import type { TestWorld } from '../../../sim/engine/index.ts';
+import type { TestWorld } from '../../../sim/sweep/test-body/test-world.ts';
 import { simulate } from '../../../sim/testing/vitest.ts';
 import { until } from '../../contract/lab.ts';
 import { nodeLab } from '../../contract/node.ts';

@@ -1,8 +1,9 @@
 /** Changing the members of a primary and its secondaries, and failovers that do not wait for dead servers. */
+
 import { describe, expect } from 'vitest';
 import { memberClients } from '../../../protocols/clients.ts';
 import { type PrimarySecondaryView, primarySecondary } from '../../../protocols/replication/main.ts';
-import type { TestWorld } from '../../../sim/engine/index.ts';
+import type { TestWorld } from '../../../sim/sweep/test-body/test-world.ts';
 import { simulate } from '../../../sim/testing/vitest.ts';
 
 const checks = ['election-safety', 'leader-completeness', 'state-machine-safety', 'linearizable'];

@@ -1,4 +1,5 @@
 /** What operators of a primary and its secondaries can see and do. */
+
 import { expect } from 'vitest';
 import { memberClients } from '../../../protocols/clients.ts';
 import type { HostId } from '../../../protocols/host.ts';
@@ -8,7 +9,7 @@ import {
   primaryClients,
   primarySecondary,
 } from '../../../protocols/replication/main.ts';
-import type { TestWorld } from '../../../sim/engine/index.ts';
+import type { TestWorld } from '../../../sim/sweep/test-body/test-world.ts';
 import { simulate } from '../../../sim/testing/vitest.ts';
 
 const protocol = primarySecondary;

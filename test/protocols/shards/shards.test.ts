@@ -1,4 +1,5 @@
 /** What clients of a sharded store can rely on. */
+
 import { expect } from 'vitest';
 import { answerOf } from '../../../protocols/building-blocks/calls.ts';
 import { memberClients } from '../../../protocols/clients.ts';
@@ -7,7 +8,7 @@ import type { HostId } from '../../../protocols/host.ts';
 import type { RaftView } from '../../../protocols/raft/index.ts';
 import type { GroupView } from '../../../protocols/shards/group.ts';
 import { type ShardedStore, shardClients, shards } from '../../../protocols/shards/main.ts';
-import type { TestWorld } from '../../../sim/engine/index.ts';
+import type { TestWorld } from '../../../sim/sweep/test-body/test-world.ts';
 import { simulate } from '../../../sim/testing/vitest.ts';
 
 const setting = { protocol: shards, seeds: 2, options: { lockTimeout: '100ms' } } as const;

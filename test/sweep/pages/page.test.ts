@@ -32,7 +32,7 @@ import { accessibilityProblems, browserPath, fingerprintOn, pages } from './brow
 const loaded = await loadedNamed('presets/redlock-pause');
 const { scenario } = loaded;
 const outcome = await failingRun(loaded);
-const finding = { ...buildFinding(scenario, outcome, loaded.catalogue.checks), replay: 'skerry replay it' };
+const finding = { ...buildFinding(scenario, outcome, loaded.catalogue), replay: 'skerry replay it' };
 const text = await findingPage(loaded, finding);
 
 /** The data of that page. */
@@ -97,7 +97,7 @@ async function withGlobals() {
 test('a run that has used the globals is shown as a recording', async () => {
   const custom = await withGlobals();
   const run = await runGuarded(custom.scenario, '3', custom.catalogue, { record: 'full' });
-  const recorded = { ...buildFinding(custom.scenario, run, custom.catalogue.checks), replay: '' };
+  const recorded = { ...buildFinding(custom.scenario, run, custom.catalogue), replay: '' };
   const playground = await playgroundPage(custom, '3', async () => recorded);
   for (const page of [playground, await findingPage(custom, recorded)]) {
     expect(page).toMatch(/id="simulator"[^>]*><\//);
@@ -128,7 +128,7 @@ describe.skipIf(browserPath === undefined)('in a browser (skipped without Chromi
   releaseTest('the answer of a machine that is down says that it refuses', async () => {
     const demo = await loadedNamed('demo/unsynced');
     const findingOf = (run: Outcome) => ({
-      ...buildFinding(demo.scenario, run, demo.catalogue.checks),
+      ...buildFinding(demo.scenario, run, demo.catalogue),
       replay: '',
     });
     const run = await failingRun(demo, (variant) => {
@@ -254,13 +254,18 @@ describe.skipIf(browserPath === undefined)('in a browser (skipped without Chromi
 
   test('the page of a sweep shows every seed, and leads to its failures', async () => {
     const held = {
-      ...buildFinding(scenario, outcome, loaded.catalogue.checks).outcome,
+      ...buildFinding(scenario, outcome, loaded.catalogue).outcome,
       seed: '2',
       verdict: 'passed' as const,
     };
     const outcomes = [finding.outcome, { ...held, violations: [] }];
     const result: Result = {
-      sweep: { scenario: loaded.name, file: loaded.file, outcomes, ...judgeSweep(scenario, outcomes) },
+      sweep: {
+        scenario: loaded.name,
+        file: loaded.file,
+        outcomes,
+        ...judgeSweep({ ...loaded, scenario }, outcomes),
+      },
       scenario,
       wallMs: 1,
       seedsAsked: 2,

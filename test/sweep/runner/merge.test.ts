@@ -27,7 +27,7 @@ async function reportOf(asked: SeedRequest, change: Partial<Result['origin']> = 
       scenario: name,
       file,
       outcomes: ofScenario,
-      ...judgeSweep(scenario, ofScenario, { isPart: asked.shard !== undefined }),
+      ...judgeSweep({ scenario, catalogue }, ofScenario, { isPart: asked.shard !== undefined }),
     },
     scenario,
     wallMs: 1,
@@ -35,7 +35,7 @@ async function reportOf(asked: SeedRequest, change: Partial<Result['origin']> = 
     findings: recorded
       ? [
           {
-            ...buildFinding(scenario, { ...recorded, wallMs: 1 }, catalogue.checks),
+            ...buildFinding(scenario, { ...recorded, wallMs: 1 }, catalogue),
             replay: 'skerry replay x',
           },
         ]
@@ -67,7 +67,7 @@ describe('merging', async () => {
     const { sweep, seedsAsked } = merged(third, first, second);
     const { sweep: alone } = merged(whole!);
     expect(sweep).toEqual(alone);
-    expect(sweep.metrics).toEqual(judgeSweep(scenario, [...outcomes.values()]).metrics);
+    expect(sweep.metrics).toEqual(judgeSweep({ scenario, catalogue }, [...outcomes.values()]).metrics);
     expect(sweep.outcomes.map(essence).map(({ violations: _, ...rest }) => rest)).toEqual(
       [...outcomes.values()].map(essence).map(({ violations: _, ...rest }) => rest),
     );

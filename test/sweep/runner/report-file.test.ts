@@ -15,13 +15,13 @@ test('a report that is too long for a string is written and read line by line', 
   const { name, file, scenario, catalogue } = await loadedNamed('demo/unsynced');
   const outcomes = await Promise.all(['1', '2', '3'].map((seed) => recorded({ scenario }, seed)));
   const result: Result = {
-    sweep: { scenario: name, file, outcomes, ...judgeSweep(scenario, outcomes) },
+    sweep: { scenario: name, file, outcomes, ...judgeSweep({ scenario, catalogue }, outcomes) },
     scenario,
     wallMs: 1,
     seedsAsked: 3,
     nondeterministic: [],
     findings: outcomes.map((outcome) => ({
-      ...buildFinding(scenario, outcome, catalogue.checks),
+      ...buildFinding(scenario, outcome, catalogue),
       replay: 'x',
     })),
   };

@@ -2,7 +2,7 @@
 
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { asShrunk, scriptFor } from '../../../sim/engine/search/shrink/shrink.ts';
+import { asShrunk } from '../../../sim/engine/search/shrink/shrink.ts';
 import type { ScenarioValue } from '../../../sim/main.ts';
 import { runGuarded } from '../../../sim/sandbox/harness/guarded.ts';
 import { loadCatalogue } from '../../../sim/sweep/load/catalogue.ts';
@@ -57,7 +57,7 @@ releaseTest.skipIf(!hasServers)(
     expect(outcome.violations[0]?.check).toBe('serial-equivalence');
 
     builds = 0;
-    const scenario = scriptFor(outcome)!;
+    const scenario = Object.values(outcome.methodResults!.scripts!)[0]!;
     const shrunk = asShrunk(scenario, outcome, await runFully({ ...loaded, scenario }, '1', options))!;
     const services = await withReplies(loaded, { outcome, shrunk }, options);
     expect(builds).toBe(0);

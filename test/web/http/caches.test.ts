@@ -188,7 +188,10 @@ test('responses that name their replica are no race, and a pass lists that field
   const scenario = scenarioOf({ ...named, start: 'const id = crypto.randomUUID();' });
   const sweep = await sweepOf(scenario);
   expect(sweep.verdict).toBe('passed');
-  expect(sweep.outcomes[0]!.notCompared).toContainEqual({ reason: 'replica', path: ['show', 'by'] });
+  expect(sweep.outcomes[0]!.methodResults!.notCompared).toContainEqual({
+    reason: 'replica',
+    path: ['show', 'by'],
+  });
   expect(await linesAbout(sweep, scenario)).toContain('reads from each replica of api after a write');
 });
 

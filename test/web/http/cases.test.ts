@@ -65,7 +65,10 @@ test('ids that skip are accepted under any name, and the outcome says so', async
   };
   const { verdict, outcomes } = await sweepOf(serving(handler, workload), { seeds: 2 });
   expect(verdict).toBe('passed');
-  expect(outcomes[0]!.notCompared).toContainEqual({ reason: 'varying', path: ['add', 'total'] });
+  expect(outcomes[0]!.methodResults!.notCompared).toContainEqual({
+    reason: 'varying',
+    path: ['add', 'total'],
+  });
 });
 
 releaseTest('a limit is reached although another one refuses the request first', async () => {
@@ -133,7 +136,10 @@ test('the ids of a mock are not taken for a counter in memory', async () => {
   const { outcomes } = await sweepOf(
     serving(handler, { model: 'self', requests: { pay: 'POST /' } }, { bank }),
   );
-  expect(outcomes[0]).toMatchObject({ verdict: 'passed', raceCoverage: { restarted: [] } });
+  expect(outcomes[0]).toMatchObject({
+    verdict: 'passed',
+    methodResults: { raceCoverage: { restarted: [] } },
+  });
 });
 
 test('what a webhook writes is compared, although a timer writes there, too', async () => {

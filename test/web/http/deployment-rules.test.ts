@@ -1,8 +1,8 @@
 /** The rules by which failed requests are blamed on a deployment, on plain data. */
 import { expect, test } from 'vitest';
 import type { Operation } from '../../../sim/check/index.ts';
-import type { Forwarded, Release } from '../../../sim/engine/world/programs/deployments.ts';
 import { judgeDeployments } from '../../../sim/web/http/deployments.ts';
+import type { Forwarded, Release } from '../../../sim/web/http/forwarding.ts';
 
 /** The old replica gets SIGTERM at 10 s, and is killed at 20 s. */
 const old: Release = { host: 'api1', isNew: false, stop: { signalUs: 10_000_000, killUs: 20_000_000 } };

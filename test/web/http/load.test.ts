@@ -208,7 +208,7 @@ releaseTest('a session that ends during a collision is no race', async () => {
     scenarioOf(handler, false, { workload: { login: ['POST /login'] } }),
   );
   expect(verdict).toBe('passed');
-  expect(outcomes[0]!.notCompared).toContainEqual({ reason: 'expired', path: ['send'] });
+  expect(outcomes[0]!.methodResults!.notCompared).toContainEqual({ reason: 'expired', path: ['send'] });
 });
 
 releaseTest('it does not matter which replica has won what when they start', async () => {

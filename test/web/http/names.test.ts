@@ -1,6 +1,6 @@
 /** What skerry guesses from the words of a URL. */
 import { expect, test } from 'vitest';
-import { withoutIds } from '../../../sim/engine/world/programs/path-ids.ts';
+import { withoutIds } from '../../../sim/programs/requests.ts';
 import { guesses } from '../../../sim/web/guesses.ts';
 
 test.each([

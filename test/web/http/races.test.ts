@@ -110,7 +110,7 @@ releaseTest('a few starts of a service carry all collisions, because its files a
   const [outcome] = (
     await sweepOf(scenarioOf({ variables: { order: ['a', 'b'] }, requests: { pay, ship, refund } }))
   ).outcomes;
-  expect(outcome!.raceCoverage!.collisions).toBeGreaterThan(30);
+  expect(outcome!.methodResults!.raceCoverage!.collisions).toBeGreaterThan(30);
   expect(outcome!.processes).toBeLessThan(4);
 });
 
@@ -154,7 +154,7 @@ describe('a cache that a slow read fills with an old value', () => {
     expect((await sweepOf(scenarioOf(cache({})))).verdict).toBe('failed');
     const { verdict, outcomes } = await sweepOf(scenarioOf(cache({ stale: '30s' })));
     expect(verdict).toBe('passed');
-    expect(outcomes[0]!.notCompared).toContainEqual({ reason: 'stale', path: ['show'] });
+    expect(outcomes[0]!.methodResults!.notCompared).toContainEqual({ reason: 'stale', path: ['show'] });
   });
 
   releaseTest('still fails if the value stays for longer than declared', async () => {
@@ -179,7 +179,7 @@ describe('a request with two writes', () => {
   test('may be torn if it is declared partial', async () => {
     const [outcome] = (await sweepOf(crashing({ partial: true }))).outcomes;
     expect(outcome!.verdict).toBe('passed');
-    expect(outcome!.notCompared).toContainEqual({ reason: 'partial', path: ['both'] });
+    expect(outcome!.methodResults!.notCompared).toContainEqual({ reason: 'partial', path: ['both'] });
   });
 
   test('is not killed by a nemesis that may only pause', async () => {

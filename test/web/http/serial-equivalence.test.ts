@@ -3,8 +3,9 @@
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
-import { buildCounterexample, type SerialEvidence } from '../../../sim/engine/index.ts';
 import { check, type ScenarioError, type ScenarioValue } from '../../../sim/main.ts';
+import type { SerialEvidence } from '../../../sim/web/evidence.ts';
+import { counterexampleOf } from '../../counterexample.ts';
 import { projectOf } from '../../programs/process/projects.ts';
 import { onceUnlessRelease, releaseTest, repetitions, sample } from '../../release.ts';
 
@@ -113,7 +114,7 @@ describe('a service with logins, sequences that skip, tokens and reads of two st
     const { outcome } = failure!.run!;
     expect(outcome.violations[0]!.evidence).toMatchObject({ type: 'serial', finalRead: {} });
     // The crash comes after every request, and is the cause all the same.
-    expect(buildCounterexample(outcome)!.steps).toContainEqual(
+    expect(counterexampleOf(outcome)!.steps).toContainEqual(
       expect.objectContaining({ event: expect.objectContaining({ type: 'kill', host: 'posts' }) }),
     );
   });
@@ -121,7 +122,10 @@ describe('a service with logins, sequences that skip, tokens and reads of two st
   releaseTest('passes with a field that varies by itself, and says that it was not compared', async () => {
     const { verdict, outcomes } = await check(withBugs(shop, 'took'), { seeds: 2 });
     expect(verdict).toBe('passed');
-    expect(outcomes[0]!.notCompared).toContainEqual({ reason: 'varying', path: ['list', 'took'] });
+    expect(outcomes[0]!.methodResults!.notCompared).toContainEqual({
+      reason: 'varying',
+      path: ['list', 'took'],
+    });
   });
 });
 

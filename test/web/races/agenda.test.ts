@@ -1,4 +1,5 @@
 /** Which requests meet, with which schedules, and in which seeds. */
+
 import { describe, expect, test } from 'vitest';
 import type { Outcome, Scenario } from '../../../sim/engine/index.ts';
 import type { Interruption } from '../../../sim/engine/scenario/interruption.ts';
@@ -6,6 +7,7 @@ import { batchesOf, type SeedPlan } from '../../../sim/engine/search/batches.ts'
 import { writtenBy } from '../../../sim/engine/world/programs/footprints.ts';
 import { planRequests } from '../../../sim/web/http/requests/plan.ts';
 import { serialSupportOf } from '../../../sim/web/http/workload/serial-support.ts';
+import { webPlugin } from '../../../sim/web/plugin.ts';
 import { type Round, roundsOf, scriptOf } from '../../../sim/web/races/experiment.ts';
 import { type MoveSequence, Moves, valuesOf } from '../../../sim/web/races/moves.ts';
 import { meetingsOf, walksOf } from '../../../sim/web/races/pairs.ts';
@@ -164,22 +166,23 @@ describe('a sweep with an agenda of nine parts', () => {
 
   function seedsRun(plan: Partial<SeedPlan>, severities: Record<string, string> = {}): string {
     const outcomes: Outcome[] = [];
+    const raceCoverage = { parts: 9 };
     for (const { seeds, isLast } of batchesOf(
-      scenario,
+      { scenario, catalogue: { plugins: [webPlugin] } },
       { seeds: ['1', '2'], whole: { seeds: ['1', '2'] }, ...plan },
       outcomes,
     )) {
       for (const seed of seeds) {
         const failure = seed in severities && {
           verdict: 'failed',
-          scripts: {},
+          methodResults: { raceCoverage, scripts: {} },
           violations: [{ cause: { severity: severities[seed] } }],
         };
         outcomes.push({
           seed,
           verdict: 'passed',
           reasons: [],
-          raceCoverage: { parts: 9 },
+          methodResults: { raceCoverage },
           ...failure,
         } as unknown as Outcome);
         if (isLast(outcomes.at(-1)!)) return outcomes.map(({ seed }) => seed).join(' ');

@@ -1,11 +1,12 @@
 /** When a regression test that passes shows that its bug is fixed. */
+
 import { expect, test } from 'vitest';
 import type { Outcome, Scenario } from '../../../sim/engine/index.ts';
-import type { OneAtATime } from '../../../sim/engine/run/outcome.ts';
-import type { PremiseStep } from '../../../sim/engine/scenario/premise.ts';
-import { unproven } from '../../../sim/engine/search/unproven.ts';
 import type { Call } from '../../../sim/web/races/experiment.ts';
 import { areKeptApart } from '../../../sim/web/races/premise.ts';
+import type { PremiseStep } from '../../../sim/web/races/premise-notation.ts';
+import type { OneAtATime } from '../../../sim/web/races/results.ts';
+import { unprovenByExperiments } from '../../../sim/web/races/unproven.ts';
 
 type Step = Omit<PremiseStep, 'request'> & {
   readonly addsAgain?: string[];
@@ -22,8 +23,8 @@ function doubtOf(then: Step[] | undefined, now: Step[], facts: Partial<OneAtATim
     faults: [],
     premise: then && numbered(then),
   };
-  const outcome = { oneAtATime: { steps, isRace: true, ...facts } };
-  const [reason] = unproven(scenario as unknown as Scenario, [outcome as unknown as Outcome]);
+  const outcome = { methodResults: { oneAtATime: { steps, isRace: true, ...facts } } };
+  const [reason] = unprovenByExperiments(scenario as unknown as Scenario, [outcome as unknown as Outcome]);
   return reason?.type === 'lost-premise' ? reason.change : reason?.type;
 }
 

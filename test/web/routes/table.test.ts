@@ -4,9 +4,9 @@ import { adviceFor } from '../../../reports/terminal/advice.ts';
 import { routeLines, routeSummaries } from '../../../reports/words/routes.ts';
 import { includesRouteOf } from '../../../sim/cli/run/baseline.ts';
 import type { Scenario, Sweep } from '../../../sim/engine/index.ts';
-import type { ServedRoute } from '../../../sim/engine/search/tested-routes.ts';
 import { unexecutedIn } from '../../../sim/sweep/pages/unexecuted.ts';
 import { testedRoutes, withRoutes } from '../../../sim/web/routes/table.ts';
+import type { ServedRoute } from '../../../sim/web/routes/tested-routes.ts';
 
 const routeOf = (title: string): ServedRoute => {
   const [, method = '', path = '', operation, sameAs] = /^(\S+) (\S+)(?: \((\w+)\))?(?: = (.*))?$/.exec(
@@ -129,7 +129,7 @@ describe('a pass', () => {
     collided: [['a', 'a']],
     struck: { a: [{ by: 'kill', on: 'db/item', after: 1 }] },
   };
-  const outcomes = [{ raceCoverage, exercised: { kinds: { a: { succeeded: 1 } } } }];
+  const outcomes = [{ methodResults: { raceCoverage }, exercised: { kinds: { a: { succeeded: 1 } } } }];
   const passed = {
     file: 'api.yaml',
     outcomes,

@@ -22,7 +22,7 @@ export function driveClients(clients: Clients, program: AnyProgram): ActiveDrive
   return {
     boot: clients.hasSetUp ? clients.afterSetUp(begin, program) : program,
     finalReads: () => (readBack.isWanted ? () => readBack.start() : undefined),
-    routeOf: (id) => clients.run.workload.routeOf?.(clients.context, id),
+    context: clients.context,
     report: () => ({
       setUpFailure: clients.setUpFailure,
       doubt: clients.run.workload.doubtOf?.(clients.context),

@@ -3,27 +3,19 @@ import { type Cause, type FaultClass, faultClasses, type Violation } from '../..
 import type { Fault } from '../../world/spec.ts';
 import type { Run } from '../build.ts';
 import type { Outcome } from '../outcome.ts';
-import { explainedHang, explainedLeak } from './hangs.ts';
 
 /** Violations of these checks have the severity `error`, as do those of liveness checks. */
-const errorChecks = [
-  'no-uncaught-error',
-  'no-livelock',
-  'memory-bounded',
-  'requests-answered',
-  'graceful-shutdown',
-];
+const errorChecks = ['no-uncaught-error', 'no-livelock', 'memory-bounded'];
 
 export function withCause(violation: Violation, run: Run): Violation {
-  const { check, evidence, cause } = violation;
+  const { check, cause } = violation;
   const started = new Set(run.faults.started.flatMap(({ line }) => classesOf(line.fault)));
   const faults = faultClasses.filter((name) => started.has(name));
   if (cause !== undefined) return { ...violation, cause: { ...cause, ...(cause.faults && { faults }) } };
-  if (evidence?.type === 'leak') return explainedLeak(violation, evidence, run);
-  const hang = check === 'requests-answered' ? explainedHang(violation, run) : undefined;
   const { kind, needsLoad } = run.catalogue.checks.get(check) ?? {};
   const severity = kind === 'eventually' || needsLoad ? 'error' : causeOf(violation).severity;
-  return hang ?? { ...violation, cause: { name: check, severity, faults } };
+  const plain: Violation = { ...violation, cause: { name: check, severity, faults } };
+  return run.analyses.reduce((explained, analysis) => analysis.explain(explained, run), plain);
 }
 
 /** The cause of a violation. Aborted runs and older failure files record none, so it falls back on the name of the check. */

@@ -56,7 +56,7 @@ type RunWith = (seed: string, driver: Driver) => Promise<{ readonly run: Run; re
 
 /**
  * Tries the workload without faults. If a program crashes, two more seeds show whether it also does so without any request and
- * without its other copies. Only then is it unable to start: a race between copies that migrate one database is a bug.
+ * without its other copies. Only then is it unable to start: it is a bug if copies that migrate one database get in each other's way.
  */
 export async function tryStart(
   scenario: Scenario,

@@ -10,7 +10,6 @@ import {
   type Operation,
 } from '../../../check/index.ts';
 import type { FinishedRun } from '../../scenario/catalogue/content.ts';
-import { isComparedSerially } from '../../scenario/serial.ts';
 import { finishedRun, type Run } from '../build.ts';
 import type { Exercised, KindCounts } from '../outcome.ts';
 
@@ -27,24 +26,15 @@ export function exercisedIn(run: Run): Exercised {
         ? returnsWrittenValue(history)
         : undefined;
   const listedKinds = run.driver.controlsRun ? [] : (run.workload.requiredOperations ?? []);
-  const [replicas, received] = [
-    replicasIn(run),
-    isComparedSerially(run.scenario.workload) ? receivedIn(run) : [],
-  ];
+  const replicas = replicasIn(run);
   return {
     kinds: countKinds(history, listedKinds, faultFreeSinceUs(run, finished), run.recorder.errorOutputs),
     ...(readsBack !== undefined && { readsBack }),
     ...(replicas.length > 0 && { replicas }),
-    ...(received.length > 0 && { received }),
+    ...Object.assign({}, ...run.analyses.map((analysis) => analysis.exercisedIn(run))),
     ...(isIdle(run) && { isIdle: true }),
   };
 }
-
-const receivedIn = ({ world }: Run): NonNullable<Exercised['received']> =>
-  [...world.programs.accesses.received.values()].map(({ host, ...line }) => ({
-    entry: world.machine(host).entry,
-    ...line,
-  }));
 
 function replicasIn({ world }: Run): NonNullable<Exercised['replicas']> {
   const { receivers } = world.programs.accesses;

@@ -3,7 +3,7 @@
  * With the latter, most seeds get a short run in which much happens: few machines and keys, messages that take a good part of a timeout,
  * and a fault every few operations. Such runs are cheap, and most bugs need no more. All times are multiples of the protocol's own.
  *
- * If all settings were drawn independently, hardly any seed would have all that a race needs. So some runs are *contended*: a few
+ * If all settings were drawn independently, hardly any seed would have all that a bug of concurrency needs. So some runs are *contended*: a few
  * clients keep using one key on the smallest cluster.
  */
 import type { OptionTable } from '../../../../protocols/options.ts';

@@ -14,8 +14,13 @@ import { hintFor, listed } from '../nearest.ts';
 import { unknownName } from '../notation/issues.ts';
 import type { ProblemDetails } from '../problem.ts';
 import type { Scenario } from '../scenario.ts';
-import type { Check, DataInvariant, Module, Workload } from './content.ts';
+import type { Check, DataInvariant, Workload } from './content.ts';
+import type { Module } from './module.ts';
+import type { ScenarioPlugin } from './plugin.ts';
+import { pluginKeys } from './plugin.ts';
 import { validateModule, validateProtocol } from './validation.ts';
+
+export const workloadKeys = ['type', 'clients', 'rate', 'keys', 'script', 'model'] as const;
 
 export interface Catalogue {
   readonly protocols: ReadonlyMap<string, Protocol>;
@@ -24,6 +29,7 @@ export interface Catalogue {
   readonly models: ReadonlyMap<string, Model>;
   /** The kinds of machines besides protocols, programs and databases. */
   readonly machineKinds: readonly MachineKind[];
+  readonly plugins: readonly ScenarioPlugin[];
   /** What the entries of a scenario's `machines` run, by their names. Loading adds it for all kinds but protocols. */
   readonly roles?: ReadonlyMap<string, (spec: MachineSpec) => Role>;
   /** The client libraries that reach those machines. */
@@ -45,8 +51,9 @@ export function createCatalogue(...modules: readonly Module[]): Catalogue {
     checks: unique(modules.flatMap(({ checks = [] }) => checks)),
     models: unique(modules.flatMap(({ models = [] }) => models)),
     machineKinds: modules.flatMap(({ machineKinds = [] }) => machineKinds),
+    plugins: modules.flatMap(({ plugins = [] }) => plugins),
   };
-  const error = modules.map(validateModule).find((found) => found !== undefined) ?? unknownNameIn(catalogue);
+  const error = modules.map(validateModule).find((found) => found !== undefined) ?? mismatchIn(catalogue);
   if (error !== undefined) throw new TypeError(error);
   return catalogue;
 }
@@ -63,9 +70,13 @@ function unique<T extends { readonly name: string }>(entries: readonly T[]): Map
 const byName = <T extends { readonly name: string }>(entries: readonly T[]): [string, T][] =>
   entries.map((entry) => [entry.name, entry]);
 
-/** An error message if a workload names a model or default check that the catalogue lacks. */
-function unknownNameIn({ workloads, models, checks }: Catalogue): string | undefined {
-  for (const { name, model, checks: named } of workloads.values()) {
+/** An error message if a workload names a model or default check that the catalogue lacks, or has an option whose name is taken. */
+function mismatchIn(catalogue: Catalogue): string | undefined {
+  const { workloads, models, checks } = catalogue;
+  const taken = workloadKeysOf(catalogue);
+  for (const { name, model, checks: named, options } of workloads.values()) {
+    const clash = taken.find((key) => Object.hasOwn(options, key));
+    if (clash !== undefined) return `workload "${name}" cannot have an option called "${clash}"`;
     if (model !== undefined && !models.has(model))
       return `workload "${name}" refers to an unknown model, "${model}"`;
     const unknown = named.find((check) => !checks.has(check));
@@ -73,6 +84,12 @@ function unknownNameIn({ workloads, models, checks }: Catalogue): string | undef
   }
   return undefined;
 }
+
+/** The keys of a scenario's `workload` section that are not options of the workload. */
+export const workloadKeysOf = (catalogue: Catalogue): string[] => [
+  ...workloadKeys,
+  ...Object.keys(pluginKeys(catalogue, 'selfModelKeys')),
+];
 
 /** An entry by its name, or a hint at similar names. */
 export function lookUp<T>(
@@ -142,8 +159,8 @@ export function withEntries(catalogue: Catalogue, module: Module): Extended {
     checks: new Map([...catalogue.checks, ...byName(checks)]),
     models: new Map([...catalogue.models, ...byName(models)]),
   };
-  const unknown = unknownNameIn(merged);
-  return unknown === undefined ? { ok: true, catalogue: merged } : failed(unknown);
+  const mismatch = mismatchIn(merged);
+  return mismatch === undefined ? { ok: true, catalogue: merged } : failed(mismatch);
 }
 
 type Extended =

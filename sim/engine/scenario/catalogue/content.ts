@@ -4,7 +4,6 @@ import type { z } from 'zod';
 import type { ClientKind } from '../../../../protocols/clients.ts';
 import type { AnyProgram, Host, HostId } from '../../../../protocols/host.ts';
 import type { Option, OptionTable, OptionValues } from '../../../../protocols/options.ts';
-import type { Protocol } from '../../../../protocols/protocol.ts';
 import type {
   CoveragePoint,
   FaultTimeline,
@@ -13,29 +12,15 @@ import type {
   Invariant,
   LockLog,
   Model,
-  Route,
   Verdict,
 } from '../../../check/index.ts';
 import type { Shutdown } from '../../world/machines/shutdown.ts';
 import type { KeptConnection } from '../../world/programs/accesses.ts';
-import type { Forwarded } from '../../world/programs/deployments.ts';
 import type { Gate } from '../interruption.ts';
-import type { MachineKind } from '../machines/kind.ts';
 import type { Machines } from '../machines/spec.ts';
 import type { Issue, Path } from '../problem.ts';
 import type { WorkloadSpec } from '../scenario.ts';
-import type { SerialSupport } from './serial-support.ts';
 import type { Invocation, Reply, Session } from './session.ts';
-
-/** The exports of such a module. */
-export interface Module {
-  readonly protocols?: readonly Protocol[];
-  readonly workloads?: readonly Workload[];
-  readonly checks?: readonly Check[];
-  readonly models?: readonly Model[];
-  /** Only built-in modules can add these. */
-  readonly machineKinds?: readonly MachineKind[];
-}
 
 /**
  * Defines what clients do. A workload provides the program that each client machine runs, and records its operations in the
@@ -109,12 +94,8 @@ export interface ConfiguredWorkload<Client = unknown> extends Workload<Client> {
   setUp?(context: WorkloadContext<Client>, host: Host<never>): Promise<SetUpFailure | undefined>;
   /** Looks for mistakes in the scenario that only the system's answers show. It is called once before a sweep, on the first client. */
   tryOut?(context: WorkloadContext<Client>, host: Host<never>): Promise<SetUpFailure | undefined>;
-  /** The route of the operation with this id. */
-  routeOf?(context: WorkloadContext<Client>, id: string): Route | undefined;
   /** What the clients cannot tell yet. */
   doubtOf?(context: WorkloadContext<Client>): Doubt;
-  /** Without it, `model: self` watches what clients do, and takes the operations `get` and `read` for reads. */
-  readonly serial?: SerialSupport<WorkloadContext<Client>>;
 }
 
 /** Whether the rejections that clients have met are the fault of the system. They are not if a login has merely expired. */
@@ -247,8 +228,6 @@ export interface FinishedRun {
   readonly faultTimeline: FaultTimeline;
   /** The graceful shutdowns of Node programs. `isDisturbed` means that another fault may have delayed the program's requests. */
   readonly shutdowns?: readonly (Shutdown & { readonly isDisturbed: boolean })[];
-  /** The requests that load balancers passed to one of several replicas, except those that a fault other than a deployment may have hit. */
-  readonly forwarded?: readonly Forwarded[];
   /** The database connections that requests still held after their response was sent. */
   readonly keptConnections?: readonly KeptConnection[];
   /** For the workload `mutex`: who has held which lock, and what has hindered them. */

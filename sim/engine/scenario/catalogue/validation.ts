@@ -5,19 +5,6 @@ import { validatePrefixes } from '../hosts.ts';
 import { listed } from '../nearest.ts';
 import { readOptions, writeOption } from '../notation/options.ts';
 
-/** The keys of a scenario's `workload` section that are not options of the workload. */
-export const workloadKeys = [
-  'type',
-  'clients',
-  'rate',
-  'keys',
-  'script',
-  'model',
-  'rounds',
-  'consistency',
-  'ignore',
-] as const;
-
 type Properties = Readonly<Record<string, unknown>>;
 type Shape = Readonly<Record<string, 'string' | 'number' | 'function' | 'object'>>;
 
@@ -72,8 +59,6 @@ function validateWorkload(workload: unknown): string | undefined {
   });
   if (error !== undefined) return error;
   const { name, options } = workload as { name: string; options: Properties };
-  const clash = workloadKeys.find((key) => Object.hasOwn(options, key));
-  if (clash !== undefined) return `workload "${name}" cannot have an option called "${clash}"`;
   return validateOptions(`workload "${name}"`, options);
 }
 

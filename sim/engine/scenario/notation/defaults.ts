@@ -1,23 +1,26 @@
 /** The defaults of a scenario that depend on what its machines run. They only fill in what the file leaves out. */
+
 import type { Assumptions, Protocol } from '../../../../protocols/protocol.ts';
 import type { NemesisKind } from '../../world/spec.ts';
 import type { Catalogue } from '../catalogue/catalogue.ts';
+import { notationsOf } from '../catalogue/plugin.ts';
 import { callsFunctions, isCluster } from '../cluster.ts';
 import { nemesis as nemesisSection } from '../faults/nemesis.ts';
 import { entriesOf, isMaelstromNode, type Machines, shortForm, soleProtocol } from '../machines/spec.ts';
 import { nothingRequired } from '../regression.ts';
 import type { Scenario, WorkloadSpec } from '../scenario.ts';
-import { isComparedSerially } from '../serial.ts';
+import { isComparedSerially } from '../self-model.ts';
 import type { Sections } from './schema.ts';
 import { type DataMap, isMap } from './source.ts';
 
 /** Turns the short form into an entry of `machines`, and fills in what suits the entries. */
 export function withDefaults(parsed: Sections, written: DataMap, catalogue: Catalogue): Sections {
+  const warnings =
+    parsed.warnings ?? (parsed.regression && warningsOfRegression(parsed.regression, catalogue));
   const given: Sections = {
     ...parsed,
     ...('regression' in written && !('atLeast' in written) && { atLeast: nothingRequired }),
-    // A regression test may have been kept for a harmless race, which is only a warning, so warnings fail it by default.
-    ...(parsed.regression === 'serial-equivalence' && { warnings: parsed.warnings ?? 'fail' }),
+    ...(warnings && { warnings }),
   };
   const machines = given.protocol === undefined ? given.machines : shortForm(given.protocol);
   if (machines === undefined) return given;
@@ -33,6 +36,9 @@ export function withDefaults(parsed: Sections, written: DataMap, catalogue: Cata
   const known = catalogue.protocols.get(protocol);
   return known === undefined ? sections : withAssumptions(sections, written, known);
 }
+
+const warningsOfRegression = (check: string, catalogue: Catalogue) =>
+  notationsOf(catalogue).flatMap((notation) => notation.warningsOfRegression(check) ?? [])[0];
 
 const describesRun = (written: DataMap): boolean =>
   (isMap(written.workload) && 'script' in written.workload) ||

@@ -6,9 +6,9 @@ import { z } from 'zod';
 import type { OptionValues } from '../../../../protocols/options.ts';
 import type { Protocol } from '../../../../protocols/protocol.ts';
 import { faultInjectors } from '../../world/faults/injectors.ts';
-import { type Catalogue, lookUp } from '../catalogue/catalogue.ts';
+import { type Catalogue, lookUp, workloadKeysOf } from '../catalogue/catalogue.ts';
 import type { Check, Workload } from '../catalogue/content.ts';
-import { workloadKeys } from '../catalogue/validation.ts';
+import { pluginKeys, valuesFor } from '../catalogue/plugin.ts';
 import { hostsOf, isStart } from '../hosts.ts';
 import { invariantIssues } from '../invariants.ts';
 import { type MachineSpec, runsProcesses, unnamed } from '../machines/spec.ts';
@@ -17,7 +17,7 @@ import { isModulePath } from '../module-path.ts';
 import { listed, nearest } from '../nearest.ts';
 import type { Issue, Path, ProblemDetails } from '../problem.ts';
 import type { CheckSpec, Scenario, WorkloadSpec } from '../scenario.ts';
-import { isComparedSerially } from '../serial.ts';
+import { isComparedSerially } from '../self-model.ts';
 import { readsBack, withDefaults, withoutMajority } from './defaults.ts';
 import { hostIssues } from './host-mentions.ts';
 import { check as checkValue, unknownKey, unknownName } from './issues.ts';
@@ -98,7 +98,7 @@ class Resolver {
     const { schema, name, about, machines, duration, recovery, network, clocks, disk } = this.#sections;
     const { faults, nemesis, seeds, expect, limits, ties, atLeast, core, buggify, without, spares } =
       this.#sections;
-    const { regression, premise, invariants, readBack, temporary, warnings, date } = this.#sections;
+    const { regression, invariants, readBack, temporary, warnings, date } = this.#sections;
     if (schema === undefined || name === undefined || about === undefined || machines === undefined)
       return undefined;
     if (nodes === undefined || options === undefined || workload === undefined || checks === undefined)
@@ -140,7 +140,7 @@ class Resolver {
       ties,
       atLeast,
       ...(regression !== undefined && { regression }),
-      ...(premise && { premise }),
+      ...valuesFor(pluginKeys(this.#catalogue, 'sections'), this.#sections),
     };
   }
 
@@ -232,11 +232,13 @@ class Resolver {
   #workload(system: System | undefined, given: DataMap): { spec: WorkloadSpec; info: Workload } | undefined {
     const written = this.#sections.workload;
     if (written === undefined) return undefined;
-    const { type, clients, keys, rate, script, model, rounds, consistency, ignore, ...others } = written;
+    const { type, clients, keys, rate, script, model, ...rest } = written;
+    const selfModelKeys = pluginKeys(this.#catalogue, 'selfModelKeys');
+    const others = Object.fromEntries(Object.entries(rest).filter(([key]) => !(key in selfModelKeys)));
     const found = this.#workloadInfo(type, system);
     const specific = found && this.#optionsAndSettings(found, others);
     if (found === undefined || specific === undefined) return undefined;
-    // With `model: self`, random runs only add to the experiments, so they are kept small.
+    // With `model: self`, random runs only add to what the search method tries, so they are kept small.
     const isSmall = isComparedSerially(written);
     const isClientless = found.operations?.length === 0 && system && Object.keys(system.clients).length === 0;
     const spec: WorkloadSpec = {
@@ -247,9 +249,7 @@ class Resolver {
       ...specific,
       ...(script && { script }),
       ...(model !== undefined && { model }),
-      ...(rounds !== undefined && { rounds }),
-      ...(consistency && { consistency }),
-      ...(ignore && { ignore }),
+      ...valuesFor(selfModelKeys, rest),
     };
     const issues =
       system && workloadIssues(spec, this.#catalogue, Object.keys(system.roles), this.#sections.machines);
@@ -271,7 +271,8 @@ class Resolver {
       const hint = `${key} belongs to the workload "${other.name}", which needs programs under machines`;
       return this.#reject(['workload', key], { code: 'unsupported', message, hint });
     }
-    const known = [...workloadKeys, ...Object.keys(schemas), ...Object.keys(table)];
+    const otherKeys = [...workloadKeysOf(this.#catalogue), ...Object.keys(schemas)];
+    const known = [...otherKeys, ...Object.keys(table)];
     // A misspelt key also makes another one miss, and its value look wrong.
     const unknown = Object.keys(written).filter((key) => !known.includes(key));
     // The type of a workload may follow from the very key that is misspelt.
@@ -286,7 +287,7 @@ class Resolver {
     const { data, issues } = checkValue(z.object(schemas).catchall(optionValue), written, ['workload']);
     this.issues.push(...issues);
     if (data === undefined) return undefined;
-    const options = this.#options(data, table, ['workload'], [...workloadKeys, ...Object.keys(schemas)])!;
+    const options = this.#options(data, table, ['workload'], otherKeys)!;
     const settings = Object.entries(data).filter(([key, value]) => key in schemas && value !== undefined);
     return { options, ...(notation && { settings: Object.fromEntries(settings) }) };
   }
@@ -538,7 +539,8 @@ class Resolver {
       if (operations === undefined || operations.includes(f)) continue;
       const issue = unknownName('operation', f, operations, ['workload', 'script', index, 'f']);
       const hint = `if the scenario has given this request another name, write that here: ${operations.join(', ')}`;
-      this.issues.push(this.#sections.premise === undefined ? issue : { ...issue, hint });
+      const mayBeRenamed = this.#sections.regression !== undefined && isComparedSerially({ model });
+      this.issues.push(mayBeRenamed ? { ...issue, hint } : issue);
     }
   }
 

@@ -5,15 +5,14 @@
 
 import { z } from 'zod';
 import type { BuggifySpec, ClockSpec, DiskSpec, TimeServiceSpec } from '../../world/spec.ts';
-import type { Catalogue } from '../catalogue/catalogue.ts';
-import type { workloadKeys } from '../catalogue/validation.ts';
+import type { Catalogue, workloadKeys } from '../catalogue/catalogue.ts';
+import { pluginKeys } from '../catalogue/plugin.ts';
 import { faultKind } from '../faults/kinds.ts';
 import { nemesis } from '../faults/nemesis.ts';
 import { timedFault } from '../faults/timed-fault.ts';
 import { interruptionKinds } from '../interruption.ts';
 import { invariants } from '../invariants.ts';
 import { machinesSection } from '../machines/section.ts';
-import { premise } from '../premise.ts';
 import {
   type Expectation,
   failsWithinDefault,
@@ -21,7 +20,6 @@ import {
   type ScriptedOperation,
   temporarySettings,
 } from '../scenario.ts';
-import { serialKeys } from '../serial.ts';
 import { reject, whenValid } from './issues.ts';
 import { network } from './network.ts';
 import {
@@ -151,7 +149,7 @@ const scriptedOperation = map({
     .boolean()
     .optional()
     .describe(
-      "For HTTP requests: sends the request without waiting for the client's previous operation to finish.",
+      "For requests to programs: sends the request without waiting for the client's previous operation to finish.",
     ),
   interrupt: map({
     by: nameOf('interruption', interruptionKinds).describe(
@@ -178,7 +176,7 @@ const scriptedOperation = map({
   })
     .optional()
     .describe(
-      'For HTTP requests: interrupts the request after one of its steps (a statement, command, file operation or ' +
+      'For requests to programs: interrupts the request after one of its steps (a statement, command, file operation or ' +
         'call), before the program receives the result. With `model: self`, if a script has no `interrupt` and no ' +
         '`overlaps`, all of its requests use `by: others`.',
     ),
@@ -209,7 +207,6 @@ const workload = z
           'the same operations one at a time; `clients` then defaults to 3 and `keys` to 2. With `requests`, you can also ' +
           'name a model for the `linearizable` check (see `skerry list`).',
       ),
-    ...serialKeys,
   } satisfies Record<(typeof workloadKeys)[number], z.ZodType>)
   .catchall(z.unknown())
   .describe('What the clients do. All other keys are options of the workload.');
@@ -432,7 +429,7 @@ export const scenarioFile = map({
     .optional()
     .describe(
       'Whether a sweep fails if it only finds warnings: a second success that changes nothing, a lost lease, or the leftovers of a ' +
-        'request that did not get through. Default: `pass`, but `fail` in the regression test for a race condition.',
+        'request that did not get through. Default: `pass`, but `fail` in a regression test with `model: self`.',
     ),
   limits: limits.prefault({}).describe('A run ends when it exceeds one of these limits.'),
   ties: nameOf('order', ['random', 'fifo'])
@@ -446,17 +443,25 @@ export const scenarioFile = map({
         "sweep then also runs the file's operations and faults with different timings, and passes if none of those runs " +
         'violates a check.',
     ),
-  premise,
 });
 
-/** The sections of a file, with the kinds of machines that a catalogue has. */
+/** The sections of a file, with the kinds of machines that a catalogue has, and the keys of its plug-ins. */
 export function sectionsOf(catalogue: Catalogue): typeof scenarioFile.shape {
   const known = sectionsByKinds.get(catalogue.machineKinds);
-  const sections = known ?? { ...scenarioFile.shape, machines: machinesSection(catalogue).optional() };
+  const sections = known ?? {
+    ...scenarioFile.shape,
+    machines: machinesSection(catalogue).optional(),
+    workload: workloadSection(catalogue).prefault({}),
+    ...pluginKeys(catalogue, 'sections'),
+  };
   sectionsByKinds.set(catalogue.machineKinds, sections);
   return sections;
 }
 
+const workloadSection = (catalogue: Catalogue) =>
+  workload.extend(pluginKeys(catalogue, 'selfModelKeys') as Record<never, never>);
+
+/** Catalogues that were made from the same one share its `machineKinds`, and have the same plug-ins. */
 const sectionsByKinds = new WeakMap<object, typeof scenarioFile.shape>();
 
 /** A scenario as a file writes it, with any entries under `machines` and any keys under `workload`. */
@@ -470,7 +475,9 @@ type JsonSchema = z.core.JSONSchema.JSONSchema;
 /** The JSON Schema of a complete scenario, from which the reference is written. */
 export function scenarioJsonSchema(catalogue: Catalogue): Record<string, unknown> {
   const keys = [...catalogue.workloads.values()].map(({ notation }) => notation?.keys);
-  const withKeys = workload.extend(Object.assign({}, ...keys)).catchall(optionValue);
+  const withKeys = workloadSection(catalogue)
+    .extend(Object.assign({}, ...keys))
+    .catchall(optionValue);
   const file = map({
     ...sectionsOf(catalogue),
     workload: withKeys.describe(workload.description!).prefault({}),

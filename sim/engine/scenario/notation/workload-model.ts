@@ -1,19 +1,20 @@
 /** Gives a workload the operations, model and checks that follow from the section `workload` of a scenario. */
-import { serialEquivalenceCheck } from '../../../check/index.ts';
+
 import { type Catalogue, entryOf } from '../catalogue/catalogue.ts';
 import type { ConfiguredWorkload, Workload } from '../catalogue/content.ts';
+import { notationsOf, pluginKeys } from '../catalogue/plugin.ts';
 import type { Machines } from '../machines/spec.ts';
 import type { Issue } from '../problem.ts';
 import type { WorkloadSpec } from '../scenario.ts';
-import { isComparedSerially, selfModel, serialKeys } from '../serial.ts';
+import { isComparedSerially, selfModel } from '../self-model.ts';
 import { unknownName } from './issues.ts';
 
 /**
  * The workload as a scenario uses it.
  * @throws TypeError if the catalogue lacks it; this cannot happen to a parsed scenario
  */
-export function workloadOf(spec: WorkloadSpec, { workloads }: Catalogue): ConfiguredWorkload {
-  const listed = entryOf('workload', workloads, spec.type);
+export function workloadOf(spec: WorkloadSpec, catalogue: Catalogue): ConfiguredWorkload {
+  const listed = entryOf('workload', catalogue.workloads, spec.type);
   const workload: ConfiguredWorkload = listed.notation?.configure(spec) ?? listed;
   const { model } = spec;
   if (model === undefined) return workload;
@@ -23,7 +24,7 @@ export function workloadOf(spec: WorkloadSpec, { workloads }: Catalogue): Config
     ...workload,
     model,
     mayRunDry: true,
-    checks: [serialEquivalenceCheck, ...(workload.serial?.checks ?? [])],
+    checks: notationsOf(catalogue).flatMap((notation) => notation.selfModelChecks(workload)),
   };
 }
 
@@ -38,7 +39,7 @@ export function workloadIssues(
   machines?: Machines,
 ): Issue[] {
   const workload = entryOf('workload', catalogue.workloads, spec.type);
-  const misplaced = misplacedKeys(workload, spec);
+  const misplaced = misplacedKeys(workload, spec, catalogue);
   if (misplaced.length > 0) return misplaced;
   const issues = workload.notation?.check(spec, roles, machines) ?? [];
   return issues.length > 0 ? issues : modelIssues(workloadOf(spec, catalogue), catalogue, spec);
@@ -55,7 +56,7 @@ const unsupported = (key: string, message: string, hint: string): Issue => ({
 export const needsSelfModel = (key: string): Issue =>
   unsupported(key, `${key} only applies when the system is compared with itself`, 'write model: self');
 
-function misplacedKeys({ name, notation }: Workload, spec: WorkloadSpec): Issue[] {
+function misplacedKeys({ name, notation }: Workload, spec: WorkloadSpec, catalogue: Catalogue): Issue[] {
   if (isComparedSerially(spec)) return [];
   if (spec.model !== undefined && notation === undefined) {
     if (name === 'none') {
@@ -65,7 +66,7 @@ function misplacedKeys({ name, notation }: Workload, spec: WorkloadSpec): Issue[
     const hint = 'its model is built in, and only model: self can replace it';
     return [unsupported('model', `the workload "${name}" does not accept a model`, hint)];
   }
-  return Object.keys(serialKeys)
+  return Object.keys(pluginKeys(catalogue, 'selfModelKeys'))
     .filter((key) => key in spec)
     .map(needsSelfModel);
 }

@@ -1,9 +1,11 @@
 /** Writes scenarios for files, such as those that shrinking produces. */
+
 import { stringify } from 'yaml';
 import type { z } from 'zod';
 import type { OptionTable, OptionValues } from '../../../../protocols/options.ts';
 import type { ClockSpec, LinkSpec, NetworkSpec } from '../../world/spec.ts';
 import type { Catalogue } from '../catalogue/catalogue.ts';
+import { pluginKeys, valuesFor } from '../catalogue/plugin.ts';
 import { writeNemesis } from '../faults/nemesis.ts';
 import { writeTimedFault } from '../faults/timed-fault.ts';
 import { writeMachines } from '../machines/section.ts';
@@ -111,7 +113,7 @@ function writeSections(scenario: Scenario, catalogue: Catalogue): WrittenScenari
     ties,
     atLeast: { ...scenario.atLeast, overlapping: formatOdds(scenario.atLeast.overlapping) },
     ...(scenario.regression !== undefined && { regression: scenario.regression }),
-    ...(scenario.premise && { premise: structuredClone(scenario.premise) as Written<'premise'> }),
+    ...structuredClone(valuesFor(pluginKeys(catalogue, 'sections'), scenario)),
   };
 }
 
@@ -130,7 +132,7 @@ export const formatScenario = (
   );
 
 function writeWorkload(
-  { type, clients, rate, keys, script, options, settings, ...serial }: WorkloadSpec,
+  { type, clients, rate, keys, script, options, settings, ...others }: WorkloadSpec,
   catalogue: Catalogue,
 ): Written<'workload'> {
   const writtenOptions = writeOptions(options, catalogue.workloads.get(type)?.options ?? {});
@@ -142,7 +144,7 @@ function writeWorkload(
     keys,
     ...writtenOptions,
     ...(script && { script: script.map(writeOperation) }),
-    ...structuredClone({ ...settings, ...serial }),
+    ...structuredClone({ ...settings, ...others }),
   } as Written<'workload'>;
 }
 

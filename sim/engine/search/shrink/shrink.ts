@@ -6,7 +6,7 @@
 
 import type { Violation } from '../../../check/index.ts';
 import type { ChoicesOptions, Tape } from '../../kernel/choices.ts';
-import { causeOf, focusedOn } from '../../run/judging/causes.ts';
+import { focusedOn } from '../../run/judging/causes.ts';
 import type { Outcome } from '../../run/outcome.ts';
 import type { ChosenSetting } from '../../run/settings/chosen.ts';
 import type { Catalogue } from '../../scenario/catalogue/catalogue.ts';
@@ -16,6 +16,7 @@ import { systemOf } from '../../scenario/machines/system.ts';
 import { workloadOf } from '../../scenario/notation/workload-model.ts';
 import { asRegression } from '../../scenario/regression.ts';
 import type { TimedFault } from '../../world/spec.ts';
+import type { SearchPlugin } from '../method.ts';
 import { methodOf } from '../method.ts';
 import { parseSeed } from '../seed.ts';
 import { retimed } from '../timings.ts';
@@ -119,16 +120,21 @@ export async function shrink(
 ): Promise<Shrunk | undefined> {
   const check = outcome.violations[0]?.check;
   if (check === undefined) return undefined;
+  const method = methodOf({ scenario, catalogue: options.catalogue });
+  const made = method.scriptFor(outcome);
   const small =
-    scriptFor(outcome) ??
-    (methodOf(scenario).isMinimal
+    made ??
+    (method.isMinimal
       ? {
           ...asRegression(scenario, check, options.catalogue),
           checks: scenario.checks,
           seeds: [outcome.seed],
         }
       : undefined);
-  if (small !== undefined) return asShrunk(small, outcome, await trial(small, small.seeds[0]!, 'full'));
+  if (small !== undefined) {
+    const operations = made && outcome.operations.invoked;
+    return asShrunk(small, outcome, await trial(small, small.seeds[0]!, 'full'), operations);
+  }
   const { checks } = options.catalogue;
   const { script } = scenario.workload;
   const search = (scriptsOperations: boolean) =>
@@ -140,21 +146,23 @@ export async function shrink(
   return withOperations ?? search(false);
 }
 
-/** The script that a seed of many experiments has made for its first violation. */
-export const scriptFor = ({ scripts, violations: [first] }: Outcome): Scenario | undefined =>
-  first && scripts?.[causeOf(first).name];
-
 /**
- * The script of one experiment, which has nothing to remove. Undefined if it has not failed.
+ * A script that has nothing to remove, as the result of shrinking. Undefined if it has not failed.
  * @param recorded its run
+ * @param operationsBefore how many the original run had, if it was not a run of this script
  */
-export function asShrunk(script: Scenario, original: Outcome, recorded: Outcome): Shrunk | undefined {
+export function asShrunk(
+  script: Scenario,
+  original: Outcome,
+  recorded: Outcome,
+  operationsBefore?: number,
+): Shrunk | undefined {
   const outcome = focusedOn(recorded, original.violations[0]);
   if (outcome.verdict !== 'failed' || outcome.record === undefined) return undefined;
   const after = sizeOf(script, outcome);
   const before = {
     ...after,
-    operations: original.scripts === undefined ? after.operations : original.operations.invoked,
+    operations: operationsBefore ?? after.operations,
   };
   const effort = { runs: 1, wallMs: outcome.wallMs, isCutShort: false, ranOutOfTime: false };
   return {
@@ -475,7 +483,7 @@ class Search {
   }
 
   /**
-   * The control experiment. A correct system also fails to make progress if it has too few servers, or too little time to start. If
+   * The control run. A correct system also fails to make progress if it has too few servers, or too little time to start. If
    * the original failure is caused by faults and a smaller one is not, then the smaller one is another failure.
    */
   async #passesWithoutFaults(scenario: Scenario, seed: string): Promise<boolean> {
@@ -521,9 +529,10 @@ class Search {
     }
   }
 
-  /** Whether every attempt needs a long wait for its verdict. Such failures are explained by a few requests anyway. */
+  /** Whether every attempt needs a long wait for its verdict. */
   get #isCostly(): boolean {
-    return ['hang', 'leak'].includes(this.#outcome.violations[0]!.evidence?.type ?? '');
+    const plugins: readonly SearchPlugin[] = this.#options.catalogue.plugins;
+    return plugins.some((plugin) => plugin.isSlowToShow?.(this.#outcome.violations[0]!));
   }
 
   get #isOver(): boolean {

@@ -263,7 +263,7 @@ export class Machine implements MachineContext {
     const fromUs = this.world.loop.nowUs;
     incarnation.stopping = { fromUs, before: { ...incarnation.state() }, afterwards: [] };
     const killUs = fromUs + Math.round(shutdownPolicy.graceMs * 1000);
-    for (const listener of this.world.programs.deployments.listeners)
+    for (const listener of this.world.programs.stopListeners)
       listener({ host: this.id, killUs, isOver: () => !incarnation.alive });
     this.world.at(killUs, () => {
       if (!incarnation.alive) return;

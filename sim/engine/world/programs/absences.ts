@@ -3,7 +3,7 @@
  * features. But if a program fails because of an absence, the failure is not a bug in the program.
  */
 import { parseStack, type SourceLocation } from '../../source-location.ts';
-import { guessRoute, type Task } from './accesses.ts';
+import type { Task } from './accesses.ts';
 
 /** Something that a program has had to do without. */
 export interface Absence {
@@ -12,7 +12,7 @@ export interface Absence {
    * - `command`: the machine lacks the command `name`
    * - `host`: nothing answers for the outside host `name`
    * - `mail`: no mail server listens on the port `name` of localhost
-   * - `route`: a mock has made up its answer to `name`, such as `POST api.stripe.com/v1/charges`
+   * - `answer`: a mock has made up its answer to the call `name`
    * - `provider`: a mock has been asked for the keys of the OpenID Connect provider `name`, but has no `issuer`
    * - `power-loss`: the SQLite database at the path `name` never loses what was committed
    * - `step`: the part `name` of a command under `run` was left out
@@ -24,7 +24,7 @@ export interface Absence {
     | 'command'
     | 'host'
     | 'mail'
-    | 'route'
+    | 'answer'
     | 'provider'
     | 'power-loss'
     | 'step'
@@ -66,9 +66,9 @@ export class Absences {
   readonly inRequests = new Set<string>();
   readonly #encounters = new Map<string, Encounter>();
   readonly #open = new Set<OpenRequest>();
-  /** Pairs of a route and an absence that the route is known to tolerate. */
+  /** Pairs of a kind of request and an absence that it is known to tolerate. */
   readonly #tolerated = new Set<string>();
-  readonly #successfulRoutes = new Set<string>();
+  readonly #successfulKinds = new Set<string>();
 
   /** Each absence once. */
   list(): Absence[] {
@@ -88,18 +88,20 @@ export class Absences {
     }
   }
 
-  /** Returns a function to call when the request has ended. If the caller has left, it counts as failed. */
-  watchRequest(host: string, task: Task): (end: 'succeeded' | 'rejected' | 'failed') => void {
+  /**
+   * Returns a function to call when the request has ended. If the caller has left, it counts as failed.
+   * @param kind is equal for requests that run the same code
+   */
+  watchRequest(host: string, task: Task, kind: string): (end: 'succeeded' | 'rejected' | 'failed') => void {
     const request: OpenRequest = { host, task, encounters: new Set() };
     this.#open.add(request);
     return (end) => {
       if (!this.#open.delete(request)) return;
-      const route = guessRoute(task);
-      if (end === 'succeeded') this.#successfulRoutes.add(route);
+      if (end === 'succeeded') this.#successfulKinds.add(kind);
       for (const encounter of request.encounters) {
-        const pair = `${route} ${encounter.name}`;
-        // If a route succeeds at other times, a mocked call in a failing request is probably an error report rather than the cause.
-        if (end !== 'failed' || (encounter.kind === 'route' && this.#successfulRoutes.has(route)))
+        const pair = `${kind} ${encounter.name}`;
+        // If such a request succeeds at other times, a mocked call in a failing request is probably an error report rather than the cause.
+        if (end !== 'failed' || (encounter.kind === 'answer' && this.#successfulKinds.has(kind)))
           this.#tolerated.add(pair);
         else if (!this.#tolerated.has(pair) && this.explainsRequests()) this.onFailure?.(encounter);
       }

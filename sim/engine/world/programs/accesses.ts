@@ -1,20 +1,16 @@
 /** What programs do outside their own memory, and on whose behalf. Processes and databases report it; drivers and checks read it. */
 import type { HostId } from '../../../../protocols/host.ts';
 import type { SourceLocation } from '../../source-location.ts';
-import { withoutIds } from './path-ids.ts';
 
 /** A request that a program serves, or work that it has begun by itself. */
 export interface Task {
-  /** What people call it: `POST /orders`, or `background`. */
+  /** What people call it: the title of the request, or `background`. */
   readonly name: string;
   /** The id of the client's operation that has caused it, also through a load balancer or another program. */
   readonly operation?: string | undefined;
   /** Whether it is the start of a replica. */
   readonly isStart?: true;
 }
-
-/** The name of a task without its query, and without the parts of its path that look like ids. */
-export const guessRoute = ({ name }: Task): string => withoutIds(name, () => '*');
 
 /**
  * A line that has led to something. Lists of them are innermost first, and begin with the lines of the package that has asked for it, if
@@ -54,7 +50,7 @@ export interface NotedWrite {
   readonly bytes: Uint8Array | undefined;
 }
 
-/** An HTTP request, as its receiver learns of it beside the bytes. */
+/** A request, as its receiver learns of it beside the bytes. */
 export interface OutgoingCall {
   readonly operation: string | undefined;
   /** Absent unless a program has sent it. */
@@ -76,7 +72,7 @@ export interface KeptConnection {
   readonly host: string;
   /** The machine of the database. */
   readonly service: string;
-  /** Such as `POST /orders`. */
+  /** The name of the request's task. */
   readonly request: string;
   /** The id of the request's operation. */
   readonly operation: string;
@@ -123,7 +119,7 @@ interface OpenRequest {
   readonly callers?: () => CallingLine[];
 }
 
-/** How a process has ended with an error. `Crash` explains the fields. */
+/** How a process has ended with an error. */
 export interface ProcessEnding {
   /** On whose behalf its last code ran. */
   readonly task: Task;
@@ -231,11 +227,6 @@ export class Accesses {
   readonly answers = new Map<string, { readonly servedBy: HostId; readonly isInstant: boolean }>();
   /** The machines that have received a request from a client or from another program. Health checks do not count. */
   readonly receivers = new Set<HostId>();
-  /** One request of each kind that each machine has received. Their paths have no query. */
-  readonly received = new Map<
-    string,
-    { readonly host: HostId; readonly method: string; readonly path: string }
-  >();
   /** When the response of each task has ended. An operation has several if it is retried, or if one program calls another. */
   readonly taskAnsweredUs = new WeakMap<Task, number>();
 
@@ -256,11 +247,6 @@ export class Accesses {
   /** The task under which an access of a machine is reported. */
   taskOf(task: Task, host: HostId): Task {
     return task === this.background ? (this.starting.get(host) ?? task) : task;
-  }
-
-  /** Notes a request that a machine has received. */
-  receive(host: HostId, task: Task, method: string, path: string): void {
-    if (this.isFollowing) this.received.set(`${host} ${guessRoute(task)}`, { host, method, path });
   }
 
   subscribe(listener: AccessListener): void {

@@ -1,4 +1,4 @@
-/** Lets `skerry init` and the trial before a sweep look inside the programs of a run. An inspector may change how they behave, so runs that are judged have none. */
+/** Lets a driver look inside the programs of a run. An inspector may change how they behave, so runs that are judged have none. */
 
 /** A thread of a program, before any of its code has run. */
 export interface InspectedThread {

@@ -1,11 +1,11 @@
 /** What the ordinary programs and the databases of a run share. */
 
+import type { HostId } from '../../../../protocols/host.ts';
 import type { HostEventFields, StatementFacts } from '../events.ts';
 import type { Observers } from '../observers.ts';
 import { Absences } from './absences.ts';
 import { Accesses } from './accesses.ts';
 import type { DatabaseServer } from './database-server.ts';
-import { Deployments } from './deployments.ts';
 import { Disturbances } from './disturbances.ts';
 import { ExportedFunctions } from './exported.ts';
 import type { ProgramInspector } from './inspector.ts';
@@ -19,12 +19,21 @@ interface ProgramWorld {
   indexOf(host: string): number;
 }
 
+/** The orderly stop of an ordinary process. */
+export interface OrderlyStop {
+  readonly host: HostId;
+  /** When the process is killed, unless it has exited. */
+  readonly killUs: number;
+  isOver(): boolean;
+}
+
 export class SharedRunState {
   /** Called when the run is over, to free what the garbage collector cannot. */
   readonly cleanUps: (() => void)[] = [];
   readonly setUp = new SetUp();
   readonly disturbances = new Disturbances(() => this.nowUs);
-  readonly deployments = new Deployments();
+  /** Are called when a process gets SIGTERM. */
+  readonly stopListeners: ((stop: OrderlyStop) => void)[] = [];
   readonly accesses = new Accesses();
   readonly absences = new Absences();
   readonly exported = new ExportedFunctions();
@@ -39,6 +48,7 @@ export class SharedRunState {
   /** The true wall-clock time at the start of the run, in microseconds since 1970. */
   readonly startUs: number;
   readonly #world: ProgramWorld;
+  readonly #instances = new Map<unknown, unknown>();
 
   constructor(world: ProgramWorld, startUs: number) {
     this.startUs = startUs;
@@ -49,6 +59,12 @@ export class SharedRunState {
   /** Virtual time since the start of the run. */
   get nowUs(): number {
     return this.#world.nowUs;
+  }
+
+  /** The one instance of a class that this run has. It holds state that only the layers above the engine know about. */
+  shared<T>(Class: new () => T): T {
+    if (!this.#instances.has(Class)) this.#instances.set(Class, new Class());
+    return this.#instances.get(Class) as T;
   }
 
   /** Adds what a machine has carried out to the trace. No fault can wait for it, so it changes no run. */

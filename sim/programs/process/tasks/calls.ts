@@ -6,6 +6,7 @@ import type { OutgoingCall } from '../../../engine/world/programs/accesses.ts';
 import type { ProcessHost } from '../../../engine/world/programs/process-host.ts';
 import type { StreamSocket } from '../../../engine/world/sockets/api.ts';
 import type { Untyped } from '../../../sandbox/modules/node-internals.ts';
+import { guessRoute, ReceivedRequests } from '../../requests.ts';
 import type { SocketProcess } from '../net/system.ts';
 import { callersHere, lastLinesOf } from './causes.ts';
 import { reportAccess } from './report.ts';
@@ -44,7 +45,10 @@ export function followRequest(
   // The body arrives in the async context of the connection, and body parsers go on from there.
   Object.defineProperty(request, 'emit', hidden(tasks.bind(request.emit)));
   if ((operation ?? sender) !== undefined) accesses.receivers.add(host.id);
-  accesses.receive(host.id, task, request.method!, request.url!.split('?')[0]!);
+  if (accesses.isFollowing)
+    host.run
+      .shared(ReceivedRequests)
+      .add(task, { host: host.id, method: request.method!, path: request.url!.split('?')[0]! });
   if (operation !== undefined && accesses.isFollowing)
     accesses.open.set(task, {
       host: host.id,
@@ -52,7 +56,7 @@ export function followRequest(
       socket: socketBelow(request.socket),
       ...(host.run.isTraced && { callers: () => lastLinesOf(task) }),
     });
-  const ended = host.run.absences.watchRequest(host.id, task);
+  const ended = host.run.absences.watchRequest(host.id, task, guessRoute(task));
   response.once('close', () => ended('failed'));
   response.once('prefinish', () => {
     ended(response.statusCode >= 500 ? 'failed' : response.statusCode >= 400 ? 'rejected' : 'succeeded');

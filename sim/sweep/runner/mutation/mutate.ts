@@ -105,7 +105,7 @@ export async function mutateModule(
       const jobs = seeds.map((seed) => ({ seed }));
       await run(loaded, jobs, executed, (outcome, { seed }) => without.set(seed, outcome));
       if (signal.aborted) break;
-      const { verdict } = judgeSweep(loaded.scenario, [...without.values()]);
+      const { verdict } = judgeSweep(loaded, [...without.values()]);
       if (verdict !== 'passed') return { failing: loaded, verdict };
     }
     const isMeasured = !signal.aborted;
@@ -154,7 +154,7 @@ export async function mutateModule(
       if (runs.some(({ outcomes }) => outcomes[mutant]!.length === 0)) return 'inconclusive';
       const isComplete = !isCutShort(mutant);
       const hasPassed = ({ loaded, outcomes }: (typeof plans)[number]) =>
-        judgeSweep(loaded.scenario, outcomes[mutant]!).verdict === 'passed';
+        judgeSweep(loaded, outcomes[mutant]!).verdict === 'passed';
       if (isComplete && !runs.every(hasPassed)) return 'caught';
       const isSame = runs.every(({ without, outcomes }) =>
         outcomes[mutant]!.every(({ seed, fingerprint }) => without.get(seed)?.fingerprint === fingerprint),

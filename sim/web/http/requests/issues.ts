@@ -9,7 +9,7 @@ import { unknownName } from '../../../engine/scenario/notation/issues.ts';
 import { needsSelfModel } from '../../../engine/scenario/notation/workload-model.ts';
 import type { Issue } from '../../../engine/scenario/problem.ts';
 import type { WorkloadSpec } from '../../../engine/scenario/scenario.ts';
-import { isComparedSerially } from '../../../engine/scenario/serial.ts';
+import { isComparedSerially } from '../../../engine/scenario/self-model.ts';
 import { escapeHint, templateProblem } from '../template.ts';
 import type { RequestSettings } from './notation.ts';
 import {

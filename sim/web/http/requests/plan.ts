@@ -1,8 +1,8 @@
 /** The requests of a scenario in one form, however they were written. */
 
-import type { AcceptedDesign } from '../../../engine/scenario/catalogue/serial-support.ts';
 import { parseDuration } from '../../../engine/scenario/notation/units.ts';
 import type { Path } from '../../../engine/scenario/problem.ts';
+import type { AcceptedDesign } from '../../serial-support.ts';
 import { variablesIn } from '../template.ts';
 import { isReadRequest, withEscapedSelections } from './graphql.ts';
 import { asRequest } from './local-steps.ts';

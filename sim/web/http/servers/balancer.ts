@@ -6,10 +6,12 @@
 import type http from 'node:http';
 import type net from 'node:net';
 import type { Timer } from '../../../../protocols/host.ts';
-import type { Forwarded, OrderlyStop, Release } from '../../../engine/world/programs/deployments.ts';
 import type { ProcessHost } from '../../../engine/world/programs/process-host.ts';
+import type { OrderlyStop } from '../../../engine/world/programs/run-state.ts';
 import { announceCall, callOn, socketBelow } from '../../../programs/process/tasks/calls.ts';
 import { modulesOn } from '../client/on-machine.ts';
+import type { Forwarded, Release } from '../forwarding.ts';
+import { Deployments } from '../forwarding.ts';
 import { type Connection, IdleConnections } from './idle-connections.ts';
 import { type BalancerSpec, serverOf } from './notation.ts';
 import { answer, type Http, serve, statusOf } from './serving.ts';
@@ -100,8 +102,9 @@ class Balancer {
     this.#host.expose(() => ({
       healthy: this.#replicas.filter(({ isHealthy }) => isHealthy).map(({ name }) => name),
     }));
-    const { deployments } = this.#host.run;
-    deployments.listeners.push((stop) => this.#hearOf(stop));
+    const { run } = this.#host;
+    const deployments = run.shared(Deployments);
+    run.stopListeners.push((stop) => this.#hearOf(stop));
     for (const replica of this.#replicas) {
       if (this.#replicas.length > 1) deployments.replicas.add(replica.name);
       this.#checkLater(replica);
@@ -220,7 +223,7 @@ class Balancer {
   /** Notes a request for the check `graceful-shutdown`, and returns a function that notes its end. */
   #note({ method, url, socket }: http.IncomingMessage, { release, open }: Replica, connection: net.Socket) {
     const { run, sockets } = this.#host;
-    const forwarded = run.deployments.note({
+    const forwarded = run.shared(Deployments).note({
       caller: sockets.nameOf(socket.remoteAddress ?? ''),
       route: `${method} ${url}`,
       to: release,

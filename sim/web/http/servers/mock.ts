@@ -6,13 +6,13 @@ import type { Socket } from 'node:net';
 import querystring from 'node:querystring';
 import type { SecureContext } from 'node:tls';
 import type { RecordedCall } from '../../../engine/scenario/catalogue/content.ts';
-import { withoutIds } from '../../../engine/world/programs/path-ids.ts';
 import type { ProcessHost } from '../../../engine/world/programs/process-host.ts';
 import type { AttachedProgram } from '../../../engine/world/world.ts';
 import { mailPorts } from '../../../programs/process/missing.ts';
 import { callOn, callReporter, socketBelow } from '../../../programs/process/tasks/calls.ts';
 import { reportAccess } from '../../../programs/process/tasks/report.ts';
 import { mockCredentials } from '../../../programs/process/web/mock-certificate.ts';
+import { withoutIds } from '../../../programs/requests.ts';
 import { unguarded } from '../../../sandbox/guards/guards.ts';
 import { modulesOn } from '../client/on-machine.ts';
 import { signPath } from '../requests/local-steps.ts';
@@ -189,7 +189,7 @@ class Mock {
     const name = `${method} ${this.#spec.host}${path}`;
     const instead = `add it to the routes of ${id}: "${method} ${path}": { json: … }`;
     const refusal = { capability: `the answer to ${name}`, instead };
-    run.absences.note({ kind: 'route', name, host: sender.host, refusal, task: sender.origin.task });
+    run.absences.note({ kind: 'answer', name, host: sender.host, refusal, task: sender.origin.task });
     return [200, { id: 0 }];
   }
 

@@ -1,6 +1,6 @@
 /** What the clients of one run have learned from responses. It outlasts their restarts, as a browser's storage does. */
 import type { HostId } from '../../../../protocols/host.ts';
-import type { OperationTraits } from '../../../engine/scenario/catalogue/serial-support.ts';
+import type { OperationTraits } from '../../serial-support.ts';
 import { CookieJar } from '../client/cookies.ts';
 import type { Outgoing, Received } from '../messages.ts';
 import { findAgain, likenessAt } from '../responses/captures.ts';

@@ -1,12 +1,8 @@
 /** Describes the requests of a scenario for `model: self`. */
 import type { WorkloadContext } from '../../../engine/scenario/catalogue/content.ts';
-import type {
-  ListedRequest,
-  RequestVariable,
-  SerialSupport,
-} from '../../../engine/scenario/catalogue/serial-support.ts';
 import { keyNames } from '../../../engine/scenario/hosts.ts';
 import type { WorkloadSpec } from '../../../engine/scenario/scenario.ts';
+import type { ListedRequest, RequestVariable, SerialSupport } from '../../serial-support.ts';
 import { bodyText, type Outgoing, parsed } from '../messages.ts';
 import { isGraphQl, isReadRequest } from '../requests/graphql.ts';
 import type { RequestPlan, RequestTemplate } from '../requests/plan.ts';

@@ -3,11 +3,11 @@
 import { hashText } from '../../../../protocols/building-blocks/hash.ts';
 import type { ProgramClient } from '../../../../protocols/clients.ts';
 import type { Host } from '../../../../protocols/host.ts';
-import type { Route } from '../../../check/index.ts';
 import type { WorkloadContext } from '../../../engine/scenario/catalogue/content.ts';
 import { ServerChoice } from '../../../engine/scenario/catalogue/server-choice.ts';
 import type { Invocation, Reply, Session } from '../../../engine/scenario/catalogue/session.ts';
 import type { Gate } from '../../../engine/scenario/interruption.ts';
+import type { Route } from '../../evidence.ts';
 import { drawHangUpMs, type Sender, sendWithRetries } from '../client/exchange.ts';
 import { bodyText, type Outgoing, type Received } from '../messages.ts';
 import { fill, type Template } from '../requests/fill.ts';

@@ -11,7 +11,7 @@ import { patientProgress } from '../../../engine/scenario/catalogue/grace.ts';
 import { preservingWrites, writesOption } from '../../../engine/scenario/catalogue/key-writes.ts';
 import { think } from '../../../engine/scenario/catalogue/think.ts';
 import type { WorkloadSpec } from '../../../engine/scenario/scenario.ts';
-import { isComparedSerially } from '../../../engine/scenario/serial.ts';
+import { isComparedSerially } from '../../../engine/scenario/self-model.ts';
 import { timeoutOption } from '../../../engine/scenario/temporary.ts';
 import { patientAnswers } from '../checks.ts';
 import { requestIssues } from '../requests/issues.ts';

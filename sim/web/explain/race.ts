@@ -1,21 +1,25 @@
 /** The steps that explain a violation of `serial-equivalence`: its operations, and what the servers did during the suspects. */
 
 import { groupBy } from '../../check/collections.ts';
-import type { Conflict, Operation, SerialEvidence, Violation } from '../../check/index.ts';
-import type { TraceEvent, TraceEventOf } from '../world/events.ts';
-import { type Candidate, eventStep, type StatementRole } from './candidates.ts';
-import { deadlockIn } from './deadlock.ts';
-import { statementsOf, statementsOfRace, withoutFailedLookups } from './statements.ts';
+import type { Operation, Violation } from '../../check/index.ts';
+import {
+  type Candidate,
+  eventStep,
+  isAboutFault,
+  operationStep,
+  type StatementRole,
+} from '../../engine/explain/candidates.ts';
+import { deadlockIn } from '../../engine/explain/deadlock.ts';
+import { withoutFailedLookups } from '../../engine/explain/statements.ts';
+import type { TraceEvent, TraceEventOf } from '../../engine/world/events.ts';
+import type { Conflict, SerialEvidence } from '../evidence.ts';
+import { statementsOf, statementsOfRace } from './race-statements.ts';
 
 const operationsMax = 12;
 /** More operations of one kind with one answer are shown as one. */
 const alikeMax = 3;
 /** Statements say more than the lines that programs print. Next to them, standard output is left out: it is mostly an access log. */
 const logsMax = { withStatements: 3, alone: 12 };
-
-/** Whether one of the usual steps is also shown in a race. Only faults, and what they do to machines, are. */
-export const staysInRace = ({ step }: Candidate): boolean =>
-  step.type === 'event' && step.event.type !== 'log';
 
 /** @param usual the steps that were chosen as for any violation. Their faults stay. */
 export function raceSteps(
@@ -40,7 +44,7 @@ export function raceSteps(
         !about.operations?.some(({ call }) => call === operation.call),
     );
     return [
-      ...usual.filter(staysInRace),
+      ...usual.filter(isAboutFault),
       ...deadlock.steps,
       ...shown.slice(-operationsMax).map((operation) => operationStep(operation, trace.length)),
     ];
@@ -102,7 +106,7 @@ export function raceSteps(
   const mostLogs = logsMax[statements.length > 0 ? 'withStatements' : 'alone'];
 
   return [
-    ...usual.filter(staysInRace),
+    ...usual.filter(isAboutFault),
     ...statements.map((event) => eventStep(event, roles.get(event))),
     ...[...logs.filter(isDuring), ...logs.filter((event) => !isDuring(event))]
       .slice(0, mostLogs)
@@ -168,17 +172,6 @@ function joined(periods: readonly Period[]): Period[] {
   }
   return all;
 }
-
-export const operationStep = (operation: Operation, seq: number, count = 1): Candidate => ({
-  step: {
-    type: 'operation',
-    atUs: operation.returnUs ?? operation.callUs ?? 0,
-    operation,
-    ...(count > 1 && { alike: count - 1 }),
-  },
-  seq,
-  score: 0,
-});
 
 /** Whether a log is about a file operation or a call that is shown anyway. */
 const repeats = ({ event, fields }: TraceEventOf<'log'>, shown: readonly TraceEvent[]): boolean =>

@@ -1,15 +1,12 @@
 /** Finds out what the hanging requests at the end of a run are waiting for, and who holds it. */
-import { groupBy } from '../../../check/collections.ts';
-import {
-  type HangEvidence,
-  type Holder,
-  type LeakEvidence,
-  routeText,
-  type Violation,
-} from '../../../check/index.ts';
-import type { StatementFacts } from '../../world/events.ts';
-import type { AccessOrigin, Dialled, ServedConnection, Task } from '../../world/programs/accesses.ts';
-import type { Run } from '../build.ts';
+
+import { groupBy } from '../../check/collections.ts';
+import type { Violation } from '../../check/index.ts';
+import type { AnalysedRun } from '../../engine/run/plugin.ts';
+import type { StatementFacts } from '../../engine/world/events.ts';
+import type { AccessOrigin, Dialled, ServedConnection, Task } from '../../engine/world/programs/accesses.ts';
+import type { HangEvidence, Holder, LeakEvidence } from '../evidence.ts';
+import { routeText } from '../evidence.ts';
 import { routeOf, sentAlongside } from './requests.ts';
 
 /** A shorter wait does not count as a hang. */
@@ -38,7 +35,7 @@ interface Wait {
 }
 
 /** Adds a trace event for each statement that a request still waits for. The server may never have seen it, or its connection. */
-export function traceWaits(run: Run): void {
+export function traceWaits(run: AnalysedRun): void {
   if (!run.world.observers.isTraced) return;
   const waits = waitsIn(run, false);
   // A request that waits for another machine also waits for a promise.
@@ -47,7 +44,10 @@ export function traceWaits(run: Run): void {
     if (wait.peer !== undefined || !remote.includes(wait.origin.task.operation)) traceWait(wait, run);
 }
 
-function traceWait({ waitsFor, host, origin, sinceUs, peer, connection, statement }: Wait, run: Run): void {
+function traceWait(
+  { waitsFor, host, origin, sinceUs, peer, connection, statement }: Wait,
+  run: AnalysedRun,
+): void {
   const callers = origin.callers?.();
   // A framework is not to blame for a handler that has simply returned.
   const hasLine = callers?.some(({ quoted }) => !quoted || afterLastAccessUs(origin.task, run) !== undefined);
@@ -78,7 +78,7 @@ function traceWait({ waitsFor, host, origin, sinceUs, peer, connection, statemen
  *
  * A request may have asked for a connection without waiting for it. The caller must rule that out by how long nothing has moved.
  */
-export function poolDeadlockIn(run: Run): Violation | undefined {
+export function poolDeadlockIn(run: AnalysedRun): Violation | undefined {
   const wait = secondConnectionIn(run);
   if (wait === undefined) return undefined;
   if (run.world.observers.isTraced) traceWait(wait, run);
@@ -87,7 +87,7 @@ export function poolDeadlockIn(run: Run): Violation | undefined {
 }
 
 /** Like `poolDeadlockIn`, if no request waits for anything outside its own process. The violation is about the one that has come first. */
-export function waitInMemory(run: Run): Violation | undefined {
+export function waitInMemory(run: AnalysedRun): Violation | undefined {
   const { open, queued, dialled } = run.world.programs.accesses;
   const [first] = open;
   const isWaiting = ({ task }: AccessOrigin) => open.has(task);
@@ -110,12 +110,12 @@ export function waitInMemory(run: Run): Violation | undefined {
   return explained({ check: 'requests-answered', message, about: {}, atUs: run.world.nowUs }, wait, run);
 }
 
-function afterLastAccessUs(task: Task, { world }: Run): number | undefined {
+function afterLastAccessUs(task: Task, { world }: AnalysedRun): number | undefined {
   const last = world.programs.accesses.log.findLast((access) => access.task === task);
   return last && last.atUs + 1;
 }
 
-function secondConnectionIn(run: Run): Wait | undefined {
+function secondConnectionIn(run: AnalysedRun): Wait | undefined {
   const { world } = run;
   const { queued, taskAnsweredUs } = world.programs.accesses;
   const isRequest = ({ task }: AccessOrigin) => task.operation !== undefined && !taskAnsweredUs.has(task);
@@ -144,7 +144,7 @@ function secondConnectionIn(run: Run): Wait | undefined {
 }
 
 /** Adds what the request waits for to a violation. Undefined if the run does not follow requests, or knows of none that waits. */
-export function explainedHang(violation: Violation, run: Run): Violation | undefined {
+export function explainedHang(violation: Violation, run: AnalysedRun): Violation | undefined {
   const [wait] = (run.followsRequests ? waitsIn(run, true) : []).sort(
     (left, right) =>
       kinds.indexOf(left.waitsFor) - kinds.indexOf(right.waitsFor) || left.sinceUs - right.sinceUs,
@@ -152,7 +152,7 @@ export function explainedHang(violation: Violation, run: Run): Violation | undef
   return wait && explained(violation, wait, run);
 }
 
-function explained(violation: Violation, wait: Wait, run: Run): Violation {
+function explained(violation: Violation, wait: Wait, run: AnalysedRun): Violation {
   const {
     waitsFor,
     host,
@@ -212,7 +212,7 @@ function explained(violation: Violation, wait: Wait, run: Run): Violation {
 export function explainedLeak(
   violation: Violation,
   { request: name, operation }: LeakEvidence,
-  run: Run,
+  run: AnalysedRun,
 ): Violation {
   const kind = 'connection leak';
   const route = routeOf({ name, operation }, run);
@@ -227,7 +227,7 @@ export function explainedLeak(
   };
 }
 
-function holderOf({ task, number, isAbandoned }: ServedConnection, run: Run): Holder {
+function holderOf({ task, number, isAbandoned }: ServedConnection, run: AnalysedRun): Holder {
   const hasAnswered = run.world.programs.accesses.taskAnsweredUs.has(task);
   return {
     route: routeText(routeOf(task, run)),
@@ -239,7 +239,7 @@ function holderOf({ task, number, isAbandoned }: ServedConnection, run: Run): Ho
 }
 
 /** @param asksServers whether to ask servers who holds their locks. Asking affects the run, so it must not depend on recording. */
-function waitsIn(run: Run, asksServers: boolean): Wait[] {
+function waitsIn(run: AnalysedRun, asksServers: boolean): Wait[] {
   const { world } = run;
   const deadlock = secondConnectionIn(run);
   if (deadlock !== undefined && world.nowUs - deadlock.sinceUs >= overdueUs) return [deadlock];

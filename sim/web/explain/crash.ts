@@ -1,11 +1,11 @@
 /** The steps that explain a crash: the request whose code has failed, those that ran next to it, and the faults. */
-import type { Crash } from '../../check/index.ts';
-import { type Candidate, eventStep } from './candidates.ts';
-import { deadlockIn } from './deadlock.ts';
-import { operationStep, staysInRace } from './race.ts';
+
+import { type Candidate, eventStep, isAboutFault, operationStep } from '../../engine/explain/candidates.ts';
+import { deadlockIn } from '../../engine/explain/deadlock.ts';
+import type { Scene } from '../../engine/explain/scene.ts';
+import { withoutFailedLookups } from '../../engine/explain/statements.ts';
+import type { Crash } from '../evidence.ts';
 import { involvedSteps, rivalsOf } from './rivals.ts';
-import type { Scene } from './scene.ts';
-import { withoutFailedLookups } from './statements.ts';
 
 /** So many of the last statements of each request are shown. */
 const statementsMax = 8;
@@ -45,7 +45,7 @@ export function crashSteps(
     inBackground,
   ].flatMap((events) => events.slice(-statementsMax));
   return [
-    ...usual.filter(staysInRace),
+    ...usual.filter(isAboutFault),
     ...earlier.slice(-earlierMax).map((operation) => operationStep(operation, trace.length)),
     ...(deadlock?.steps ?? statements.map((event) => eventStep(event))),
     ...requests,

@@ -1,9 +1,10 @@
 /** Names the mistake behind a violation, from the statements that conflict. The name only selects advice; it never decides a verdict. */
 
-import type { DeploymentMistake, SerialEvidence, Violation } from '../../check/index.ts';
-import type { TraceEventOf } from '../world/events.ts';
-import { intersect } from '../world/programs/footprints.ts';
-import type { CounterexampleStep, StatementRole } from './candidates.ts';
+import type { Violation } from '../../check/index.ts';
+import type { CounterexampleStep, StatementRole } from '../../engine/explain/candidates.ts';
+import type { TraceEventOf } from '../../engine/world/events.ts';
+import { intersect } from '../../engine/world/programs/footprints.ts';
+import type { DeploymentMistake, SerialEvidence } from '../evidence.ts';
 
 export type Pattern =
   | DeploymentMistake

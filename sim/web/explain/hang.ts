@@ -1,12 +1,17 @@
 /** The steps that explain a hang or a leak: the request that waits, the one that holds what it waits for, and the faults. */
-import type { HangEvidence, LeakEvidence } from '../../check/index.ts';
-import type { RunRecord } from '../run/outcome.ts';
-import type { TraceEventOf } from '../world/events.ts';
-import { type Candidate, eventStep, type StatementRole } from './candidates.ts';
-import { lockBetween } from './deadlock.ts';
-import { operationStep, staysInRace } from './race.ts';
+import {
+  type Candidate,
+  eventStep,
+  isAboutFault,
+  operationStep,
+  type StatementRole,
+} from '../../engine/explain/candidates.ts';
+import { lockBetween } from '../../engine/explain/deadlock.ts';
+import { lockingAmong, withoutFailedLookups } from '../../engine/explain/statements.ts';
+import type { RunRecord } from '../../engine/run/outcome.ts';
+import type { TraceEventOf } from '../../engine/world/events.ts';
+import type { HangEvidence, LeakEvidence } from '../evidence.ts';
 import { involvedSteps, rivalsOf } from './rivals.ts';
-import { lockingAmong, withoutFailedLookups } from './statements.ts';
 
 type Statement = TraceEventOf<'statement'>;
 
@@ -90,7 +95,7 @@ export function hangSteps(
   );
   const endUs = Math.min(seenUs, trace.at(-1)?.atUs ?? 0);
   return [
-    ...usual.filter(staysInRace),
+    ...usual.filter(isAboutFault),
     ...[...new Set(shown)].map((event) =>
       eventStep(
         { ...event, atUs: event.unanswered?.sinceUs ?? event.atUs },

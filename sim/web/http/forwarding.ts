@@ -1,14 +1,7 @@
 /** What load balancers learn of deployments, and what becomes of the requests that they pass on. Times are in virtual microseconds. */
-import type { HostId } from '../../../../protocols/host.ts';
-import { guessRoute } from './accesses.ts';
 
-/** The orderly stop of an ordinary process. */
-export interface OrderlyStop {
-  readonly host: HostId;
-  /** When the process is killed, unless it has exited. */
-  readonly killUs: number;
-  isOver(): boolean;
-}
+import type { HostId } from '../../../protocols/host.ts';
+import { guessRoute } from '../../programs/requests.ts';
 
 /** A replica from one deployment to the next. */
 export interface Release {
@@ -43,8 +36,6 @@ export interface Forwarded {
 }
 
 export class Deployments {
-  /** Are called when a process gets SIGTERM. */
-  readonly listeners: ((stop: OrderlyStop) => void)[] = [];
   /** The machines that share their load balancer with another replica, so that they can be replaced without an outage. */
   readonly replicas = new Set<HostId>();
   /** The requests to those machines, in the order in which they were sent. */

@@ -3,9 +3,9 @@
 import { expect, test } from 'vitest';
 import { listingsOf, requestTable } from '../../../reports/requests/table.ts';
 import { duplicateFix, remedies } from '../../../reports/words/patterns.ts';
-import { patternOf } from '../../../sim/engine/explain/patterns.ts';
 import type { Counterexample, CounterexampleStep, Violation } from '../../../sim/engine/index.ts';
 import { footprintOf, loadParser } from '../../../sim/programs/databases/postgres/footprint.ts';
+import { patternOf } from '../../../sim/web/explain/patterns.ts';
 
 await loadParser();
 

@@ -1,6 +1,6 @@
 /** The premise of a regression test: what its requests get one at a time. If that changes, they may no longer be able to show the bug. */
 import { z } from 'zod';
-import { map, text, whole } from './notation/values.ts';
+import { map, text, whole } from '../../engine/scenario/notation/values.ts';
 
 /** A request of the last group that a script sends together. A premise lists them in the order in which it sends them. */
 export interface PremiseStep {

@@ -1,7 +1,15 @@
 /** What `model: self` needs to know about a workload. */
-import type { Host } from '../../../../protocols/host.ts';
-import type { Operation, Route } from '../../../check/index.ts';
-import type { Consistency } from '../serial.ts';
+
+import type { Host } from '../../protocols/host.ts';
+import type { Operation } from '../check/index.ts';
+import type { Route } from './evidence.ts';
+
+/**
+ * - `strict`: every answer counts, and the order of lists.
+ * - `relaxed`: a read that overlaps a write may see a part of it, as a read with several statements does. Lists may have any order.
+ * - `eventual`: moreover, any write may be finished in the background.
+ */
+export type Consistency = 'strict' | 'relaxed' | 'eventual';
 
 export interface SerialSupport<Context> {
   /** The default, unless the scenario sets `consistency`. */

@@ -1,24 +1,21 @@
 /** Names the requests that a crash or a hang is about. */
-import { type History, type InvolvedRequest, type Route, routeText } from '../../../check/index.ts';
-import { guessRoute, type Task } from '../../world/programs/accesses.ts';
-import type { World } from '../../world/world.ts';
-import type { ActiveDriver } from '../driver.ts';
 
-/** The parts of a run that know its requests. */
-export interface ServedRun {
-  readonly world: World;
-  readonly driving: ActiveDriver;
-  readonly recorder: { history(): History };
+import type { AnalysedRun } from '../../engine/run/plugin.ts';
+import type { Task } from '../../engine/world/programs/accesses.ts';
+import { guessRoute } from '../../programs/requests.ts';
+import type { InvolvedRequest, Route } from '../evidence.ts';
+import { routeText } from '../evidence.ts';
+
+export function routeOf(task: Task, { workload, driving: { context } }: AnalysedRun): Route {
+  const known = task.operation && context && workload.routeOf?.(context, task.operation);
+  return known || { name: guessRoute(task) };
 }
-
-export const routeOf = (task: Task, { driving }: ServedRun): Route =>
-  (task.operation && driving.routeOf?.(task.operation)) || { name: guessRoute(task) };
 
 /** The other requests that were under way between the call of an operation and some moment. Without an operation, at that moment. */
 export function sentAlongside(
   operation: string | undefined,
   untilUs: number,
-  run: ServedRun,
+  run: AnalysedRun,
 ): InvolvedRequest[] {
   const history = run.recorder.history();
   const fromUs = history.find(({ id }) => id !== undefined && id === operation)?.callUs ?? untilUs;

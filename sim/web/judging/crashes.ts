@@ -1,18 +1,16 @@
 /** Finds out which requests a program was serving when it crashed. */
-import { type Crash, routeText, type Violation } from '../../../check/index.ts';
-import { isCluster } from '../../scenario/cluster.ts';
-import type { Scenario } from '../../scenario/index.ts';
-import type { Faults } from '../../world/faults/faults.ts';
-import type { Machine } from '../../world/machines/machine.ts';
-import { errorText } from './assertions.ts';
-import { routeOf, type ServedRun, sentAlongside } from './requests.ts';
+
+import type { Violation } from '../../check/index.ts';
+import { errorText } from '../../engine/run/judging/assertions.ts';
+import type { AnalysedRun } from '../../engine/run/plugin.ts';
+import { isCluster } from '../../engine/scenario/cluster.ts';
+import type { Machine } from '../../engine/world/machines/machine.ts';
+import type { Crash } from '../evidence.ts';
+import { routeText } from '../evidence.ts';
+import { routeOf, sentAlongside } from './requests.ts';
 
 /** Adds the circumstances to the violation of a program that has just ended. Other machines do not say how they have ended. */
-export function explainedCrash(
-  violation: Violation,
-  machine: Machine,
-  run: ServedRun & { readonly scenario: Scenario; readonly faults: Faults },
-): Violation {
+export function explainedCrash(violation: Violation, machine: Machine, run: AnalysedRun): Violation {
   const { accesses, disturbances } = run.world.programs;
   const [{ evidence }, ending] = [violation, accesses.endings.get(machine.id)];
   if (evidence?.type !== 'error' || ending === undefined || isCluster(run.scenario)) return violation;

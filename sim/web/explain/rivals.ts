@@ -1,8 +1,10 @@
 /** Chooses which of the requests around a crash or a hang are shown. */
-import type { History, InvolvedRequest } from '../../check/index.ts';
-import type { TraceEventOf } from '../world/events.ts';
-import { intersect } from '../world/programs/footprints.ts';
-import type { Candidate } from './candidates.ts';
+
+import type { History } from '../../check/index.ts';
+import type { Candidate } from '../../engine/explain/candidates.ts';
+import type { TraceEventOf } from '../../engine/world/events.ts';
+import { intersect } from '../../engine/world/programs/footprints.ts';
+import type { InvolvedRequest } from '../evidence.ts';
 
 const rivalsMax = 2;
 

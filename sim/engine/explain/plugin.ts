@@ -1,0 +1,35 @@
+/** What a plug-in can add to counterexamples. */
+
+import type { Violation } from '../../check/verdict.ts';
+import type { ScenarioPlugin } from '../scenario/catalogue/plugin.ts';
+import type { TraceEvent } from '../world/events.ts';
+import type { Candidate, CounterexampleStep } from './candidates.ts';
+import type { Scene } from './scene.ts';
+
+export interface ExplainPlugin extends ScenarioPlugin {
+  readonly explainer?: Explainer;
+}
+
+/** Explains the violations whose evidence only its plug-in understands. */
+export interface Explainer {
+  /** Whether `stepsOf` brings its own operations and logs for a violation. The engine then chooses only faults. */
+  tellsStoryOf(violation: Violation): boolean;
+  /** Whether a violation is about the final state, which a fault on any machine can change even after the last operation. */
+  isAboutFinalState(violation: Violation): boolean;
+  /**
+   * The steps that explain a violation, or undefined to leave them to the engine.
+   * @param usual the steps that the engine has chosen so far
+   */
+  stepsOf(violation: Violation, usual: readonly Candidate[], scene: Scene): Candidate[] | undefined;
+  /** Whether a log line, or a message from or to a client, only repeats what an operation shows anyway. */
+  repeatsOperation(event: TraceEvent): boolean;
+  /** The fields that the plug-in has added to `Counterexample`. */
+  describe(violation: Violation, steps: readonly CounterexampleStep[]): object;
+}
+
+/** The explainer of the first plug-in that has one. */
+export const explainerOf = ({
+  plugins,
+}: {
+  readonly plugins: readonly ExplainPlugin[];
+}): Explainer | undefined => plugins.find(({ explainer }) => explainer)?.explainer;

@@ -1,0 +1,37 @@
+/** What a plug-in can add to scenario files. */
+
+import type { z } from 'zod';
+import type { Scenario } from '../scenario.ts';
+import type { ConfiguredWorkload } from './content.ts';
+
+export interface ScenarioPlugin {
+  readonly name: string;
+  readonly notation?: PluginNotation;
+}
+
+/** The values of the keys are stored under the same names in `Scenario` and `WorkloadSpec`, and are written back as they are. */
+export interface PluginNotation {
+  /** Further keys at the top level of a file. */
+  readonly sections: z.ZodRawShape;
+  /** Further keys of `workload`, which are only allowed together with `model: self`. */
+  readonly selfModelKeys: z.ZodRawShape;
+  /** The default checks of a workload with `model: self`. */
+  selfModelChecks(workload: ConfiguredWorkload): readonly string[];
+  /** The default of `warnings` in a regression test for this check. */
+  warningsOfRegression(check: string): Scenario['warnings'];
+  /** Adjusts the regression test that the engine has made of a failed scenario. */
+  asRegression(regression: Scenario, failed: Scenario): Scenario;
+}
+
+type Plugged = { readonly plugins: readonly ScenarioPlugin[] };
+
+export const notationsOf = ({ plugins }: Plugged): PluginNotation[] =>
+  plugins.flatMap(({ notation }) => notation ?? []);
+
+/** The keys that all plug-ins add to one part of a file. */
+export const pluginKeys = (catalogue: Plugged, part: 'sections' | 'selfModelKeys'): z.ZodRawShape =>
+  Object.assign({}, ...notationsOf(catalogue).map((notation) => notation[part]));
+
+/** The values that an object has for some keys. */
+export const valuesFor = (keys: z.ZodRawShape, values: object): object =>
+  Object.fromEntries(Object.entries(values).filter(([key, value]) => key in keys && value !== undefined));

@@ -1,0 +1,104 @@
+/**
+ * Every field and case that the web layer adds to the types of the engine and the checkers. Those are also compiled without this
+ * file, so they can pass such data on, but cannot look into it.
+ */
+
+import type {
+  Conflict,
+  Crash,
+  DeploymentEvidence,
+  HangEvidence,
+  LeakEvidence,
+  Route,
+  SerialEvidence,
+  WebBugKind,
+} from './evidence.ts';
+import type { Pattern } from './explain/patterns.ts';
+import type { Forwarded } from './http/forwarding.ts';
+import type { SerialSettings } from './races/notation.ts';
+import type { RaceControls, RaceHooks } from './races/options.ts';
+import type { PremiseStep } from './races/premise-notation.ts';
+import type { RaceResults } from './races/results.ts';
+import type { WebReason } from './races/unproven.ts';
+import type { TestedRoutes } from './routes/tested-routes.ts';
+import type { SerialSupport } from './serial-support.ts';
+
+declare module '../check/evidence.ts' {
+  interface EvidenceBySource {
+    readonly web: SerialEvidence | HangEvidence | LeakEvidence | DeploymentEvidence;
+  }
+  interface ErrorEvidence {
+    /** Set if it has ended an ordinary program that is no member of a cluster. */
+    readonly crash?: Crash;
+  }
+}
+
+declare module '../check/cause.ts' {
+  interface BugKindsBySource {
+    readonly web: WebBugKind;
+  }
+  interface BugIdentity {
+    readonly routes?: readonly Route[];
+  }
+}
+
+declare module '../engine/scenario/scenario.ts' {
+  interface Scenario {
+    /** What the requests of a regression test got one at a time when it was saved. */
+    readonly premise?: readonly PremiseStep[];
+  }
+  interface WorkloadSpec extends SerialSettings {}
+}
+
+declare module '../engine/scenario/catalogue/content.ts' {
+  interface ConfiguredWorkload<Client> {
+    /** The route of the operation with this id. */
+    routeOf?(context: WorkloadContext<Client>, id: string): Route | undefined;
+    /** Without it, `model: self` watches what clients do, and takes the operations `get` and `read` for reads. */
+    readonly serial?: SerialSupport<WorkloadContext<Client>>;
+  }
+  interface FinishedRun {
+    /** The requests that load balancers passed to one of several replicas, except those that a fault other than a deployment may have hit. */
+    readonly forwarded?: readonly Forwarded[];
+  }
+}
+
+declare module '../engine/run/options.ts' {
+  interface RunControls extends RaceControls {}
+  interface RunHooks extends RaceHooks {}
+}
+
+declare module '../engine/run/outcome.ts' {
+  interface MethodResults extends RaceResults {}
+  interface Exercised {
+    /** With `model: self`: one request of each kind that each program has received, from whomever. */
+    readonly received?: readonly { readonly entry: string; readonly method: string; readonly path: string }[];
+  }
+}
+
+declare module '../engine/search/sweep-result.ts' {
+  interface Sweep {
+    /** With `model: self`: what was done about each route that the programs have. */
+    readonly routes?: TestedRoutes;
+  }
+  interface SweepReasonsBySource {
+    readonly web: WebReason;
+  }
+  interface NeverSucceeded {
+    /** The route that it goes to, if its program does not have that. */
+    readonly unknownRoute?: string;
+  }
+}
+
+declare module '../engine/explain/candidates.ts' {
+  interface StatementRolesBySource {
+    readonly web: Conflict['role'] | 'keeps the connection';
+  }
+}
+
+declare module '../engine/explain/counterexample.ts' {
+  interface Counterexample {
+    /** The common name for this kind of bug, if the violation involves requests. */
+    readonly pattern?: Pattern;
+  }
+}

@@ -1,0 +1,38 @@
+/** Explains the violations that are about requests: races, hangs, leaks and crashes. */
+
+import type { Counterexample } from '../../engine/explain/counterexample.ts';
+import type { Explainer } from '../../engine/explain/plugin.ts';
+import { crashSteps } from './crash.ts';
+import { hangSteps } from './hang.ts';
+import { patternOf } from './patterns.ts';
+import { raceSteps } from './race.ts';
+
+/** The first line of an HTTP request or response. */
+const startLine = /^([A-Z]+ \S+ )?HTTP\/1/;
+
+export const requestExplainer: Explainer = {
+  tellsStoryOf: ({ evidence }) => ['serial', 'hang', 'leak'].includes(evidence?.type ?? ''),
+  isAboutFinalState: ({ evidence }) => evidence?.type === 'serial' && evidence.finalRead !== undefined,
+  stepsOf(violation, usual, scene) {
+    const { evidence } = violation;
+    switch (evidence?.type) {
+      case 'serial':
+        return raceSteps(violation, evidence, scene.record.trace, usual);
+      case 'hang':
+      case 'leak':
+        return hangSteps(evidence, scene.record, usual, violation.atUs);
+      case 'error':
+        return evidence.crash && crashSteps(evidence.crash, usual, scene);
+      default:
+        return undefined;
+    }
+  },
+  repeatsOperation: (event) =>
+    event.type === 'log'
+      ? event.name === 'http/request'
+      : 'content' in event && startLine.test(event.content ?? ''),
+  describe(violation, steps): Pick<Counterexample, 'pattern'> {
+    const pattern = patternOf(violation, steps);
+    return pattern === undefined ? {} : { pattern };
+  },
+};

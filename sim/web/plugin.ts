@@ -1,0 +1,17 @@
+/** Plugs the race finder, and what skerry knows about requests, into the engine. Nothing that this module imports needs Node. */
+
+import type { Plugin } from '../engine/plugin.ts';
+import { requestExplainer } from './explain/explainer.ts';
+import { requestAnalysis } from './judging/analysis.ts';
+import { raceMethodOf } from './races/method.ts';
+import { raceNotation } from './races/notation.ts';
+
+export const webPlugin: Plugin = {
+  name: 'web',
+  notation: raceNotation,
+  analysis: requestAnalysis,
+  methodOf: raceMethodOf,
+  // A hang or a leak only shows after a long wait, and a few requests explain it anyway.
+  isSlowToShow: ({ evidence }) => evidence?.type === 'hang' || evidence?.type === 'leak',
+  explainer: requestExplainer,
+};

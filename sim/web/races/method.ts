@@ -1,0 +1,28 @@
+/** The race finder as a search method of the engine. */
+
+import { causeOf } from '../../engine/run/judging/causes.ts';
+import type { Scenario } from '../../engine/scenario/scenario.ts';
+import { isComparedSerially } from '../../engine/scenario/self-model.ts';
+import type { SearchMethod } from '../../engine/search/method.ts';
+import { runExperiments, withOneAtATime } from './run.ts';
+import { AgendaPlan, hasAgenda, isExperiment, isJudgedSerially, isPartOfAgenda } from './sweep.ts';
+import { unprovenByExperiments } from './unproven.ts';
+
+/** Undefined unless the scenario has `model: self`. */
+export function raceMethodOf(scenario: Scenario): SearchMethod | undefined {
+  if (!isComparedSerially(scenario.workload) && !isJudgedSerially(scenario)) return undefined;
+  return {
+    async run({ seed, catalogue, pump, options, runWorld }) {
+      const outcome = await (runExperiments(scenario, seed, catalogue, pump, options) ?? runWorld());
+      return scenario.regression === undefined
+        ? outcome
+        : withOneAtATime(outcome, scenario, catalogue, pump, options);
+    },
+    isShare: (seed) => isPartOfAgenda(scenario, seed),
+    isMinimal: isExperiment(scenario),
+    scriptFor: ({ methodResults, violations: [first] }) =>
+      first && methodResults?.scripts?.[causeOf(first).name],
+    unproven: (outcomes) => unprovenByExperiments(scenario, outcomes),
+    ...(hasAgenda(scenario) && { plan: new AgendaPlan(scenario) }),
+  };
+}

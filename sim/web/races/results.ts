@@ -1,0 +1,146 @@
+/** What the race finder reports about a seed, as plain data. It travels in `Outcome.methodResults`. */
+import type { Outcome } from '../../engine/run/outcome.ts';
+import type { Interruption } from '../../engine/scenario/interruption.ts';
+import type { Scenario } from '../../engine/scenario/scenario.ts';
+import type { PremiseStep } from './premise-notation.ts';
+
+/** What the experiments of `model: self` add to an outcome. */
+export interface RaceResults {
+  /** What was left out of the comparison with serial orders. */
+  readonly notCompared?: readonly Omission[];
+  /** What was tried, if the seed is a part of an agenda. */
+  readonly raceCoverage?: RaceCoverage;
+  /** How many schedules were tried, if the seed stands for the other timings of a script. */
+  readonly schedules?: number;
+  /** For each violation, by the name of its cause: a short script that shows it from a fresh start. It pins its seed. */
+  readonly scripts?: Readonly<Record<string, Scenario>>;
+  /** For a regression test that shows no bug: what its requests get one at a time. */
+  readonly oneAtATime?: OneAtATime;
+}
+
+/** What the last requests of a script get one at a time. */
+export interface OneAtATime {
+  /** Empty for a start-up, and if it has failed. */
+  readonly steps: readonly (PremiseStep & {
+    readonly f: string;
+    readonly gets: string;
+    readonly changes: readonly string[];
+    /** Those of its `changes` that have got several new rows or calls. */
+    readonly addsAgain: readonly string[];
+    /** It is refused otherwise than the premise says, and also if it comes first. */
+    readonly isAlwaysRefused?: boolean;
+  })[];
+  /** Whether the script sends several requests together. */
+  readonly isRace: boolean;
+  /** A check fails even then. */
+  readonly hasFailed?: true;
+  readonly worksInBackground?: true;
+  /** They use transactions, which the engine of their database cannot overlap. */
+  readonly areKeptApart?: true;
+}
+
+/** What one part of an agenda has tried, and what is known about the whole. */
+export interface RaceCoverage {
+  /** From 1. */
+  readonly part: number;
+  readonly parts: number;
+  /** The number of pairs of requests that conflict, in all parts. */
+  readonly pairs: number;
+  /** Those that this part has collided, such as `['book', 'cancel']`. */
+  readonly collided: readonly (readonly string[])[];
+  /** The number of its experiments without a fault. No two have the same state, requests and schedule. */
+  readonly collisions: number;
+  /** The number of its experiments with a fault. */
+  readonly faults: number;
+  /** Where those faults have struck, by the name of the request. */
+  readonly struck: Readonly<Record<string, readonly Interruption[]>>;
+  /** For each write that has succeeded: whether it has changed a store, called a mock or changed a later response. */
+  readonly writes: Readonly<Record<string, boolean>>;
+  /** For each write that only stores what is there already: the fields of its body that would have to vary. */
+  readonly idleFields: Readonly<Record<string, readonly string[]>>;
+  /** The entries of the programs whose replicas this part has compared after a write. */
+  readonly compared: readonly string[];
+  /**
+   * The reads that this part has found to use a cache, and has tried for stampedes. If it has not seen the entry expire, `lastedUs` says
+   * for how long it has waited.
+   */
+  readonly caches: Readonly<Record<string, { readonly lastedUs?: number }>>;
+  /** The writes for which no state was found in which they succeed. */
+  readonly unreached: readonly string[];
+  /** The entries of `ignore` that have matched nothing, neither in this part nor in the survey. */
+  readonly unusedIgnores?: readonly string[];
+  /** The requests that this part could not undo, so that each experiment with them began with a fresh start. */
+  readonly restarted: readonly string[];
+  /** For each request that this part has sent many times at once: how many. */
+  readonly bursts: Readonly<Record<string, number>>;
+  /** The writes whose last unit was found, so that they collide over it. */
+  readonly limited: readonly string[];
+  /** The writes that this part has repeated without reaching a limit, and how often. */
+  readonly unlimited: Readonly<Record<string, number>>;
+  /** For each program whose replicas this part has started together: in how many ways. 0 if its start writes nothing. */
+  readonly startUps: Readonly<Record<string, number>>;
+}
+
+/** Something that a pass says nothing about. */
+export interface Omission {
+  /**
+   * Because the scenario says so:
+   * - `ignored`: the path is the one that it gives.
+   * - `stale`: a read is only compared once it must be up to date.
+   * - `partial`: a write may be done in part if a fault makes it fail.
+   *
+   * Because of evidence:
+   * - `varying`: a field differs between runs of the same serial order, or holds the ids of new things.
+   * - `replica`: a field differs between replicas, and nothing shows that a write is the cause.
+   * - `order`: replicas have returned a list in different orders, and the consistency is `relaxed`.
+   * - `unrelated`: a read has not gone to each replica after a write that does not seem to concern it.
+   * - `ambient`: a table, key or file changes without any request.
+   * - `dead`: a read has put an entry that expires into a cache, and no longer looks it up.
+   * - `routine`: reads change this, too, so a request that was refused or met a fault may have. The path is an entry for `ignore`.
+   *
+   * Of answers. What their requests have changed is still compared:
+   * - `overlap`: a read overlapped a write, and the consistency is `relaxed`.
+   * - `refusal`: a request was turned down under contention, or by a rate limit.
+   * - `overload`: a request of a burst has failed, or has left something that would only be a warning.
+   * - `error`: a request has failed after a fault.
+   * - `retry`: a request that met a fault only had to succeed.
+   * - `rejected`: a read was rejected after a fault, as it is when a login is lost.
+   * - `unrecorded`: operations do not contain this part. The path is its name.
+   *
+   * Of experiments:
+   * - `abandoned`: another check has ended one of a pair, so its other schedules were not tried.
+   * - `expired`: time alone makes a request fail during it, as when a session ends.
+   * - `too-many`: a targeted test has more interleavings than were tried.
+   * - `unconfirmed`: no serial order explained it, but that did not happen again from a fresh start.
+   */
+  readonly reason:
+    | 'ignored'
+    | 'stale'
+    | 'partial'
+    | 'varying'
+    | 'replica'
+    | 'order'
+    | 'unrelated'
+    | 'ambient'
+    | 'dead'
+    | 'routine'
+    | 'overlap'
+    | 'overload'
+    | 'expired'
+    | 'refusal'
+    | 'error'
+    | 'retry'
+    | 'rejected'
+    | 'unrecorded'
+    | 'abandoned'
+    | 'too-many'
+    | 'unconfirmed';
+  /** The name of a request or table, followed by its fields. `*` is any element of a list. */
+  readonly path: readonly string[];
+}
+
+/** The outcome with further results of the race finder. */
+export const withResults = (outcome: Outcome, results: RaceResults): Outcome => ({
+  ...outcome,
+  methodResults: { ...outcome.methodResults, ...results },
+});

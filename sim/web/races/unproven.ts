@@ -1,0 +1,66 @@
+/** What the race finder must have shown before a sweep can pass. */
+
+import type { Outcome } from '../../engine/run/outcome.ts';
+import type { Scenario } from '../../engine/scenario/scenario.ts';
+import type { SweepReason } from '../../engine/search/sweep-result.ts';
+import { outdated } from '../../engine/search/unproven.ts';
+import { replicaOf } from './experiment.ts';
+import type { LostPremise } from './premise.ts';
+import { lostPremise } from './premise.ts';
+import { isLimited } from './sweep.ts';
+
+/** Why a sweep of a web service is inconclusive. */
+export type WebReason =
+  /** With `model: self`: no write has changed a store, called a mock or changed a later response. */
+  | { readonly type: 'never-worked'; readonly writes: readonly string[] }
+  /** The same, because the writes store what is there already. It has the fields that would have to vary, for each write. */
+  | { readonly type: 'never-changed'; readonly idleFields: Readonly<Record<string, readonly string[]>> }
+  /** The programs have routes that write, and that the scenario neither requests nor leaves out on purpose. */
+  | { readonly type: 'untested-routes'; readonly routes: readonly string[] }
+  /** With `model: self`: no two operations that change something have overlapped in any run. */
+  | { readonly type: 'never-collided' }
+  /** One at a time, the requests of a regression test no longer get what they got when it was saved. */
+  | ({ readonly type: 'lost-premise' } & LostPremise)
+  /** The premise of a regression test cannot be checked, since another check fails when its requests are sent one at a time. */
+  | { readonly type: 'fails-in-turn' }
+  /** A regression test does not say what its requests got one at a time, and now all of them succeed. */
+  | { readonly type: 'no-premise'; readonly requests: number }
+  /** The requests of a regression test use transactions, and an embedded engine runs only one at a time. */
+  | { readonly type: 'kept-apart' };
+
+/** Why a sweep is inconclusive although no experiment has failed: no write worked, none collided, or a regression test is outdated. */
+export function unprovenByExperiments(scenario: Scenario, outcomes: readonly Outcome[]): SweepReason[] {
+  if (scenario.regression === undefined) return neverCollided(scenario, outcomes);
+  const gone = outdated(scenario, outcomes, (move) => replicaOf(move) !== undefined);
+  return gone.length > 0 ? gone : unconfirmed(scenario, outcomes);
+}
+
+/** A service that only has reads needs no collision, if their cache was tried. */
+function neverCollided(scenario: Scenario, outcomes: readonly Outcome[]): SweepReason[] {
+  const coverages = outcomes.flatMap(({ methodResults }) => methodResults?.raceCoverage ?? []);
+  if (coverages.length === 0) return [];
+  const { writes, idleFields, unreached } = coverages[0]!;
+  const onlyReads = Object.keys(writes).length + unreached.length === 0;
+  if (onlyReads && coverages.some(({ caches }) => Object.keys(caches).length > 0)) return [];
+  if (onlyReads && isLimited(scenario)) return [];
+  if (!Object.values(writes).includes(true))
+    return Object.keys(idleFields).length > 0
+      ? [{ type: 'never-changed', idleFields }]
+      : [{ type: 'never-worked', writes: Object.keys(writes) }];
+  return coverages.some(({ collisions, faults }) => collisions + faults > 0)
+    ? []
+    : [{ type: 'never-collided' }];
+}
+
+/** Why a regression test that passes does not show that its bug is fixed. */
+function unconfirmed({ premise }: Scenario, outcomes: readonly Outcome[]): SweepReason[] {
+  const seen = outcomes.flatMap(({ methodResults }) => methodResults?.oneAtATime ?? [])[0];
+  if (seen === undefined) return [];
+  if (premise?.length && seen.hasFailed) return [{ type: 'fails-in-turn' }];
+  const lost = lostPremise(premise ?? [], seen);
+  if (lost !== undefined) return [{ type: 'lost-premise', ...lost }];
+  // If one request works and another is refused, they evidently still compete.
+  if (premise === undefined && seen.isRace && seen.steps.every(({ succeeds }) => succeeds))
+    return [{ type: 'no-premise', requests: seen.steps.length }];
+  return seen.areKeptApart ? [{ type: 'kept-apart' }] : [];
+}
