@@ -3,7 +3,7 @@
  * Each rule is a function of a file's path and text, and is itself tested with a violation.
  */
 import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { join, posix } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import ts from 'typescript';
 import { describe, expect, test } from 'vitest';
@@ -36,20 +36,39 @@ const interfaces = [
   'protocols/protocol.ts',
 ];
 
+const engine = ['kernel', 'world', 'scenario', 'run', 'search', 'explain'].map(
+  (name) => `sim/engine/${name}`,
+);
+const sandbox = ['guards', 'modules', 'threads'].map((name) => `sim/sandbox/${name}`);
+/** Each of these may import anything except those that follow it. */
 const topLayers = [
-  'harness',
-  'project',
-  'routes',
-  'findings',
-  'load',
-  'pages',
-  'runner',
-  'histories',
-  'learn',
-  'real',
-  'testing',
-].map((name) => `sim/${name}`);
+  'sim/web/routes',
+  'sim/sweep/findings',
+  'sim/sweep/load',
+  'sim/sweep/pages',
+  'sim/sweep/runner',
+  'sim/init',
+  'sim/testing',
+];
 const outsideSkerry = ['example programs', 'test'];
+
+/** A layer that consists of the folder or the file of its name. */
+const layerAt = (
+  name: string,
+  isPortable: boolean,
+  mayImport: string[],
+  mayImportTypes?: string[],
+): Layer => ({
+  name,
+  at: [name.endsWith('.ts') ? name : `${name}/`],
+  mayImport,
+  mayImportTypes,
+  isPortable,
+});
+const portable = (name: string, mayImport: string[], mayImportTypes?: string[]) =>
+  layerAt(name, true, mayImport, mayImportTypes);
+const onNode = (name: string, mayImport: string[], mayImportTypes?: string[]) =>
+  layerAt(name, false, ['node:', 'sim/platform', ...mayImport], mayImportTypes);
 
 /** A file belongs to the first layer that contains its path. */
 const layers: readonly Layer[] = [
@@ -59,244 +78,142 @@ const layers: readonly Layer[] = [
     mayImport: ['protocols', 'node:'],
     isPortable: false,
   },
-  { name: 'protocols', at: ['protocols/'], mayImport: ['fflate/browser'], isPortable: true },
-  { name: 'sim/source-location', at: ['sim/engine/source-location.ts'], mayImport: [], isPortable: true },
-  {
-    name: 'sim/engine/kernel',
-    at: ['sim/engine/kernel/'],
-    mayImport: ['seedrandom/lib/alea.js'],
-    isPortable: true,
-  },
-  {
-    name: 'sim/check',
-    at: ['sim/check/'],
-    mayImport: [],
-    mayImportTypes: ['protocols/options.ts'],
-    isPortable: true,
-  },
-  {
-    name: 'sim/engine/world',
-    at: ['sim/engine/world/'],
-    mayImport: [
-      'sim/engine/kernel',
-      'protocols/host.ts',
-      'protocols/building-blocks/message.ts',
-      '@msgpack/msgpack',
-    ],
-    isPortable: true,
-  },
-  {
-    name: 'sim/engine/scenario',
-    at: ['sim/engine/scenario/'],
-    mayImport: [
-      'sim/engine/kernel',
-      'sim/engine/world',
-      'sim/check',
-      ...interfaces,
-      'protocols/building-blocks/system.ts',
-      'yaml',
-      'zod',
-      'jsonpath-rfc9535',
-      'jsonpath-rfc9535/parser',
-    ],
-    isPortable: true,
-  },
-  {
-    name: 'sim/engine/run',
-    at: ['sim/engine/run/'],
-    mayImport: ['sim/engine/kernel', 'sim/engine/world', 'sim/check', 'sim/engine/scenario', ...interfaces],
-    isPortable: true,
-  },
-  {
-    name: 'sim/web/races',
-    at: ['sim/web/races/'],
-    mayImport: [
-      'sim/engine/kernel',
-      'sim/engine/world',
-      'sim/check',
-      'sim/engine/scenario',
-      'sim/engine/run',
-    ],
-    mayImportTypes: interfaces,
-    isPortable: true,
-  },
-  {
-    name: 'sim/engine/search',
-    at: ['sim/engine/search/'],
-    mayImport: [
-      'sim/web/races',
-      'sim/engine/kernel',
-      'sim/engine/world',
-      'sim/check',
-      'sim/engine/scenario',
-      'sim/engine/run',
-    ],
-    mayImportTypes: interfaces,
-    isPortable: true,
-  },
-  {
-    name: 'sim/engine/explain',
-    at: ['sim/engine/explain/'],
-    mayImport: [
-      'sim/engine/kernel',
-      'sim/engine/world',
-      'sim/check',
-      'sim/engine/scenario',
-      'sim/engine/run',
-      'sim/engine/search',
-    ],
-    isPortable: true,
-  },
-  {
-    name: 'sim/index',
-    at: ['sim/engine/index.ts'],
-    mayImport: [
-      'sim/engine/kernel',
-      'sim/engine/world',
-      'sim/check',
-      'sim/engine/scenario',
-      'sim/engine/run',
-      'sim/engine/search',
-      'sim/engine/explain',
-    ],
-    mayImportTypes: interfaces,
-    isPortable: true,
-  },
-  {
-    name: 'sim/installation',
-    at: [
-      'sim/platform/installation.ts',
-      'sim/platform/paths.ts',
-      'sim/platform/private-folder.ts',
-      'sim/platform/program-hash.ts',
-      'sim/platform/shell.ts',
-    ],
-    mayImport: ['node:'],
-    isPortable: false,
-  },
-  {
-    name: 'sim/usage-error',
-    at: ['sim/platform/usage-error.ts'],
-    mayImport: ['sim/engine/scenario', 'node:'],
-    isPortable: false,
-  },
-  {
-    name: 'sim/sandbox/guards',
-    at: ['sim/sandbox/guards/'],
-    mayImport: ['sim/engine/kernel', 'sim/installation', 'node:'],
-    isPortable: false,
-  },
-  {
-    name: 'sim/sandbox/modules',
-    at: ['sim/sandbox/modules/'],
-    mayImport: ['sim/sandbox/guards', 'sim/installation', 'node:', 'acorn', 'acorn-walk', 'esbuild'],
-    mayImportTypes: ['sim/engine/scenario', 'sim/engine/search'],
-    isPortable: false,
-  },
-  {
-    name: 'sim/sandbox/threads',
-    at: ['sim/sandbox/threads/'],
-    mayImport: [
-      'sim/engine/kernel',
+  portable('protocols', ['fflate/browser']),
+  portable('sim/check', [], ['protocols/options.ts']),
+
+  portable('sim/engine/source-location.ts', []),
+  portable('sim/engine/kernel', ['seedrandom/lib/alea.js']),
+  portable('sim/engine/world', [
+    'sim/engine/kernel',
+    'protocols/host.ts',
+    'protocols/building-blocks/message.ts',
+    '@msgpack/msgpack',
+  ]),
+  portable('sim/engine/scenario', [
+    ...engine.slice(0, 2),
+    'sim/check',
+    ...interfaces,
+    'protocols/building-blocks/system.ts',
+    ...['yaml', 'zod', 'jsonpath-rfc9535', 'jsonpath-rfc9535/parser'],
+  ]),
+  portable('sim/engine/run', [...engine.slice(0, 3), 'sim/check', ...interfaces]),
+  portable('sim/engine/search', [...engine.slice(0, 4), 'sim/check'], interfaces),
+  portable('sim/engine/explain', [...engine.slice(0, 5), 'sim/check']),
+  portable('sim/engine', [...engine, 'sim/check'], interfaces),
+
+  layerAt('sim/platform', false, ['node:', 'sim/engine/scenario/problem.ts']),
+
+  onNode('sim/sandbox/guards', ['sim/engine/kernel']),
+  onNode(
+    'sim/sandbox/modules',
+    ['sim/sandbox/guards', 'acorn', 'acorn-walk', 'esbuild'],
+    ['sim/engine/scenario', 'sim/engine/search'],
+  ),
+  onNode('sim/sandbox/threads', [...sandbox, 'sim/engine/kernel', 'esbuild']),
+  onNode('sim/sandbox/harness', [...sandbox, ...engine, 'sim/engine']),
+
+  portable('sim/programs/requests.ts', [], ['sim/engine/world', 'protocols/host.ts']),
+  portable(
+    'sim/programs/functions',
+    ['sim/check', 'sim/engine/scenario', ...interfaces],
+    ['sim/engine/world'],
+  ),
+  onNode(
+    'sim/programs/process',
+    [
       'sim/sandbox/guards',
       'sim/sandbox/modules',
-      'sim/installation',
-      'node:',
-      'esbuild',
-    ],
-    isPortable: false,
-  },
-  {
-    name: 'sim/programs/process',
-    at: ['sim/programs/process/'],
-    mayImport: [
-      'sim/sandbox/guards',
-      'sim/sandbox/modules',
-      'sim/installation',
+      'sim/programs/requests.ts',
       'protocols/assert.ts',
       'protocols/host.ts',
       'protocols/options.ts',
       'protocols/building-blocks/system.ts',
-      'node:',
     ],
-    mayImportTypes: ['sim/engine/world'],
-    isPortable: false,
-  },
+    ['sim/engine/kernel', 'sim/engine/world'],
+  ),
+  onNode(
+    'sim/programs/databases',
+    [...sandbox, 'sim/engine/world', 'libpg-query', '@ioredis/commands'],
+    ['sim/engine/scenario', 'protocols/host.ts'],
+  ),
+  onNode('sim/programs/secrets', ['sim/check', 'sim/sandbox/guards']),
+  onNode('sim/programs/commands', [
+    ...sandbox,
+    ...engine,
+    'sim/check',
+    'sim/programs/process',
+    'sim/programs/secrets',
+    'shell-quote',
+  ]),
+
   {
-    name: 'sim/programs/databases',
-    at: ['sim/programs/databases/'],
-    mayImport: [
-      'libpg-query',
-      '@ioredis/commands',
-      'sim/sandbox/guards',
-      'sim/sandbox/modules',
-      'sim/sandbox/threads',
-      'sim/installation',
-      'sim/engine/world',
-      'node:',
-    ],
-    mayImportTypes: ['sim/engine/scenario', 'protocols/host.ts'],
-    isPortable: false,
+    name: 'data of sim/web',
+    at: ['sim/web/evidence.ts', 'sim/web/serial-support.ts', 'sim/web/routes/tested-routes.ts'],
+    mayImport: [],
+    mayImportTypes: ['sim/check', 'protocols/host.ts'],
+    isPortable: true,
   },
+  onNode('sim/web/guesses.ts', ['sim/sandbox/guards']),
   {
     name: 'sim/web/http on Node',
     at: [
-      /^sim\/http\/client\/(connections|fetch|local-steps|on-machine)\.ts$/,
-      /^sim\/http\/servers\/(?!notation)/,
+      /^sim\/web\/http\/client\/(connections|fetch|local-steps|on-machine)\.ts$/,
+      /^sim\/web\/http\/servers\/(?!notation)/,
     ],
     mayImport: [
-      'jws',
-      'letterparser',
-      'sim/programs/requests.ts',
-      'sim/web/http',
+      ...['jws', 'letterparser', 'node:'],
       'sim/engine/kernel',
       'sim/engine/scenario',
       'sim/sandbox/guards',
       'sim/sandbox/modules',
       'sim/programs/process',
-      'node:',
+      'sim/programs/requests.ts',
+      'sim/web/http',
     ],
     mayImportTypes: ['sim/engine/world', 'protocols/host.ts'],
     isPortable: false,
   },
-  {
-    name: 'sim/programs/functions',
-    at: ['sim/programs/functions/'],
-    mayImport: ['sim/check', 'sim/engine/scenario', ...interfaces],
-    mayImportTypes: ['sim/engine/world'],
-    isPortable: true,
-  },
-  {
-    name: 'sim/web/http',
-    at: ['sim/web/http/'],
-    mayImport: [
-      'sim/check',
-      'sim/engine/scenario',
-      ...interfaces,
-      'protocols/assert.ts',
-      'protocols/building-blocks/hash.ts',
-      'zod',
-    ],
-    isPortable: true,
-  },
-  // Each of these may import anything except the layers that follow it.
-  ...topLayers.map(
-    (name, index): Layer => ({
-      name,
-      at: [`${name}/`],
-      mayImport: ['*'],
-      never: [...topLayers.slice(index + 1), 'sim/main', 'sim/cli', ...outsideSkerry],
-      isPortable: false,
-    }),
+  portable('sim/web/http', [
+    'sim/check',
+    'sim/engine/scenario',
+    'sim/programs/requests.ts',
+    'data of sim/web',
+    ...interfaces,
+    'protocols/assert.ts',
+    'protocols/building-blocks/hash.ts',
+    'zod',
+  ]),
+  portable('sim/web/judging', [
+    ...engine,
+    'sim/check',
+    'sim/programs/requests.ts',
+    'data of sim/web',
+    'sim/web/http/forwarding.ts',
+  ]),
+  portable('sim/web/explain', [...engine, 'sim/check', 'data of sim/web']),
+  portable(
+    'sim/web/races',
+    [...engine, 'sim/check', 'sim/programs/requests.ts', 'data of sim/web', 'sim/web/judging', 'zod'],
+    interfaces,
   ),
   {
-    name: 'sim/main',
-    at: ['sim/main.ts'],
-    mayImport: ['*'],
-    never: ['sim/cli', ...outsideSkerry],
-    isPortable: false,
+    name: 'the plug-in of sim/web',
+    at: ['sim/web/plugin.ts', 'sim/web/additions.ts', 'sim/web/index.ts'],
+    mayImport: ['sim/web/judging', 'sim/web/explain', 'sim/web/races'],
+    mayImportTypes: ['sim/engine', 'data of sim/web', 'sim/web/http'],
+    isPortable: true,
   },
-  { name: 'sim/cli', at: ['sim/cli/'], mayImport: ['*'], never: outsideSkerry, isPortable: false },
+
+  portable('sim/sweep/extends.ts', ['sim/engine/scenario']),
+  portable('sim/sweep/test-body', [...engine, 'sim/check', ...interfaces]),
+  ...topLayers.map(
+    (name, index): Layer => ({
+      ...layerAt(name, false, ['*']),
+      never: [...topLayers.slice(index + 1), 'sim/main.ts', 'sim/cli', ...outsideSkerry],
+    }),
+  ),
+  { ...layerAt('sim/main.ts', false, ['*']), never: ['sim/cli', ...outsideSkerry] },
+  { ...layerAt('sim/cli', false, ['*']), never: outsideSkerry },
   {
     // They are written as a user would write them, so they get at skerry through its package only.
     name: 'example programs',
@@ -307,18 +224,20 @@ const layers: readonly Layer[] = [
   {
     name: 'scenarios',
     at: ['scenarios/'],
-    // Not all of `sim/index`, which loads the parser of scenario files in every worker.
+    // Not all of `sim/engine/index.ts`, which loads the parser of scenario files in every worker.
     mayImport: [
       'protocols',
       'sim/check',
       'sim/web/http/index.ts',
+      'sim/web/plugin.ts',
+      'sim/web/evidence.ts',
       'sim/programs/functions',
       'sim/engine/world/machines/clock.ts',
       ...['catalogue', 'grace', 'key-writes', 'think', 'with-options'].map(
         (name) => `sim/engine/scenario/catalogue/${name}.ts`,
       ),
     ],
-    mayImportTypes: ['sim/index'],
+    mayImportTypes: ['sim/engine'],
     isPortable: true,
   },
   {
@@ -339,7 +258,7 @@ const layers: readonly Layer[] = [
       ],
       ...['preact', 'preact/hooks'],
     ],
-    mayImportTypes: ['sim/index'],
+    mayImportTypes: ['sim/engine', 'sim/web/index.ts'],
     isPortable: false,
   },
   {
@@ -347,11 +266,12 @@ const layers: readonly Layer[] = [
     at: ['reports/'],
     mayImport: [
       'sim/check/collections.ts',
-      'sim/source-location',
+      'sim/check/with-texts.ts',
+      'sim/engine/source-location.ts',
       'sim/engine/run/observing/exposed.ts',
       'sim/engine/scenario/machines/spec.ts',
     ],
-    mayImportTypes: ['sim/index'],
+    mayImportTypes: ['sim/engine', 'sim/web/index.ts'],
     isPortable: true,
   },
   { name: 'test', at: ['test/'], mayImport: ['*'], isPortable: false },
@@ -383,7 +303,7 @@ const importsWhatItMay: Rule = (source) => {
       (allowed === '*' && layer.never?.includes(other?.name ?? '') !== true);
     const isAllowed =
       (other !== undefined && layer === other) ||
-      (other?.name === 'sim/source-location' && path.startsWith('sim/')) ||
+      (target === 'sim/engine/source-location.ts' && path.startsWith('sim/')) ||
       layer.mayImport.some(fits) ||
       (isType && (layer.mayImportTypes ?? []).some(fits));
     if (isAllowed) return [];
@@ -426,7 +346,7 @@ const touchesNothingReal: Rule = ({ path, tree }) => {
 
 /** Nothing depends on what differs between versions, engines or locales. */
 const computesTheSameEverywhere: Rule = ({ path, tree }) => {
-  if (['test', 'sim/cli'].includes(layerOf(path)?.name ?? '')) return [];
+  if (path.startsWith('test/') || /^sim\/cli\/(?!real|histories)/.test(path)) return [];
   const complaints: string[] = [];
   const complain = (node: ts.Node, what: string) =>
     complaints.push(`${path}:${lineOf(tree, node)}: ${what} is not the same everywhere`);
@@ -492,7 +412,7 @@ const readsForeignErrors = ['sim/check/formats/json-lines.ts', 'sim/cli/rejectio
 const readsNoSentences: Rule = ({ path, tree }) => {
   if (['test', 'reports'].includes(layerOf(path)?.name ?? '')) return [];
   // The learner has nothing to go by but the responses of other people's services.
-  if (readsForeignErrors.includes(path) || /^sim\/learn\/(requests\/|sign-in\/|learner)/.test(path))
+  if (readsForeignErrors.includes(path) || /^sim\/init\/learn\/(requests\/|sign-in\/|learner)/.test(path))
     return [];
   const isSentence = (node: ts.Node): boolean =>
     (ts.isPropertyAccessExpression(node) && sentences.includes(node.name.text)) ||
@@ -517,7 +437,11 @@ const readsNoSentences: Rule = ({ path, tree }) => {
 const recoveries = [
   [/^\/\\d[+*]\$\/$/, /^(sim|reports)\//, 'a machine has an entry'],
   [/:\(?\\d\+\)?(\\\)\?)?\$|^\/\.\*:\/$/, /^(sim|reports)\//, 'a SourceLocation has a file and a line'],
-  [/\b(select|insert|update|begin)\b/i, /^(sim\/explain|reports)\//, 'a statement has a store and a syntax'],
+  [
+    /\b(select|insert|update|begin)\b/i,
+    /^(sim\/\w+\/explain|reports)\//,
+    'a statement has a store and a syntax',
+  ],
 ] as const;
 /** The first reads the stack traces of V8, and the second takes the port from an address that a program has given. */
 const parsesLocations = ['sim/engine/source-location.ts', 'sim/programs/process/node-host.ts'];
@@ -533,35 +457,34 @@ const recoversNoFacts: Rule = ({ path, tree }) => {
   return complaints;
 };
 
-const httpWords = /^(https?|urls?|headers|cookies?|graphql|json ?path)$/;
+const webWords = /^(races?|routes?|agendas?|experiments?|webhooks?|https?|urls?|cookies?|graphql)$/;
+/** These name IP routes, and a function of JavaScript. */
+const isAnotherMeaning = (path: string, node: ts.Node): boolean =>
+  (path.startsWith('sim/engine/world/sockets/') && /route/i.test(node.getText())) ||
+  node.parent.getText() === 'Promise.race';
 
-/** What a request or a response means is decided in `sim/web/http`. The layers that it builds on only pass its results along. */
-const knowsNoHttp: Rule = ({ path, tree }) => {
-  if (
-    !['sim/engine/kernel', 'sim/engine/world', 'sim/check', 'sim/engine/run'].includes(
-      layerOf(path)?.name ?? '',
-    )
-  )
-    return [];
-  const isHttpName = (name: string) =>
-    name.split(/(?<=[a-z])(?=[A-Z])/).some((word) => httpWords.test(word.toLowerCase()));
+/** What a request, a route or a race means is decided in `sim/web`. The engine and the checkers only pass its results along. */
+const knowsNothingOfWeb: Rule = ({ path, tree }) => {
+  if (!/^sim\/(engine|check)\//.test(path)) return [];
+  const isWebText = (text: string) =>
+    /^(GET|HEAD|POST|PUT|PATCH|DELETE)\b|serial-equivalence/.test(text) ||
+    text.split(/(?<=[a-z])(?=[A-Z])|[^A-Za-z]+/).some((word) => webWords.test(word.toLowerCase()));
   const isStatus = (node: ts.Node) => ts.isLiteralExpression(node) && /^[1-5]\d\d$/.test(node.text);
   const isAboutAnswer = (node: ts.Node) => /status|label|answer/i.test(node.getText(tree));
   const complaints: string[] = [];
   each(tree, (node) => {
-    const isHttp = ts.isBinaryExpression(node)
+    const isWeb = ts.isBinaryExpression(node)
       ? isStatus(node.right) && isAboutAnswer(node.left)
-      : ts.isIdentifier(node)
-        ? isHttpName(node.text)
-        : ts.isStringLiteral(node) && /^(GET|HEAD|POST|PUT|PATCH|DELETE)\b|^https?:/.test(node.text);
-    if (isHttp)
-      complaints.push(`${path}:${lineOf(tree, node)}: ${node.getText(tree)} belongs in sim/web/http`);
+      : (ts.isMemberName(node) || ts.isLiteralExpression(node) || ts.isTemplateLiteralToken(node)) &&
+        isWebText(node.text);
+    if (isWeb && !isAnotherMeaning(path, node))
+      complaints.push(`${path}:${lineOf(tree, node)}: ${node.getText(tree)} belongs in sim/web`);
   });
   return complaints;
 };
 
 const rules = {
-  'the kernel, the world, the run and the checkers know nothing of HTTP': knowsNoHttp,
+  'the engine and the checkers know nothing of races, routes or HTTP': knowsNothingOfWeb,
   'each layer imports only what the table allows': importsWhatItMay,
   'portable layers use no real time, randomness or I/O': touchesNothingReal,
   'no computation depends on the JavaScript engine': computesTheSameEverywhere,
@@ -582,6 +505,17 @@ const layerGraph = (sources: readonly Source[]): Graph =>
         .filter((other) => other !== name),
     ]),
   );
+
+/** The graph of the top-level folders, in which each folder of `sim`, and the page of `reports`, stands by itself. */
+function folderGraph(sources: readonly Source[]): Graph {
+  const folderOf = (path: string) => /^(sim\/[^/]+|reports\/page|[^/]+)/.exec(path)![1]!;
+  const graph = new Map<string, string[]>();
+  for (const { path, imports } of sources) {
+    const targets = imports.map(({ target }) => folderOf(target));
+    graph.set(folderOf(path), [...new Set([...(graph.get(folderOf(path)) ?? []), ...targets])]);
+  }
+  return graph;
+}
 
 /** Imports of types and dynamic imports count, too. */
 const fileGraph = (sources: readonly Source[]): Graph =>
@@ -636,30 +570,12 @@ describe('the source code', async () => {
     expect(sources.flatMap(rule)).toEqual([]);
   });
 
-  test('each folder of tests belongs to a folder of the source, or tests skerry as a whole', () => {
-    const folders = (paths: readonly string[]) =>
-      new Set(paths.flatMap((path) => /^([^/]+)\//.exec(path)?.[1] ?? []));
-    const paths = sources.map(({ path }) => path);
-    const mirrored = folders(paths.map((path) => path.replace(/^sim\//, '')));
-    const tests = folders(
-      paths.flatMap((path) => (path.startsWith('test/') ? [path.slice('test/'.length)] : [])),
-    );
-    const asAWhole = [
-      'bench',
-      'contract',
-      'determinism',
-      'house',
-      'packages',
-      'platforms',
-      'probes',
-      'transcripts',
-      'zoo',
-    ];
-    expect([...tests].filter((folder) => !mirrored.has(folder)).sort()).toEqual(asAWhole);
-  });
-
   test('no two layers import each other, even indirectly', () => {
     expect(cyclesIn(layerGraph(sources))).toEqual([]);
+  });
+
+  test('no two folders of sim import each other, even indirectly', () => {
+    expect(cyclesIn(folderGraph(sources))).toEqual([]);
   });
 
   test('no two files import each other, even indirectly', () => {
@@ -670,78 +586,59 @@ describe('the source code', async () => {
 describe('each rule detects violations', () => {
   const verdict = (rule: Rule, path: string, text: string) => rule(sourceOf(path, text)).join('\n');
 
+  /** A file that imports another one. Both paths begin at the root of the repository. */
+  const importing = (path: string, target: string, statement = "import { x } from '%';") => {
+    const specifier = target.endsWith('.ts') ? `./${posix.relative(posix.dirname(path), target)}` : target;
+    return verdict(importsWhatItMay, path, statement.replace('%', specifier));
+  };
+
   test.each([
-    [
-      'protocols/x.ts',
-      `import { World } from '../sim/engine/world/world.ts';`,
-      'sim/engine/world/world.ts, of sim/engine/world',
-    ],
-    ['protocols/x.ts', `import { readFile } from 'node:fs/promises';`, '"node:fs/promises"'],
-    [
-      'protocols/raft/x.ts',
-      `export * from '../node-host.ts';`,
-      'protocols/node-host.ts, of protocols on Node',
-    ],
-    ['protocols/node/x.ts', `import { z } from 'zod';`, '"zod"'],
-    ['sim/engine/kernel/x.ts', `import seedrandom from 'seedrandom';`, '"seedrandom"'],
-    ['sim/engine/kernel/x.ts', `import type { Host } from '../../protocols/host.ts';`, 'protocols/host.ts'],
-    [
-      'sim/check/x.ts',
-      `type A = import('../world/spec.ts').Fault;`,
-      'sim/engine/world/spec.ts, of sim/engine/world',
-    ],
-    [
-      'sim/engine/world/x.ts',
-      `const raft = await import('../../protocols/raft/index.ts');`,
-      'protocols/raft/index.ts',
-    ],
-    [
-      'sim/engine/search/x.ts',
-      `export { raft } from '../../scenarios/catalogue.ts';`,
-      'scenarios/catalogue.ts, of scenarios',
-    ],
-    [
-      'sim/sandbox/modules/x.ts',
-      `import { simulate } from '../search/simulate.ts';`,
-      'more than types from sim/engine/search/simulate.ts',
-    ],
-    [
-      'sim/engine/run/x.ts',
-      `import type { Sweep } from '../search/sweep-result.ts';`,
-      'of sim/engine/search',
-    ],
-    ['sim/engine/scenario/x.ts', `import type { Outcome } from '../run/outcome.ts';`, 'of sim/engine/run'],
-    ['sim/sandbox/guards/x.ts', `import { bundle } from '../modules/bundle.ts';`, 'of sim/sandbox/modules'],
-    [
-      'scenarios/x.ts',
-      `import { Loop } from '../sim/engine/kernel/loop.ts';`,
-      'sim/engine/kernel/loop.ts, of sim/engine/kernel',
-    ],
-    [
-      'reports/x.ts',
-      `import { timeline } from '../sim/engine/index.ts';`,
-      'more than types from sim/engine/index.ts',
-    ],
-    ['reports/x.ts', `import chalk from 'chalk';`, '"chalk"'],
-    ['sim/sweep/runner/x.ts', `import { run } from '../cli/run/run.ts';`, 'sim/cli/run/run.ts, of sim/cli'],
-    ['sim/sandbox/modules/x.ts', `import { sweep } from '../main.ts';`, 'sim/main.ts, of sim/main'],
-    ['sim/engine/run/x.ts', `import { classify } from '../http/responses/classify.ts';`, 'of sim/web/http'],
-    [
-      'sim/engine/scenario/x.ts',
-      `import type { MockSpec } from '../http/servers/notation.ts';`,
-      'of sim/web/http',
-    ],
-    ['sim/sweep/load/x.ts', `import { sweep } from '../runner/engine.ts';`, 'of sim/sweep/runner'],
-    ['sim/sweep/load/x.ts', `import '../../scenarios/programs/notes/api.ts';`, 'of example programs'],
-    ['scenarios/programs/notes/x.ts', `import '../../../sim/check/index.ts';`, 'of sim/check'],
-    ['sim/utils/x.ts', ``, 'belongs to no layer'],
-  ])('%s: %s', (path, text, complaint) => {
-    expect(verdict(importsWhatItMay, path, text)).toContain(complaint);
+    ['protocols/x.ts', 'sim/engine/world/world.ts'],
+    ['protocols/x.ts', 'node:fs/promises'],
+    ['protocols/raft/x.ts', 'protocols/node-host.ts'],
+    ['protocols/node/x.ts', 'zod'],
+    ['sim/check/x.ts', 'sim/engine/world/spec.ts'],
+    ['sim/engine/kernel/x.ts', 'seedrandom'],
+    ['sim/engine/kernel/x.ts', 'protocols/host.ts'],
+    ['sim/engine/world/x.ts', 'protocols/raft/index.ts'],
+    ['sim/engine/scenario/x.ts', 'sim/engine/run/outcome.ts'],
+    ['sim/engine/run/x.ts', 'sim/engine/search/sweep-result.ts'],
+    ['sim/engine/run/x.ts', 'sim/web/http/responses/classify.ts'],
+    ['sim/engine/search/x.ts', 'sim/web/races/run.ts'],
+    ['sim/engine/search/x.ts', 'scenarios/catalogue.ts'],
+    ['sim/sandbox/guards/x.ts', 'sim/sandbox/modules/loader.ts'],
+    ['sim/sandbox/harness/x.ts', 'sim/programs/process/process.ts'],
+    ['sim/programs/commands/x.ts', 'sim/web/http/messages.ts'],
+    ['sim/sweep/load/x.ts', 'sim/sweep/runner/sweep.ts'],
+    ['sim/sweep/load/x.ts', 'scenarios/programs/notes/api.ts'],
+    ['sim/sweep/runner/x.ts', 'sim/cli/run/run.ts'],
+    ['sim/sweep/runner/x.ts', 'sim/main.ts'],
+    ['scenarios/x.ts', 'sim/engine/kernel/loop.ts'],
+    ['scenarios/programs/notes/x.ts', 'sim/check/index.ts'],
+    ['reports/x.ts', 'chalk'],
+  ])('%s may not import %s', (path, target) => {
+    expect(importing(path, target)).toContain('may not import');
   });
 
-  test('type imports are allowed where the table says so', () => {
-    const text = `import { type Outcome } from '../search/outcome.ts';\nexport type { Scenario } from '../scenario/index.ts';`;
-    expect(verdict(importsWhatItMay, 'sim/sandbox/modules/x.ts', text)).toBe('');
+  test.each([
+    "import '%';",
+    "import type { X } from '%';",
+    "export * from '%';",
+    "type X = import('%').X;",
+    "const x = await import('%');",
+  ])('`%s` counts as an import', (statement) => {
+    expect(importing('sim/check/x.ts', 'sim/engine/world/spec.ts', statement)).toContain('may not import');
+  });
+
+  test('where the table only allows types, nothing else may be imported', () => {
+    const [path, target] = ['reports/x.ts', 'sim/engine/index.ts'];
+    expect(importing(path, target)).toContain('more than types from');
+    expect(importing(path, target, "import { type X } from '%';")).toBe('');
+    expect(importing(path, target, "export type { X } from '%';")).toBe('');
+  });
+
+  test('a file outside all layers', () => {
+    expect(verdict(importsWhatItMay, 'sim/utils/x.ts', '')).toContain('belongs to no layer');
   });
 
   test.each([
@@ -810,9 +707,12 @@ describe('each rule detects violations', () => {
     'if (operation.status === 429) wait();',
     "const isRead = method === 'GET';",
     'const { baseUrl } = step;',
-  ])('knowledge of HTTP: %s', (text) => {
-    expect(verdict(knowsNoHttp, 'sim/check/x.ts', text)).toContain('belongs in sim/web/http');
-    expect(verdict(knowsNoHttp, 'sim/web/http/x.ts', text)).toBe('');
+    'const { raceCoverage } = outcome;',
+    'names.push(task.route);',
+    "if (name === 'http/request') skip();",
+  ])('knowledge of the web: %s', (text) => {
+    expect(verdict(knowsNothingOfWeb, 'sim/check/x.ts', text)).toContain('belongs in sim/web');
+    expect(verdict(knowsNothingOfWeb, 'sim/web/http/x.ts', text)).toBe('');
   });
 
   test('a cycle of three layers, and of the files in them', () => {

@@ -12,7 +12,7 @@ import { shellArguments, shellWord } from '../platform/shell.ts';
 import { badScenarios, UsageError, unwritable } from '../platform/usage-error.ts';
 import { writeWithFolder } from '../sandbox/modules/whole-file.ts';
 import { expectsFailure, type Loaded } from '../sweep/load/load.ts';
-import { sandboxOf } from '../sweep/load/sandbox.ts';
+import { playgroundOf } from '../sweep/load/playground.ts';
 import { builtInFolder } from '../sweep/load/scenario-files.ts';
 import { LessonError, type LoadedLesson, loadLesson } from '../sweep/pages/lessons/lesson-file.ts';
 import { rehearse } from '../sweep/pages/lessons/rehearsal.ts';
@@ -115,7 +115,7 @@ async function scenarioOf(target: string, set: readonly string[]): Promise<Loade
     existsSync(target) || catalogue.protocols.has(target) || (await scenarioNames()).includes(target);
   if (!isKnown && hint !== undefined) throw new UsageError(`there is no protocol ${quoted(target)}`, hint);
   if (isFile || !catalogue.protocols.has(target)) return oneScenario(target, set, 'played');
-  const loading = await sandboxOf(target, set);
+  const loading = await playgroundOf(target, set);
   if (!loading.ok) throw badScenarios(loading.problems);
   return loading.loaded;
 }

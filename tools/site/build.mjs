@@ -5,7 +5,7 @@
  * `SITE_BASE` is the path under which the site will be served, such as `/skerry/`. `SITE_REPOSITORY` is the repository's URL on GitHub.
  */
 import { spawnSync } from 'node:child_process';
-import { cpSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { build } from 'vitepress';
@@ -43,7 +43,12 @@ function skerry(words, expectedStatus = 0) {
 /** Pages keep their places in the repository, so that the same links work on GitHub, in the package and on the site. */
 function copyPages() {
   const examples = readdirSync(join(root, 'examples')).map((name) => `examples/${name}/README.md`);
-  for (const path of ['docs', 'ARCHITECTURE.md', 'CHANGELOG.md', 'CONTRIBUTING.md', ...examples])
+  // ARCHITECTURE.md links to the README of each source folder.
+  const folders = ['protocols', 'reports', ...readdirSync(join(root, 'sim')).map((name) => `sim/${name}`)];
+  const readmes = folders
+    .map((folder) => `${folder}/README.md`)
+    .filter((path) => existsSync(join(root, path)));
+  for (const path of ['docs', 'ARCHITECTURE.md', 'CHANGELOG.md', 'CONTRIBUTING.md', ...examples, ...readmes])
     cpSync(join(root, path), join(source, path), { recursive: true });
   cpSync(join(site, 'pages'), source, { recursive: true });
 }

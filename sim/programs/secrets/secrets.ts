@@ -2,9 +2,10 @@
  * The secrets of the projects that this thread has loaded: the values of their env files that git does not track. Runs use the real
  * values. Whatever is printed or saved goes through `masked`, and whatever skerry reads back through `unmasked`.
  */
+
 import { existsSync } from 'node:fs';
 import { dirname, resolve, sep } from 'node:path';
-import { withTexts } from '../../../reports/printable.ts';
+import { withTexts } from '../../check/with-texts.ts';
 import { relativePath } from '../../platform/paths.ts';
 import { sha256 } from '../../platform/program-hash.ts';
 import { unguarded } from '../../sandbox/guards/guards.ts';

@@ -15,7 +15,7 @@ import { Playback } from '../../../reports/page/cluster/playback.ts';
 import { PlaygroundBranches } from '../../../reports/page/simulator/branches.ts';
 import { catalogue } from '../../../scenarios/catalogue.ts';
 import { parseScenario, type Scenario } from '../../../sim/engine/index.ts';
-import { sandboxOf } from '../../../sim/sweep/load/sandbox.ts';
+import { playgroundOf } from '../../../sim/sweep/load/playground.ts';
 import { loadedNamed, outcomeOf, recorded } from '../../determinism/runs.ts';
 
 const branches = new PlaygroundBranches(catalogue, (scenario, seed) => recorded({ scenario }, seed));
@@ -199,7 +199,7 @@ test('a protocol without a sketch shows its role, and what is short or has a usu
 test('every built-in protocol has a scenario to play with', async () => {
   const problems = [];
   for (const name of catalogue.protocols.keys()) {
-    const loading = await sandboxOf(name, []);
+    const loading = await playgroundOf(name, []);
     if (!loading.ok) problems.push(...loading.problems);
   }
   expect(problems).toEqual([]);
@@ -223,7 +223,7 @@ test.each([
 });
 
 describe('the playground of Raft', async () => {
-  const loading = await sandboxOf('raft', ['duration=3s']);
+  const loading = await playgroundOf('raft', ['duration=3s']);
   if (!loading.ok) throw new Error(JSON.stringify(loading.problems));
   const { scenario } = loading.loaded;
   const { playback: calm } = await played(scenario);

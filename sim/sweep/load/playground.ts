@@ -4,7 +4,7 @@ import { readScenario } from '../../engine/index.ts';
 import { type Loading, loadFromValue } from './load.ts';
 
 /** @param set replaces values, as `--set` does */
-export async function sandboxOf(protocol: string, set: readonly string[]): Promise<Loading> {
+export async function playgroundOf(protocol: string, set: readonly string[]): Promise<Loading> {
   const read = (more: object) => {
     const network = { latency: { dist: 'uniform', min: '8ms', max: '14ms' } };
     const value = {
