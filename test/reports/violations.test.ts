@@ -10,8 +10,8 @@ import {
   type Violation,
 } from '../../sim/check/index.ts';
 import { engines } from '../../sim/check/linearizable/engines/index.ts';
-import { lines } from '../check/engines/histories.ts';
 import { violationOfChecker, violationsOfInvariants } from '../check/examples.ts';
+import { lines } from '../check/linearizable/engines/histories.ts';
 import { timeline } from '../check/timeline.ts';
 import { lists, registers } from '../check/transactions/notation.ts';
 import { transcript } from '../transcripts/transcript.ts';

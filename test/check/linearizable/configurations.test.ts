@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { Configurations, States } from '../../sim/check/linearizable/configurations.ts';
+import { Configurations, States } from '../../../sim/check/linearizable/configurations.ts';
 
 describe('explored configurations', () => {
   const window = new Int32Array(2);

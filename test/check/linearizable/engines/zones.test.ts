@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
-import type { Operation } from '../../../sim/check/history.ts';
-import { zones } from '../../../sim/check/linearizable/engines/zones.ts';
-import { kv } from '../../../sim/check/models/index.ts';
-import { randomNumbers } from '../random.ts';
+import type { Operation } from '../../../../sim/check/history.ts';
+import { zones } from '../../../../sim/check/linearizable/engines/zones.ts';
+import { kv } from '../../../../sim/check/models/index.ts';
+import { randomNumbers } from '../../random.ts';
 import { compared, conflictOf, judged, type Subject } from './compare.ts';
 import { largeHistory, manyOperations } from './histories.ts';
 import { numberedRegister } from './objects.ts';

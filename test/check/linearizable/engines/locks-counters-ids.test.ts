@@ -1,9 +1,9 @@
 import { describe, expect, test } from 'vitest';
-import { counterEngine } from '../../../sim/check/linearizable/engines/counter.ts';
-import { risingIdsEngine, uniqueIdsEngine } from '../../../sim/check/linearizable/engines/ids.ts';
-import { mutexEngine } from '../../../sim/check/linearizable/engines/mutex.ts';
-import { modelNamed } from '../../../sim/check/models/index.ts';
-import { randomNumbers } from '../random.ts';
+import { counterEngine } from '../../../../sim/check/linearizable/engines/counter.ts';
+import { risingIdsEngine, uniqueIdsEngine } from '../../../../sim/check/linearizable/engines/ids.ts';
+import { mutexEngine } from '../../../../sim/check/linearizable/engines/mutex.ts';
+import { modelNamed } from '../../../../sim/check/models/index.ts';
+import { randomNumbers } from '../../random.ts';
 import { compared, judged, type Subject } from './compare.ts';
 import { largeHistory, manyOperations } from './histories.ts';
 import { counterObject, idGenerator, mutexObject } from './objects.ts';

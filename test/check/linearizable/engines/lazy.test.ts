@@ -1,14 +1,14 @@
 import { describe, expect, test } from 'vitest';
-import type { Operation } from '../../../sim/check/history.ts';
-import { sweepFrontier } from '../../../sim/check/linearizable/engines/frontier.ts';
-import { judgeReadsAndWrites, lazy } from '../../../sim/check/linearizable/engines/lazy.ts';
+import type { Operation } from '../../../../sim/check/history.ts';
+import { sweepFrontier } from '../../../../sim/check/linearizable/engines/frontier.ts';
+import { judgeReadsAndWrites, lazy } from '../../../../sim/check/linearizable/engines/lazy.ts';
 import {
   createRegisterHistory,
   type RegisterHistory,
-} from '../../../sim/check/linearizable/engines/register-history.ts';
-import { sweepOf } from '../../../sim/check/linearizable/engines/sweep.ts';
-import { kv } from '../../../sim/check/models/index.ts';
-import { randomNumbers } from '../random.ts';
+} from '../../../../sim/check/linearizable/engines/register-history.ts';
+import { sweepOf } from '../../../../sim/check/linearizable/engines/sweep.ts';
+import { kv } from '../../../../sim/check/models/index.ts';
+import { randomNumbers } from '../../random.ts';
 import { compared, conflictOf, judged, type Subject } from './compare.ts';
 import { isLinearizable } from './definition.ts';
 import { largeHistory, lines, manyOperations, smallHistory } from './histories.ts';

@@ -1,8 +1,8 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { type History, illegal, type Model, type Operation, register } from '../../sim/check/index.ts';
-import { layOut } from '../../sim/check/linearizable/layout.ts';
-import { search } from '../../sim/check/linearizable/search.ts';
+import { type History, illegal, type Model, type Operation, register } from '../../../sim/check/index.ts';
+import { layOut } from '../../../sim/check/linearizable/layout.ts';
+import { search } from '../../../sim/check/linearizable/search.ts';
 
 const budget = { steps: 1e6, words: 1e6 };
 

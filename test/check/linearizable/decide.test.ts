@@ -1,9 +1,9 @@
 import { describe, expect, test } from 'vitest';
-import { illegal, kv, linearizable, type Model, type Operation, register } from '../../sim/check/index.ts';
-import { decide } from '../../sim/check/linearizable/decide.ts';
-import type { EngineDecision, LinearizabilityEngine } from '../../sim/check/linearizable/engine.ts';
-import { releaseTest } from '../release.ts';
-import { timeline } from './timeline.ts';
+import { illegal, kv, linearizable, type Model, type Operation, register } from '../../../sim/check/index.ts';
+import { decide } from '../../../sim/check/linearizable/decide.ts';
+import type { EngineDecision, LinearizabilityEngine } from '../../../sim/check/linearizable/engine.ts';
+import { releaseTest } from '../../release.ts';
+import { timeline } from '../timeline.ts';
 
 const budget = { steps: 1e6, words: 1e6 };
 const undecided: EngineDecision = { verdict: 'undecided', reason: 'a precondition is not satisfied' };

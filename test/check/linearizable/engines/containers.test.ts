@@ -1,9 +1,9 @@
 import { describe, expect, test } from 'vitest';
-import { priorityQueueEngine } from '../../../sim/check/linearizable/engines/priority-queue.ts';
-import { repeatingQueueEngine } from '../../../sim/check/linearizable/engines/queue.ts';
-import { stackEngine } from '../../../sim/check/linearizable/engines/stack.ts';
-import { modelNamed } from '../../../sim/check/models/index.ts';
-import { randomNumbers } from '../random.ts';
+import { priorityQueueEngine } from '../../../../sim/check/linearizable/engines/priority-queue.ts';
+import { repeatingQueueEngine } from '../../../../sim/check/linearizable/engines/queue.ts';
+import { stackEngine } from '../../../../sim/check/linearizable/engines/stack.ts';
+import { modelNamed } from '../../../../sim/check/models/index.ts';
+import { randomNumbers } from '../../random.ts';
 import { compared, judged, type Subject } from './compare.ts';
 import { largeHistory, manyOperations } from './histories.ts';
 import { container } from './objects.ts';

@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
-import { linearizable, modelNamed, type Operation } from '../../sim/check/index.ts';
-import { isQuick, quietKeys } from '../../sim/check/linearizable/quiet.ts';
-import { historyFrom, isRunOf } from './models/reference.ts';
-import { references } from './models/references.ts';
+import { linearizable, modelNamed, type Operation } from '../../../sim/check/index.ts';
+import { isQuick, quietKeys } from '../../../sim/check/linearizable/quiet.ts';
+import { historyFrom, isRunOf } from '../models/reference.ts';
+import { references } from '../models/references.ts';
 
 const count = process.env.SKERRY_LONG === '1' ? 20_000 : 1000;
 const quick = references.filter(({ name }) => isQuick(modelNamed(name)));

@@ -1,6 +1,6 @@
 /** Histories for the tests of engines: small ones, often wrong; large ones, all correct; and a short notation. */
-import type { Operation } from '../../../sim/check/history.ts';
-import { casesOf, type Random } from '../random.ts';
+import type { Operation } from '../../../../sim/check/history.ts';
+import { casesOf, type Random } from '../../random.ts';
 import type { SequentialObject } from './objects.ts';
 
 export interface Shape {

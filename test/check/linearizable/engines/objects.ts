@@ -1,5 +1,5 @@
 /** Sequential objects that clients ask at random. */
-import type { Random } from '../random.ts';
+import type { Random } from '../../random.ts';
 
 export interface SequentialObject {
   /** The next request. It may depend on the state, but does not change it. */

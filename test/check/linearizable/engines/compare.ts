@@ -1,9 +1,9 @@
 /** Compares an engine with the definition of linearizability, on many small histories. */
 import { expect } from 'vitest';
-import type { Operation } from '../../../sim/check/history.ts';
-import type { EngineDecision, LinearizabilityEngine } from '../../../sim/check/linearizable/engine.ts';
-import type { Model } from '../../../sim/check/models/index.ts';
-import { casesOf, type Random, randomNumbers } from '../random.ts';
+import type { Operation } from '../../../../sim/check/history.ts';
+import type { EngineDecision, LinearizabilityEngine } from '../../../../sim/check/linearizable/engine.ts';
+import type { Model } from '../../../../sim/check/models/index.ts';
+import { casesOf, type Random, randomNumbers } from '../../random.ts';
 import { isLinearizable, type SpecificationName } from './definition.ts';
 import { lines, type Shape, smallHistory } from './histories.ts';
 import type { SequentialObject } from './objects.ts';

@@ -1,9 +1,9 @@
 import { describe, expect, test } from 'vitest';
-import type { Operation } from '../../../sim/check/history.ts';
-import { growOnlySetEngine } from '../../../sim/check/linearizable/engines/grow-only-set.ts';
-import { setEngine } from '../../../sim/check/linearizable/engines/set.ts';
-import { modelNamed } from '../../../sim/check/models/index.ts';
-import { randomNumbers } from '../random.ts';
+import type { Operation } from '../../../../sim/check/history.ts';
+import { growOnlySetEngine } from '../../../../sim/check/linearizable/engines/grow-only-set.ts';
+import { setEngine } from '../../../../sim/check/linearizable/engines/set.ts';
+import { modelNamed } from '../../../../sim/check/models/index.ts';
+import { randomNumbers } from '../../random.ts';
 import { compared, conflictOf, judged, type Subject } from './compare.ts';
 import { largeHistory, manyOperations } from './histories.ts';
 import { growingObject, setObject } from './objects.ts';

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import { appendListEngine } from '../../../sim/check/linearizable/engines/append-list.ts';
-import { modelNamed } from '../../../sim/check/models/index.ts';
-import { randomNumbers } from '../random.ts';
+import { appendListEngine } from '../../../../sim/check/linearizable/engines/append-list.ts';
+import { modelNamed } from '../../../../sim/check/models/index.ts';
+import { randomNumbers } from '../../random.ts';
 import { compared, conflictOf, judged, type Subject } from './compare.ts';
 import { largeHistory, manyOperations } from './histories.ts';
 import { growingObject } from './objects.ts';

@@ -2,7 +2,7 @@
  * Linearizability by definition: every order that respects real time, with every choice of the operations whose
  * outcome is unknown, against specifications that share no code with the models. Only for a handful of operations.
  */
-import { endOf, type Operation } from '../../../sim/check/history.ts';
+import { endOf, type Operation } from '../../../../sim/check/history.ts';
 
 /** The state after an operation with this answer; undefined if it is impossible. */
 type Specification = (state: unknown, operation: Operation) => unknown;

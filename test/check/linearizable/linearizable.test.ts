@@ -1,12 +1,12 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { endOf, type Operation } from '../../sim/check/history.ts';
-import { casRegister, kv, linearizable, type Model, register } from '../../sim/check/index.ts';
-import { search } from '../../sim/check/linearizable/search.ts';
-import { hasLinearization, randomHistory, type Shape } from './brute-force.ts';
-import { casesOf } from './random.ts';
-import { timeline } from './timeline.ts';
-import { violationsOf } from './violations.ts';
+import { endOf, type Operation } from '../../../sim/check/history.ts';
+import { casRegister, kv, linearizable, type Model, register } from '../../../sim/check/index.ts';
+import { search } from '../../../sim/check/linearizable/search.ts';
+import { hasLinearization, randomHistory, type Shape } from '../brute-force.ts';
+import { casesOf } from '../random.ts';
+import { timeline } from '../timeline.ts';
+import { violationsOf } from '../violations.ts';
 
 const verdictOf = (model: Model, picture: string): string => linearizable(timeline(picture), model).verdict;
 

@@ -1,9 +1,9 @@
 import { describe, expect, test } from 'vitest';
-import { type Operation, register } from '../../sim/check/index.ts';
-import { findCore, type IllegalCore } from '../../sim/check/linearizable/core.ts';
-import { search } from '../../sim/check/linearizable/search.ts';
-import { hasLinearization, randomHistory, type Shape } from './brute-force.ts';
-import { timeline } from './timeline.ts';
+import { type Operation, register } from '../../../sim/check/index.ts';
+import { findCore, type IllegalCore } from '../../../sim/check/linearizable/core.ts';
+import { search } from '../../../sim/check/linearizable/search.ts';
+import { hasLinearization, randomHistory, type Shape } from '../brute-force.ts';
+import { timeline } from '../timeline.ts';
 
 const budget = { steps: 1e6, words: 1e6 };
 

@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
-import { linearizable, modelNamed, type Operation } from '../../../sim/check/index.ts';
-import { multiRegisterEngine } from '../../../sim/check/linearizable/engines/multi-register.ts';
-import { casesOf, randomNumbers } from '../random.ts';
-import { isSerializable } from '../transactions/definition.ts';
-import { recorded, withWrongRead } from '../transactions/stores.ts';
+import { linearizable, modelNamed, type Operation } from '../../../../sim/check/index.ts';
+import { multiRegisterEngine } from '../../../../sim/check/linearizable/engines/multi-register.ts';
+import { casesOf, randomNumbers } from '../../random.ts';
+import { isSerializable } from '../../transactions/definition.ts';
+import { recorded, withWrongRead } from '../../transactions/stores.ts';
 
 const model = modelNamed('multi-register');
 

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
-import type { Operation } from '../../../sim/check/history.ts';
-import { queueEngine } from '../../../sim/check/linearizable/engines/queue.ts';
-import { modelNamed } from '../../../sim/check/models/index.ts';
-import { randomNumbers } from '../random.ts';
+import type { Operation } from '../../../../sim/check/history.ts';
+import { queueEngine } from '../../../../sim/check/linearizable/engines/queue.ts';
+import { modelNamed } from '../../../../sim/check/models/index.ts';
+import { randomNumbers } from '../../random.ts';
 import { compared, conflictOf, judged, type Subject } from './compare.ts';
 import { largeHistory, manyOperations } from './histories.ts';
 import { queueObject } from './objects.ts';
