@@ -3,7 +3,6 @@ import { githubReporter, markdownReporter } from './formats/github.ts';
 import { jepsenReporter } from './formats/jepsen.ts';
 import { jsonReporter } from './formats/json.ts';
 import { junitReporter } from './formats/junit.ts';
-import { perfettoReporter } from './formats/perfetto.ts';
 import { prometheusReporter } from './formats/prometheus.ts';
 import type { Reporter } from './style.ts';
 import { lcovReporter } from './terminal/coverage.ts';
@@ -20,7 +19,6 @@ export const reporters: ReadonlyMap<string, Reporter> = new Map(
     junitReporter,
     githubReporter,
     markdownReporter,
-    perfettoReporter,
     prometheusReporter,
     jepsenReporter,
   ].map((reporter) => [reporter.name, reporter]),

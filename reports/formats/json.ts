@@ -43,7 +43,7 @@ export interface JsonReport {
 
 /** A failure with everything that it takes to explain it. */
 export interface JsonFinding
-  extends Pick<Finding, 'settings' | 'decisions' | 'counterexample' | 'repeatedAs' | 'pointOfNoReturn'>,
+  extends Pick<Finding, 'settings' | 'decisions' | 'counterexample' | 'repeatedAs'>,
     Pick<ReportedFinding, 'cause' | 'seeds' | 'unexamined' | 'accepted' | 'sources' | 'guide'> {
   readonly scenario: string;
   readonly seed: string;
@@ -172,7 +172,7 @@ export function jsonFinding(scenario: string, finding: ReportedFinding): JsonFin
     ...pick(outcome, 'seed', 'violations'),
     ...pick(finding, 'replay', 'cause', 'seeds', 'unexamined', 'accepted', 'repeatedAs', 'sources', 'guide'),
     ...(shrunk !== undefined && { shrunk: jsonShrunk(shrunk) }),
-    ...pick(finding, 'settings', 'counterexample', 'decisions', 'pointOfNoReturn'),
+    ...pick(finding, 'settings', 'counterexample', 'decisions'),
     ...(run?.outcome.record !== undefined && { run: jsonRun(run, run.outcome.record) }),
   };
 }

@@ -9,7 +9,6 @@ import { plainViolation } from '../words/plain.ts';
 import { reasonText } from '../words/reasons.ts';
 import { Board } from './board.tsx';
 import type { PageRun } from './data.ts';
-import { PointOfNoReturnView } from './point-of-no-return.tsx';
 import { RequestsView } from './requests.tsx';
 import { CommandLine, capitalized, Named } from './text.tsx';
 
@@ -53,7 +52,6 @@ export function CounterexampleView({
           <p class="prose">{run.run?.scenario.about}</p>
         </section>
       )}
-      {run.pointOfNoReturn !== undefined && <PointOfNoReturnView moment={run.pointOfNoReturn} />}
       {run.replay !== '' && (
         <section aria-label="Repeat it">
           <h2>Run it again</h2>

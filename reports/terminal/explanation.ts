@@ -4,13 +4,12 @@ import { counted } from '../numbers.ts';
 import type { Replay } from '../result.ts';
 import { indented, type Style, spoken, wrapped } from '../style.ts';
 import { decisionTexts } from '../words/decisions.ts';
-import { formatPointOfNoReturn } from '../words/point-of-no-return.ts';
 import { drawnCounterexample, settingLines, violationsOf } from './counterexample.ts';
 import { necessityLines, sizes } from './shrunk.ts';
 
 /** What follows the violation: the guarantee, the diagram, and what the failure needs. Empty if the run was not recorded. */
 export function explanationText(finding: Finding, style: Style): string {
-  const { counterexample, shrunk, decisions = [], pointOfNoReturn } = finding;
+  const { counterexample, shrunk, decisions = [] } = finding;
   if (counterexample === undefined) return '';
   const { guarantee } = counterexample;
   // A table of requests already shows everything about a shrunk run, so the decisions are not listed.
@@ -25,9 +24,6 @@ export function explanationText(finding: Finding, style: Style): string {
     ],
     shrunk === undefined ? [] : necessityLines(shrunk, style),
     choices.length === 0 ? [] : ['  Its faults, operations and decisive random choices:', ...choices],
-    pointOfNoReturn === undefined
-      ? []
-      : [indented(`${howFound} ${formatPointOfNoReturn(pointOfNoReturn)}`, style)],
   ];
   return [
     ...(guarantee === undefined ? [] : [indented(`guarantee: ${guarantee}`, style, style.palette.faint)]),
@@ -35,9 +31,6 @@ export function explanationText(finding: Finding, style: Style): string {
     '',
   ].join('\n');
 }
-
-const howFound =
-  'To find the point of no return, skerry replayed the original run up to many different times, and continued randomly from each.';
 
 function formatHeading({ shrunk }: Finding): string {
   if (shrunk === undefined) return 'Counterexample:';

@@ -13,7 +13,6 @@ export {
 } from './explain/counterexample.ts';
 export * from './explain/finding.ts';
 export type { Pattern } from './explain/patterns.ts';
-export * from './explain/point-of-no-return.ts';
 export { Choices } from './kernel/choices.ts';
 export type { RunReason } from './run/judging/reason.ts';
 export type { Probe } from './run/observing/probe.ts';

@@ -123,21 +123,6 @@ describe('replay', slow, () => {
     expect(await skerry('run', failureIn(report))).toMatchObject({ code: 1 });
   });
 
-  test('--point-of-no-return repeats the run with other futures', async () => {
-    // Here a write may hide the loss, so not every future fails.
-    const workload = '{ type: kv, clients: 3, rate: 30, keys: 1, cas: 0, deletes: 0 }';
-    const faults = '[{ at: 300ms, kill: { targets: [n1] }, restartAfter: 20ms }]';
-    write(
-      'chance.yaml',
-      scenario(fixture('forgetful'), { nodes: '1', duration: '600ms', recovery: '200ms', workload, faults }),
-    );
-    const path = failureIn((await reported('run', 'chance.yaml', '--seeds', '10', '--no-shrink')).report);
-    const { report } = await reported('replay', path, '--no-shrink', '--point-of-no-return');
-    const { samples } = report.findings[0]!.pointOfNoReturn!;
-    expect(samples.some(({ failures, runs }) => failures < runs)).toBe(true);
-    expect(samples.at(-1)!.failures).toBe(samples.at(-1)!.runs);
-  });
-
   test('--trace looks at the run of the seed, without shrinking it', async () => {
     const { report } = await reported('replay', 'forgetful.yaml', '--seed', '1', '--trace', 'whole.ndjson');
     const { shrunk, run } = report.findings[0]!;

@@ -98,38 +98,6 @@ test('Prometheus: the samples of a series are in a row, with increasing times', 
   }
 });
 
-test('Perfetto: every arrow connects two slices of named threads', () => {
-  const { traceEvents } = JSON.parse(text('perfetto')) as {
-    traceEvents: {
-      ph: string;
-      name: string;
-      cat: string;
-      tid: number;
-      ts: number;
-      dur?: number;
-      id?: number;
-    }[];
-  };
-  const threads = new Set(traceEvents.filter(({ name }) => name === 'thread_name').map(({ tid }) => tid));
-  const slices = new Set(traceEvents.filter(({ ph }) => ph === 'X').map(({ tid, ts }) => `${tid} ${ts}`));
-  const starts = traceEvents.filter(({ ph }) => ph === 's');
-  const ends = new Map(traceEvents.filter(({ ph }) => ph === 'f').map((event) => [event.id, event]));
-  expect(starts.length).toBeGreaterThan(10);
-  for (const start of starts) {
-    const end = ends.get(start.id)!;
-    expect(end.ts).toBeGreaterThanOrEqual(start.ts);
-    for (const { tid, ts } of [start, end]) expect(slices.has(`${tid} ${ts}`)).toBe(true);
-  }
-  // https://perfetto.dev/docs/reference/synthetic-track-event: slices of a thread nest.
-  for (const { cat, tid, ts, dur = 0 } of traceEvents.filter(({ ph }) => ph === 'X')) {
-    const during = traceEvents.filter((other) => other.cat === cat && other.tid === tid && other.ph === 'X');
-    expect(during.filter((other) => other.ts > ts && other.ts < ts + dur)).toEqual([]);
-  }
-  expect(traceEvents.every(({ ph, tid, dur = 0 }) => (ph === 'M' || threads.has(tid)) && dur >= 0)).toBe(
-    true,
-  );
-});
-
 test('Jepsen: skerry check reads the history back', () => {
   const { operations, findings } = readHistory(text('jepsen'), { format: 'jepsen', independent: true });
   expect(findings).toEqual([]);

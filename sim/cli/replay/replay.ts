@@ -1,7 +1,6 @@
 /** `skerry replay`: repeats one run, from a failure file or by its seed, and explains its failure. */
 
 import {
-  counted,
   logLines,
   printable,
   type ReportedFinding,
@@ -15,7 +14,6 @@ import { readFailure, saveFailure } from '../../sweep/findings/failure-file.ts';
 import { identify } from '../../sweep/findings/identity.ts';
 import { sourcesOf } from '../../sweep/findings/sources.ts';
 import type { Loaded } from '../../sweep/load/load.ts';
-import { findPointOfNoReturn } from '../../sweep/runner/point-of-no-return.ts';
 import { withReplies } from '../../sweep/runner/recorded-replies.ts';
 import {
   type NamedRun,
@@ -36,9 +34,6 @@ import { whileLoading } from '../terminal/progress.ts';
 import { shrinkBudget, shrinkEventsDefault } from '../terminal/shrinking.ts';
 import { writeInto } from '../write.ts';
 import { loadSubject, shrinkingVisibly, warnOfChanges } from './failure.ts';
-
-/** The budget of events for finding the point of no return. If a failure would need more, the search is skipped. */
-const pointOfNoReturnEvents = 3_000_000;
 
 export const replay: Command = {
   name: 'replay',
@@ -87,7 +82,6 @@ export const replay: Command = {
       about: 'Write the operations of the clients as JSON lines, for skerry check',
       example: 'history.jsonl',
     },
-    'point-of-no-return': { about: 'Find the moment after which the original run was bound to fail' },
     ...outputOptions,
   },
   examples: [
@@ -190,9 +184,6 @@ async function showResult(
     ...reproduction.finding,
     ...identify(loaded, reproduction.finding),
     ...sourcesOf(reproduction.finding),
-    ...(hasFailed &&
-      given.flag('point-of-no-return') &&
-      (await pointOfNoReturn(reproduction, options, context))),
     replay: `skerry replay ${await wordsToRepeat(subject, reproduction, options, context)}`,
   };
   // The same options must look at the same run before and after a fix, so that the two can be compared.
@@ -272,29 +263,6 @@ async function wordsToRepeat(
     );
     return `${words} --shrink`;
   });
-}
-
-/** Examines the original run, because a shrunk run leaves little to chance. */
-async function pointOfNoReturn(
-  { loaded, outcome }: Reproduction,
-  { pool }: ReproduceOptions,
-  { terminal, signal }: CommandContext,
-): Promise<Pick<ReportedFinding, 'pointOfNoReturn'>> {
-  const { faint, doubt } = terminal.sayPalette;
-  const onRun = (runs: number): void =>
-    terminal.rewrite(faint(`looking for the point of no return   ${counted(runs, 'run')}`));
-  const found = await findPointOfNoReturn(loaded, outcome, {
-    events: pointOfNoReturnEvents,
-    pool,
-    signal,
-    onRun,
-  });
-  terminal.rewrite('');
-  if (found !== undefined) return { pointOfNoReturn: found };
-  if (!signal.aborted) {
-    terminal.say(doubt('no point of no return: the run fails whatever happens, or is too long to examine'));
-  }
-  return {};
 }
 
 /** A replay's page shows its one run, even if that passes. */

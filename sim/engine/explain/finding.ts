@@ -10,7 +10,6 @@ import { type Decision, decisionsOf } from '../search/shrink/decisions.ts';
 import type { Shrunk } from '../search/shrink/shrink.ts';
 import type { TraceEvent } from '../world/events.ts';
 import { buildCounterexample, type Counterexample } from './counterexample.ts';
-import type { PointOfNoReturn } from './point-of-no-return.ts';
 
 /** A run that did not pass, together with the results of analysing it, such as the shrunk run and its counterexample. */
 export interface Finding {
@@ -29,8 +28,6 @@ export interface Finding {
   readonly decisions?: readonly Decision[];
   /** The steps that explain the failure in `run`. Absent if no check was violated. */
   readonly counterexample?: Counterexample;
-  /** The moment after which the original run was bound to fail. Absent if this was not analysed. */
-  readonly pointOfNoReturn?: PointOfNoReturn;
   /**
    * The fingerprint of the repeated run, if it differed from the original. This means that the program depends on something other
    * than its seed.
