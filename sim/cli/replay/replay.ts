@@ -1,12 +1,6 @@
 /** `skerry replay`: repeats one run, from a failure file or by its seed, and explains its failure. */
 
-import {
-  logLines,
-  printable,
-  type ReportedFinding,
-  stateText,
-  statusOf,
-} from '../../../reports/index.ts';
+import { logLines, printable, type ReportedFinding, stateText, statusOf } from '../../../reports/index.ts';
 import { buildFinding, judgeSweep, operationLine } from '../../engine/index.ts';
 import { fileTrouble, UsageError } from '../../platform/usage-error.ts';
 import { masked } from '../../programs/secrets/secrets.ts';

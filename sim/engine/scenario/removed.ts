@@ -11,15 +11,27 @@ const replacements: ReadonlyMap<string, string> = new Map([
   ['skerry cluster drive --model', 'skerry check --model'],
   ['skerry maelstrom test --nodes', '--node-count'],
   ['skerry maelstrom test --test-count', '--seeds'],
+  ['skerry replay --point-of-no-return', 'skerry replay without it, which says which faults a failure needs'],
   ['--reporter text', '--reporter default'],
   ['--reporter mermaid', '--reporter markdown, which includes the diagram'],
   ['--reporter shiviz', '--reporter html, whose page has the same diagram'],
+  ['--reporter perfetto', '--reporter html, whose page shows the same operations, faults and messages'],
   ['restart.rounds', '"cycles"'],
+  ['upgrade.args', 'a command as "run", such as node ./api.js --new-editor'],
   ['workload.openapi', 'skerry init, which reads the document and tries each request'],
 ]);
+
+/** Those that have no replacement, and what skerry does without each. */
+const fixedBehaviours: ReadonlyMap<string, string> = new Map([
+  ['balancer.every', 'a healthy replica is always checked every 10 seconds'],
+  ['balancer.failures', 'a replica is always dropped after 3 failed checks in a row'],
+]);
+
+export const removals: readonly string[] = [...replacements.keys(), ...fixedBehaviours.keys()];
 
 /** A hint for someone who has written something that was removed. Undefined for anything else. */
 export function removalHint(written: string): string | undefined {
   const replacement = replacements.get(written);
-  return replacement && `it was removed; use ${replacement}`;
+  const advice = replacement === undefined ? fixedBehaviours.get(written) : `use ${replacement}`;
+  return advice && `it was removed; ${advice}`;
 }

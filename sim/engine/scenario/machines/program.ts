@@ -9,10 +9,6 @@ import { readVariables, variables, writeVariables } from './variables.ts';
 
 const version = map({
   run: text(1_000).optional().describe('The new version of the program. Default: the current program.'),
-  args: z
-    .array(z.string())
-    .optional()
-    .describe('The arguments for the new version. Default: the current arguments.'),
   env: variables.optional().describe('The environment variables that are new or different.'),
 }).transform(whenValid(({ env, ...value }) => ({ ...value, ...(env && { env: readVariables(env) }) })));
 

@@ -44,7 +44,7 @@ export interface ProgramSpec {
   /** How long it may take to exit after SIGTERM. */
   readonly graceUs?: number;
   /** What changes on each of its machines with the first orderly stop. `env` adds to the other. */
-  readonly upgrade?: Partial<Pick<ProgramSpec, 'run' | 'args' | 'env'>>;
+  readonly upgrade?: Partial<Pick<ProgramSpec, 'run' | 'env'>>;
 }
 
 /** A machine that runs a real database server. */

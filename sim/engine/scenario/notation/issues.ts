@@ -208,7 +208,8 @@ export const unknownKey = (path: Path, key: string, known: readonly string[]): I
   known,
   suggestion: nearest(key, known),
   message: `unknown key "${key}"`,
-  hint: removalHint(`${path.at(-1)}.${key}`) ?? hintFor(key, known),
+  // Users choose the names of machines, so an entry goes by the first key of its kind, such as `balancer`.
+  hint: removalHint(`${path.at(-1)}.${key}`) ?? removalHint(`${known[0]}.${key}`) ?? hintFor(key, known),
 });
 
 /** If the map lacks the key that says what it is, an unknown key is probably meant to be that one. */

@@ -41,6 +41,10 @@ interface Exchange {
 const connectMs = 5000;
 /** The default `timeoutSeconds` of a probe in Kubernetes. */
 const checkMsMax = 1000;
+/** The time between the checks of a healthy replica. It is the default `periodSeconds` of a probe. */
+const checkEveryMs = 10_000;
+/** A replica that fails this many checks in a row gets no more requests. It is the default `failureThreshold` of a probe. */
+const failuresMax = 3;
 /** The time between the checks of a replica that gets no requests. Kubernetes, too, may probe such a pod more often. */
 const recheckMs = { starting: 100, unhealthy: 1000 };
 /** After this much silence, TCP asks whether the machine of a replica is still there. */
@@ -127,22 +131,18 @@ class Balancer {
   }
 
   #checkLater(replica: Replica): void {
-    const everyMs = this.#spec.everyUs / 1000;
     const soonMs = replica.hasStarted ? recheckMs.unhealthy : recheckMs.starting;
     replica.nextCheck?.cancel();
-    replica.nextCheck = this.#host.clock.after(
-      replica.isHealthy ? everyMs : Math.min(everyMs, soonMs),
-      () => {
-        void this.#update(replica, Math.min(everyMs, checkMsMax)).then(() => this.#checkLater(replica));
-      },
-    );
+    replica.nextCheck = this.#host.clock.after(replica.isHealthy ? checkEveryMs : soonMs, () => {
+      void this.#update(replica).then(() => this.#checkLater(replica));
+    });
   }
 
-  async #update(replica: Replica, timeoutMs: number): Promise<void> {
+  async #update(replica: Replica): Promise<void> {
     const { name, stop, isHealthy } = replica;
     // A successor would have another address. So it cannot answer for a replica that has gone, nor be asked before it exists.
     if (stop?.isOver() === false && !isHealthy) return;
-    const status = stop?.isOver() && isHealthy ? undefined : await this.#check(replica, timeoutMs);
+    const status = stop?.isOver() && isHealthy ? undefined : await this.#check(replica);
     if (replica.stop !== stop || replica.isHealthy !== isHealthy) return;
     replica.failures = status !== undefined && status < 400 ? 0 : replica.failures + 1;
     if (replica.failures > 0) this.#failure = `the health check of ${name} got ${status ?? 'no response'}`;
@@ -150,7 +150,7 @@ class Balancer {
       replica.stop = undefined;
       replica.release = { host: name, isNew: true };
     }
-    this.#setHealth(replica, replica.failures === 0 || (isHealthy && replica.failures < this.#spec.failures));
+    this.#setHealth(replica, replica.failures === 0 || (isHealthy && replica.failures < failuresMax));
     // Clients wait until something listens. A wrong path is no reason to wait: they had better see the error.
     replica.hasStarted ||= status !== undefined && status < 500;
     if (replica.hasStarted && !this.#isListening) this.#server.listen(this.#port, '0.0.0.0');
@@ -164,11 +164,11 @@ class Balancer {
     if (!isHealthy) replica.idle.closeAll();
   }
 
-  async #check(replica: Replica, timeoutMs: number): Promise<number | undefined> {
+  async #check(replica: Replica): Promise<number | undefined> {
     const { health } = this.#spec;
     if (health !== undefined)
-      return statusOf(this.#host, this.#http, `http://${replica.address}:${this.#port}${health}`, timeoutMs);
-    const socket = await this.#connect(replica, timeoutMs);
+      return statusOf(this.#host, this.#http, `http://${replica.address}:${this.#port}${health}`, checkMsMax);
+    const socket = await this.#connect(replica, checkMsMax);
     socket?.resume().end();
     return socket && 200;
   }

@@ -13,14 +13,7 @@ import {
   whenValid,
 } from '../../../engine/scenario/notation/issues.ts';
 import { formatDuration, formatOdds } from '../../../engine/scenario/notation/units.ts';
-import {
-  duration,
-  map,
-  odds,
-  positiveDuration,
-  text,
-  whole,
-} from '../../../engine/scenario/notation/values.ts';
+import { duration, map, odds, text, whole } from '../../../engine/scenario/notation/values.ts';
 import { escapeHint, templateProblem, variablesIn } from '../template.ts';
 
 type Json = z.core.util.JSONType;
@@ -32,9 +25,6 @@ export interface BalancerSpec extends InfrastructureSpec {
   readonly balancer: string;
   /** The path of the health check. Without one, a replica only has to accept a connection. */
   readonly health?: string;
-  readonly everyUs: number;
-  /** How many checks in a row a replica must fail to get no more requests. */
-  readonly failures: number;
   /** How long after SIGTERM a replica still gets requests. */
   readonly lagUs: number;
 }
@@ -89,24 +79,12 @@ export const balancerSchema = map({
     .describe(
       'The path of the health check, which must return a status below 400. Default: a replica only has to accept a connection.',
     ),
-  every: positiveDuration
-    .prefault('10s')
-    .describe('The interval between health checks. The default is that of `periodSeconds` in Kubernetes.'),
-  failures: whole(1, 100)
-    .prefault(3)
-    .describe(
-      'How many consecutive health checks a replica must fail before it stops receiving requests. The default is that of `failureThreshold` in Kubernetes.',
-    ),
   lag: duration
     .prefault('2s')
     .describe(
       'How long a replica still receives requests after `SIGTERM`. Use `0s` if your platform stops the traffic first, as with a `preStop` hook.',
     ),
-}).transform(
-  whenValid(
-    ({ every, lag, ...value }): BalancerSpec => ({ kind: 'balancer', ...value, everyUs: every, lagUs: lag }),
-  ),
-);
+}).transform(whenValid(({ lag, ...value }): BalancerSpec => ({ kind: 'balancer', ...value, lagUs: lag })));
 
 const route = map({
   status: whole(200, 599).prefault(200).describe('The status of the response.'),
@@ -226,9 +204,9 @@ function checkTarget(
 export const balancerKind: MachineKind<BalancerSpec> = {
   name: 'balancer',
   schema: balancerSchema,
-  write: ({ kind: _, everyUs, lagUs, ...rest }) => ({
-    ...rest,
-    every: formatDuration(everyUs),
+  write: ({ balancer, health, lagUs }) => ({
+    balancer,
+    ...(health && { health }),
     lag: formatDuration(lagUs),
   }),
   checkEntry: (name, { balancer }, machines, context) =>

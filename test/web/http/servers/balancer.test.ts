@@ -4,7 +4,7 @@ import { assertBody, type TestWorld } from '../../../../sim/main.ts';
 import { fixture, problemOf, sweepOf } from './scenarios.ts';
 
 const api = { run: fixture('replica.js'), count: 2 };
-const lb = { balancer: 'http://api:8080', health: '/health', every: '200ms' };
+const lb = { balancer: 'http://api:8080', health: '/health' };
 
 const inWorld = (machines: object, body: (world: TestWorld) => Promise<void>) =>
   assertBody('a load balancer', { machines: { api, lb, ...machines }, seeds: ['1'] }, async (world) => {
@@ -22,7 +22,7 @@ test('takes turns among the replicas that pass their health checks', () =>
   inWorld({}, async (world) => {
     const toggle = async (machine: string) => {
       await world.fetch(`http://${machine}:8080/sick`);
-      await world.sleep('1s');
+      await world.sleep('31s');
     };
     expect(await answers(world, { method: 'POST', body: '!' })).toEqual(['api1 v1!', 'api2 v1!']);
     await toggle('api1');
@@ -34,18 +34,15 @@ test('takes turns among the replicas that pass their health checks', () =>
   }));
 
 test('passes over a replica that accepts no connection, but does not repeat a request that one may have got', () =>
-  inWorld(
-    { api: { ...api, env: { DELAY: 100 } }, lb: { balancer: lb.balancer, every: '1m' } },
-    async (world) => {
-      world.kill('api1', { storage: 'keep' });
-      expect(await answers(world)).toEqual(['api2 v1', 'api2 v1']);
-      const response = world.fetch('http://lb:8080/');
-      await world.sleep('50ms');
-      world.kill('api2', { storage: 'keep' });
-      await world.sleep('1100ms');
-      expect((await response).status).toBe(502);
-    },
-  ));
+  inWorld({ api: { ...api, env: { DELAY: 100 } }, lb: { balancer: lb.balancer } }, async (world) => {
+    world.kill('api1', { storage: 'keep' });
+    expect(await answers(world)).toEqual(['api2 v1', 'api2 v1']);
+    const response = world.fetch('http://lb:8080/');
+    await world.sleep('50ms');
+    world.kill('api2', { storage: 'keep' });
+    await world.sleep('1100ms');
+    expect((await response).status).toBe(502);
+  }));
 
 test('reuses its connections, and lets go of those that a replica closes when they have been idle', () =>
   inWorld({ api: { run: api.run } }, async (world) => {
