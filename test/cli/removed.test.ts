@@ -17,6 +17,7 @@ const scenarios: Readonly<Record<string, string>> = {
   'restart.rounds': 'protocol: raft\nfaults: [{ at: 1s, restart: { targets: all, rounds: 2 } }]',
   'upgrade.args': 'machines: { api: { run: ./api.js, upgrade: { args: [new] } } }',
   'workload.openapi': withWorkload('openapi: ./openapi.yaml'),
+  'workload.refusals': withWorkload('refusals: [503]'),
 };
 
 function commandWith(removed: string): string[] {

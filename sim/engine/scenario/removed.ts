@@ -25,6 +25,10 @@ const replacements: ReadonlyMap<string, string> = new Map([
 const fixedBehaviours: ReadonlyMap<string, string> = new Map([
   ['balancer.every', 'a healthy replica is always checked every 10 seconds'],
   ['balancer.failures', 'a replica is always dropped after 3 failed checks in a row'],
+  [
+    'workload.refusals',
+    'a redirect that is not followed, or a status of 500 or above, always leaves the outcome unknown',
+  ],
 ]);
 
 export const removals: readonly string[] = [...replacements.keys(), ...fixedBehaviours.keys()];

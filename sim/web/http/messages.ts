@@ -12,8 +12,6 @@ export interface Outgoing {
   readonly expectedStatus?: number;
   /** Set for an operation of a built-in model, which only a clear response acknowledges. */
   readonly model?: {
-    /** The statuses which promise that a request had no effect. */
-    readonly refusals: readonly number[];
     /** A compare-and-set is `bare` unless the scenario says where its response has the result. */
     readonly operation: 'read' | 'write' | 'cas' | 'bare cas';
   };

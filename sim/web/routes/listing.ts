@@ -46,7 +46,7 @@ function served(route: ServiceRoute): ServedRoute {
   };
 }
 
-const userOptions = (plan: RequestPlan) => ({ plan, recordsResponses: false, refusals: undefined });
+const userOptions = (plan: RequestPlan) => ({ plan, recordsResponses: false, hasModel: false });
 
 /** Sends requests as the first client does after its login, since the documentation of an API may require one. */
 function senderOf(user: User, { headers: written = {} }: RequestSettings, { id }: Host<never>) {

@@ -58,7 +58,7 @@ test.each([
 
 const ofModel = (more: object = {}) => ({
   ...rest,
-  model: { refusals: [], operation: 'write' as const, ...more },
+  model: { operation: 'write' as const, ...more },
 });
 
 test.each([
@@ -79,7 +79,6 @@ test.each([
 
 test('a scenario can say what an unclear response means', () => {
   const response = { status: 307, headers: new Headers(), body: null };
-  expect(classify(ofModel({ refusals: [307] }), response).kind).toBe('unavailable');
   expect(classify({ ...ofModel(), expectedStatus: 307 }, response).kind).toBe('success');
 });
 

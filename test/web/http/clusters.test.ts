@@ -40,15 +40,6 @@ test('clients follow the server that serves them', async () => {
   expect(operations.info).toBeGreaterThan(0);
 });
 
-test('a status that is listed as a refusal must have no effect', async () => {
-  expect((await runOf('unavailable', { refusals: [503] })).operations).toMatchObject({
-    info: expect.toBeOneOf([0, 1, 2]),
-  });
-  const workload = { rate: 100, keys: 1 };
-  expect((await runOf('lying', workload)).verdict).toBe('passed');
-  expect((await runOf('lying', { ...workload, refusals: [503] })).violations[0]?.check).toBe('linearizable');
-});
-
 test('a chain of writes uses the field of the response that says whether a cas has succeeded', async () => {
   const chained = (result: string) =>
     runOf(

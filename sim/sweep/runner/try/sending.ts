@@ -99,7 +99,7 @@ export class Sending {
     const { settings, names, listed } = this.#plan;
     const plan = planRequests({ ...settings, target: this.target! });
     const context = this.#clients.context as WorkloadContext<ProgramClient>;
-    const user = new User(context, host, { plan, recordsResponses: true, refusals: undefined });
+    const user = new User(context, host, { plan, recordsResponses: true, hasModel: false });
     const flowOf = (name: string) => plan.flows[Object.keys(settings.requests!).indexOf(name)]!;
     let bindings: Bindings = {};
     for (const name of names) {

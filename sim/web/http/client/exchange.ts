@@ -53,7 +53,7 @@ export async function sendWithRetries(
     try {
       const received = await sendToReplica(sender, request, isImpatient ? retries.hangUpMs : undefined);
       if (!isServerFailure(received.answer.kind) || isLast) return received;
-      isUnknown ||= request.model?.refusals.includes(received.status) !== true;
+      isUnknown = true;
     } catch (error) {
       isUnknown ||= !isRefused(error);
       if (isLast) {

@@ -113,18 +113,6 @@ function keyIssues(settings: RequestSettings, spec: WorkloadSpec): Issue[] {
     if (settings.routes !== undefined) return [needsSelfModel('routes')];
     if (run !== undefined && spec.model !== undefined) return [needsSelfModel('run')];
   }
-  if (settings.refusals !== undefined && (spec.model === undefined || isComparedSerially(spec))) {
-    const message = 'refusals only applies to a built-in model';
-    return [
-      {
-        path: ['workload', 'refusals'],
-        at: 'key',
-        code: 'no-effect',
-        message,
-        hint: 'write model: kv, or remove it',
-      },
-    ];
-  }
   const path = ['workload', 'requests'];
   const hasRequests = Object.keys(requests).length > 0;
   if (run === undefined) {

@@ -197,13 +197,6 @@ export const requestKeys = {
     .describe(
       'Steps that each client takes after `setup`. Each client keeps its own captured variables and cookies.',
     ),
-  refusals: z
-    .array(whole(300, 599))
-    .optional()
-    .describe(
-      'With a built-in model: the statuses which promise that a request had no effect, such as `[307, 503]`. By default, only ' +
-        'statuses from 400 to 499 do. After any other response that is not a clear success, the outcome is unknown.',
-    ),
   observe: steps
     .optional()
     .describe(
@@ -276,7 +269,6 @@ export interface RequestSettings {
   readonly variables?: Readonly<Record<string, unknown[] | { readonly min: number; readonly max: number }>>;
   readonly setup?: readonly SetUpStep[];
   readonly login?: readonly SetUpStep[];
-  readonly refusals?: readonly number[];
   readonly observe?: readonly WrittenStep[];
   readonly routes?: 'all' | 'some' | readonly string[];
   readonly leftOut?: Readonly<Record<string, readonly string[]>>;

@@ -26,7 +26,6 @@ export function classify(request: Outgoing, response: Response): Received['answe
   const { status, headers } = response;
   const label = String(status);
   if (status === request.expectedStatus) return { kind: 'success', label };
-  if (request.model?.refusals.includes(status)) return { kind: 'unavailable', label };
   if (request.model !== undefined && isUnclear(request.model, response))
     return {
       kind: 'failed',

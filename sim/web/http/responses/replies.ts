@@ -28,18 +28,13 @@ interface Asked {
   readonly resultAt: string | undefined;
   /** An earlier attempt may have taken effect. */
   readonly wasRepeated: boolean;
-  /** The scenario lists the status of the response among those that have no effect. */
-  readonly promisesNoEffect: boolean;
 }
 
 /**
  * For the operations of a model, such as `get` and `put`. A request without a value reads, so its reply is in the body of the response.
  * Client errors say that a request had no effect; after other errors, that is unknown.
  */
-export function modelReply(
-  response: Received,
-  { value, resultAt, wasRepeated, promisesNoEffect }: Asked,
-): Reply {
+export function modelReply(response: Received, { value, resultAt, wasRepeated }: Asked): Reply {
   const { answer, body } = response;
   const isCompareAndSet = Array.isArray(value);
   if (answer.kind === 'success') {
@@ -53,8 +48,7 @@ export function modelReply(
     return { ok: Boolean(ok), answer };
   }
   if (value === undefined && answer.kind === 'missing') return { value: null, answer };
-  if ((isServerFailure(answer.kind) && !promisesNoEffect) || answer.kind === 'failed' || wasRepeated)
-    throw unknownOutcome(response);
+  if (isServerFailure(answer.kind) || answer.kind === 'failed' || wasRepeated) throw unknownOutcome(response);
   if (isCompareAndSet && answer.kind === 'conflict') return { ok: false, answer };
   throw Object.assign(new Refused(`status ${answer.label}`), { answer });
 }

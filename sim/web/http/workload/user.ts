@@ -67,8 +67,8 @@ interface UserOptions {
   readonly plan: RequestPlan;
   /** Whether operations contain whole requests and responses, rather than the keys and values of a model. */
   readonly recordsResponses: boolean;
-  /** Set if operations belong to a built-in model: the statuses which promise that a request had no effect. */
-  readonly refusals: readonly number[] | undefined;
+  /** Whether operations belong to a built-in model. */
+  readonly hasModel: boolean;
 }
 
 interface SendOptions {
@@ -94,7 +94,7 @@ export class User {
   logins?: { observe(response: LoginResponse): void; renew(): Promise<void>; trust(): void };
   readonly #context: WorkloadContext<ProgramClient>;
   readonly #recordsResponses: boolean;
-  readonly #refusals: UserOptions['refusals'];
+  readonly #hasModel: boolean;
   readonly #choice: ServerChoice | undefined;
   readonly #client: ProgramClient;
   readonly #identity: Identity;
@@ -104,14 +104,14 @@ export class User {
   constructor(
     context: WorkloadContext<ProgramClient>,
     host: Host<never>,
-    { plan, recordsResponses, refusals }: UserOptions,
+    { plan, recordsResponses, hasModel }: UserOptions,
   ) {
     this.host = host;
     this.plan = plan;
     this.#recordsResponses = recordsResponses;
-    this.#refusals = refusals;
+    this.#hasModel = hasModel;
     // A client that kept its connection would show a model only one replica.
-    this.#choice = context.isCluster || refusals !== undefined ? new ServerChoice(context, host) : undefined;
+    this.#choice = context.isCluster || hasModel ? new ServerChoice(context, host) : undefined;
     this.memory = context.shared!(createMemory);
     this.variables = new Variables(context, plan);
     this.references = new References(context, this.memory);
@@ -208,7 +208,6 @@ export class User {
           note.wasRepeated = true;
         },
       };
-      const refusals = this.#refusals;
       const operation = operationOf(recorded, request);
       const replicas = this.#choice && { choice: this.#choice, servers: this.#context.servers };
       const { replica } = described;
@@ -221,7 +220,7 @@ export class User {
       };
       const received = await sendWithRetries(
         { operation: label, ...sender },
-        refusals === undefined ? outgoing : { model: { refusals, operation }, ...outgoing },
+        this.#hasModel ? { model: { operation }, ...outgoing } : outgoing,
         retries,
       ).catch((error) => {
         result.error = error;
@@ -236,7 +235,6 @@ export class User {
         value,
         resultAt: request.resultAt,
         wasRepeated: note.wasRepeated === true,
-        promisesNoEffect: refusals?.includes(response.status) === true,
       });
     };
     const sentMs = this.#context.elapsedMs();

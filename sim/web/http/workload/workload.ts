@@ -62,16 +62,16 @@ function configure(
   const plan = planRequests(settings);
   const steps = plan.flows.flatMap((flow) => flow.steps);
   const recordsResponses = isComparedSerially(spec);
-  const refusals = spec.model === undefined || recordsResponses ? undefined : (settings.refusals ?? []);
+  const hasModel = spec.model !== undefined && !recordsResponses;
   const userOn = (context: Context, host: Host<never>) =>
-    new User(context, host, { plan, recordsResponses, refusals });
+    new User(context, host, { plan, recordsResponses, hasModel });
   const hasLogin = (settings.setup ?? settings.login ?? settings.run) !== undefined;
   const clientOn = (context: Context, host: Host<never>, logsInAgain = true) => {
     const user = userOn(context, host);
     if (hasLogin && logsInAgain) user.logins = new Logins(context, user, functionsOf(context));
     // `model: self` does not check progress, and finds lost sessions in its experiments.
     if (recordsResponses) user.logins?.trust();
-    if (refusals !== undefined) context.offerReader?.(host, readerOf(user));
+    if (hasModel) context.offerReader?.(host, readerOf(user));
     return user;
   };
   const isStore = isKeyValueStore(plan, spec);
