@@ -10,7 +10,6 @@ export {
   type Counterexample,
 } from './explain/counterexample.ts';
 export * from './explain/finding.ts';
-export * from './explain/point-of-no-return.ts';
 export { Choices } from './kernel/choices.ts';
 export type { RunReason } from './run/judging/reason.ts';
 export type { Probe } from './run/observing/probe.ts';

@@ -11,7 +11,6 @@ import type { Shrunk } from '../search/shrink/shrink.ts';
 import type { TraceEvent } from '../world/events.ts';
 import { buildCounterexample, type Counterexample } from './counterexample.ts';
 import { explainerOf } from './plugin.ts';
-import type { PointOfNoReturn } from './point-of-no-return.ts';
 
 /** A run that did not pass, together with the results of analysing it, such as the shrunk run and its counterexample. */
 export interface Finding {
@@ -30,8 +29,6 @@ export interface Finding {
   readonly decisions?: readonly Decision[];
   /** The steps that explain the failure in `run`. Absent if no check was violated. */
   readonly counterexample?: Counterexample;
-  /** The moment after which the original run was bound to fail. Absent if this was not analysed. */
-  readonly pointOfNoReturn?: PointOfNoReturn;
   /**
    * The fingerprint of the repeated run, if it differed from the original. This means that the program depends on something other
    * than its seed.
