@@ -34,7 +34,10 @@ export interface BugIdentity {
   readonly thrownAt?: { readonly file: string; readonly line: number };
 }
 
-/** The usual terms for bugs. A plug-in adds its own, by declaration merging. */
+/**
+ * The usual terms for bugs. A plug-in adds its own, by declaration merging.
+ * @public Plug-ins can only merge into what is exported.
+ */
 export interface BugKindsBySource {
   readonly leases: 'lost lease' | 'two holders' | 'unnoticed loss' | 'stale release' | 'stale token';
 }

@@ -8,7 +8,10 @@ import type { Key } from './transactions/transaction.ts';
 
 export type Evidence = EvidenceBySource[keyof EvidenceBySource];
 
-/** A plug-in adds the evidence of its own checks here, by declaration merging. */
+/**
+ * A plug-in adds the evidence of its own checks here, by declaration merging.
+ * @public Plug-ins can only merge into what is exported.
+ */
 export interface EvidenceBySource {
   readonly checkers: CheckerEvidence;
 }
@@ -50,7 +53,10 @@ interface AssertionEvidence {
   readonly where?: CodeLocation;
 }
 
-/** The evidence of `no-uncaught-error`: the class of the error, and the line that threw it, if known. */
+/**
+ * The evidence of `no-uncaught-error`: the class of the error, and the line that threw it, if known.
+ * @public Plug-ins can only merge into what is exported.
+ */
 export interface ErrorEvidence {
   readonly type: 'error';
   readonly name: string;

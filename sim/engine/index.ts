@@ -4,7 +4,7 @@ export type { Ratio } from '../../protocols/host.ts';
 export type { OptionTable, OptionValues } from '../../protocols/options.ts';
 export type { Protocol } from '../../protocols/protocol.ts';
 export * from '../check/index.ts';
-export type { CounterexampleStep, PacketEventType, StatementRole } from './explain/candidates.ts';
+export type { CounterexampleStep, StatementRole } from './explain/candidates.ts';
 export {
   buildCounterexample,
   type Counterexample,
@@ -31,7 +31,6 @@ export type { Decision, PacketDecision } from './search/shrink/decisions.ts';
 export {
   type ShrinkProgress,
   type Shrunk,
-  type Size,
   shrink,
   type Trial,
 } from './search/shrink/shrink.ts';

@@ -4,4 +4,4 @@ import './additions.ts';
 export type * from './evidence.ts';
 export type { Pattern } from './explain/patterns.ts';
 export type * from './races/results.ts';
-export type { RouteRow, TestedRoutes } from './routes/tested-routes.ts';
+export type { RouteRow } from './routes/tested-routes.ts';

@@ -61,7 +61,10 @@ type CounterexampleEventType = 'fault' | 'heal' | 'kill' | 'halt' | 'boot' | 'lo
 
 export type StatementRole = StatementRolesBySource[keyof StatementRolesBySource];
 
-/** A plug-in adds its own roles here, by declaration merging. */
+/**
+ * A plug-in adds its own roles here, by declaration merging.
+ * @public Plug-ins can only merge into what is exported.
+ */
 export interface StatementRolesBySource {
   readonly deadlocks: 'takes the lock' | 'waits';
 }
@@ -74,6 +77,7 @@ export interface ContestedLock {
   readonly values: readonly NamedValue[];
 }
 
+/** @public Without `export`, its name in report.schema.json would contain offsets in this file. */
 export type PacketEventType = 'lost' | 'duplicated' | 'deliver' | 'held';
 
 interface Unhealed {

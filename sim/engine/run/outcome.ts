@@ -109,7 +109,10 @@ export interface Diagnostics {
   readonly unhealthy?: readonly UnhealthyProgram[];
 }
 
-/** A plug-in adds the results of its search method here, by declaration merging. They must be plain data. */
+/**
+ * A plug-in adds the results of its search method here, by declaration merging. They must be plain data.
+ * @public Plug-ins can only merge into what is exported.
+ */
 // biome-ignore lint/suspicious/noEmptyInterface: the engine must not know any of its fields
 export interface MethodResults {}
 

@@ -128,9 +128,21 @@ export const variedSections = [
   'nemesis',
 ] as const;
 
-export type Changes = {
-  readonly [Section in (typeof variedSections)[number]]?: Partial<Scenario[Section]>;
-} & Partial<Pick<Scenario, 'durationUs' | 'shortRunEvents' | 'temporary' | 'core' | 'killsOutsideCore'>>;
+/** Other values for some parts of a `Scenario`. */
+export interface Changes {
+  readonly nodes?: Readonly<Partial<Record<string, number>>>;
+  readonly options?: Partial<OptionValues>;
+  readonly network?: Partial<NetworkSpec>;
+  readonly clocks?: Partial<ClockSpec>;
+  readonly disk?: Partial<DiskSpec>;
+  readonly workload?: Partial<WorkloadSpec>;
+  readonly nemesis?: Partial<NemesisSpec>;
+  readonly durationUs?: number;
+  readonly shortRunEvents?: number;
+  readonly temporary?: Readonly<Partial<Record<TemporarySetting, true>>>;
+  readonly core?: Core;
+  readonly killsOutsideCore?: boolean;
+}
 
 export interface WorkloadSpec {
   readonly type: string;

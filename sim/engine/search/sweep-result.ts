@@ -85,12 +85,18 @@ export interface Medians {
 /** Why a sweep is inconclusive, or does not have the expected verdict. */
 export type SweepReason = SweepReasonsBySource[keyof SweepReasonsBySource];
 
-/** A plug-in adds its own reasons here, by declaration merging. */
+/**
+ * A plug-in adds its own reasons here, by declaration merging.
+ * @public Plug-ins can only merge into what is exported.
+ */
 export interface SweepReasonsBySource {
   readonly engine: EngineReason;
 }
 
-/** No operation with this function succeeded in any run, or none after the faults. */
+/**
+ * No operation with this function succeeded in any run, or none after the faults.
+ * @public Plug-ins can only merge into what is exported.
+ */
 export interface NeverSucceeded {
   readonly type: 'never-succeeded';
   readonly f: string;

@@ -88,7 +88,7 @@ export interface Necessity {
   readonly isNeeded: boolean;
 }
 
-export interface Size {
+interface Size {
   readonly faults: number;
   readonly operations: number;
   readonly nodes: number;
