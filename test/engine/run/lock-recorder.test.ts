@@ -6,7 +6,7 @@ import type { Subscriber } from '../../../sim/engine/world/observers.ts';
 function recording() {
   const [worker, db] = [
     { id: 'w1', up: true, stalled: false },
-    { id: 'db', up: true, stalled: false, service: {} },
+    { id: 'db', up: true, stalled: false, database: {} },
   ] as const;
   let subscriber!: Required<Subscriber<object>>;
   const subscribe = (given: typeof subscriber) => (subscriber = given);
