@@ -28,6 +28,11 @@ const options = {
   target: 'node20',
 };
 
+const withoutUnusedData = [
+  { name: 'English only', setup: leaveOutLocales },
+  { name: 'no public suffixes', setup: leaveOutPublicSuffixes },
+];
+
 const isFast = process.argv.includes('--fast');
 const stampFile = 'dist/.stamp';
 const inputs = hashOfInputs();
@@ -90,13 +95,13 @@ async function bundlePackage() {
     // Every thread that simulates needs these packages, and Node takes a quarter of a second to load their 200 files.
     alias: {
       ...Object.fromEntries(
-        [jsonPath, `${jsonPath}/parser`, 'zod', 'zod/v3'].map((name) => [name, fileOf(name)]),
+        [jsonPath, `${jsonPath}/parser`, 'tough-cookie', 'zod', 'zod/v3'].map((name) => [name, fileOf(name)]),
       ),
       // Its build for Node calls `require`, which ES modules lack.
       yaml: './node_modules/yaml/browser/index.js',
     },
     plugins: [
-      { name: 'English only', setup: leaveOutLocales },
+      ...withoutUnusedData,
       // `skerry init` generates values in projects that have no fast-check. Everything else must use the project's copy.
       {
         name: 'fast-check for init',
@@ -114,7 +119,7 @@ async function bundlePackage() {
     sourcemap: 'external',
     sourcesContent: false,
   });
-  for (const name of [jsonPath, 'zod', 'yaml', 'fast-check', 'pure-rand'])
+  for (const name of [jsonPath, 'tough-cookie', 'zod', 'yaml', 'fast-check', 'pure-rand'])
     copyFileSync(`node_modules/${name}/LICENSE`, `dist/LICENSE.${name}`);
   for (const file of Object.values(manifest.bin)) chmodSync(file, 0o755);
 }
@@ -171,7 +176,7 @@ async function bundleSimulator() {
     minify: true,
     platform: 'browser',
     target: 'es2022',
-    plugins: [{ name: 'English only', setup: leaveOutLocales }],
+    plugins: withoutUnusedData,
     entryPoints: {
       serve: 'reports/page/simulator/serve.ts',
       experiments: 'sim/engine/search/simulate.ts',
@@ -224,6 +229,15 @@ async function familiesByName(families) {
 function leaveOutLocales(building) {
   building.onLoad({ filter: /zod[/\\]v4[/\\]locales[/\\]index\.js$/ }, () => ({
     contents: "export { default as en } from './en.js';",
+  }));
+}
+
+/** Only the jar of tough-cookie needs the list of public suffixes, which takes every thread a tenth of a second to load. */
+function leaveOutPublicSuffixes(building) {
+  building.onResolve({ filter: /^tldts$/ }, ({ path }) => ({ path, namespace: 'left-out' }));
+  building.onLoad({ filter: /^tldts$/, namespace: 'left-out' }, () => ({
+    contents:
+      "export function getDomain() { throw new Error('the build leaves out the list of public suffixes'); }",
   }));
 }
 

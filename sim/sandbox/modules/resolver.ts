@@ -9,7 +9,7 @@ import { resolveOwn } from '../../platform/installation.ts';
 import { isInPackage } from '../../platform/paths.ts';
 import { unguarded } from '../guards/guards.ts';
 import { exported, type Manifest, mapped, splitSpecifier, type Way } from './packages.ts';
-import { aliasesOf, readTsconfig, type Tsconfig } from './tsconfig.ts';
+import { readTsconfig, type Tsconfig } from './tsconfig.ts';
 
 /** Why a specifier cannot be resolved, as the code of Node's error. */
 export type Miss =
@@ -71,8 +71,7 @@ export class Resolver {
         ? []
         : foldersFrom(start).map((ancestor) => join(ancestor, 'tsconfig.json'));
       const file = files.find(isFile);
-      const find = (specifier: string, folder: string) => this.#inPackages(specifier, folder, 'require');
-      this.#tsconfigs.set(start, file === undefined ? undefined : readTsconfig(file, find));
+      this.#tsconfigs.set(start, file === undefined ? undefined : readTsconfig(file));
     }
     return this.#tsconfigs.get(start);
   }
@@ -87,7 +86,7 @@ export class Resolver {
     if (splitSpecifier(specifier).name === 'skerry') {
       return asFile(resolveOwn(specifier) ?? '') ?? { miss: 'ERR_PACKAGE_PATH_NOT_EXPORTED' };
     }
-    const { paths, belowBase } = aliasesOf(this.tsconfigAround(folder), specifier);
+    const { paths = [], belowBase = [] } = this.#usableTsconfigAround(folder)?.aliasesOf(specifier) ?? {};
     const first = (all: readonly string[]) => all.map((path) => this.#asEither(path)).find(Boolean);
     const found =
       first(paths) ??
@@ -95,6 +94,15 @@ export class Resolver {
         ? this.#imported(specifier, folder, way)
         : this.#inPackages(specifier, folder, way));
     return typeof found === 'string' ? found : (first(belowBase) ?? found);
+  }
+
+  /** Node runs JavaScript whatever is wrong with a tsconfig.json. For TypeScript, the mistake is reported when a file is compiled. */
+  #usableTsconfigAround(folder: string): Tsconfig | undefined {
+    try {
+      return this.tsconfigAround(folder);
+    } catch {
+      return undefined;
+    }
   }
 
   #imported(specifier: string, start: string, way: Way): Resolution {

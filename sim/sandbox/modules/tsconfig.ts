@@ -1,73 +1,38 @@
 /** Reads what a tsconfig.json says about single files. */
-import { existsSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
+import { createRequire } from 'node:module';
 import { dirname, resolve } from 'node:path';
+import { parse } from 'acorn';
 import { bestMatch } from './packages.ts';
 
 export interface Tsconfig {
-  /** The `compilerOptions` of the file, including those that it inherits. `baseUrl` is absolute. */
-  readonly options: {
-    readonly baseUrl?: string;
-    readonly paths?: Readonly<Record<string, readonly string[]>>;
-    readonly emitDecoratorMetadata?: boolean;
-    readonly [name: string]: unknown;
-  };
-  /** The folder of the file that has `paths`. */
-  readonly pathsFolder?: string;
+  /** The `compilerOptions` of the file, including those that it inherits. */
+  readonly options: { readonly emitDecoratorMetadata?: boolean; readonly [name: string]: unknown };
+  /** The absolute paths that a specifier may stand for: because of `paths`, and because of `baseUrl`. */
+  aliasesOf(specifier: string): { readonly paths: string[]; readonly belowBase: string[] };
 }
 
-/** @param find resolves the name of a file in a package */
-export function readTsconfig(file: string, find: (specifier: string, folder: string) => unknown): Tsconfig {
-  const folder = dirname(file);
-  const { extends: bases = [], compilerOptions: ownOptions = {} } = withComments(file);
-  let all: Tsconfig = { options: {} };
-  const add = (next: Tsconfig) => {
-    all = { ...all, ...next, options: { ...all.options, ...next.options } };
-  };
-  for (const base of [bases].flat()) {
-    const places = [base, `${base}.json`, `${base}/tsconfig.json`].map((name) =>
-      /^[./]/.test(base) ? resolve(folder, name) : find(name, folder),
-    );
-    const found = places.find(
-      (place) => typeof place === 'string' && place.endsWith('.json') && existsSync(place),
-    );
-    if (found !== undefined && found !== file) add(readTsconfig(found as string, find));
-  }
-  add({
-    options: {
-      ...ownOptions,
-      ...(ownOptions.baseUrl !== undefined && { baseUrl: resolve(folder, ownOptions.baseUrl) }),
-    },
-    ...(ownOptions.paths && { pathsFolder: folder }),
-  });
-  return all;
-}
-
-/** The absolute paths that a specifier may stand for: because of `paths`, and because of `baseUrl`. */
-export function aliasesOf(
-  config: Tsconfig | undefined,
-  specifier: string,
-): { paths: string[]; belowBase: string[] } {
-  const { baseUrl, paths = {} } = config?.options ?? {};
-  const match = bestMatch(Object.keys(paths), specifier);
-  const base = baseUrl ?? config?.pathsFolder ?? '';
-  return {
-    paths:
-      match === undefined
-        ? []
-        : paths[match.key]!.map((path) => resolve(base, path.replace('*', match.star))),
-    belowBase: baseUrl === undefined ? [] : [resolve(baseUrl, specifier)],
-  };
-}
-
-/** JSON that may have comments, and commas at the ends of lists. */
-function withComments(file: string): { extends?: string | string[]; compilerOptions?: Tsconfig['options'] } {
-  const keepStrings = (_: string, text = '') => text;
-  const json = readFileSync(file, 'utf8')
-    .replace(/("(?:\\.|[^"\\])*")|\/\/.*|\/\*[\s\S]*?\*\//g, keepStrings)
-    .replace(/("(?:\\.|[^"\\])*")|,(?=\s*[\]}])/g, keepStrings)
-    .trim();
+/** @throws SyntaxError the file is malformed, or extends one that is missing */
+export function readTsconfig(file: string): Tsconfig {
+  // Projects without a tsconfig.json need not wait for the package to load.
+  const { createPathsMatcher, parseTsconfig } = createRequire(import.meta.url)(
+    'get-tsconfig',
+  ) as typeof import('get-tsconfig');
   try {
-    return JSON.parse(json || '{}');
+    // The package skips whatever it cannot parse. JSON with comments is also JavaScript, so acorn can point out the mistake.
+    parse(`[${readFileSync(file, 'utf8')}\n]`, { ecmaVersion: 'latest' });
+    const config = parseTsconfig(file);
+    const options = { ...config.compilerOptions };
+    const { baseUrl, paths } = options;
+    const match = createPathsMatcher({ path: file, config });
+    return {
+      options,
+      aliasesOf: (specifier) => ({
+        // Without a matching pattern, the package falls back on `baseUrl`, which must not hide an installed package.
+        paths: bestMatch(Object.keys(paths ?? {}), specifier) === undefined ? [] : match!(specifier),
+        belowBase: baseUrl == null ? [] : [resolve(dirname(file), baseUrl, specifier)],
+      }),
+    };
   } catch (error) {
     throw new SyntaxError(`${file} is invalid: ${(error as Error).message}`);
   }

@@ -231,6 +231,30 @@ describe('TypeScript', () => {
     ]);
   });
 
+  test('has paths that a shared tsconfig.json places in the folder of the project', async () => {
+    const folder = projectOf({
+      'shared/base.json': { compilerOptions: { paths: { '@/*': [`\${configDir}/src/*`] } } },
+      'tsconfig.json': { extends: './shared/base.json' },
+      'main.ts': "import '@/greet';",
+      'src/greet.ts': "console.log('hello');",
+    });
+    expect(await printedBy(join(folder, 'main.ts'))).toEqual(['hello']);
+  });
+
+  test.each([
+    ['{ "extends": "@tsconfig/absent" }', /tsconfig\.json.*@tsconfig\/absent/],
+    ['{\n"files": [] "include": [] }', /tsconfig\.json.*2:12/],
+  ])('needs a valid tsconfig.json instead of %j, but JavaScript does not', async (tsconfig, message) => {
+    const folder = projectOf({
+      'tsconfig.json': tsconfig,
+      'main.ts': '',
+      'main.js': "require('greet');",
+      'node_modules/greet/index.js': "console.log('hello');",
+    });
+    expect(await printedBy(join(folder, 'main.js'))).toEqual(['hello']);
+    await expect(printedBy(join(folder, 'main.ts'))).rejects.toThrow(message);
+  });
+
   test('has its own lines and columns in stack traces', async () => {
     const lines = [
       'interface Gone {',

@@ -129,6 +129,15 @@ test('cookies are sent to their host and below their path, until they expire', (
   expect(jar.header(new URL('http://other/'), 1500)).toBe('');
 });
 
+test.each(['Max-Age=', 'Expires=0', 'Path=elsewhere'])(
+  'the malformed attribute %s of a cookie is ignored',
+  (attribute) => {
+    const [jar, url] = [new CookieJar(), new URL('http://api/')];
+    jar.store(`id=1; ${attribute}`, url, Date.UTC(2026, 0));
+    expect(jar.header(url, Date.UTC(2026, 1))).toBe('id=1');
+  },
+);
+
 const get = 'GET http://api/';
 
 test.each<[string, RequestSettings & Partial<WorkloadSpec>, string]>([

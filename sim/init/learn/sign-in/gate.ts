@@ -1,7 +1,7 @@
 /** Finds the routes that refuse anonymous clients, and how the service expects a client to present its session. */
 
 import { guesses } from '../../../web/guesses.ts';
-import { CookieJar, partsOfCookie } from '../../../web/http/client/cookies.ts';
+import { CookieJar, nameAndValueOf } from '../../../web/http/client/cookies.ts';
 import type { Received } from '../../../web/http/messages.ts';
 import type { FullStep } from '../../../web/http/requests/notation.ts';
 import { find } from '../../../web/http/responses/captures.ts';
@@ -26,7 +26,7 @@ const { csrf, aboutSessions, ownAccount, logIn } = guesses;
 
 export const cookiesOf = ({ headers }: Received): string[] =>
   headers.getSetCookie().flatMap((header) => {
-    const [name, value] = partsOfCookie(header)[0]!;
+    const [name, value] = nameAndValueOf(header);
     return value === '' ? [] : name;
   });
 

@@ -111,7 +111,7 @@ export class DnsChannel {
   }
 }
 
-for (const type of Object.keys(recordTypes) as RecordType[]) {
+for (const type of recordTypes) {
   Reflect.set(
     DnsChannel.prototype,
     `query${type[0]}${type.slice(1).toLowerCase()}`,
@@ -124,7 +124,7 @@ for (const type of Object.keys(recordTypes) as RecordType[]) {
 /** The arguments of `oncomplete`: an error, the records of this type without what Node leaves out, and their times to live. */
 function resultsOf(answer: DnsAnswer, type: RecordType): unknown[] {
   if (typeof answer === 'string') return [answer];
-  const types = type === 'ANY' ? Object.keys(recordTypes) : [type];
+  const types = type === 'ANY' ? recordTypes : [type];
   const records = types.flatMap((wanted) => answer.filter((record) => record.type === wanted));
   if (records.length === 0) return ['ENODATA'];
   if (type === 'ANY') return [0, records];

@@ -1,24 +1,27 @@
 /** Questions to DNS servers and their answers (RFC 1035 §4), with records in the shapes that `dns.resolveAny` gives them. */
+import { createRequire } from 'node:module';
+import type { Answer, Question } from 'dns-packet';
+import { unguarded } from '../../../sandbox/guards/guards.ts';
 import { canonical } from './system.ts';
 
-/** The numbers of the types of records, in the order in which `dns.resolveAny` lists them. */
-export const recordTypes = {
-  A: 1,
-  CNAME: 5,
-  AAAA: 28,
-  MX: 15,
-  NS: 2,
-  TXT: 16,
-  SRV: 33,
-  NAPTR: 35,
-  PTR: 12,
-  SOA: 6,
-  TLSA: 52,
-  CAA: 257,
-  ANY: 255,
-} as const;
+/** The types of records, in the order in which `dns.resolveAny` lists them. */
+export const recordTypes = [
+  'A',
+  'CNAME',
+  'AAAA',
+  'MX',
+  'NS',
+  'TXT',
+  'SRV',
+  'NAPTR',
+  'PTR',
+  'SOA',
+  'TLSA',
+  'CAA',
+  'ANY',
+] as const;
 
-export type RecordType = keyof typeof recordTypes;
+export type RecordType = (typeof recordTypes)[number];
 
 export interface DnsRecord {
   readonly type: RecordType;
@@ -31,19 +34,17 @@ export type DnsAnswer = readonly DnsRecord[] | string;
 const headerBytes = 12;
 const errors = [undefined, 'EFORMERR', 'ESERVFAIL', 'ENOTFOUND', 'ENOTIMP', 'EREFUSED'];
 
+/** Few programs ask a DNS server of their own, so the package is only loaded when one does. */
+const dnsPacket = (): typeof import('dns-packet') =>
+  unguarded(() => createRequire(import.meta.url)('dns-packet'));
+
 /** Undefined if the name is malformed. */
 export function encodeQuestion(id: number, name: string, type: RecordType): Buffer | undefined {
   const plain = name.replace(/\.$/, '');
-  const labels = plain === '' ? [] : plain.split('.').map((label) => Buffer.from(label));
-  if (labels.some(({ length }) => length === 0 || length > 63)) return undefined;
-  const words = (...values: number[]) => Buffer.from(values.flatMap((value) => [value >> 8, value & 255]));
-  const wantsRecursion = 0x100;
-  return Buffer.concat([
-    words(id, wantsRecursion, 1, 0, 0, 0),
-    ...labels.flatMap((label) => [Buffer.of(label.length), label]),
-    Buffer.of(0),
-    words(recordTypes[type], 1),
-  ]);
+  const labels = plain === '' ? [] : plain.split('.');
+  if (labels.some((label) => label === '' || Buffer.byteLength(label) > 63)) return undefined;
+  const { encode, RECURSION_DESIRED } = dnsPacket();
+  return encode({ id, flags: RECURSION_DESIRED, questions: [{ name: plain || '.', type } as Question] });
 }
 
 /** Undefined if the message is no answer to the question with this id. */
@@ -51,118 +52,57 @@ export function decodeAnswer(id: number, message: Buffer): DnsAnswer | undefined
   if (message.length < headerBytes || message.readUInt16BE(0) !== id) return undefined;
   const code = message[3]! & 15;
   if (code !== 0) return errors[code] ?? 'EBADRESP';
-  const reader = new Reader(message, headerBytes);
+  const { decode } = dnsPacket();
   try {
-    for (let left = message.readUInt16BE(4); left > 0; left -= 1) {
-      reader.name();
-      reader.bytes(4);
+    const { answers = [] } = decode(message);
+    // The package reads an address beyond the end of a message without complaint.
+    if ((decode as { bytes?: number }).bytes! > message.length) return 'EBADRESP';
+    return answers.flatMap((answer) => {
+      const fields = fieldsOf(answer);
+      return fields === undefined ? [] : { ...fields, type: answer.type as RecordType };
+    });
+  } catch {
+    return 'EBADRESP';
+  }
+}
+
+/** Node writes the root of all names as an empty string. */
+const nameOf = (name: string): string => (name === '.' ? '' : name);
+
+/** Undefined for a type of record that Node does not know. */
+function fieldsOf(answer: Answer): object | undefined {
+  switch (answer.type) {
+    case 'A':
+      return { address: answer.data, ttl: answer.ttl };
+    case 'AAAA':
+      return { address: canonical(answer.data, 6), ttl: answer.ttl };
+    case 'CNAME':
+    case 'NS':
+    case 'PTR':
+      return { value: nameOf(answer.data) };
+    case 'MX':
+      return { priority: answer.data.preference, exchange: nameOf(answer.data.exchange) };
+    case 'SRV': {
+      const { priority, weight, port, target } = answer.data;
+      return { priority, weight, port, name: nameOf(target) };
     }
-    return Array.from({ length: message.readUInt16BE(6) }, () => readRecord(reader)).flat();
-  } catch (error) {
-    if (error instanceof RangeError) return 'EBADRESP';
-    throw error;
+    case 'TXT':
+      return { entries: (answer.data as Buffer[]).map((entry) => entry.toString('latin1')) };
+    case 'NAPTR': {
+      const { order, preference, flags, services, regexp, replacement } = answer.data;
+      return { order, preference, flags, service: services, regexp, replacement: nameOf(replacement) };
+    }
+    case 'SOA': {
+      const { mname, rname, minimum, ...numbers } = answer.data;
+      return { nsname: nameOf(mname), hostmaster: nameOf(rname), ...numbers, minttl: minimum };
+    }
+    case 'TLSA': {
+      const { usage, selector, matchingType, certificate } = answer.data;
+      return { certUsage: usage, selector, match: matchingType, data: new Uint8Array(certificate).buffer };
+    }
+    case 'CAA':
+      return { critical: answer.data.flags, [answer.data.tag]: answer.data.value };
+    default:
+      return undefined;
   }
-}
-
-/** Reads the parts of a DNS message in order. The methods throw a RangeError if the message is too short. */
-class Reader {
-  at: number;
-  readonly #message: Buffer;
-
-  constructor(message: Buffer, at: number) {
-    this.#message = message;
-    this.at = at;
-  }
-
-  bytes(count: number): Buffer {
-    this.at += count;
-    if (count < 0 || this.at > this.#message.length) throw new RangeError('the message is too short');
-    return this.#message.subarray(this.at - count, this.at);
-  }
-
-  number(bytes: number): number {
-    return this.bytes(bytes).readUIntBE(0, bytes);
-  }
-
-  text(): string {
-    return this.bytes(this.number(1)).toString('latin1');
-  }
-
-  /** The end of a name may be a pointer to an earlier one. */
-  name(): string {
-    const start = this.at;
-    const length = this.number(1);
-    if (length === 0) return '';
-    if (length < 0xc0) return `${this.bytes(length)}.${this.name()}`.replace(/\.$/, '');
-    const target = ((length & 0x3f) << 8) | this.number(1);
-    if (target >= start) throw new RangeError('a pointer does not lead back');
-    return new Reader(this.#message.subarray(0, start), target).name();
-  }
-}
-
-/** By type of record, the function that reads its data, which ends at `end`. */
-const fieldsOf: Record<Exclude<RecordType, 'ANY'>, (data: Reader, end: number, ttl: number) => object> = {
-  A: (data, _, ttl) => ({ address: data.bytes(4).join('.'), ttl }),
-  AAAA: (data, _, ttl) => ({
-    address: canonical(
-      data
-        .bytes(16)
-        .toString('hex')
-        .replace(/(.{4})(?!$)/g, '$1:'),
-      6,
-    ),
-    ttl,
-  }),
-  CNAME: (data) => ({ value: data.name() }),
-  NS: (data) => ({ value: data.name() }),
-  PTR: (data) => ({ value: data.name() }),
-  MX: (data) => ({ priority: data.number(2), exchange: data.name() }),
-  SRV: (data) => ({
-    priority: data.number(2),
-    weight: data.number(2),
-    port: data.number(2),
-    name: data.name(),
-  }),
-  TXT(data, end) {
-    const entries: string[] = [];
-    while (data.at < end) entries.push(data.text());
-    return { entries };
-  },
-  NAPTR: (data) => ({
-    order: data.number(2),
-    preference: data.number(2),
-    flags: data.text(),
-    service: data.text(),
-    regexp: data.text(),
-    replacement: data.name(),
-  }),
-  SOA: (data) => ({
-    nsname: data.name(),
-    hostmaster: data.name(),
-    serial: data.number(4),
-    refresh: data.number(4),
-    retry: data.number(4),
-    expire: data.number(4),
-    minttl: data.number(4),
-  }),
-  TLSA: (data, end) => ({
-    certUsage: data.number(1),
-    selector: data.number(1),
-    match: data.number(1),
-    data: new Uint8Array(data.bytes(end - data.at)).buffer,
-  }),
-  CAA: (data, end) => ({ critical: data.number(1), [data.text()]: data.bytes(end - data.at).toString() }),
-};
-
-/** Skips a record of an unknown type. */
-function readRecord(reader: Reader): DnsRecord[] {
-  reader.name();
-  const [number, , ttl, length] = [2, 2, 4, 2].map((bytes) => reader.number(bytes));
-  const end = reader.at + length!;
-  const type = (Object.keys(fieldsOf) as (keyof typeof fieldsOf)[]).find(
-    (name) => recordTypes[name] === number,
-  );
-  const records = type === undefined ? [] : [{ ...fieldsOf[type](reader, end, ttl!), type }];
-  reader.bytes(end - reader.at);
-  return records;
 }

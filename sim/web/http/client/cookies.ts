@@ -1,4 +1,9 @@
-/** The cookies of one client (RFC 6265 §5.3 and §5.4). Machines have no subdomains, and every connection counts as secure. */
+/**
+ * The cookies of one client (RFC 6265 §5.3 and §5.4). Machines have no subdomains, and every connection counts as secure.
+ * `tough-cookie` parses headers and matches paths. Its jar is not used, because that lets cookies expire by `Date.now()` instead of a
+ * clock that it is given, and does not record which operation has set a cookie.
+ */
+import { defaultPath, parse, pathMatch } from 'tough-cookie';
 
 interface Cookie {
   readonly host: string;
@@ -10,12 +15,11 @@ interface Cookie {
   readonly from: string | undefined;
 }
 
-/** `name=value; Path=/` as its name and value, followed by its attributes. */
-export const partsOfCookie = (header: string): (readonly [string, string])[] =>
-  header.split(';').map((part) => {
-    const [name = '', ...value] = part.split('=');
-    return [name.trim(), value.join('=').trim()];
-  });
+/** The name and value in a header `Set-Cookie`. Unlike `parse`, this reads no `Date`, which the guards only allow in a client's turn. */
+export function nameAndValueOf(header: string): readonly [string, string] {
+  const [name = '', ...value] = header.split(';')[0]!.split('=');
+  return [name.trim(), value.join('=').trim()];
+}
 
 const isSame = (cookie: Cookie, { host, path, name }: Pick<Cookie, 'host' | 'path' | 'name'>): boolean =>
   cookie.host === host && cookie.path === path && cookie.name === name;
@@ -49,21 +53,22 @@ export class CookieJar {
 
   /** The header `Cookie` of a request; empty without any. */
   header({ hostname, pathname }: URL, nowMs: number): string {
-    const isBelow = (path: string) => pathname === path || pathname.startsWith(path.replace(/\/?$/, '/'));
     return this.#cookies
-      .filter(({ host, path, expiresMs }) => host === hostname && isBelow(path) && expiresMs > nowMs)
+      .filter(
+        ({ host, path, expiresMs }) => host === hostname && pathMatch(pathname, path) && expiresMs > nowMs,
+      )
       .map(({ name, value }) => `${name}=${value}`)
       .join('; ');
   }
 
   /** Takes a header `Set-Cookie`. Returns whether it changes a value. */
   store(header: string, { hostname: host, pathname }: URL, nowMs: number, from?: string): boolean {
-    const [[name, value] = ['', ''], ...rest] = partsOfCookie(header);
-    const attributes = new Map(rest.map(([key, setting]) => [key.toLowerCase(), setting]));
-    const path = attributes.get('path') || pathname.replace(/\/[^/]*$/, '') || '/';
-    const [maxAge, expires] = [attributes.get('max-age'), attributes.get('expires')];
-    const endMs = maxAge === undefined ? new Date(expires ?? '').getTime() : nowMs + 1000 * Number(maxAge);
-    const expiresMs = Number.isNaN(endMs) ? Number.POSITIVE_INFINITY : endMs;
+    const parsed = parse(header);
+    if (parsed === undefined) return false;
+    const { key: name, value } = parsed;
+    const path = parsed.path ?? defaultPath(pathname);
+    // For `Max-Age=0` the package answers minus infinity, which would be taken for a cookie without an end.
+    const expiresMs = Math.max(parsed.expiryTime(new Date(nowMs)) ?? Number.POSITIVE_INFINITY, 0);
     const old = this.#cookies.find((cookie) => isSame(cookie, { host, path, name }));
     // A rolling session keeps its value, and with it its source.
     if (old?.value === value && expiresMs >= old.expiresMs) old.expiresMs = expiresMs;

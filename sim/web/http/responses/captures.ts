@@ -9,7 +9,7 @@ import {
   stepsOf,
 } from '../../../engine/scenario/json-path.ts';
 import type { ProblemDetails } from '../../../engine/scenario/problem.ts';
-import { partsOfCookie } from '../client/cookies.ts';
+import { nameAndValueOf } from '../client/cookies.ts';
 import type { Received } from '../messages.ts';
 
 type Searched = Pick<Received, 'headers' | 'text' | 'body'>;
@@ -56,7 +56,7 @@ export function find(query: string, { headers, text, body }: Searched): readonly
     case 'header':
       return single(headers.get(argument));
     case 'cookie': {
-      const cookies = headers.getSetCookie().map((header) => partsOfCookie(header)[0]!);
+      const cookies = headers.getSetCookie().map(nameAndValueOf);
       return single(cookies.find(([name]) => name === argument)?.[1]);
     }
     case 'regex': {

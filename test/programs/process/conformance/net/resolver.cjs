@@ -6,6 +6,7 @@ const { once } = require('node:events');
 /** By the number of a type: the data of a record. 192 12 points to the name in the question. */
 const data = {
   1: [192, 0, 2, 1],
+  6: [192, 12, 3, ...Buffer.from('a.b'), 192, 12, ...Array(20).fill(0)],
   15: [0, 10, 4, ...Buffer.from('mail'), 192, 12],
   16: [1, 97, 1, 98],
   28: [32, 1, 13, 184, ...Array(11).fill(0), 1],
@@ -46,6 +47,7 @@ const server = dgram.createSocket('udp4', (message, { port, address }) => {
   for (const type of ['AAAA', 'TXT', 'NS']) await show(resolver.resolve('db.test', type));
   await show(resolver.resolveMx('db.test').then(([{ priority, exchange }]) => [priority, exchange]));
   await show(resolver.resolveSrv('db.test').then(([{ name, port, weight }]) => [name, port, weight]));
+  await show(resolver.resolveSoa('db.test').then(({ nsname, hostmaster }) => [nsname, hostmaster]));
   await show(resolver.resolve4('unknown.test'));
   const silent = resolver.resolve4('silent.test');
   resolver.cancel();
