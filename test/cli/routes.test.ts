@@ -55,7 +55,7 @@ describe.skipIf(!hasPackages)(`a service in a repository (${withoutPackages})`, 
   });
 
   test('a change to one handler collides it with the others, and leaves an old race between those alone', async () => {
-    write('api.js', api(`// Sells one.\n  ${atomic}`));
+    write('api.js', api(`response.status(201);\n  ${atomic}`));
     write('README.md', 'A shop.');
     const { code, error, report } = await reported('run', '--changed', 'HEAD');
     expect([code, error]).toEqual([0, expect.stringContaining('can affect 1 of 3 requests')]);

@@ -16,8 +16,6 @@ const folders = [
 /** Facts about named frameworks and packages, and the rules for privacy, which nobody may switch off. */
 const exemptFiles = [
   'routes/frameworks/',
-  // Its patterns are the syntax of JavaScript.
-  'routes/changes/affected.ts',
   'reading/databases.ts',
   'reading/workspaces.ts',
   'recording/vocabulary.ts',

@@ -60,10 +60,11 @@ export async function limited(
       );
       return only([...named, ...affected.requests]);
     }
-    const { file, line } = affected.everything;
-    terminal.say(
-      `the change in ${nearPath(file)}${line === undefined ? '' : `:${line}`} can affect every request in ${loaded.file}`,
-    );
+    const { file, line, isUnreadable } = affected.everything;
+    const cause = isUnreadable
+      ? `the code in ${nearPath(file)} could not be analysed, so the changes`
+      : `the change in ${nearPath(file)}${line === undefined ? '' : `:${line}`}`;
+    terminal.say(`${cause} can affect every request in ${loaded.file}`);
     // Random runs are still left out, since they may come across any old bug.
     return (loaded.scenario.workload.settings?.routes ?? 'all') === 'all' ? limitedTo(loaded, ['*']) : loaded;
   };

@@ -103,7 +103,8 @@ export function translate(code: string, file: string, format: 'commonjs' | 'modu
   return { body: edited(code, edits), interface: { ...moduleInterface, exports, reassigned } };
 }
 
-function parsed(code: string, file: string, format: 'commonjs' | 'module' | 'either'): Program {
+/** @throws SourceError */
+export function parsed(code: string, file: string, format: 'commonjs' | 'module' | 'either'): Program {
   const errors: (SyntaxError & { pos: number })[] = [];
   for (const isModule of { commonjs: [false], module: [true], either: [false, true] }[format]) {
     try {
@@ -211,7 +212,7 @@ function edited(code: string, edits: Edit[]): string {
 }
 
 /** The variables that a pattern binds or assigns. */
-function variablesIn(pattern: AnyNode | null | undefined): string[] {
+export function variablesIn(pattern: AnyNode | null | undefined): string[] {
   switch (pattern?.type) {
     case 'Identifier':
       return [pattern.name];

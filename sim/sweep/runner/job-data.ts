@@ -7,7 +7,7 @@ import type { ShrinkProgress, Shrunk } from '../../engine/search/shrink/shrink.t
 import type { ListedRoutes } from '../../engine/search/tested-routes.ts';
 import type { Transcripts } from '../../programs/databases/replies.ts';
 import type { Servers } from '../../programs/databases/server-facts.ts';
-import type { CodeTrace } from '../../web/routes/changes/affected.ts';
+import type { CodeTrace } from '../../web/routes/changes/tracer.ts';
 
 /** Shared by all jobs of a sweep. */
 export interface Shared {

@@ -81,8 +81,8 @@ export async function affectedSince(loaded: Loaded, revision: string): Promise<A
   const { trace } = await runOne(loaded, { seed: '1', tracesCode: true }, {});
   const foreign = code.find(({ file }) => trace?.files[file] === undefined);
   if (foreign !== undefined) return { everything: { file: foreign.file } };
-  const edits = new Map(code.map((changed) => [changed.file, changed.edits()]));
-  const affected = affectedBy(edits, trace!, (file) => readFileSync(file, 'utf8'));
+  const oldTexts = new Map(code.map((changed) => [changed.file, changed.before()]));
+  const affected = affectedBy(oldTexts, trace!, (file) => readFileSync(file, 'utf8'));
   if ('everything' in affected) return affected;
   // Nothing is known about the code of a request that could not be sent.
   const unsent = all.flatMap(({ name: request }) => (trace!.requests.includes(request) ? [] : request));

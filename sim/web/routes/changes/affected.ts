@@ -1,191 +1,131 @@
 /** Which requests a change of the code can affect. Wherever that is in doubt, all of them are. */
-import type { Edit } from './git.ts';
+import { type AnyNode, getLineInfo } from 'acorn';
+import { Resolver } from '../../../sandbox/modules/resolver.ts';
+import { possibleCallers } from './callers.ts';
+import {
+  isFunction,
+  isRoute,
+  isShared,
+  nameOf,
+  nodesIn,
+  type ProjectSettings,
+  parseFile,
+  requestsOf,
+  type TracedFile,
+  withTrace,
+} from './code.ts';
+import { differencesOf, type TreeDifference } from './differences.ts';
+import type { CodeTrace } from './tracer.ts';
 
-/** Offsets in the text of a file. */
-export interface Span {
-  readonly from: number;
-  readonly to: number;
-}
-
-export interface TracedFunction extends Span {
-  /** Empty if it has none. */
-  readonly name: string;
-  /** Who has run it, and which parts they have left out. Without a request, it has run during the start, the logins or a pause. */
-  readonly runs: readonly { readonly request: string | undefined; readonly skipped: readonly Span[] }[];
-}
-
-export interface CodeTrace {
-  /** The names of the requests that were sent. */
-  readonly requests: readonly string[];
-  /** The functions of each file that a program has loaded, by its absolute path. The top level of a file counts as one. */
-  readonly files: Readonly<Record<string, readonly TracedFunction[]>>;
-}
-
-/** `everything` names the place that is to blame. */
+/** `everything` names the place that is to blame. `isUnreadable` says that the file could not be understood, changed or not. */
 export type Affected =
   | { readonly requests: readonly string[] }
-  | { readonly everything: { readonly file: string; readonly line?: number } };
-
-const contains = (outer: Span, inner: Span): boolean => outer.from <= inner.from && inner.to <= outer.to;
-const outermostAmong = (functions: readonly TracedFunction[]): TracedFunction[] =>
-  functions.filter((each) => !functions.some((other) => other !== each && contains(other, each)));
-const isShared = ({ runs }: TracedFunction): boolean => runs.some(({ request }) => request === undefined);
-const requestsOf = ({ runs }: TracedFunction): string[] => runs.flatMap(({ request }) => request ?? []);
+  | { readonly everything: { readonly file: string; readonly line?: number; readonly isUnreadable?: true } };
 
 /**
  * The requests that have run a changed function, or that may call it on another occasion.
- * @param edits by the files of the trace
+ * @param oldTexts the earlier text of each changed file, all of which are in the trace
  */
 export function affectedBy(
-  edits: ReadonlyMap<string, readonly Edit[]>,
-  { files }: CodeTrace,
+  oldTexts: ReadonlyMap<string, string>,
+  trace: CodeTrace,
   textOf: (file: string) => string,
+  project: ProjectSettings = new Resolver(),
 ): Affected {
-  const [requests, names] = [new Set<string>(), new Set<string>()];
-  for (const [file, ofFile] of edits) {
-    const text = textOf(file);
-    for (const edit of ofFile) {
-      const changed = changedFunctions(edit, files[file]!, text);
-      if (changed === undefined)
-        return { everything: { file, line: text.slice(0, edit.from).split('\n').length } };
-      for (const request of changed.flatMap(requestsOf)) requests.add(request);
-      for (const each of outermostAmong(changed)) names.add(nameOf(each, text));
+  const files = new Map<string, TracedFile>();
+  for (const [file, functions] of Object.entries(trace.files)) {
+    const source = parseFile(file, textOf(file), project);
+    const traced = source && withTrace(source, functions);
+    if (traced === undefined) return { everything: { file, isUnreadable: true } };
+    files.set(file, traced);
+  }
+  const changed = new Set<AnyNode>();
+  const requests: string[] = [];
+  for (const [file, oldText] of oldTexts) {
+    const [old, now] = [parseFile(file, oldText, project), files.get(file)!];
+    if (old === undefined) return { everything: { file, isUnreadable: true } };
+    const differences = differencesOf(old.tree, now.tree);
+    for (const difference of differences) {
+      if (isHarmless(difference, differences, old.tree, now.tree)) continue;
+      const functions = changedFunctions(difference, now);
+      if (functions === undefined)
+        return { everything: { file, line: getLineInfo(now.code, difference.at).line } };
+      for (const node of functions) changed.add(node);
     }
+    // A closure that one request has created may be run by another.
+    for (const node of [...changed].flatMap(nodesIn))
+      requests.push(...requestsOf(now.functions.get(node) ?? { runs: [] }));
   }
-  return { requests: [...new Set([...requests, ...possibleCallers(names, files, textOf)])] };
+  return { requests: [...new Set([...requests, ...possibleCallers(changed, [...files.values()], project)])] };
 }
 
-/** Undefined if the edit changes code that runs for no request in particular. */
+/** Undefined if the difference is in code that runs for no request in particular. */
 function changedFunctions(
-  edit: Edit,
-  functions: readonly TracedFunction[],
-  text: string,
-): TracedFunction[] | undefined {
-  const around = functions
-    .filter(({ from, to }) => from < edit.from && edit.to < to)
-    .sort((inner, outer) => inner.to - inner.from - (outer.to - outer.from));
+  { kind, node, around }: TreeDifference,
+  { functions }: TracedFile,
+): AnyNode[] | undefined {
+  const hasRun = (each: AnyNode) => functions.get(each)!.runs.length > 0;
+  const isForRequests = (each: AnyNode) => !isShared(functions.get(each)!);
+  const inside = kind === 'removed' ? [] : nodesIn(node).filter(isFunction);
+  if (!inside.every(isForRequests)) return undefined;
   // A function that has never run belongs to the one that creates it.
-  const at = around.findIndex(({ runs }) => runs.length > 0);
-  if (at >= 0 && !isShared(around[at]!)) return around.filter((each) => !isShared(each));
-  const isComment = (lines: string) => withoutComments(lines) === '' && /(^|\n)$/.test(lines);
-  const isAtLineStart = edit.from === 0 || text[edit.from - 1] === '\n';
-  if (isAtLineStart && isComment(edit.removed) && isComment(text.slice(edit.from, edit.to))) return [];
-  if (edit.removed !== '') return undefined;
-  return extendsImport(edit, text) ? [] : addedFunctions(edit, functions, text);
+  const owner = around.find(hasRun);
+  if (owner !== undefined && isForRequests(owner)) return around.filter(isForRequests);
+  const added = kind === 'added' ? functionsAddedBy(node) : [];
+  return added.length > 0 && added.every(hasRun) ? added : undefined;
 }
 
-const withoutComments = (code: string): string => code.replace(/^\s*(\/\/.*|\/\*[\s\S]*?\*\/)/gm, '').trim();
-
-/** Whether it adds a name between the braces of an import. What uses that name is an edit of its own. */
-const extendsImport = ({ from, to }: Edit, text: string): boolean =>
-  /(^|\n)import [^;{}]*\{[^{}]*$/.test(text.slice(0, from)) && /^[\w\s,]*$/.test(text.slice(from, to));
-
-/** Statements that only declare functions or add routes for them. `ƒ` stands for a function. */
-const declaration = /^((export|const \w+ =|async|private|@\w+\([^()]*\))\s+)*ƒ;?\s*/;
-const registration = /^[\w.]+\.(get|post|put|patch|delete)\(\s*['"`][^;]*?ƒ[^;ƒ]*?\);?\s*(\n|$)\s*/;
-
-/** The functions that an edit adds, if it does nothing else, and if requests run them. */
-function addedFunctions(
-  edit: Edit,
-  functions: readonly TracedFunction[],
-  text: string,
-): TracedFunction[] | undefined {
-  const added = outermostAmong(functions.filter((each) => contains(edit, each) && !isShared(each))).sort(
-    (left, right) => left.from - right.from,
-  );
-  const between = [edit.from, ...added.flatMap(({ from, to }) => [from, to]), edit.to];
-  let rest = withoutComments(
-    between.flatMap((from, at) => (at % 2 === 0 ? text.slice(from, between[at + 1]) : [])).join('ƒ'),
-  );
-  for (let last = ''; last !== rest; )
-    [last, rest] = [rest, rest.replace(declaration, '').replace(registration, '')];
-  return rest === '' && added.length > 0 && added.every(({ runs }) => runs.length > 0) ? added : undefined;
-}
-
-/** Its own name, or that of the variable or property in whose value it stands. */
-const nameOf = ({ name, from }: TracedFunction, text: string): string =>
-  /[\w$]+$/.exec(name)?.[0] ??
-  /([\w$]+)\s*[=:][^=;\n]*$/.exec(text.slice(Math.max(0, from - 200), from))?.[1] ??
-  '';
-
-/**
- * The requests whose code mentions one of these names, or the name of a function that does. A mention is only innocent if the request has
- * run it, and has then called a function of that name, which is evidently another one or has not reached the change.
- */
-function possibleCallers(
-  changed: ReadonlySet<string>,
-  files: CodeTrace['files'],
-  textOf: (file: string) => string,
-): string[] {
-  const all = Object.entries(files).flatMap(([file, functions]) => {
-    const text = textOf(file);
-    const wordsIn = ({ from, to }: Span) => text.slice(from, to).match(/[\w$]+/g) ?? [];
-    return outermostAmong(functions.filter((each) => !isShared(each))).map((outer) => {
-      const parts = functions.filter((each) => contains(outer, each));
-      const skippedBy = (request: string) =>
-        parts.flatMap((part) => {
-          const runs = part.runs.filter((run) => run.request === request);
-          return runs.length === 0 ? part : runs.flatMap(({ skipped }) => skipped);
-        });
-      const requests = [...new Set(parts.flatMap(requestsOf))];
-      const runs = requests.map((request) => ({ request, words: skippedBy(request).flatMap(wordsIn) }));
-      return { name: nameOf(outer, text), words: wordsIn(outer), runs };
-    });
-  });
-  const aliases = aliasesIn(
-    Object.entries(files).map(([file, functions]) => sharedCode(textOf(file), functions)),
-  );
-  const names = new Set(changed);
-  const mentionsOne = ({ words }: { readonly words: readonly string[] }) =>
-    words.some((word) => names.has(word));
-  for (let count = 0; count < names.size; ) {
-    count = names.size;
-    for (const { name } of [...all, ...aliases].filter(mentionsOne)) names.add(name);
+/** The functions that a statement or a member of a class declares, or adds a route for. Empty if it does anything else. */
+function functionsAddedBy(node: AnyNode): AnyNode[] {
+  switch (node.type) {
+    case 'FunctionDeclaration':
+      return [node];
+    case 'MethodDefinition':
+      return node.computed ? [] : [node.value];
+    case 'ExportNamedDeclaration':
+      return node.declaration ? functionsAddedBy(node.declaration) : [];
+    case 'VariableDeclaration': {
+      const values = node.declarations.map(({ init }) => init);
+      return values.every((value) => value && isFunction(value)) ? (values as AnyNode[]) : [];
+    }
+    case 'ExpressionStatement': {
+      const { expression } = node;
+      if (!isRoute(expression)) return [];
+      // In `app.use(lock).post(…)`, the route is not all that is new.
+      if (nodesIn(expression.callee).some(({ type }) => type === 'CallExpression')) return [];
+      const all = nodesIn(expression).filter(isFunction);
+      return all.filter((inner) => !all.some((outer) => outer.start < inner.start && inner.end <= outer.end));
+    }
+    default:
+      return [];
   }
-  const called = new Set(all.flatMap(({ name, runs }) => runs.map(({ request }) => `${request} ${name}`)));
-  return all.flatMap(({ words, runs }) =>
-    runs
-      .filter(
-        (run) =>
-          mentionsOne(run) || words.some((word) => names.has(word) && !called.has(`${run.request} ${word}`)),
-      )
-      .map(({ request }) => request),
-  );
 }
 
-/** A file without the functions that only run for requests. */
-function sharedCode(text: string, functions: readonly TracedFunction[]): string {
-  let [code, done] = ['', 0];
-  for (const { from, to } of functions
-    .filter((each) => !isShared(each))
-    .sort((left, right) => left.from - right.from)) {
-    if (from >= done) code += text.slice(done, from);
-    done = Math.max(done, to);
+/** What esbuild and TypeScript turn decorators into: `__decorate([decorator], Class.prototype, 'method', …)`. */
+const decoratorHelpers = new Set(['__decorateClass', '__decorate']);
+
+/** Whether a difference only accompanies another one, which is judged by itself. */
+function isHarmless(
+  { kind, node }: TreeDifference,
+  all: readonly TreeDifference[],
+  old: AnyNode,
+  now: AnyNode,
+): boolean {
+  if (node.type === 'ImportSpecifier') {
+    // Code that has the name in both versions now means something else by it, such as a global.
+    return !nodesIn(kind === 'added' ? old : now).some((other) => isVariable(other, node.local.name));
   }
-  return code + text.slice(done);
+  if (kind !== 'added' || node.type !== 'ExpressionStatement' || node.expression.type !== 'CallExpression')
+    return false;
+  const {
+    callee,
+    arguments: [, , method],
+  } = node.expression;
+  const isAddedMethod = (other: TreeDifference) =>
+    other.kind === 'added' &&
+    other.node.type === 'MethodDefinition' &&
+    nameOf(other.node.key) === nameOf(method);
+  return decoratorHelpers.has(nameOf(callee) ?? '') && all.some(isAddedMethod);
 }
 
-/** The further names under which shared code may make some words available: `const hold = reserve`, a table, or a default export. */
-function aliasesIn(codes: readonly string[]): { readonly name: string; readonly words: readonly string[] }[] {
-  const wordsIn = (code: string) => code.match(/[\w$]+/g) ?? [];
-  const pairs = (code: string, pattern: RegExp, [ofName, ofValue] = [1, 2]) =>
-    [...code.matchAll(pattern)].map((match) => ({ name: match[ofName!]!, words: wordsIn(match[ofValue!]!) }));
-  // A router is not called by the code that mentions it.
-  const all = codes
-    .join(';\n')
-    .replace(/^(await )?[\w$]+\.(get|post|put|patch|delete|all|route|use|register)\(/gm, '(');
-  const defaults = [...all.matchAll(/(?:export default|module\.exports =) ([\w$]+)/g)].map(
-    ([, name]) => name!,
-  );
-  const imported = [...all.matchAll(/import ([\w$]+)[^;]*? from ['"]\.|([\w$]+) = require\(['"]\./g)];
-  return [
-    // A statement goes on for as long as its lines are indented.
-    ...pairs(
-      all,
-      /^(?:(?:export|default|const|let|var|async|await|function|class) )*(?!(?:import|export|default|module|if|for|try)\b)([\w$]+)(.*(?:\n[ \t].*)*)/gm,
-    ),
-    ...pairs(all, /([\w$]+)\s*[:=]\s*(?=([\w$.]+))/g),
-    ...pairs(all, /([\w$]+)(?: as |: )([\w$]+)/g, [2, 1]),
-    ...imported.map(([, name, required]) => ({ name: (name ?? required)!, words: defaults })),
-  ];
-}
+const isVariable = (node: AnyNode, name: string): boolean => node.type === 'Identifier' && node.name === name;

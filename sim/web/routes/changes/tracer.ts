@@ -6,8 +6,26 @@ import { unguarded } from '../../../sandbox/guards/guards.ts';
 import { expectSlowEvent } from '../../../sandbox/guards/pump.ts';
 import { startCounters } from '../../../sandbox/harness/v8-counters.ts';
 import type { SourceFile } from '../../../sandbox/modules/sources.ts';
-import type { CodeTrace, Span, TracedFunction } from './affected.ts';
-import { lineStartsIn } from './git.ts';
+
+/** Offsets in the code of a file, which for TypeScript is the JavaScript that is made of it. */
+export interface Span {
+  readonly from: number;
+  readonly to: number;
+}
+
+export interface TracedFunction extends Span {
+  /** Empty if it has none. */
+  readonly name: string;
+  /** Who has run it, and which parts they have left out. Without a request, it has run during the start, the logins or a pause. */
+  readonly runs: readonly { readonly request: string | undefined; readonly skipped: readonly Span[] }[];
+}
+
+export interface CodeTrace {
+  /** The names of the requests that were sent. */
+  readonly requests: readonly string[];
+  /** The functions of each file that a program has loaded, by its absolute path. The top level of a file counts as one. */
+  readonly files: Readonly<Record<string, readonly TracedFunction[]>>;
+}
 
 /** Must be created before the programs are loaded: V8 cannot count inside functions that it has already compiled. */
 export class CodeTracer {
@@ -49,15 +67,22 @@ export class CodeTracer {
   }
 }
 
-/** Turns offsets in the compiled text into those in the file, which has the same lines and columns. */
-function spansIn({ text, compiled }: SourceFile): (range: Profiler.CoverageRange) => Span {
+/** The offset at which each line of a text begins, and then that of its end. */
+const lineStartsIn = (text: string): number[] => [
+  0,
+  ...[...text.matchAll(/\n/g)].map(({ index }) => index + 1),
+  text.length,
+];
+
+/** Turns offsets in the compiled text into those in the file's code, which has the same lines and columns. */
+function spansIn({ code, compiled }: SourceFile): (range: Profiler.CoverageRange) => Span {
   const { text: whole, headLength } = compiled.at(-1)!;
-  const [ofCompiled, ofFile] = [lineStartsIn(whole.slice(headLength)), lineStartsIn(text)];
+  const [ofCompiled, ofFile] = [lineStartsIn(whole.slice(headLength)), lineStartsIn(code)];
   const offsetOf = (offset: number) => {
     const inBody = Math.max(0, offset - headLength);
     const line = ofCompiled.findLastIndex((start) => start <= inBody);
-    const start = ofFile[line] ?? text.length;
-    return Math.min(start + inBody - ofCompiled[line]!, ofFile[line + 1] ?? text.length);
+    const start = ofFile[line] ?? code.length;
+    return Math.min(start + inBody - ofCompiled[line]!, ofFile[line + 1] ?? code.length);
   };
   return ({ startOffset, endOffset }) => ({ from: offsetOf(startOffset), to: offsetOf(endOffset) });
 }
