@@ -128,6 +128,7 @@ const layers: readonly Layer[] = [
       'protocols/host.ts',
       'protocols/options.ts',
       'protocols/building-blocks/system.ts',
+      'dns-packet',
     ],
     ['sim/engine/kernel', 'sim/engine/world'],
   ),
@@ -181,6 +182,7 @@ const layers: readonly Layer[] = [
     ...interfaces,
     'protocols/assert.ts',
     'protocols/building-blocks/hash.ts',
+    'tough-cookie',
     'zod',
   ]),
   portable('sim/web/judging', [

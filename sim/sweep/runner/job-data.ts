@@ -6,7 +6,7 @@ import type { ShrinkBudget } from '../../engine/search/shrink/budget.ts';
 import type { ShrinkProgress, Shrunk } from '../../engine/search/shrink/shrink.ts';
 import type { Transcripts } from '../../programs/databases/replies.ts';
 import type { Servers } from '../../programs/databases/server-facts.ts';
-import type { CodeTrace } from '../../web/routes/changes/affected.ts';
+import type { CodeTrace } from '../../web/routes/changes/tracer.ts';
 import type { ListedRoutes } from '../../web/routes/tested-routes.ts';
 
 /** Shared by all jobs of a sweep. */
