@@ -106,7 +106,7 @@ const layers: readonly Layer[] = [
   onNode('sim/sandbox/guards', ['sim/engine/kernel']),
   onNode(
     'sim/sandbox/modules',
-    ['sim/sandbox/guards', 'acorn', 'acorn-walk', 'esbuild'],
+    ['sim/sandbox/guards', 'acorn', 'acorn-walk', 'esbuild', 'get-tsconfig'],
     ['sim/engine/scenario', 'sim/engine/search'],
   ),
   onNode('sim/sandbox/threads', [...sandbox, 'sim/engine/kernel', 'esbuild']),
