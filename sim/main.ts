@@ -25,6 +25,7 @@ export {
   memberClients,
 } from '../protocols/clients.ts';
 
+// It only adds fields to the exported types, such as those of `Outcome.methodResults`.
 import './web/additions.ts';
 
 export type { OptionsOf, OptionTable, OptionValues } from '../protocols/options.ts';

@@ -269,6 +269,7 @@ const layers: readonly Layer[] = [
     mayImport: [
       'sim/check/collections.ts',
       'sim/check/with-texts.ts',
+      'sim/web/races/results.ts',
       'sim/engine/source-location.ts',
       'sim/engine/run/observing/exposed.ts',
       'sim/engine/scenario/machines/spec.ts',

@@ -2,19 +2,12 @@
 
 import type { Outcome } from '../../sim/engine/index.ts';
 import type { RaceCoverage } from '../../sim/web/index.ts';
+import { raceCoveragesOf, timingsIn } from '../../sim/web/races/results.ts';
 import { counted, duration } from '../numbers.ts';
 import type { Result } from '../result.ts';
-import { raceCoveragesOf } from './omissions.ts';
 import { abridged, routeLines } from './routes.ts';
 
 const routesMax = 3;
-
-/** How many other timings of a regression test some runs have tried. */
-export const timingsIn = (outcomes: readonly Outcome[]): number =>
-  outcomes.reduce(
-    (sum, { seed, methodResults }) => sum + (seed.endsWith('+timing') ? (methodResults?.schedules ?? 1) : 0),
-    0,
-  );
 
 /** A line that begins with `covered:`, followed by what was not. For other kinds of scenarios, at most a line about replicas that got no request. */
 export function coveredLines({ sweep, scenario, findings, replay }: Result): string[] {

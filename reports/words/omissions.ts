@@ -1,7 +1,8 @@
 /** What the comparison with serial runs has left out, in words. */
 
 import type { Outcome } from '../../sim/engine/index.ts';
-import type { Omission, RaceCoverage } from '../../sim/web/index.ts';
+import type { Omission } from '../../sim/web/index.ts';
+import { raceCoveragesOf } from '../../sim/web/races/results.ts';
 import { listed } from './faults.ts';
 
 /** In the order of the report: first what the scenario itself decides. */
@@ -36,10 +37,6 @@ const pathText = ([f = '', ...fields]: Omission['path']): string =>
   f.includes(' /') && fields.length > 0 ? `${f} → ${fields.join('.')}` : [f, ...fields].join('.');
 
 type Searched = Pick<Outcome, 'methodResults'>;
-
-/** What the race finder has tried in each part of its agenda. */
-export const raceCoveragesOf = (outcomes: readonly Searched[]): RaceCoverage[] =>
-  outcomes.flatMap(({ methodResults }) => methodResults?.raceCoverage ?? []);
 
 function unusedIgnores(outcomes: readonly Searched[]): readonly string[] {
   const [first = [], ...others] = raceCoveragesOf(outcomes).map((coverage) => coverage.unusedIgnores ?? []);

@@ -2,9 +2,9 @@
 
 import type { Interruption, Sweep } from '../../sim/engine/index.ts';
 import type { RouteRow } from '../../sim/web/index.ts';
+import { raceCoveragesOf } from '../../sim/web/races/results.ts';
 import { counted } from '../numbers.ts';
 import type { Result } from '../result.ts';
-import { raceCoveragesOf } from './omissions.ts';
 
 const namesMax = 6;
 

@@ -1,4 +1,5 @@
 /** The data that the web layer hands to reports. */
+// It adds the fields that hold this data to the types of the engine.
 import './additions.ts';
 
 export type * from './evidence.ts';

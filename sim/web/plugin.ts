@@ -3,6 +3,7 @@
 import type { Plugin } from '../engine/plugin.ts';
 import { requestExplainer } from './explain/explainer.ts';
 import { requestAnalysis } from './judging/analysis.ts';
+import { replicaOf } from './races/experiment.ts';
 import { raceMethodOf } from './races/method.ts';
 import { raceNotation } from './races/notation.ts';
 
@@ -11,6 +12,8 @@ export const webPlugin: Plugin = {
   notation: raceNotation,
   analysis: requestAnalysis,
   methodOf: raceMethodOf,
+  // A read that goes to one replica is what shows a stale one.
+  mustSucceed: (operation) => replicaOf(operation) !== undefined,
   // A hang or a leak only shows after a long wait, and a few requests explain it anyway.
   isSlowToShow: ({ evidence }) => evidence?.type === 'hang' || evidence?.type === 'leak',
   explainer: requestExplainer,

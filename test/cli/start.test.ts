@@ -42,7 +42,13 @@ function loadedBy(...words: readonly string[]): Loaded {
       const { sources }: { sources: readonly string[] } = JSON.parse(
         readFileSync(new URL(`${url}.map`), 'utf8'),
       );
-      for (const source of sources) folders.add(source.split('/').slice(1, 3).join('/'));
+      for (const source of sources)
+        folders.add(
+          source
+            .split('/')
+            .slice(1, source.includes('/sim/engine/') ? 4 : 3)
+            .join('/'),
+        );
     }
   }
   return { size, folders };
@@ -60,6 +66,7 @@ test('skerry check loads the checkers, but neither the simulator nor protocols, 
   const { size, folders } = loadedBy('check', 'history.jsonl', '--model', 'kv');
   expect(size).toBeLessThan(600_000);
   expect(folders).toContain('sim/check');
-  const superfluous = /^(protocols|scenarios|node_modules\/(zod|yaml|esbuild)|sim\/(kernel|world|process))/;
+  const superfluous =
+    /^(protocols|scenarios|node_modules\/(zod|yaml|esbuild)|sim\/(engine\/(kernel|world)|programs))/;
   expect([...folders].filter((name) => superfluous.test(name))).toEqual([]);
 });

@@ -18,8 +18,8 @@ const invariant = map({
   service: text(100)
     .optional()
     .describe(
-      "The Postgres service to query, or the program whose SQLite database to query. Defaults to the scenario's only " +
-        'Postgres service, or to SQLite if there is none.',
+      "The Postgres database to query, or the program whose SQLite database to query. Defaults to the scenario's only " +
+        'Postgres database, or to SQLite if there is none.',
     ),
   run: text(1_000)
     .optional()
@@ -39,7 +39,7 @@ const invariant = map({
     }
     if (value.run === undefined || value.service === undefined) return value;
     const message =
-      'service cannot be combined with run, because the function names the service in each query';
+      'service cannot be combined with run, because the function names the database in each query';
     return reject(context, { code: 'conflict', message }, ['service']);
   }),
 );
@@ -62,7 +62,7 @@ export const invariants = z
     ]),
   )
   .describe(
-    'Named conditions that the data in your services must satisfy, such as `{ no overdraft: select * from accounts where balance < 0 }`.',
+    'Named conditions that the data in your databases must satisfy, such as `{ no overdraft: select * from accounts where balance < 0 }`.',
   );
 
 /** The databases that a query without `service` could mean. */
@@ -87,12 +87,13 @@ export function invariantIssues(
   return Object.entries(all).flatMap(([name, { sql, service }]): Issue[] => {
     const path = ['invariants', name];
     const missing = (message: string, hint: string): Issue[] => [{ path, code: 'missing', message, hint }];
-    if (!hasData) return missing('there is no service to query', 'add db: { service: postgres } to machines');
+    if (!hasData)
+      return missing('there is no database to query', 'add db: { service: postgres } to machines');
     if (sql === undefined) return [];
     if (known.length === 0)
       return missing('sql needs Postgres or SQLite', 'write a function: ./invariants.ts');
     if (service !== undefined)
-      return known.includes(service) ? [] : [unknownName('service', service, known, [...path, 'service'])];
+      return known.includes(service) ? [] : [unknownName('database', service, known, [...path, 'service'])];
     return primaries.length <= 1
       ? []
       : missing('there are several databases', `write { service: ${primaries[0]}, sql: … }`);

@@ -7,7 +7,7 @@ import type { Scenario } from '../scenario/index.ts';
 import { isMaelstromNode, protocolsOf } from '../scenario/machines/spec.ts';
 import { isOpen } from '../scenario/open.ts';
 import type { FaultKind } from '../world/spec.ts';
-import type { Searchable, SearchMethod } from './method.ts';
+import type { Searchable } from './method.ts';
 import { methodOf } from './method.ts';
 import { combinedAvailability, median, metricsOf } from './statistics.ts';
 import type { Medians, Sweep, SweepReason } from './sweep-result.ts';
@@ -60,11 +60,7 @@ export function judgeSweep(
   const cutShort = ended.filter((outcome) => method.scriptFor(outcome) === undefined);
   const inconclusive = isDecided
     ? aborted
-    : despiteAccepted(
-        inconclusiveReasons(scenario, outcomes, method, medians, sometimes),
-        outcomes,
-        cutShort,
-      );
+    : despiteAccepted(inconclusiveReasons(searched, outcomes, medians, sometimes), outcomes, cutShort);
   const verdict = failed.length > 0 ? 'failed' : inconclusive.length > 0 ? 'inconclusive' : 'passed';
   const isStillMissing = isPart && verdict === 'passed';
   const unexpected = isStillMissing ? [] : unexpectedReasons(scenario, failed, verdict);
@@ -114,16 +110,17 @@ function abortedReasons(outcomes: readonly Outcome[]): SweepReason[] {
 }
 
 function inconclusiveReasons(
-  scenario: Scenario,
+  searched: Searchable,
   outcomes: readonly Outcome[],
-  method: SearchMethod,
   medians: Medians,
   sometimes: Readonly<Record<string, number>>,
 ): SweepReason[] {
+  const { scenario } = searched;
+  const method = methodOf(searched);
   const seeds = outcomes.length;
   if (seeds === 0) return [{ type: 'no-seeds' }];
   const inconclusive = outcomes.filter((outcome) => outcome.verdict === 'inconclusive');
-  const notShown = unproven(scenario, outcomes, method);
+  const notShown = unproven(searched, outcomes);
   const refused = inconclusive.find(
     ({ unsupported, seed }) => unsupported !== undefined || method.isShare(seed),
   );

@@ -2,27 +2,21 @@
 
 import { sumOfCounts } from '../run/observing/exercised.ts';
 import type { KindCounts, Outcome } from '../run/outcome.ts';
-import type { Scenario } from '../scenario/index.ts';
 import type { ScriptedOperation } from '../scenario/scenario.ts';
-import type { SearchMethod } from './method.ts';
+import type { Searchable } from './method.ts';
+import { methodOf } from './method.ts';
 import type { SweepReason } from './sweep-result.ts';
 
 /**
  * Why the runs do not show that the system works: nothing happened, a kind of operation never succeeded or not after the faults, or
  * nothing that was written was read back. The search method may ask for more. Scripts and scenarios that require no operations need not show that.
  */
-export function unproven(
-  scenario: Scenario,
-  outcomes: readonly Outcome[],
-  method: SearchMethod,
-): SweepReason[] {
+export function unproven(searched: Searchable, outcomes: readonly Outcome[]): SweepReason[] {
+  const { scenario } = searched;
+  const method = methodOf(searched);
   const { workload, regression, atLeast } = scenario;
   if (regression !== undefined) {
-    const gone = outdated(
-      scenario,
-      outcomes,
-      ({ interrupt }, next) => interrupt !== undefined || next?.overlaps === true,
-    );
+    const gone = outdated(searched, outcomes);
     return gone.length > 0 ? gone : method.unproven(outcomes);
   }
   if (workload.script !== undefined || atLeast.operations === 0) return [];
@@ -42,17 +36,15 @@ export function unproven(
   return method.unproven(outcomes);
 }
 
-/**
- * A regression test without faults tests nothing once an operation that its bug needs can no longer succeed, as when it was renamed.
- * @param isNeeded gets each operation of the script, and the one after it
- */
-export function outdated(
-  { workload: { script = [] }, faults }: Scenario,
-  outcomes: readonly Outcome[],
-  isNeeded: (operation: ScriptedOperation, next: ScriptedOperation | undefined) => boolean,
-): SweepReason[] {
-  if (faults.length > 0 || outcomes.length < 2) return [];
-  const needed = script.filter((operation, at) => isNeeded(operation, script[at + 1])).map(({ f }) => f);
+/** A regression test without faults tests nothing once an operation that its bug needs can no longer succeed, as when it was renamed. */
+function outdated({ scenario, catalogue }: Searchable, outcomes: readonly Outcome[]): SweepReason[] {
+  const { script = [] } = scenario.workload;
+  if (scenario.faults.length > 0 || outcomes.length < 2) return [];
+  const isNeeded = (operation: ScriptedOperation, at: number) =>
+    operation.interrupt !== undefined ||
+    script[at + 1]?.overlaps ||
+    catalogue.plugins.some((plugin) => plugin.mustSucceed?.(operation));
+  const needed = script.filter(isNeeded).map(({ f }) => f);
   return [...new Set(needed)].flatMap((f) => {
     const counts = outcomes.flatMap(({ exercised }) => exercised?.kinds[f] ?? []);
     return counts.length === 0

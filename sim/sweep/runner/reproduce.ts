@@ -2,7 +2,6 @@
 
 import { dirname } from 'node:path';
 import type { Replay } from '../../../reports/index.ts';
-import { timingsIn } from '../../../reports/words/covered.ts';
 import {
   buildFinding,
   type Finding,
@@ -21,6 +20,7 @@ import { version } from '../../platform/installation.ts';
 import { changedEnvFiles } from '../../programs/secrets/secrets.ts';
 import { near } from '../../sandbox/modules/module-error.ts';
 import { withPremiseOf } from '../../web/races/premise.ts';
+import { timingsIn } from '../../web/races/results.ts';
 import { type Failure, type KeptShrunk, readFailure } from '../findings/failure-file.ts';
 import { showsOtherBug } from '../findings/identity.ts';
 import type { Loaded } from '../load/load.ts';

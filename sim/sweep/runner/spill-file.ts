@@ -1,12 +1,17 @@
 /** Keeps the larger part of each outcome of a long sweep in a temporary file, so that millions of them fit into memory. */
+
 import { closeSync, openSync, readSync, rmSync, writeSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { deflateRawSync, inflateRawSync } from 'node:zlib';
 import type { Outcome } from '../../engine/index.ts';
+import type { RaceResults } from '../../web/races/results.ts';
 
-/** The fields that are moved to the file, because the verdict of a sweep hardly needs them. */
-const inFile: ReadonlySet<string> = new Set<keyof Outcome>([
+/** JSON reports have the results of the race finder next to the other fields. */
+type Field = keyof Outcome | keyof RaceResults;
+
+/** The fields that are moved to the file, because they are large and are read only a few times. */
+const inFile: ReadonlySet<string> = new Set<Field>([
   'availability',
   'messages',
   'drawn',
@@ -15,9 +20,16 @@ const inFile: ReadonlySet<string> = new Set<keyof Outcome>([
   'exposed',
   'observed',
   'methodResults',
+  'raceCoverage',
 ]);
 /** The fields whose values are often the same in many runs. */
-const shared: ReadonlySet<string> = new Set<keyof Outcome>(['violations', 'reasons', 'faults', 'sometimes']);
+const shared: ReadonlySet<string> = new Set<Field>([
+  'violations',
+  'reasons',
+  'faults',
+  'sometimes',
+  'notCompared',
+]);
 const sharedMax = 10_000;
 
 const blockLength = 64;

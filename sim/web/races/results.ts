@@ -144,3 +144,14 @@ export const withResults = (outcome: Outcome, results: RaceResults): Outcome => 
   ...outcome,
   methodResults: { ...outcome.methodResults, ...results },
 });
+
+/** What the race finder has tried in each part of its agenda. */
+export const raceCoveragesOf = (outcomes: readonly Pick<Outcome, 'methodResults'>[]): RaceCoverage[] =>
+  outcomes.flatMap(({ methodResults }) => methodResults?.raceCoverage ?? []);
+
+/** How many other timings of a regression test some runs have tried. */
+export const timingsIn = (outcomes: readonly Outcome[]): number =>
+  outcomes.reduce(
+    (sum, { seed, methodResults }) => sum + (seed.endsWith('+timing') ? (methodResults?.schedules ?? 1) : 0),
+    0,
+  );

@@ -5,6 +5,7 @@ import { withoutMachineFaults } from '../../engine/scenario/machines/spec.ts';
 import type { Scenario } from '../../engine/scenario/scenario.ts';
 import type { AskedSeeds, SeedBatch, StoppingRules, SweepPlan } from '../../engine/search/method.ts';
 import { serialEquivalenceCheck } from '../evidence.ts';
+import { raceCoveragesOf } from './results.ts';
 
 export const isJudgedSerially = ({ checks }: Scenario): boolean =>
   checks.some(({ name }) => name === serialEquivalenceCheck);
@@ -45,8 +46,7 @@ export class AgendaPlan implements SweepPlan {
     outcomes: readonly Outcome[],
   ): string[] {
     const { nemesis, faults, machines, varied = [], seeds: pinned } = this.#scenario;
-    const length =
-      outcomes.flatMap(({ methodResults }) => methodResults?.raceCoverage ?? [])[0]?.parts ?? count;
+    const length = raceCoveragesOf(outcomes)[0]?.parts ?? count;
     const isVaried =
       nemesis !== undefined ||
       faults.length + varied.length > 0 ||

@@ -3,10 +3,9 @@
 import type { Outcome } from '../../engine/run/outcome.ts';
 import type { Scenario } from '../../engine/scenario/scenario.ts';
 import type { SweepReason } from '../../engine/search/sweep-result.ts';
-import { outdated } from '../../engine/search/unproven.ts';
-import { replicaOf } from './experiment.ts';
 import type { LostPremise } from './premise.ts';
 import { lostPremise } from './premise.ts';
+import { raceCoveragesOf } from './results.ts';
 import { isLimited } from './sweep.ts';
 
 /** Why a sweep of a web service is inconclusive. */
@@ -28,16 +27,14 @@ export type WebReason =
   /** The requests of a regression test use transactions, and an embedded engine runs only one at a time. */
   | { readonly type: 'kept-apart' };
 
-/** Why a sweep is inconclusive although no experiment has failed: no write worked, none collided, or a regression test is outdated. */
+/** Why a sweep is inconclusive although no experiment has failed: no write worked, none collided, or a regression test has lost its premise. */
 export function unprovenByExperiments(scenario: Scenario, outcomes: readonly Outcome[]): SweepReason[] {
-  if (scenario.regression === undefined) return neverCollided(scenario, outcomes);
-  const gone = outdated(scenario, outcomes, (move) => replicaOf(move) !== undefined);
-  return gone.length > 0 ? gone : unconfirmed(scenario, outcomes);
+  return (scenario.regression === undefined ? neverCollided : unconfirmed)(scenario, outcomes);
 }
 
 /** A service that only has reads needs no collision, if their cache was tried. */
 function neverCollided(scenario: Scenario, outcomes: readonly Outcome[]): SweepReason[] {
-  const coverages = outcomes.flatMap(({ methodResults }) => methodResults?.raceCoverage ?? []);
+  const coverages = raceCoveragesOf(outcomes);
   if (coverages.length === 0) return [];
   const { writes, idleFields, unreached } = coverages[0]!;
   const onlyReads = Object.keys(writes).length + unreached.length === 0;

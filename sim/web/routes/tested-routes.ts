@@ -1,4 +1,4 @@
-/** What a sweep has done about each route of a service, as plain data. `sim/web/routes` finds that out. */
+/** What a sweep has done about each route of a service, as plain data. `table.ts` finds that out. */
 
 /** A route that a running program has. */
 export interface ServedRoute {

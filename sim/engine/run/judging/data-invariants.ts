@@ -183,7 +183,7 @@ export class DataInvariants {
       query: <Result>(name: string, text: string, parameters?: readonly unknown[]) => {
         const server = world.machines.find(({ id }) => id === name)?.database;
         if (server === undefined && !this.#meansSqlite(name))
-          return refuse(`there is no service "${name}"`, true);
+          return refuse(`there is no database "${name}"`, true);
         const { sqlite } = world.programs;
         const asked = server ? [name] : sqlite.all.flatMap((database) => [...database.hosts]);
         for (const host of asked) hosts.add(host);

@@ -108,12 +108,12 @@ export function drawIncident(
 ): ChosenSetting[] {
   const { durationUs } = scenario;
   const { incidents, storage: allowed = ['keep'] } = scenario.nemesis!;
-  const { all, services } = targetsOf(scenario, catalogue);
+  const { all, databases } = targetsOf(scenario, catalogue);
   if (all.length === 0) return [];
   const random = choices.stream('draw incident');
   const kind = kinds[Number(seed) % kinds.length] ?? random.pick(kinds);
   // What matters most is how programs cope with the trouble of their databases.
-  const target = random.pick(services.length > 0 && random.chance([3, 4]) ? services : all);
+  const target = random.pick(databases.length > 0 && random.chance([3, 4]) ? databases : all);
   // The system has begun to work by then, and most of the phase is left.
   const atUs = Math.round((durationUs * (100 + random.below(300))) / 1000);
   const storage = allowed.includes('keep') ? 'keep' : allowed[0]!;
@@ -133,5 +133,5 @@ function targetsOf(scenario: Scenario, catalogue: Catalogue) {
   const all = hostsOf(systemOf(scenario, catalogue), scenario)
     .servers.filter(({ id, role }) => role.isExemptFromFaults !== true && mayStrike(id))
     .map(({ id }) => id);
-  return { all, services: all.filter((id) => machines[id]?.kind === 'service') };
+  return { all, databases: all.filter((id) => machines[id]?.kind === 'service') };
 }

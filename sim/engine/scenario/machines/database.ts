@@ -27,13 +27,13 @@ const kind = z
         const hint = 'remove this entry: better-sqlite3 and node:sqlite work without one';
         return reject(context, {
           code: 'unsupported',
-          message: 'SQLite is part of a program, not a service',
+          message: 'SQLite is part of a program, not a machine of its own',
           hint,
         });
       }
       const [, title, reason] = unsupported.find(([pattern]) => pattern.test(name)) ?? [];
       if (title === undefined) return name;
-      const hint = 'the services are postgres and redis';
+      const hint = 'the databases are postgres and redis';
       return reject(context, { code: 'unsupported', message: `${title} is not supported: ${reason}`, hint });
     }),
   )
@@ -64,7 +64,7 @@ export const databaseSchema = map({
     .union([step, z.array(step)])
     .optional()
     .describe(
-      "Sets up the service's data, once for all seeds. This can be a file of SQL or Redis commands, a folder of such " +
+      "Sets up the database's data, once for all seeds. This can be a file of SQL or Redis commands, a folder of such " +
         'files, a migration program, a command such as `npm run migrate`, or a list of these.',
     ),
   user: text(63)
@@ -93,12 +93,12 @@ export const databaseSchema = map({
   replicaOf: text(100)
     .optional()
     .describe(
-      'Makes this service an asynchronous replica of the named service. A replica has the same data, users and settings as its primary.',
+      'Makes this database an asynchronous replica of the named database. A replica has the same data, users and settings as its primary.',
     ),
   failoverAfter: positiveDuration
     .optional()
     .describe(
-      "Redis only. If a replica gets no response for this long, it becomes the primary, and this service's name then resolves to it.",
+      "Redis only. If a replica gets no response for this long, it becomes the primary, and this database's name then resolves to it.",
     ),
 }).transform(
   whenValid(
@@ -136,12 +136,12 @@ const asTexts = (values: Record<string, z.output<typeof scalar>>) =>
 
 /** Reports what is wrong between a primary and its replicas. */
 function checkReplication(name: string, spec: DatabaseSpec, machines: Machines, context: Context): void {
-  const services = new Map(entriesOf(machines, 'service'));
+  const databases = new Map(entriesOf(machines, 'service'));
   const conflict = (key: string, message: string, hint: string) =>
     reject(context, { code: 'conflict', message, hint }, [name, key]);
   const { replicaOf, user, password, database, locale, init, failoverAfterUs: failoverAfter } = spec;
   if (replicaOf === undefined) {
-    const hasReplica = [...services.values()].some((other) => other.replicaOf === name);
+    const hasReplica = [...databases.values()].some((other) => other.replicaOf === name);
     if (failoverAfter !== undefined && !hasReplica)
       conflict(
         'failoverAfter',
@@ -150,7 +150,7 @@ function checkReplication(name: string, spec: DatabaseSpec, machines: Machines, 
       );
     return;
   }
-  const primary = services.get(replicaOf);
+  const primary = databases.get(replicaOf);
   if (primary?.service !== spec.service || primary.replicaOf !== undefined) {
     const message = `"${replicaOf}" is not a primary with service: ${spec.service}`;
     conflict('replicaOf', message, 'use the name of a primary that is listed under machines');

@@ -598,7 +598,7 @@ class Resolver {
   #checkDate(): void {
     const { date, machines } = this.#sections;
     if (date === undefined || machines === undefined || runsProcesses(machines)) return;
-    const message = 'date only applies to programs and services';
+    const message = 'date only applies to programs and databases';
     this.#reject(['date'], { code: 'no-effect', message, hint: 'remove it' });
   }
 

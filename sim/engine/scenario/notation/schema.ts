@@ -355,8 +355,8 @@ export const scenarioFile = map({
   date: date
     .optional()
     .describe(
-      'When runs begin, on the clocks of all programs and services: a day such as `2026-11-03` (at midnight in UTC), or a ' +
-        'time such as `2026-11-03T09:00:00Z`. The `init` of services runs at that time, too. Default: `2026-01-01`.',
+      'When runs begin, on the clocks of all programs and databases: a day such as `2026-11-03` (at midnight in UTC), or a ' +
+        'time such as `2026-11-03T09:00:00Z`. The `init` of databases runs at that time, too. Default: `2026-01-01`.',
     ),
   duration: positiveDuration
     .prefault('10s')
@@ -429,7 +429,7 @@ export const scenarioFile = map({
     .optional()
     .describe(
       'Whether a sweep fails if it only finds warnings: a second success that changes nothing, a lost lease, or the leftovers of a ' +
-        'request that did not get through. Default: `pass`, but `fail` in a regression test with `model: self`.',
+        'request that did not get through. Default: `pass`, but `fail` in the regression test for a failed comparison with serial orders.',
     ),
   limits: limits.prefault({}).describe('A run ends when it exceeds one of these limits.'),
   ties: nameOf('order', ['random', 'fifo'])

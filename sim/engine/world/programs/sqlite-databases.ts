@@ -49,7 +49,7 @@ export class SqliteDatabases {
     text: string,
     parameters: readonly unknown[] = [],
   ): object[] {
-    let reason = `${name === undefined ? 'there is no Postgres service, and no program has opened an' : `${name} has opened no`} SQLite database`;
+    let reason = `${name === undefined ? 'there is no Postgres, and no program has opened an' : `${name} has opened no`} SQLite database`;
     let rows: object[] | undefined;
     for (const database of this.all.filter((opened) => hosts.some((host) => opened.hosts.has(host)))) {
       try {

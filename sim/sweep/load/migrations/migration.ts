@@ -66,7 +66,7 @@ export interface MigrationContext {
 export async function migrate(
   { program, role }: Migration,
   seed: string,
-  services: ReadonlyMap<string, ImageBuilder>,
+  databases: ReadonlyMap<string, ImageBuilder>,
   context: MigrationContext,
   attempt = 1,
 ): Promise<void> {
@@ -76,7 +76,7 @@ export async function migrate(
   let machine: Machine | undefined;
   const roles = new Map([[migrator, () => role]]);
   const machines: Record<string, object> = {};
-  for (const [name, { engine, dialect, spec, image }] of services) {
+  for (const [name, { engine, dialect, spec, image }] of databases) {
     const instantiate = () => instances.set(name, engine.instantiate(image, spec)).get(name)!;
     roles.set(name, () => databaseRole(name, { spec, dialect, instantiate }));
     machines[name] = { service: spec.service };
@@ -97,7 +97,7 @@ export async function migrate(
   const parsed = readScenario(written, { file: 'init', catalogue });
   if (!parsed.ok) throw new ModuleError(parsed.problems);
   const driver = untilExit(
-    [...services.keys()],
+    [...databases.keys()],
     (started) => (machine = started),
     (name) => images.set(name, instances.get(name)!.snapshot()),
   );
@@ -127,14 +127,14 @@ export async function migrate(
       machine && evidenceLines(healthOf(machine, outcome.violations), 'the "env" of this step');
     if (attempt === importCycle.attemptsMax || !importCycle.error.test(String(evidence)))
       throw failure(reason, evidence);
-    return migrate({ program, role }, `${seed}00`, services, context, attempt + 1);
+    return migrate({ program, role }, `${seed}00`, databases, context, attempt + 1);
   }
-  for (const [name, image] of images) services.get(name)!.image = image;
+  for (const [name, image] of images) databases.get(name)!.image = image;
 }
 
 /** Waits for the migration to exit, shuts the databases down, and ends the run. */
 const untilExit = (
-  services: readonly string[],
+  databases: readonly string[],
   onStarted: (machine: Machine) => unknown,
   onStopped: (service: string) => unknown,
 ): Driver => ({
@@ -149,7 +149,7 @@ const untilExit = (
         .machine(name)
         .stop()
         .then(() => onStopped(name));
-    const stopDatabases = () => Promise.all(services.map(stop)).then(() => end());
+    const stopDatabases = () => Promise.all(databases.map(stop)).then(() => end());
     const unfinished = `it did not exit within ${migrationTimeMax} of virtual time; it must close its connections`;
     let hasExited = false;
     return {
