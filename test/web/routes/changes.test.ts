@@ -51,14 +51,15 @@ function resultOf(marked: string, removed = '', file = 'f.js') {
   return affectedBy(new Map([[file, oldText]]), { requests: [], files }, () => text, project);
 }
 
-/** A trace has offsets in the compiled code. This finds methods there by their names, and other functions by their lines. */
+/** A trace has offsets in the compiled code. This finds methods there by their names and order, and other functions by their lines. */
 function inJavaScript(functions: readonly TracedFunction[], text: string, file: string): TracedFunction[] {
   const { code, tree } = parseFile(file, text, project)!;
   const lineOf = (whole: string, offset: number) => whole.slice(0, offset).split('\n').length;
   return functions.map((each) => {
     const nodes = nodesIn(tree);
+    const index = functions.filter(({ name }) => name === each.name).indexOf(each);
     const { start, end } =
-      nodes.find((node) => node.type === 'MethodDefinition' && nameOf(node.key) === each.name) ??
+      nodes.filter((node) => node.type === 'MethodDefinition' && nameOf(node.key) === each.name)[index] ??
       nodes.find((node) => isFunction(node) && lineOf(code, node.start) === lineOf(text, each.from))!;
     return { ...each, from: start, to: end };
   });
@@ -237,6 +238,24 @@ test.each([
     'for (const step of [help]) hold.push(step);',
     '«-:function keep(step) { hold.push(step); }»\nkeep(help);',
     'const keep = «-:(step) => hold.push(step)»;\nkeep(help);',
+    "hold.on('a', help).on('b', next);",
+    'hold.process(help).catch(log);',
+    'hold?.push(help);',
+    'hold && hold.push(help);',
+    'hold.push(help), go();',
+    "const off = hold.on('a', help);",
+    '«-:function start() { return hold.push(help); }»',
+    'new Worker(hold, help);',
+    'hold(help);',
+    "hold('a')(help);",
+    `hold.add\`\${help}\`;`,
+    "const hold = cache.get('/key', help);",
+    "const hold = bind(shop, 'help');",
+    'const hold = signal();\nconst off = hold(help);',
+    'const { on, hold } = createBus();\non(help);',
+    'class Steps { «-:keep(step) { hold.push(step); }» }\nsteps.keep(help);',
+    'class Step { «-:constructor(step) { hold.push(step); }» }\nnew Step(help);',
+    "class Bus { «-:start() { this.on('a', help); }» }\nconst hold = new Bus();",
   ].map((alias) => [
     `a helper with the alias ${JSON.stringify(alias)}`,
     `${help}${alias}${rarely('hold()')}`,
@@ -245,6 +264,56 @@ test.each([
 ])('the syntax decides about an edit of %s', (_, marked, affected) =>
   expect(affectedIn(marked)).toBe(affected),
 );
+
+test.each([
+  ["app.all('/api/*', lock, ƒ)", 'everything'],
+  ["app.all('/b', lock, ƒ)", 'everything'],
+  ["app.post('/*', lock, ƒ)", 'everything'],
+  [`app.post(\`/\${name}\`, lock, ƒ)`, 'everything'],
+  ["app.post('/:id', lock, ƒ)", 'everything'],
+  ["app.post('/b', lock, ƒ)", 'everything'],
+  ["app.post('/a', (limit = 5, ƒ))", 'everything'],
+  ["app.post('/a', cap(limit++), ƒ)", 'everything'],
+  ["app.post('/a/:id', ƒ)", 'a'],
+  ["app.get('/b', lock, ƒ)", 'a'],
+])('the new route %s affects %s', (route, affected) => {
+  expect(affectedIn(`⟦${route.replace('ƒ', '«a:() => { count = 1; }»')};⟧${other}`)).toBe(affected);
+});
+
+test.each([
+  ["export { help };\nimport * as steps from './f';", 'run(steps)', 'a,c'],
+  ["export { help };\nimport * as steps from './f';", 'steps.next()', 'a'],
+  ["export { help };\nimport * as steps from 'pg';", 'run(steps)', 'a'],
+  ["export { help };\nimport * as steps from './f';\nhold.add(steps);", 'hold()', 'a,c'],
+  ["export { help };\nexport * as all from './f';\nimport { all as steps } from './f';", 'run(steps)', 'a,c'],
+  ["module.exports = { help };\nconst steps = require('./f');", 'run(steps)', 'a,c'],
+  ["module.exports = { help };\nconst steps = require('./f');", 'steps.next()', 'a'],
+  ["module.exports = { help };\nconst { next } = require('./f');", 'run(next)', 'a'],
+  ["module.exports = { help };\nconst { next, ...steps } = require('./f');", 'run(steps)', 'a,c'],
+  ['exports.help = help;', "run(require('./f'))", 'a,c'],
+  ['', "run('Shop@help')", 'a,c'],
+  ['', `run(\`\${area}.help\`)`, 'a,c'],
+  ['', 'new Function(text)()', 'a,c'],
+  ['class Cart { «:toJSON() { help(); }» }', 'cart.toJSON()', 'a,c'],
+  ['', 'shop[action].call(shop)', 'a,c'],
+  ['', 'shop[action].apply(shop)', 'a,c'],
+  ['', 'go(shop[action].bind(shop))', 'a,c'],
+  ['class Job { «:work() { help(); }» }', 'queue.dispatch(new Job())', 'a,c'],
+  ['class Job { «:work() { help(); }» }\nclass Mail extends Job {}', 'queue.dispatch(new Mail())', 'a,c'],
+  ["export default class Job { «:work() { help(); }» }\nimport Mail from './f';", 'go(new Mail())', 'a,c'],
+  ['class Job { «:work() { help(); }» }\nqueue.add(new Job());', 'queue.run()', 'a,c'],
+])('an edit of a helper after %j, where a request may run %s, affects %s', (start, code, affected) => {
+  expect(affectedIn(`${help}${start}${rarely(code)}`)).toBe(affected);
+});
+
+test.each([
+  ['always', 'step()', 'a'],
+  ['sometimes', 'rare && ‹step()›', 'a,c'],
+])('an edit of a function whose wrapper %s calls it', (_, call, affected) => {
+  const wrap = `«-:function wrap(step) { return «-,a,c:() => ${call}»; }»\n`;
+  const routes = "app.post('/a', wrap(help));\napp.post('/c', wrap(«c:() => {}»));";
+  expect(affectedIn(`${help}${wrap}${routes}${other}`)).toBe(affected);
+});
 
 test('removing middleware together with the end of one handler and the start of the next affects everything', () => {
   const removed = "});\napp.use(lock);\napp.post('/c', () => {\n";
@@ -281,8 +350,24 @@ test.each([
     `class Shop {\n  @Get()\n  «c:list() {}»\n⟦  @Guard(role('staff'))\n  «a:sell() {}»\n⟧}${other}`,
     'a',
   ],
-])('in TypeScript, an edit of %s', (_, marked, affected) =>
-  expect(affectedIn(marked, '', 'f.ts')).toBe(affected),
+  [
+    'a decorator of a method whose namesake in another class is new',
+    `class A {\n  @Get()\n  list() {}\n⟦  @Lock()\n  «c:create() {}»\n}\nclass B {\n  «a:create() {}»\n⟧}${other}`,
+    'everything',
+    '  create() {}\n}\nclass B {\n',
+  ],
+  [
+    'a new method of a decorated class',
+    `@Controller()\nexport class Shop {\n  @Get()\n  list() {}\n⟦  @Post()\n  «a:sell() {}»\n⟧}${other}`,
+    'a',
+  ],
+  [
+    'a new method with an assignment in its decorator',
+    `class Shop {\n  @Get()\n  «c:list() {}»\n⟦  @Cap((limit = 5))\n  «a:sell() {}»\n⟧}${other}`,
+    'everything',
+  ],
+])('in TypeScript, an edit of %s', (...[, marked, affected, removed]) =>
+  expect(affectedIn(marked, removed, 'f.ts')).toBe(affected),
 );
 
 test('the line of a change to shared code is named', () => {

@@ -1,16 +1,20 @@
 /** Which requests a change of the code can affect. Wherever that is in doubt, all of them are. */
-import { type AnyNode, getLineInfo } from 'acorn';
+import { type AnyNode, type CallExpression, getLineInfo } from 'acorn';
 import { Resolver } from '../../../sandbox/modules/resolver.ts';
 import { possibleCallers } from './callers.ts';
 import {
+  childrenOf,
+  isDecoration,
   isFunction,
   isRoute,
   isShared,
+  lastNameOf,
   nameOf,
   nodesIn,
   type ProjectSettings,
   parseFile,
   requestsOf,
+  stringOf,
   type TracedFile,
   withTrace,
 } from './code.ts';
@@ -62,7 +66,7 @@ export function affectedBy(
 /** Undefined if the difference is in code that runs for no request in particular. */
 function changedFunctions(
   { kind, node, around }: TreeDifference,
-  { functions }: TracedFile,
+  { functions, tree }: TracedFile,
 ): AnyNode[] | undefined {
   const hasRun = (each: AnyNode) => functions.get(each)!.runs.length > 0;
   const isForRequests = (each: AnyNode) => !isShared(functions.get(each)!);
@@ -71,26 +75,26 @@ function changedFunctions(
   // A function that has never run belongs to the one that creates it.
   const owner = around.find(hasRun);
   if (owner !== undefined && isForRequests(owner)) return around.filter(isForRequests);
-  const added = kind === 'added' ? functionsAddedBy(node) : [];
+  const added = kind === 'added' ? functionsAddedBy(node, tree) : [];
   return added.length > 0 && added.every(hasRun) ? added : undefined;
 }
 
 /** The functions that a statement or a member of a class declares, or adds a route for. Empty if it does anything else. */
-function functionsAddedBy(node: AnyNode): AnyNode[] {
+function functionsAddedBy(node: AnyNode, tree: AnyNode): AnyNode[] {
   switch (node.type) {
     case 'FunctionDeclaration':
       return [node];
     case 'MethodDefinition':
       return node.computed ? [] : [node.value];
     case 'ExportNamedDeclaration':
-      return node.declaration ? functionsAddedBy(node.declaration) : [];
+      return node.declaration ? functionsAddedBy(node.declaration, tree) : [];
     case 'VariableDeclaration': {
       const values = node.declarations.map(({ init }) => init);
       return values.every((value) => value && isFunction(value)) ? (values as AnyNode[]) : [];
     }
     case 'ExpressionStatement': {
       const { expression } = node;
-      if (!isRoute(expression)) return [];
+      if (!isRoute(expression) || hasEffects(expression) || mayIntercept(expression, tree)) return [];
       // In `app.use(lock).post(…)`, the route is not all that is new.
       if (nodesIn(expression.callee).some(({ type }) => type === 'CallExpression')) return [];
       const all = nodesIn(expression).filter(isFunction);
@@ -101,8 +105,24 @@ function functionsAddedBy(node: AnyNode): AnyNode[] {
   }
 }
 
-/** What esbuild and TypeScript turn decorators into: `__decorate([decorator], Class.prototype, 'method', …)`. */
-const decoratorHelpers = new Set(['__decorateClass', '__decorate']);
+/** Whether evaluating an expression assigns, deletes or waits. Calls are taken to make middleware or decorators. */
+const hasEffects = (node: AnyNode): boolean =>
+  ['AssignmentExpression', 'UpdateExpression', 'AwaitExpression', 'YieldExpression'].includes(node.type) ||
+  (node.type === 'UnaryExpression' && node.operator === 'delete') ||
+  (!isFunction(node) && childrenOf(node).some(hasEffects));
+
+/** Whether a route may reject or change requests that are meant for another one, and that never get to its handler. */
+function mayIntercept(route: CallExpression, tree: AnyNode): boolean {
+  const [method, path] = [lastNameOf(route.callee), stringOf(route.arguments[0])];
+  if (method === 'all' || path === undefined || /[^\w/.:-]/.test(path)) return true;
+  if (route.arguments.slice(1).every(isFunction)) return false;
+  const isTwin = (other: AnyNode) =>
+    other !== route &&
+    isRoute(other) &&
+    lastNameOf(other.callee) === method &&
+    stringOf(other.arguments[0]) === path;
+  return path.includes(':') || nodesIn(tree).some(isTwin);
+}
 
 /** Whether a difference only accompanies another one, which is judged by itself. */
 function isHarmless(
@@ -117,15 +137,25 @@ function isHarmless(
   }
   if (kind !== 'added' || node.type !== 'ExpressionStatement' || node.expression.type !== 'CallExpression')
     return false;
-  const {
-    callee,
-    arguments: [, , method],
-  } = node.expression;
-  const isAddedMethod = (other: TreeDifference) =>
-    other.kind === 'added' &&
-    other.node.type === 'MethodDefinition' &&
-    nameOf(other.node.key) === nameOf(method);
-  return decoratorHelpers.has(nameOf(callee) ?? '') && all.some(isAddedMethod);
+  if (!isDecoration(node.expression) || hasEffects(node)) return false;
+  const [, target, method] = node.expression.arguments;
+  const className = nameOf(target?.type === 'MemberExpression' ? target.object : target);
+  const decorated = nodesIn(now)
+    .filter(
+      (each) =>
+        (each.type === 'ClassDeclaration' || each.type === 'VariableDeclarator') &&
+        nameOf(each.id ?? undefined) === className,
+    )
+    .flatMap((each) =>
+      nodesIn(each)
+        .filter((inner) => inner.type === 'ClassBody')
+        .flatMap(({ body }) => body),
+    )
+    .filter((member) => 'key' in member && nameOf(member.key) === nameOf(method));
+  return (
+    decorated.length > 0 &&
+    decorated.every((member) => all.some((other) => other.kind === 'added' && other.node === member))
+  );
 }
 
 const isVariable = (node: AnyNode, name: string): boolean => node.type === 'Identifier' && node.name === name;

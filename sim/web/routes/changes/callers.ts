@@ -5,13 +5,16 @@
  * A *word* is a name in the code, a function itself, or a phrase for something without a name, such as `default of /app/api.js`.
  */
 import { dirname } from 'node:path';
-import type { AnyNode, CallExpression, MethodDefinition } from 'acorn';
+import type { AnyNode, CallExpression, MethodDefinition, NewExpression } from 'acorn';
 import { variablesIn } from '../../../sandbox/modules/syntax.ts';
 import {
   childrenOf,
+  type FunctionNode,
+  isDecoration,
   isFunction,
   isRoute,
   isShared,
+  lastNameOf,
   liesIn,
   nameOf,
   nodesIn,
@@ -33,6 +36,10 @@ interface Alias {
 const anyFunction = 'any function';
 /** What an import gets if its file cannot be found. */
 const anyDefault = 'any default export';
+/** What `run(steps)` mentions besides `steps`. If that is a module, it stands for all its exports. */
+const wholeOf = (name: string | undefined): string => `whole of ${name}`;
+/** What code mentions if it may hand an instance of a class to a package, which can call any of its methods. */
+const methodsOf = (name: AnyNode | null | undefined): string => `methods of ${name && lastNameOf(name)}`;
 
 /**
  * The requests whose code mentions a changed function, or one that does. A mention is only innocent if the request has run it, and has
@@ -84,6 +91,8 @@ class WordReader {
   readonly #project: ProjectSettings;
   /** The nodes of the shared code, and the outermost functions that only run for requests. */
   readonly #sharedNodes: readonly AnyNode[];
+  /** The expressions that are called, declared, or asked for one property, and so are not passed on as a whole. */
+  readonly #usedInPlace: ReadonlySet<AnyNode>;
 
   constructor(source: TracedFile, project: ProjectSettings) {
     this.#source = source;
@@ -91,6 +100,7 @@ class WordReader {
     const visit = (node: AnyNode): AnyNode[] =>
       this.#isForRequests(node) ? [node] : [node, ...childrenOf(node).flatMap(visit)];
     this.#sharedNodes = visit(source.tree);
+    this.#usedInPlace = new Set(nodesIn(source.tree).flatMap(usedInPlaceBy).map(awaited));
   }
 
   /** The functions that requests may run. */
@@ -112,7 +122,7 @@ class WordReader {
       const inside = nodesIn(node).filter((each) => each !== node.id);
       const parts = inside.filter(isFunction);
       const wordsIn = (nodes: readonly AnyNode[]) =>
-        nodes.flatMap((each) => [...this.#ownWords(each), stringOf(each) ?? []].flat());
+        nodes.flatMap((each) => [...this.#ownWords(each), ...instancesAmong([each])]);
       const runs = [...new Set(parts.flatMap((part) => requestsOf(functions.get(part)!)))].map((request) => {
         const spans = parts.flatMap((part) => {
           const ofRequest = functions.get(part)!.runs.filter((run) => run.request === request);
@@ -135,6 +145,7 @@ class WordReader {
       value ? [{ names: names.filter((name) => name !== undefined), values: this.#valueOf(value) }] : [];
     const ownDefault = [`default of ${this.#source.file}`, anyDefault];
     const exportedAs = (name: AnyNode) => (nameOf(name) === 'default' ? ownDefault : [nameOf(name)!]);
+    const exports = (values: readonly Word[]): Alias => ({ names: ownDefault.map(wholeOf), values });
     return this.#sharedNodes.flatMap((node): Alias[] => {
       switch (node.type) {
         case 'VariableDeclarator':
@@ -142,18 +153,24 @@ class WordReader {
             ...alias(variablesIn(node.id), node.init),
             ...this.#wholeModule(node.id, node.init),
             ...this.#parameters(node.id, node.init),
+            ...this.#methods(node.id, node.init),
+            ...this.#madeFunctions(node.id, node.init),
           ];
         case 'AssignmentPattern':
           return alias(variablesIn(node.left), node.right);
         case 'AssignmentExpression': {
-          const names = this.#valueOf(node.left).filter((name) => name !== 'module' && name !== 'exports');
-          if (names.length > 0)
-            return alias(
+          const targets = this.#valueOf(node.left);
+          const names = targets.filter((name) => name !== 'module' && name !== 'exports');
+          // The properties of `module.exports = { … }` are followed by their own names.
+          if (names.length === 0 && node.right.type !== 'ObjectExpression') names.push('default');
+          return [
+            ...alias(
               names.flatMap((name) => (name === 'default' ? ownDefault : name)),
               node.right,
-            );
-          // The properties of `module.exports = { … }` are followed by their own names.
-          return node.right.type === 'ObjectExpression' ? [] : alias(ownDefault, node.right);
+            ),
+            ...this.#parameters(node.left, node.right),
+            exports(targets.includes('exports') ? this.#valueOf(node.right) : []),
+          ];
         }
         case 'ForOfStatement':
           return alias(this.#valueOf(node.left), node.right);
@@ -163,66 +180,85 @@ class WordReader {
           );
         case 'Property':
         case 'PropertyDefinition':
-          return alias([nameOf(node.key)], node.value);
         case 'MethodDefinition':
-          return isReachedByClass(node) ? [] : alias([nameOf(node.key)], node.value);
+          return nameOf(node.key) === 'constructor'
+            ? []
+            : [...alias([nameOf(node.key)], node.value), ...this.#parameters(node.key, node.value)];
         case 'FunctionDeclaration':
           return [...alias([node.id?.name], node), ...this.#parameters(node.id, node)];
-        case 'ArrowFunctionExpression':
-          return node.body.type === 'CallExpression' && !this.#isForRequests(node)
-            ? this.#aliasesOfCall(node.body)
-            : [];
         case 'ClassDeclaration':
-          return alias([node.id?.name], node);
+          return [...alias([node.id?.name], node), ...this.#methods(node.id, node)];
+        case 'CallExpression':
+        case 'NewExpression':
+          return this.#aliasesOfCall(node);
+        case 'TaggedTemplateExpression':
+          return alias(this.#valueOf(node.tag), node.quasi);
         case 'ExpressionStatement': {
-          const { expression } = node;
-          const call = expression.type === 'AwaitExpression' ? expression.argument : expression;
-          return call.type === 'CallExpression' ? this.#aliasesOfCall(call) : [];
+          // A function whose result is dropped is no wrapper, so it may keep its arguments itself.
+          const call = awaited(node.expression);
+          return call.type === 'CallExpression' && !isDecoration(call)
+            ? alias([nameOf(call.callee)], call)
+            : [];
         }
         case 'ImportDeclaration':
           return node.specifiers.flatMap((specifier) => [
-            {
-              names: [specifier.local.name],
-              values: [
-                specifier.type === 'ImportSpecifier'
-                  ? this.#imported(specifier.imported, node.source)
-                  : this.#defaultOf(node.source),
-              ],
-            },
+            ...renamed(
+              [specifier.local.name],
+              specifier.type === 'ImportSpecifier'
+                ? this.#imported(specifier.imported, node.source)
+                : this.#defaultOf(node.source),
+            ),
             ...(specifier.type === 'ImportNamespaceSpecifier'
               ? this.#wholeModule(specifier.local, node)
               : []),
           ]);
         case 'ExportNamedDeclaration':
-          return node.specifiers.map(({ exported, local }) => ({
-            names: exportedAs(exported),
-            values: [node.source ? this.#imported(local, node.source) : nameOf(local)!],
-          }));
+          return [
+            exports(this.#valueOfChildren(node)),
+            ...node.specifiers.flatMap(({ exported, local }) =>
+              renamed(
+                exportedAs(exported),
+                node.source ? this.#imported(local, node.source) : nameOf(local)!,
+              ),
+            ),
+          ];
         case 'ExportAllDeclaration':
-          return node.exported
-            ? [{ names: exportedAs(node.exported), values: [this.#defaultOf(node.source)] }]
-            : [];
+          return [
+            exports([wholeOf(this.#defaultOf(node.source))]),
+            ...renamed(node.exported ? exportedAs(node.exported) : [], this.#defaultOf(node.source)),
+          ];
         case 'ExportDefaultDeclaration':
-          return alias(ownDefault, node.declaration);
+          return [
+            ...alias([...ownDefault, ...ownDefault.map(wholeOf)], node.declaration),
+            {
+              names: ownDefault.map((name) => `methods of ${name}`),
+              values: [methodsOf('id' in node.declaration ? node.declaration.id : node.declaration)],
+            },
+          ];
         default:
           return [];
       }
     });
   }
 
-  /** A call whose result is dropped may keep its arguments: in its object, in another argument, or through its parameters. */
-  #aliasesOfCall(call: CallExpression): Alias[] {
+  /** A call may keep its arguments: in its object, in another argument, or through its parameters. */
+  #aliasesOfCall(call: CallExpression | NewExpression): Alias[] {
     const { callee, arguments: given } = call;
-    if (isRoute(call)) return [];
-    const holders = callee.type === 'MemberExpression' ? this.#valueOf(callee.object) : [];
+    // An instance that is given to a constructor is a dependency, whose methods are followed by their names.
+    const instances = call.type === 'CallExpression' ? instancesAmong(given) : [];
+    if (isDecoration(call) || isRoute(call)) return [];
+    const holders =
+      callee.type === 'Identifier'
+        ? []
+        : this.#valueOf(callee.type === 'MemberExpression' ? callee.object : callee);
     const variables = given.flatMap((each) => (each.type === 'Identifier' ? each.name : []));
     const callbacks = given
       .filter((each) => !this.#isForRequests(each))
       .flatMap((each) => (isFunction(each) ? each.params : []));
     return [
       {
-        names: [...holders, ...variables, `arguments of ${nameOf(callee)}`],
-        values: given.flatMap((each) => this.#valueOf(each)),
+        names: [...holders, ...variables, `arguments of ${lastNameOf(callee)}`],
+        values: [...given.flatMap((each) => this.#valueOf(each)), ...instances],
       },
       // In `list.forEach((item) => …)`, the callback gets what the list holds.
       { names: callbacks.flatMap(variablesIn), values: holders },
@@ -232,22 +268,72 @@ class WordReader {
   /** The parameters of a shared function hold what the shared code passes to its name. */
   #parameters(name: AnyNode | null | undefined, value: AnyNode | null | undefined): Alias[] {
     if (!name || !value || !isFunction(value) || this.#isForRequests(value)) return [];
-    return [{ names: value.params.flatMap(variablesIn), values: [`arguments of ${nameOf(name)}`] }];
+    const spent = this.#calledByResult(value);
+    const kept = nodesIn(value.body)
+      .filter((each) => !spent.includes(each))
+      .map(nameOf);
+    const names = value.params.flatMap(variablesIn).filter((each) => kept.includes(each));
+    return [{ names, values: [`arguments of ${lastNameOf(name)}`] }];
   }
 
-  /** If a variable holds a whole module, `variable[key]` may be any function. */
-  #wholeModule(variable: AnyNode, value: AnyNode | null | undefined): Alias[] {
-    const isModule = value && (value.type === 'ImportDeclaration' || specifierOf(value) !== undefined);
-    return isModule ? [{ names: [`element of ${nameOf(variable)}`], values: [anyFunction] }] : [];
+  /**
+   * What a wrapper such as `(handler) => (request) => handler(request)` has called on every run of its result. The trace shows who gets
+   * there, and following it by name would mix up all that is wrapped.
+   */
+  #calledByResult({ body }: FunctionNode): AnyNode[] {
+    const [first] = body.type === 'BlockStatement' ? body.body : [];
+    const result = first?.type === 'ReturnStatement' ? first.argument : body;
+    if (!result || !isFunction(result)) return [];
+    const inside = nodesIn(result);
+    const spans = inside.filter(isFunction).flatMap((part) => {
+      const { runs } = this.#source.functions.get(part)!;
+      return runs.length === 0 ? { from: part.start, to: part.end } : runs.flatMap(({ skipped }) => skipped);
+    });
+    return inside.flatMap((each) =>
+      each.type === 'CallExpression' && !spans.some((span) => liesIn(each, span)) ? each.callee : [],
+    );
+  }
+
+  /** The methods of a class, including inherited ones, and the parameters of its constructor. */
+  #methods(name: AnyNode | null | undefined, value: AnyNode | null | undefined): Alias[] {
+    if (value?.type !== 'ClassDeclaration' && value?.type !== 'ClassExpression') return [];
+    const methods = value.body.body.filter((member) => member.type === 'MethodDefinition');
+    return [
+      {
+        names: [methodsOf(name)],
+        values: [methodsOf(value.superClass), ...methods.map((each) => each.value)],
+      },
+      ...this.#parameters(name, methods.find(({ kind }) => kind === 'constructor')?.value),
+    ];
+  }
+
+  /** After `const { on, emit } = createBus()`, each of the functions may get what one of them is given. */
+  #madeFunctions(pattern: AnyNode, value: AnyNode | null | undefined): Alias[] {
+    if (!value || awaited(value).type !== 'CallExpression' || specifierOf(value) !== undefined) return [];
+    const names = variablesIn(pattern);
+    return [{ names, values: names.map((name) => `arguments of ${name}`) }];
+  }
+
+  /** If a variable holds a whole module, `variable[key]` may be any function, and passing it on hands over all exports. */
+  #wholeModule(pattern: AnyNode, value: AnyNode | null | undefined): Alias[] {
+    const source = value?.type === 'ImportDeclaration' ? value.source : value && specifierOf(awaited(value));
+    if (!source) return [];
+    return [
+      { names: [`element of ${nameOf(pattern)}`], values: [anyFunction] },
+      { names: [wholeOf(nameOf(pattern))], values: [wholeOf(this.#defaultOf(source))] },
+    ];
   }
 
   /** The words that a piece of shared code may evaluate to, or hold. A function stands for itself. */
   #valueOf(node: AnyNode): Word[] {
     if (isFunction(node)) return [node];
     // A router is not called by the code that mentions it.
-    if (isRoute(node)) return this.#valueOf(node.callee);
+    if (node.type === 'ExpressionStatement' && isRoute(node.expression))
+      return this.#valueOf(node.expression.callee);
     if (node.type === 'Property' && !node.computed) return this.#valueOf(node.value);
-    if (node.type === 'MethodDefinition' && !isReachedByClass(node)) return [];
+    // A method that has run at the start may have left anything in its object.
+    if (node.type === 'MethodDefinition' && !isReachedByClass(node))
+      return this.#isForRequests(node.value) ? [] : [node.value];
     return [...this.#ownWords(node), ...this.#valueOfChildren(node)];
   }
 
@@ -257,16 +343,25 @@ class WordReader {
 
   /** The words of a node without those of its children. */
   #ownWords(node: AnyNode): string[] {
-    if (node.type === 'Identifier' || node.type === 'PrivateIdentifier')
-      return [node.name === 'eval' ? anyFunction : node.name];
-    if (node.type === 'MemberExpression' && node.computed)
-      return [stringOf(node.property) ?? `element of ${nameOf(node.object)}`];
+    if (node.type === 'MemberExpression' && isUnknownMember(node))
+      return [`element of ${nameOf(node.object)}`];
+    // Strings such as 'Shop@sell' may name a function, unlike sentences and paths.
+    const text = node.type === 'TemplateElement' ? node.value.raw : stringOf(node);
+    if (text !== undefined)
+      return [text, ...(/[\s/]/.test(text) ? [] : text.split(/[^\p{ID_Continue}$]/u))].filter(Boolean);
     const specifier = specifierOf(node);
-    if (specifier !== undefined) return [this.#defaultOf(specifier)];
-    const callee = node.type === 'CallExpression' ? node.callee : undefined;
-    const isUnknown =
-      callee?.type === 'MemberExpression' && callee.computed && callee.property.type !== 'Literal';
-    return isUnknown ? [anyFunction] : [];
+    const name = specifier === undefined ? nameOf(node) : this.#defaultOf(specifier);
+    if (name === 'eval' || ('callee' in node && nameOf(node.callee) === 'Function')) return [anyFunction];
+    if (name !== undefined) return this.#usedInPlace.has(node) ? [name] : [name, wholeOf(name)];
+    if (node.type !== 'CallExpression') return [];
+    const { callee } = node;
+    const isIndirect =
+      callee.type === 'MemberExpression' &&
+      !callee.computed &&
+      ['call', 'apply', 'bind'].includes(lastNameOf(callee) ?? '');
+    return isUnknownMember(isIndirect ? callee.object : callee)
+      ? [anyFunction]
+      : instancesAmong(node.arguments);
   }
 
   #imported(name: AnyNode, source: AnyNode): string {
@@ -287,6 +382,29 @@ class WordReader {
 /** Whether code may call a method without mentioning its name, so that mentioning its class must be enough. */
 const isReachedByClass = (member: MethodDefinition): boolean =>
   member.computed || ['constructor', 'toJSON', 'toString', 'valueOf', 'then'].includes(nameOf(member.key)!);
+
+const isUnknownMember = (node: AnyNode): boolean =>
+  node.type === 'MemberExpression' && node.computed && node.property.type !== 'Literal';
+
+const awaited = (node: AnyNode): AnyNode => (node.type === 'AwaitExpression' ? node.argument : node);
+
+const instancesAmong = (nodes: readonly AnyNode[]): string[] =>
+  nodes.flatMap((node) => (node.type === 'NewExpression' ? methodsOf(node.callee) : []));
+
+/** Further names for something that is imported or exported. */
+const renamed = (names: readonly string[], original: string): Alias[] =>
+  [(name: string) => name, wholeOf, (name: string) => `methods of ${name}`].map((phrase) => ({
+    names: names.map(phrase),
+    values: [phrase(original)],
+  }));
+
+function usedInPlaceBy(node: AnyNode): AnyNode[] {
+  if (node.type === 'MemberExpression') return isUnknownMember(node) ? [] : [node.object, node.property];
+  if (node.type === 'CallExpression' || node.type === 'NewExpression') return [node.callee];
+  if (node.type !== 'VariableDeclarator' || !node.init) return [];
+  const hasRest = childrenOf(node.id).some(({ type }) => type === 'RestElement');
+  return specifierOf(awaited(node.init)) && !hasRest ? [node.id, node.init] : [node.id];
+}
 
 /** The argument of `require(…)` or `import(…)`. */
 function specifierOf(node: AnyNode): AnyNode | undefined {

@@ -85,6 +85,10 @@ export function stringOf(node: AnyNode | undefined): string | undefined {
 export const nameOf = (node: AnyNode | undefined): string | undefined =>
   node?.type === 'Identifier' || node?.type === 'PrivateIdentifier' ? node.name : stringOf(node);
 
+/** The name of a variable, or the last one in `object.property`. */
+export const lastNameOf = (node: AnyNode): string | undefined =>
+  nameOf(node.type === 'MemberExpression' ? node.property : node);
+
 const routeMethods = new Set(['get', 'post', 'put', 'patch', 'delete', 'all']);
 
 /** Whether a node is a call such as `app.post('/path', …)`. The path tells it from `cache.put('key', …)`. */
@@ -94,3 +98,7 @@ export function isRoute(node: AnyNode): node is CallExpression {
   const start = path?.type === 'TemplateLiteral' ? path.quasis[0]!.value.raw : stringOf(path);
   return routeMethods.has(nameOf(node.callee.property) ?? '') && start?.startsWith('/') === true;
 }
+
+/** What esbuild and TypeScript turn decorators into: `__decorate([decorator], Class.prototype, 'method', …)`. */
+export const isDecoration = (node: AnyNode): boolean =>
+  node.type === 'CallExpression' && ['__decorateClass', '__decorate'].includes(nameOf(node.callee) ?? '');
