@@ -12,6 +12,8 @@ export interface Style {
   readonly columns?: number;
   /** Whether failures are explained in full, with a space-time diagram. */
   readonly isExplained?: boolean;
+  /** Whether a pass takes one line, as among many scenarios, instead of saying what it has shown. */
+  readonly isBrief?: boolean;
   /** Whether diagrams may only contain ASCII characters. */
   readonly isAscii?: boolean;
 }

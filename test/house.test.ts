@@ -115,7 +115,7 @@ const layers: readonly Layer[] = [
   portable('sim/programs/requests.ts', [], ['sim/engine/world', 'protocols/host.ts']),
   portable(
     'sim/programs/functions',
-    ['sim/check', 'sim/engine/scenario', ...interfaces],
+    ['sim/check', 'sim/engine/run/judging/programming-errors.ts', 'sim/engine/scenario', ...interfaces],
     ['sim/engine/world'],
   ),
   onNode(
@@ -269,6 +269,7 @@ const layers: readonly Layer[] = [
     mayImport: [
       'sim/check/collections.ts',
       'sim/check/with-texts.ts',
+      'sim/engine/search/undelivered.ts',
       'sim/web/races/results.ts',
       'sim/engine/source-location.ts',
       'sim/engine/run/observing/exposed.ts',

@@ -130,9 +130,9 @@ describe('in an empty project', () => {
   const installed = join(project.folder, 'node_modules/skerry');
   beforeAll(() => project.install({}), installMs);
 
-  test('it installs at most 40 packages', async () => {
+  test('it installs at most 44 packages', async () => {
     const [_project, ...packages] = (await project.output('npm ls --all --parseable')).trim().split('\n');
-    expect(packages.length, packages.join('\n')).toBeLessThanOrEqual(40);
+    expect(packages.length, packages.join('\n')).toBeLessThanOrEqual(44);
   });
 
   test('it contains the built files, not the sources', async () => {

@@ -1,5 +1,5 @@
 /** Advice for scenarios that proved nothing, or did not fail as expected. */
-import type { Outcome, SweepReason } from '../../sim/engine/index.ts';
+import type { Outcome, SweepReason, UndeliveredMessage } from '../../sim/engine/index.ts';
 import type { Result } from '../result.ts';
 import { varyingAdvice } from '../words/covered.ts';
 import { initCommand, untestedAdvice } from '../words/routes.ts';
@@ -34,6 +34,7 @@ export function adviceOn(
   reason: SweepReason,
   { sweep, scenario: { regression } }: Pick<Result, 'sweep' | 'scenario'>,
 ): string | undefined {
+  if (reason.type === 'undelivered') return undeliveredAdvice(reason, sweep);
   if (reason.type === 'untested-routes') return untestedAdvice(reason.routes, sweep);
   if (reason.type === 'never-succeeded' && reason.unknownRoute !== undefined)
     return `If a route was renamed or removed, ${initCommand(sweep)} updates the requests that it has learnt. Change your own ones by hand.`;
@@ -54,9 +55,21 @@ export function adviceOn(
     : proofAdvice[reason.type];
 }
 
+function undeliveredAdvice({ why }: UndeliveredMessage, { outcomes }: Result['sweep']): string {
+  if (why === 'no-machine')
+    return 'Take the names of machines from host.peers, or from the list that a client library gets.';
+  const handled = [...new Set(outcomes.flatMap(({ handled = [] }) => handled))].sort();
+  const known = handled.length === 0 ? '' : ` There are handlers for ${handled.join(', ')}.`;
+  return `Check its spelling, or add a handler with host.on.${known}`;
+}
+
 /** One sentence for each problem of the sweep. */
 export function adviceFor(result: Result): string[] {
   const { sweep, scenario } = result;
+  if (sweep.outcomes.some(({ reasons }) => reasons[0]?.type === 'missing-method'))
+    return [
+      `Add it to the client. If only some operations need it, you can leave those out instead; see skerry list ${scenario.workload.type}.`,
+    ];
   if (result.stopped === 'interrupt' || result.sweep.reasons.some(({ type }) => type === 'aborted-seeds'))
     return [];
   const { atLeast } = scenario;
@@ -70,8 +83,14 @@ export function adviceFor(result: Result): string[] {
     reason.type === 'check' && reason.path !== undefined;
   if (inconclusive.some(({ reasons }) => reasons.some(isMistake)))
     return ['Correct that entry of the scenario.'];
-  if (inconclusive.length * 10 > outcomes.length) {
-    const [reason] = inconclusive[0]!.reasons;
+  const [first] = sweep.reasons.flatMap((reason) =>
+    reason.type === 'inconclusive-seeds' ? reason.first : [],
+  );
+  if (first !== undefined) {
+    const {
+      seed,
+      reasons: [reason],
+    } = first;
     const check = scenario.checks.find(({ name }) => reason?.type === 'check' && name === reason.check);
     if (check?.options.fields !== undefined)
       return [`Correct the fields of ${check.name}, or what the protocol exposes.`];
@@ -81,7 +100,7 @@ export function adviceFor(result: Result): string[] {
       ];
     if (reason?.type === 'idle-fault')
       return ['Aim that fault at machines or links that are in use, make it last longer, or remove it.'];
-    const look = `To inspect one of these runs: skerry run ${sweep.file} --seed ${inconclusive[0]!.seed} --reporter verbose.`;
+    const look = `To inspect one of these runs: skerry run ${sweep.file} --seed ${seed} --reporter verbose.`;
     const why =
       'If a checker gave up, use fewer operations or more keys. If a run did too little, use a longer duration, more ' +
       'clients or milder faults.';
@@ -106,10 +125,9 @@ export function adviceFor(result: Result): string[] {
       `Try longer or more frequent faults, or other targets. If the condition is not relevant to this scenario, take ${names} out of checks.`,
     );
   }
-  const idle = sweep.reasons.flatMap((reason) => (reason.type === 'idle-nemesis' ? [reason.kind] : []));
-  if (idle.length > 0) {
+  if (sweep.reasons.some(({ type }) => type === 'idle-nemesis')) {
     sentences.push(
-      `Allow it in nemesis.budget, use more servers or a longer duration, or take ${idle.join(', ')} out of nemesis.faults.`,
+      'Aim the faults at machines that they can affect (nemesis.targets, nemesis.budget), or add other kinds to nemesis.faults. To test without faults, write faults: [] instead.',
     );
   }
   return sentences;

@@ -2,7 +2,9 @@
 
 import type { Explored, Nondeterminism, Outcome } from '../../sim/engine/index.ts';
 import { isMaelstromNode, protocolsOf } from '../../sim/engine/scenario/machines/spec.ts';
+import { neverDelivered } from '../../sim/engine/search/undelivered.ts';
 import { locationText } from '../../sim/engine/source-location.ts';
+import { raceCoveragesOf } from '../../sim/web/races/results.ts';
 import { compact, counted, duration, formatSeeds, grouped, moment, virtual } from '../numbers.ts';
 import {
   countViolations,
@@ -23,7 +25,8 @@ import { engineLimits } from '../words/engines.ts';
 import { cureOf, leaseHint, leaseLines } from '../words/leases.ts';
 import { gradingText } from '../words/maelstrom.ts';
 import { omissionLines, unusedIgnoreLines } from '../words/omissions.ts';
-import { idleFaultText, reasonText } from '../words/reasons.ts';
+import { idleFaultText, reasonText, undeliveredText } from '../words/reasons.ts';
+import { shownLines } from '../words/shown.ts';
 import { unsupportedText } from '../words/unsupported.ts';
 import { adviceFor } from './advice.ts';
 import { counterexampleLines, settingLines, violationsOf, violationText } from './counterexample.ts';
@@ -77,8 +80,13 @@ export function resultText(result: Result, style: Style): string {
 
 /** `✓ raft/partition   500 seeds   1.2M events   97% succeeded   9.8s (virtual 2h46m)   partition×1204`. */
 function passed(result: Result, style: Style): string {
+  const { replay, scenario, sweep } = result;
+  // Regression tests and the race finder have their own account of what they have covered.
+  const isOwnAccount = scenario.regression !== undefined || raceCoveragesOf(sweep.outcomes).length > 0;
+  const shown = style.isBrief || replay !== undefined || isOwnAccount ? [] : shownLines(result);
   return lines(
-    `${style.palette.good('✓')} ${summary(result, style)}`,
+    `${style.palette.good('✓')} ${summary(result, style, shown.length === 0)}`,
+    ...shown.map((line) => indented(line, style, style.palette.faint)),
     protocolsOf(result.scenario.machines).some(isMaelstromNode)
       ? indented(gradingText(result.sweep.outcomes), style)
       : unserved(result, style),
@@ -145,7 +153,16 @@ function failed(result: Result, style: Style): string {
     const head = `${index === 0 ? '' : '\n'}${sign} ${name(result, style)}  ${palette.strong(`seed ${seed}`)}${all}`;
     return lines(head, findingText(result, finding, style));
   });
-  return lines(...blocks, ...others(result, style), ...formatReasons(result, style), cutShort(result, style));
+  const undelivered = neverDelivered(sweep.outcomes).map((message) =>
+    indented(`also: ${undeliveredText(message)}`, style, palette.doubt),
+  );
+  return lines(
+    ...blocks,
+    ...undelivered,
+    ...others(result, style),
+    ...formatReasons(result, style),
+    cutShort(result, style),
+  );
 }
 
 /** What happened, how it came about, and how to see it again. */
@@ -253,9 +270,13 @@ function exploredText({ changes, next }: Explored): string {
   return [...complete, `with ${more}: ${grouped(next.done)} of ${counted(next.runs, 'run')}`].join('; ');
 }
 
-/** The line of figures. */
-function summary(result: Result, style: Style): string {
-  const { seeds, events, virtualUs, faults } = totalsOf(result.sweep.outcomes);
+/**
+ * The line of figures.
+ * @param hasFaults whether it ends with the numbers of faults
+ */
+function summary(result: Result, style: Style, hasFaults = true): string {
+  const { seeds, events, virtualUs, faults: all } = totalsOf(result.sweep.outcomes);
+  const faults = hasFaults ? all : [];
   const time = `${duration(result.wallMs)} (virtual ${virtual(virtualUs)})`;
   const cells = [
     counted(seeds, 'seed').padStart(9),

@@ -19,7 +19,9 @@ export const verboseReporter: Reporter = {
   about:
     'the default report, plus failure diagrams, medians, coverage points, message counts and fingerprints',
   result: (result, style) =>
-    [resultText(result, { ...style, isExplained: true }), ...details(result, style)].join('\n'),
+    [resultText(result, { ...style, isExplained: true, isBrief: false }), ...details(result, style)].join(
+      '\n',
+    ),
   end: textReporter.end,
 };
 

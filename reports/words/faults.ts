@@ -265,4 +265,5 @@ const targetsText = (targets: Targets): string =>
   typeof targets === 'string' ? targets.replaceAll('-', ' ') : listed(targets);
 
 /** `n1, n2 and n3`. */
-export const listed = (words: readonly string[]): string => words.join(', ').replace(/, (?=[^,]*$)/, ' and ');
+export const listed = (words: readonly string[], conjunction: 'and' | 'or' = 'and'): string =>
+  words.join(', ').replace(/, (?=[^,]*$)/, ` ${conjunction} `);

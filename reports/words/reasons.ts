@@ -1,6 +1,6 @@
 /** Why a verdict is inconclusive or unexpected, in words. */
 
-import type { RunReason, SweepReason } from '../../sim/engine/index.ts';
+import type { RunReason, SweepReason, UndeliveredMessage } from '../../sim/engine/index.ts';
 import { locationText } from '../../sim/engine/source-location.ts';
 import { counted, duration, grouped, moment, percent, virtual } from '../numbers.ts';
 import { idleFieldsText } from './covered.ts';
@@ -61,6 +61,8 @@ export function reasonText(reason: RunReason | SweepReason): string {
     case 'aborted-seeds':
     case 'inconclusive-seeds': {
       const { inconclusive, seeds, first } = reason;
+      // Every seed would end in the same way.
+      if (first.reasons[0]?.type === 'missing-method') return reasonsText(first.reasons);
       const what = reason.type === 'aborted-seeds' ? 'were aborted' : 'are inconclusive';
       return `${inconclusive} of ${seeds} seeds ${what}; seed ${first.seed}: ${reasonsText(first.reasons)}`;
     }
@@ -92,7 +94,11 @@ export function reasonText(reason: RunReason | SweepReason): string {
     case 'never-true':
       return `${reason.check} was true in none of ${reason.seeds} seeds`;
     case 'idle-nemesis':
-      return `${reason.kind} had no effect in any of ${reason.seeds} seeds`;
+      return `no fault had an effect in any of ${grouped(reason.seeds)} seeds (tried: ${reason.kinds.join(', ')})`;
+    case 'undelivered':
+      return undeliveredText(reason);
+    case 'missing-method':
+      return reason.text;
     case 'not-failed': {
       const of = reason.expected === undefined ? '' : ` of ${reason.expected}`;
       return `expected a violation${of}, but there was none`;
@@ -104,6 +110,11 @@ export function reasonText(reason: RunReason | SweepReason): string {
 
 export const reasonsText = (reasons: readonly (RunReason | SweepReason)[]): string =>
   reasons.map(reasonText).join('; ');
+
+export const undeliveredText = ({ why, kind, from, to }: UndeliveredMessage): string =>
+  why === 'no-machine'
+    ? `${from} sent "${kind}" to "${to}", but no machine has that name`
+    : `${from} sent "${kind}" to ${to}, but no machine ever had a handler for "${kind}"`;
 
 function lostPremiseText({
   f,

@@ -9,6 +9,7 @@ export const cache = createWorkload({
   name: 'cache',
   about: 'get, put, delete and invalidate on a few keys, some of them hot',
   needs: cacheClients,
+  calls: ['get', 'set', 'delete', 'invalidateAll'],
   options: {
     gets: weight(8, 'get'),
     puts: weight(2, 'put'),

@@ -7,6 +7,7 @@ export const stamps = createWorkload({
   name: 'stamps',
   about: 'events at machines with logical clocks',
   needs: clockClients,
+  calls: ['stamp'],
   options: {},
   operations: ['stamp'],
   checks: ['clock-condition', 'progress'],

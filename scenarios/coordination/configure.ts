@@ -17,6 +17,7 @@ export const configure = createWorkload({
     'setting most keys to the same value and removing the others, sometimes only if nothing has changed since the ' +
     'client took its copy; rolling back; and reading the copy',
   needs: configurationClients,
+  calls: ['current', 'change', 'rollBack'],
   options: {},
   operations: ['change', 'replace', 'roll-back', 'look'],
   checks: ['configuration-whole', 'configuration-age', 'configuration-based', 'progress'],

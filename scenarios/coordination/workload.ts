@@ -50,6 +50,7 @@ export const coordinate = createWorkload({
   name: 'coordinate',
   about: 'transactions on two keys, watches on all keys, and sessions with a key each',
   needs: coordinationClients,
+  calls: ['get', 'put', 'transact', 'watch', 'openSession'],
   options: {
     transactions: integer(4, 'Weight of transactions.', { min: 0 }),
     watches: integer(3, 'Weight of operations that read what a watch has delivered.', { min: 0 }),

@@ -17,6 +17,7 @@ export const requests = createWorkload({
   name: 'requests',
   about: 'requests to a random instance of a service that the client watches',
   needs: discoveryClients,
+  calls: ['registry.watch', 'registry.discover', 'request'],
   options: {},
   operations: ['request', 'discover'],
   checks: ['dead-not-called', 'healthy-found', 'progress'],

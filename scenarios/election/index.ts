@@ -10,6 +10,7 @@ const questions = createWorkload({
   name: 'leader',
   about: 'asking who the leader is',
   needs: electionClients,
+  calls: ['leader'],
   options: {},
   operations: ['leader'],
   checks: ['election-safety', 'progress'],

@@ -12,6 +12,7 @@ export const shippedOrders = createWorkload({
   name: 'shipped-orders',
   about: 'orders that must be shipped, some of them to addresses that do not exist',
   needs: orderClients,
+  calls: ['place', 'orders'],
   options: {
     undeliverable: percentage(5, 'orders that cannot be shipped.'),
     reads: percentage(10, 'operations that read which orders there are.'),

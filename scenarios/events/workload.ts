@@ -10,6 +10,7 @@ export const events = createWorkload({
   name: 'events',
   about: 'sending events to partitions, and polling them in one consumer group',
   needs: eventClients,
+  calls: ['send', 'read', 'partitions', 'consumer'],
   options: {
     polls: percentage(60, 'operations that poll.'),
   },

@@ -13,6 +13,7 @@ export const kv = createWorkload({
   name: 'kv',
   about: 'get, put, cas and delete on a few keys',
   needs: kvClients,
+  calls: ['get', 'put', 'cas', 'delete'],
   model: 'kv',
   options: {
     gets: weight(4, 'get', [12]),

@@ -32,7 +32,7 @@ type ClientContext<Client, Table extends OptionTable> = Omit<WorkloadContext<Cli
 interface Definition<Client, Table extends OptionTable, Name extends string>
   extends Pick<
     Workload<Client>,
-    'name' | 'about' | 'needs' | 'model' | 'checks' | 'checkOptions' | 'isTimed' | 'preserving'
+    'name' | 'about' | 'needs' | 'calls' | 'model' | 'checks' | 'checkOptions' | 'isTimed' | 'preserving'
   > {
   readonly options: Table;
   readonly operations: readonly Name[];

@@ -6,6 +6,7 @@ export const entries = createWorkload({
   name: 'entries',
   about: 'get, put and delete on a few keys, at any server; later only get',
   needs: mapClients,
+  calls: ['get', 'put', 'delete'],
   model: 'kv',
   options: {
     gets: weight(3, 'get'),

@@ -5,6 +5,7 @@ export const ids = createWorkload({
   name: 'ids',
   about: 'generating ids',
   needs: idClients,
+  calls: ['generate'],
   model: 'unique-ids',
   options: {},
   operations: ['generate'],

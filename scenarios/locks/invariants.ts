@@ -202,18 +202,18 @@ export const noOvertaking = always(
 /** Fencing depends on this. Only tokens that reached a client count, because a server may lose others in a crash and reissue them. */
 export const tokensUnique = always(
   'tokens-unique',
-  'No fencing token is issued twice.',
+  'No fencing token is issued twice for one key.',
   heldLocks,
   () => {
-    const ownerOf = new Map<number, { owner: string; host: string; sinceUs: number }>();
+    const ownerOf = new Map<string, { owner: string; host: string; sinceUs: number }>();
     return ({ host, state: locks, atUs }) => {
       for (const { key, owner, token } of locks) {
         if (token === null) continue;
-        const other = ownerOf.get(token);
+        const other = ownerOf.get(`${token} ${key}`);
         if (other?.owner === owner) continue;
-        ownerOf.set(token, { owner, host, sinceUs: atUs });
+        ownerOf.set(`${token} ${key}`, { owner, host, sinceUs: atUs });
         if (other === undefined) continue;
-        const message = `token ${token} was given to ${other.owner}, and for "${key}" to ${owner} at ${host}`;
+        const message = `token ${token} of "${key}" was given to ${other.owner}, and to ${owner} at ${host}`;
         const states = [
           { host: other.host, sinceUs: other.sinceUs, shows: { token, owner: other.owner } },
           { host, sinceUs: atUs, shows: { token, owner } },

@@ -6,6 +6,7 @@ export const sections = createWorkload({
   name: 'sections',
   about: 'critical sections that need one or several keys',
   needs: sectionClients,
+  calls: ['enter'],
   options: {
     takes: duration(10, 'Mean duration of a section for each of its keys.'),
     together: integer(2, 'The maximum number of keys in one critical section.'),

@@ -42,6 +42,16 @@ export const lock = createWorkload({
   name: 'lock',
   about: 'acquiring a lock, writing under it, and releasing it',
   needs: lockClients,
+  calls: [
+    'locks.acquire',
+    'locks.release',
+    'locks.held',
+    'locks.renew',
+    'locks.info',
+    'locks.forceUnlock',
+    'locks.using',
+    'resource.write',
+  ],
   options: {
     hold: duration(40, 'Mean time between two operations under a lock.', { min: 0 }),
     work: duration(20, 'Mean time between checking the lock and writing.', { min: 0 }),

@@ -5,6 +5,7 @@ export const membership = createWorkload({
   name: 'membership',
   about: 'asking which members are alive',
   needs: membershipClients,
+  calls: ['alive'],
   options: {},
   operations: ['alive'],
   checks: ['standing-never-goes-back', 'members-agree', 'progress'],

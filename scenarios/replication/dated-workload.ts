@@ -8,6 +8,7 @@ export const dated = createWorkload({
   name: 'dated',
   about: 'writes to many keys, and reads that say how old their values may be',
   needs: datedClients,
+  calls: ['read', 'put'],
   options: {
     reads: percentage(60, 'reads.'),
   },

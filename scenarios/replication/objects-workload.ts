@@ -15,6 +15,7 @@ export const objects = createWorkload({
   name: 'objects',
   about: 'changes to counters, sets and maps, and reads of them',
   needs: objectsClients,
+  calls: ['add', 'elements', 'fields', 'insert', 'put', 'remove', 'sum'],
   options: {
     reads: percentage(40, 'reads.'),
     elements: integer(4, 'Number of elements of a set, and of fields of a map.'),

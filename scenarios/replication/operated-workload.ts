@@ -14,6 +14,7 @@ export const operated: Workload<PrimaryClient> = {
   name: 'operated-kv',
   about: 'like kv, but client c1 is an operator who makes random servers primary',
   needs: primaryClients,
+  calls: ['get', 'put', 'cas', 'delete', 'promote', 'status'],
   options: {
     ...kv.options,
     promoteEvery: duration(1000, 'Mean time between two promotions.'),

@@ -19,6 +19,7 @@ export const siblings = createWorkload({
   name: 'siblings',
   about: 'reads and writes of keys that may have several values',
   needs: siblingsClients,
+  calls: ['get', 'put', 'delete'],
   options: {
     gets: weight(4, 'get'),
     puts: weight(4, 'put'),

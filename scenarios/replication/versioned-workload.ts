@@ -16,6 +16,7 @@ export const versioned: Workload<VersionedClient> = {
   name: 'versioned-kv',
   about: 'like kv, but each read asks for at least what its client has written and read before',
   needs: versionedClients,
+  calls: ['read', 'write'],
   // The checks need values that are written only once.
   options: {
     ...kv.options,

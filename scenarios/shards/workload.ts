@@ -9,6 +9,7 @@ export const moving = createWorkload({
   name: 'moving-shards',
   about: 'reads and writes of one or two keys, and moves of their shards to other groups',
   needs: shardClients,
+  calls: ['get', 'put', 'cas', 'scan', 'transact', 'split', 'move'],
   options: {
     gets: integer(3, 'Weight of reads of one key.', { min: 0 }),
     puts: integer(3, 'Weight of writes of one key.', { min: 0 }),

@@ -11,6 +11,7 @@ const work = createWorkload({
   name: 'work',
   about: 'requests that keep a server busy for a while',
   needs: workClients,
+  calls: ['work'],
   options: {},
   operations: ['work'],
   checks: ['progress'],

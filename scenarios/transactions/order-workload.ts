@@ -18,6 +18,7 @@ export const order = createWorkload({
   name: 'order',
   about: 'orders of a few units, some of which are placed twice',
   needs: shopClients,
+  calls: ['place', 'orders', 'mend'],
   options: {
     numbers: integer(
       60,

@@ -83,6 +83,8 @@ export interface Inconclusive {
    * enough evidence.
    */
   readonly budget?: Budget;
+  /** Set if the check could not make sense of some operations, so that they may hide a violation. */
+  readonly isUnreadable?: true;
 }
 
 /**

@@ -2,7 +2,7 @@
 export type { Value } from '../../protocols/clients.ts';
 export type { Ratio } from '../../protocols/host.ts';
 export type { OptionTable, OptionValues } from '../../protocols/options.ts';
-export type { Protocol } from '../../protocols/protocol.ts';
+export type { Assumptions, Protocol } from '../../protocols/protocol.ts';
 export * from '../check/index.ts';
 export type { CounterexampleStep, StatementRole } from './explain/candidates.ts';
 export {
@@ -41,6 +41,7 @@ export type * from './search/sweep-result.ts';
 export type { FaultFacts, SourceLocation, TraceEvent, TraceEventOf } from './world/events.ts';
 export { epochUs } from './world/machines/clock.ts';
 export type { OperatorView } from './world/machines/membership.ts';
+export type { UndeliveredMessage } from './world/machines/undelivered.ts';
 export type { LossReason } from './world/network/packet.ts';
 export type { Absence } from './world/programs/absences.ts';
 export type { DataStore } from './world/programs/accesses.ts';

@@ -49,15 +49,14 @@ export class Load {
 
   constructor(limits: LoadLimits) {
     this.#limits = limits;
-    this.#recorder = new Recorder(
-      () => Math.floor(this.#elapsedMs() * 1000),
-      (_, event) => {
+    this.#recorder = new Recorder(() => Math.floor(this.#elapsedMs() * 1000), {
+      event: (_, event) => {
         // Operations that end later have been given up already.
         if (this.#isClosed) return;
         if (event.type !== 'invoke') this.#count[event.type] += 1;
         limits.onEvent(event);
       },
-    );
+    });
   }
 
   figures(): LoadFigures {

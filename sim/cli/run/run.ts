@@ -240,9 +240,11 @@ async function openJournal(
 
 /** The codes for errors that ended runs; prints the first one that is a bug in skerry. */
 function codesOfErrors({ sweep }: Result, { terminal }: CommandContext): ExitCode[] {
-  const errors = sweep.outcomes
-    .flatMap(({ reasons }) => reasons)
-    .flatMap((reason) => (reason.type === 'aborted' && reason.cause === 'error' ? [reason] : []));
+  const all = sweep.outcomes.flatMap(({ reasons }) => reasons);
+  if (all.some(({ type }) => type === 'missing-method')) return [exitCodes.usage];
+  const errors = all.flatMap((reason) =>
+    reason.type === 'aborted' && reason.cause === 'error' ? [reason] : [],
+  );
   const bug = errors.find(({ where }) => where === undefined);
   if (bug === undefined) return errors.map(() => exitCodes.usage);
   sayInternalError(bug.stack ?? bug.text, process.argv.slice(2), terminal);

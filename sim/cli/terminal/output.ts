@@ -46,6 +46,7 @@ export class ResultPrinter {
     readonly parts: string[];
   }[];
   readonly #nameWidth: number;
+  readonly #isBrief: boolean;
   readonly #results: Result[] = [];
   /** The results, with the line breaks in their data escaped. */
   readonly #shown: Result[] = [];
@@ -68,6 +69,7 @@ export class ResultPrinter {
         parts: [],
       }));
     this.#nameWidth = Math.max(0, ...scenarios.map(({ name }) => name.length));
+    this.#isBrief = scenarios.length > 1;
   }
 
   /** Whether a page will be written: then `result` needs the scenario as it was loaded. */
@@ -139,6 +141,7 @@ export class ResultPrinter {
     const style: Style = {
       palette,
       nameWidth: this.#nameWidth,
+      isBrief: this.#isBrief,
       isAscii,
       ...(columns !== undefined && { columns }),
     };
@@ -148,7 +151,11 @@ export class ResultPrinter {
     }
     for (const { reporter, parts } of this.#files) {
       if (reporter.lines !== undefined) continue;
-      const part = text(reporter, { palette: plainPalette, nameWidth: this.#nameWidth });
+      const part = text(reporter, {
+        palette: plainPalette,
+        nameWidth: this.#nameWidth,
+        isBrief: this.#isBrief,
+      });
       if (part !== '') parts.push(printable(part));
     }
   }

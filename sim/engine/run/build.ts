@@ -234,11 +234,10 @@ function shutdownsOf({ world, faults }: Run): FinishedRun['shutdowns'] {
     .sort((left, right) => left.toUs - right.toUs);
 }
 
-/** Operations also go into the fingerprint and the trace. */
+/** Operations also go into the fingerprint and the trace, and a bug in client code counts like one in a server. */
 const createRecorder = (world: () => World): Recorder =>
-  new Recorder(
-    () => world().nowUs,
-    (host, { f, key, type, value }) => {
+  new Recorder(() => world().nowUs, {
+    event(host, { f, key, type, value }) {
       world().fingerprint.addText(type);
       world().observers.operates(world().indexOf(host), {
         stage: type,
@@ -247,7 +246,10 @@ const createRecorder = (world: () => World): Recorder =>
         ...(value !== undefined && { value }),
       });
     },
-  );
+    bug(host, error) {
+      world().observers.uncaught(world().indexOf(host), error);
+    },
+  });
 
 /** The servers, the clients, the machine of the driver, and the operator that changes the members. */
 function createMachines(

@@ -8,6 +8,7 @@ import type { SourceLocation } from '../source-location.ts';
 import type { DamageTotals } from '../world/disk/damage-ledger.ts';
 import type { FaultFacts, ScriptedFault, TraceEvent } from '../world/events.ts';
 import type { IdleFault } from '../world/faults/script.ts';
+import type { UndeliveredMessage } from '../world/machines/undelivered.ts';
 import type { Mishap } from '../world/network/network.ts';
 import type { Absence } from '../world/programs/absences.ts';
 import type { ListeningPlace } from '../world/programs/process-host.ts';
@@ -68,6 +69,12 @@ export interface GuardReports {
 export interface Measurements {
   /** The number of faults that took effect, by kind. */
   readonly faults: Readonly<Partial<Record<FaultKind, number>>>;
+  /** How long the longest of those faults lasted, by kind, in virtual microseconds. */
+  readonly longestFaultsUs?: Readonly<Partial<Record<FaultKind, number>>>;
+  /** The kinds of those faults that have struck a client. Absent if there are none. */
+  readonly clientFaults?: readonly FaultKind[];
+  /** The number of servers, without spare ones. */
+  readonly servers?: number;
   /**
    * The random choices that apply to the whole run, by name. They include the settings that vary, the recovery core and the
    * active `buggify` sites.
@@ -99,6 +106,10 @@ export interface Diagnostics {
   readonly exercised?: Exercised;
   /** Whether each coverage point was true in this run, by name. */
   readonly sometimes: Readonly<Record<string, boolean>>;
+  /** The messages that went to an unknown machine, or whose kind had no handler on any machine. Absent if there are none. */
+  readonly undelivered?: readonly UndeliveredMessage[];
+  /** The kinds of messages for which some machine had a handler. Absent if there are none. */
+  readonly handled?: readonly string[];
   /** Set if a protocol wrote to `console`. In a recorded run, the output appears in the trace as log events named `console`. */
   readonly hasPrinted?: true;
   /** Set if a protocol used global timers, clocks or random numbers, such as `setTimeout`. HTML pages cannot repeat such a run. */

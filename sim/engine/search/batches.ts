@@ -39,7 +39,8 @@ const batchSeedsMax = 4096;
 
 /** Whether a sweep with this plan stops at an outcome. */
 export function endsSweep(scenario: Scenario, plan: Omit<SeedPlan, 'seeds'>, outcome: Outcome): boolean {
-  if (hasLostDatabase(outcome.reasons)) return true;
+  if (hasLostDatabase(outcome.reasons) || outcome.reasons.some(({ type }) => type === 'missing-method'))
+    return true;
   if (plan.bail && (outcome.nondeterminismSource ?? outcome.unsupported) !== undefined) return true;
   const stopsAtFailure = plan.bail === true || plan.untilFailure === true;
   return stopsAtFailure && outcome.verdict === 'failed' && !isTolerated(scenario, plan, outcome);

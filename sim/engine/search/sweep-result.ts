@@ -1,8 +1,10 @@
 /** The results of sweeps, as plain data. */
 
+import type { Assumptions } from '../../../protocols/protocol.ts';
 import type { Availability } from '../../check/index.ts';
 import type { RunReason } from '../run/judging/reason.ts';
 import type { GapInRun, Outcome } from '../run/outcome.ts';
+import type { UndeliveredMessage } from '../world/machines/undelivered.ts';
 import type { FaultKind } from '../world/spec.ts';
 import type { Coverage } from './coverage.ts';
 
@@ -30,6 +32,8 @@ export interface Sweep {
   readonly medians: Medians;
   /** Set if the sweep ended during a run that had already taken far longer than the others. That run was not judged. */
   readonly abandoned?: { readonly seed: string; readonly wallMs: number };
+  /** What the protocol assumes, if it declares anything. */
+  readonly assumes?: Assumptions;
   /** How far the exploration got, if the sweep was an exhaustive one. */
   readonly explored?: Explored;
   /** The coverage that the runs achieved, if it was measured. */
@@ -114,7 +118,7 @@ type EngineReason =
   | { readonly type: 'interrupted' }
   /** The sweep ran in shards, and the results of the listed ones are missing. Shards count from 1. */
   | { readonly type: 'missing-shards'; readonly shards: readonly number[]; readonly of: number }
-  /** Too many runs are inconclusive. `aborted-seeds`: some runs were aborted; one is enough. */
+  /** A run that could hide a violation was not judged, or too few runs had anything to judge. `aborted-seeds`: a run was aborted. */
   | {
       readonly type: 'inconclusive-seeds' | 'aborted-seeds';
       readonly inconclusive: number;
@@ -137,8 +141,10 @@ type EngineReason =
   | { readonly type: 'never-read' }
   /** A coverage point was true in no run. */
   | { readonly type: 'never-true'; readonly check: string; readonly seeds: number }
-  /** The nemesis may use this kind of fault, but it never had an effect in any run. */
-  | { readonly type: 'idle-nemesis'; readonly kind: FaultKind; readonly seeds: number }
+  /** The scenario has random faults, but none of them had an effect in any run. */
+  | { readonly type: 'idle-nemesis'; readonly kinds: readonly FaultKind[]; readonly seeds: number }
+  /** A message went to a machine that does not exist, or no machine had a handler for its kind in any run. */
+  | ({ readonly type: 'undelivered' } & UndeliveredMessage)
   /** A violation, perhaps of a certain check, was expected. */
   | { readonly type: 'not-failed'; readonly expected?: string }
   /** A run violated another check than expected. */

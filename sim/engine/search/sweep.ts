@@ -1,19 +1,20 @@
 /** Combines the runs of a scenario into one verdict. */
 
+import { distinctBy } from '../../check/collections.ts';
 import type { Violation } from '../../check/index.ts';
 import { hasLostDatabase } from '../run/judging/reason.ts';
 import type { Outcome } from '../run/outcome.ts';
+import { hasShortRuns } from '../scenario/cluster.ts';
 import type { Scenario } from '../scenario/index.ts';
 import { isMaelstromNode, protocolsOf } from '../scenario/machines/spec.ts';
 import { isOpen } from '../scenario/open.ts';
-import type { FaultKind } from '../world/spec.ts';
 import type { Searchable } from './method.ts';
 import { methodOf } from './method.ts';
 import { combinedAvailability, median, metricsOf } from './statistics.ts';
 import type { Medians, Sweep, SweepReason } from './sweep-result.ts';
 import { unproven } from './unproven.ts';
 
-/** The number of seeds of a default run. It is enough to expect that everything rare has happened at least once. */
+/** So many seeds are enough to expect that everything rare has happened at least once. */
 const rareSeedsMin = 20;
 
 /** Whether a violation is reported without failing its sweep. */
@@ -34,10 +35,14 @@ interface SweepFacts {
 }
 
 /**
- * A sweep has failed if any run has, with more than warnings. Otherwise it is inconclusive if a run was aborted, if too many runs are
- * inconclusive, if together they do not show that the system works (see `unproven`), or if the median run did less than the scenario
- * requires. See `busyRunsMin` for exceptions. With as many seeds as a default run has, it is also inconclusive if a
- * coverage point was never true or a kind of fault never had an effect. Otherwise it has passed.
+ * A sweep has failed if any run has, with more than warnings. Otherwise it is inconclusive if:
+ * - a run that could hide a violation was not judged, for example because it exceeded a limit;
+ * - too few runs had anything to judge (`haveSeenTooLittle`), or the median run did less than the scenario requires (`busyRunsMin`);
+ * - together they do not show that the system works (`unproven`);
+ * - none of its random faults had an effect;
+ * - it has at least 20 seeds, and a coverage point was never true.
+ *
+ * Otherwise it has passed.
  */
 export function judgeSweep(
   searched: Searchable,
@@ -121,14 +126,10 @@ function inconclusiveReasons(
   if (seeds === 0) return [{ type: 'no-seeds' }];
   const inconclusive = outcomes.filter((outcome) => outcome.verdict === 'inconclusive');
   const notShown = unproven(searched, outcomes);
-  const refused = inconclusive.find(
-    ({ unsupported, seed }) => unsupported !== undefined || method.isShare(seed),
-  );
+  const unjudged = inconclusive.find((outcome) => mayHideViolation(outcome) || method.isShare(outcome.seed));
   const isFew = seeds < rareSeedsMin;
-  // A few runs cannot show how often a run is uneventful, so it is enough that one of them was eventful.
-  const isUnlucky = isFew && inconclusive.length < seeds && inconclusive.every(isUneventful);
-  if (refused !== undefined || (areTooMany(inconclusive, seeds, scenario) && !isUnlucky)) {
-    const { seed, reasons } = refused ?? inconclusive[0]!;
+  if (unjudged !== undefined || haveSeenTooLittle(inconclusive, seeds, scenario)) {
+    const { seed, reasons } = unjudged ?? inconclusive[0]!;
     return [
       { type: 'inconclusive-seeds', inconclusive: inconclusive.length, seeds, first: { seed, reasons } },
       // Runs that ended early had no chance to show anything.
@@ -155,9 +156,8 @@ function inconclusiveReasons(
       )
       .map((of): SweepReason => ({ type: 'too-few', of, median: medians[of], required: required[of] })),
     ...(isFew ? [] : neverTrue).map((check): SweepReason => ({ type: 'never-true', check, seeds })),
-    ...(isFew ? [] : idleKinds(scenario, outcomes)).map(
-      (kind): SweepReason => ({ type: 'idle-nemesis', kind, seeds }),
-    ),
+    // One seed asks for one particular run, and a few runs of a service are too slow to be followed by more.
+    ...(seeds === 1 || (isFew && !hasShortRuns(scenario)) ? [] : idleNemesis(scenario, outcomes)),
   ];
 }
 
@@ -170,40 +170,41 @@ function busyRunsMin(scenario: Scenario, seeds: number): number {
 }
 
 /**
- * A tenth of the runs may be inconclusive. Drawn settings are extreme on purpose, so they excuse up to half: a system may be too slow
- * for a timed fault to take effect, and a run of a drawn length too short for a check to see anything.
+ * Whether too few runs had anything to judge. Uneventful runs are normal, as long as another one has passed. A check may have seen too
+ * little in a tenth of the runs, or in half of them if their length is drawn, since most are then short on purpose.
  */
-function areTooMany(inconclusive: readonly Outcome[], seeds: number, scenario: Scenario): boolean {
-  const isExcused = (outcome: Outcome) =>
-    isUneventful(outcome) ? isOpen(scenario) : isOpen(scenario, 'duration') && hasSeenTooLittle(outcome);
-  const unexcused = inconclusive.filter((outcome) => !isExcused(outcome));
-  return inconclusive.length * 2 > seeds || unexcused.length * 10 > seeds;
+function haveSeenTooLittle(inconclusive: readonly Outcome[], seeds: number, scenario: Scenario): boolean {
+  const eventful = inconclusive.filter((outcome) => !isUneventful(outcome));
+  return inconclusive.length === seeds || eventful.length * (isOpen(scenario, 'duration') ? 2 : 10) > seeds;
 }
 
-/**
- * Whether a run is inconclusive only because too little happened. Unlike a checker that gave up, or a run that exceeded
- * a limit, such a run cannot have hidden a violation.
- */
-const hasSeenTooLittle = ({ reasons }: Outcome): boolean =>
-  reasons.every((reason) => reason.type === 'check' && reason.budget === undefined);
+/** Whether an inconclusive run has done things that were not judged: it exceeded a limit, or a checker gave up or did not understand it. */
+const mayHideViolation = ({ reasons }: Outcome): boolean =>
+  reasons.some((reason) =>
+    reason.type === 'check'
+      ? reason.budget !== undefined || reason.isUnreadable
+      : !['idle-fault', 'no-operations', 'set-up'].includes(reason.type),
+  );
+
+/** Whether a run is inconclusive only because a check had too little to judge. */
+const hasSeenTooLittle = (outcome: Outcome): boolean =>
+  outcome.reasons.every(({ type }) => type === 'check') && !mayHideViolation(outcome);
 
 const isUneventful = ({ reasons }: Outcome): boolean =>
   reasons.every(({ type }) => type === 'idle-fault' || type === 'no-operations');
 
-/**
- * The kinds of faults that the nemesis never got to use. A wrong clock may have no effect, because many programs read none.
- */
-function idleKinds({ nemesis, machines, without = [] }: Scenario, outcomes: readonly Outcome[]): FaultKind[] {
+/** A reason if the scenario has random faults, and no fault had an effect in any run. */
+function idleNemesis(
+  { nemesis, machines, without = [] }: Scenario,
+  outcomes: readonly Outcome[],
+): SweepReason[] {
   // In Maelstrom's exercises, to need no messages between nodes is the best way to survive partitions.
-  const harmless = protocolsOf(machines).some(isMaelstromNode) ? ['clock', 'partition'] : ['clock'];
-  return (nemesis?.faults ?? [])
-    .map(({ kind }) => kind)
-    .filter(
-      (kind) =>
-        !harmless.includes(kind) &&
-        !without.includes(kind) &&
-        outcomes.every(({ faults }) => (faults[kind] ?? 0) === 0),
-    );
+  const excused = protocolsOf(machines).some(isMaelstromNode) ? [...without, 'partition'] : without;
+  const kinds = distinctBy((nemesis?.faults ?? []).map(({ kind }) => kind)).filter(
+    (kind) => !excused.includes(kind),
+  );
+  const hasStruck = outcomes.some(({ faults }) => Object.values(faults).some((count) => count > 0));
+  return kinds.length === 0 || hasStruck ? [] : [{ type: 'idle-nemesis', kinds, seeds: outcomes.length }];
 }
 
 function unexpectedReasons(

@@ -6,9 +6,10 @@ import type { ScriptedOperation } from '../scenario/scenario.ts';
 import type { Searchable } from './method.ts';
 import { methodOf } from './method.ts';
 import type { SweepReason } from './sweep-result.ts';
+import { neverDelivered } from './undelivered.ts';
 
 /**
- * Why the runs do not show that the system works: nothing happened, a kind of operation never succeeded or not after the faults, or
+ * Why the runs do not show that the system works: a message reached no handler, nothing happened, a kind of operation never succeeded or not after the faults, or
  * nothing that was written was read back. The search method may ask for more. Scripts and scenarios that require no operations need not show that.
  */
 export function unproven(searched: Searchable, outcomes: readonly Outcome[]): SweepReason[] {
@@ -20,6 +21,8 @@ export function unproven(searched: Searchable, outcomes: readonly Outcome[]): Sw
     return gone.length > 0 ? gone : method.unproven(outcomes);
   }
   if (workload.script !== undefined || atLeast.operations === 0) return [];
+  const undelivered = neverDelivered(outcomes);
+  if (undelivered.length > 0) return undelivered.map((message) => ({ type: 'undelivered', ...message }));
   const kinds = new Map<string, KindCounts>();
   const readsBack = new Set<boolean | undefined>();
   let isIdle = true;

@@ -20,6 +20,7 @@ import type { Incarnation } from './machines/incarnation.ts';
 import { Machine } from './machines/machine.ts';
 import type { Membership } from './machines/membership.ts';
 import { TimeService } from './machines/time-service.ts';
+import { Undelivered } from './machines/undelivered.ts';
 import { Links } from './network/link.ts';
 import { Network } from './network/network.ts';
 import type { NetworkContext } from './network/wire.ts';
@@ -85,6 +86,7 @@ export class World implements WorldContext, NetworkContext {
   readonly programs: SharedRunState;
   readonly freezer = new MessageFreezer();
   readonly handlerSites: HandlerSites;
+  readonly undelivered = new Undelivered();
   readonly names: readonly HostId[];
   readonly servers: readonly HostId[];
   /** The machines by index. Wherever a number refers to a machine, it is an index into this list. */

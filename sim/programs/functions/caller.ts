@@ -1,6 +1,8 @@
 /** One client of a workload that calls the functions of programs. */
+
 import { type Host, type HostId, isRefused, Refused, TimedOut } from '../../../protocols/host.ts';
 import type { Answer } from '../../check/index.ts';
+import { programmingErrorIn } from '../../engine/run/judging/programming-errors.ts';
 import type { SetUpFailure, WorkloadContext } from '../../engine/scenario/catalogue/content.ts';
 import { ServerChoice } from '../../engine/scenario/catalogue/server-choice.ts';
 import type { Exporter } from '../../engine/world/programs/exported.ts';
@@ -21,14 +23,6 @@ export interface Returned {
 /** Programs may take this long to load their main module. */
 const loadMsMax = 60_000;
 const labelLengthMax = 60;
-
-/** `TypeError: x is not a function at node.js:12`, for the errors that are usually mistakes in the program. */
-function withOrigin(text: string, error: unknown, process: Exporter): string {
-  const { name = '', stack = '' } = Object(error) as Partial<Error>;
-  if (!/^(Type|Reference|Range|Syntax)Error$/.test(name)) return text;
-  const where = process.whereIn(stack);
-  return `${name}: ${text}${where === undefined ? '' : ` at ${where.file}:${where.line}`}`;
-}
 
 const createStarted = () => new Set<Host<never>>();
 
@@ -88,7 +82,7 @@ export class FunctionCaller {
 
   /**
    * Calls a function on one of the machines. If it is refused, the next machine is tried, as a client library would do.
-   * @throws Refused if it had no effect; any other error, with an `answer`, if its outcome is unknown
+   * @throws Refused if it had no effect; a programming error as it is; any other error, with an `answer`, if its outcome is unknown
    */
   async call(name: string, args: readonly unknown[], timeoutMs?: number): Promise<Returned> {
     const machines = this.exporters(name);
@@ -128,9 +122,10 @@ export class FunctionCaller {
       const result = await (timeoutMs === undefined ? returned : this.within(timeoutMs, returned));
       return { result, answer: { kind: 'success', ...place }, process, begunUs };
     } catch (error) {
+      // The session reports it, with its line.
+      if (programmingErrorIn(error) !== undefined) throw error;
       const output = String((error as Error | undefined)?.message ?? error);
-      const text = output.length > labelLengthMax ? `${output.slice(0, labelLengthMax)}…` : output;
-      const label = withOrigin(text, error, process);
+      const label = output.length > labelLengthMax ? `${output.slice(0, labelLengthMax)}…` : output;
       const kind = isRefused(error) ? 'unavailable' : error instanceof TimedOut ? 'none' : 'error';
       throw Object.assign(isRefused(error) ? new Refused() : new Error(), {
         answer: { kind, label, ...place },

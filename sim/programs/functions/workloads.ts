@@ -34,6 +34,7 @@ function forPrograms(workload: Omit<ConfiguredWorkload, 'needs'>): Workload {
   const listed = {
     ...workload,
     needs: programClients,
+    calls: [],
     options: { ...workload.options, timeout: timeoutOption },
   };
   // A lock may be held for that long after the faults.

@@ -2,7 +2,6 @@
 import type { Host } from '../../../protocols/host.ts';
 import type { Exporter } from '../../engine/world/programs/exported.ts';
 import type { ProcessHost } from '../../engine/world/programs/process-host.ts';
-import { framesOf, whereIn } from '../../sandbox/guards/nondeterminism.ts';
 import type { EventLoop } from './loop/event-loop.ts';
 
 type Exports = Readonly<Record<string, unknown>>;
@@ -47,7 +46,6 @@ export function offerExports(host: ProcessHost, loop: EventLoop, exports: Export
           );
         });
       }),
-    whereIn: (stack) => whereIn(framesOf(stack)),
     sleep: (ms) => new Promise((resolve) => void host.clock.after(ms, loop.bind('Timeout', resolve))),
   };
   host.run.exported.byMachine.set(host.id, exporter);

@@ -3,6 +3,7 @@
 import type { HostId } from '../../../protocols/host.ts';
 import type { Outcome, RunReason, Violation } from '../../engine/index.ts';
 import { settingsOf } from '../../engine/run/build.ts';
+import { missingMethodError } from '../../engine/run/drivers/missing-methods.ts';
 import { withSettings } from '../../engine/run/settings/chosen.ts';
 import { hostsOf } from '../../engine/scenario/hosts.ts';
 import { runsProcesses } from '../../engine/scenario/machines/spec.ts';
@@ -20,8 +21,8 @@ import type { Loaded } from '../load/load.ts';
  */
 export function abortedOutcome(seed: string, abort: AbortedJob, loaded: Loaded): Outcome {
   const isOwnLimit = abort.cause === 'memory' && runsProcesses(loaded.scenario.machines);
-  const violation =
-    abort.isInProgram && !isOwnLimit ? buildViolation(abort, hostIn(loaded, seed, abort.machine)) : undefined;
+  const isToBlame = abort.isInProgram && !isOwnLimit && abort.error.name !== missingMethodError;
+  const violation = isToBlame ? buildViolation(abort, hostIn(loaded, seed, abort.machine)) : undefined;
   return {
     seed,
     verdict: violation === undefined ? 'inconclusive' : 'failed',
@@ -76,6 +77,7 @@ function buildViolation({ cause, event, error }: AbortedJob, host: HostId | unde
 
 function reasonOf({ cause, error }: AbortedJob, isOwnProgram: boolean): RunReason {
   const { name, message, stack } = error;
+  if (name === missingMethodError) return { type: 'missing-method', text: message };
   const innermost = framesOf(stack ?? '').find((frame) => !isNodeFrame(frame));
   const where = isOwnProgram && innermost !== undefined ? whereIn([innermost]) : undefined;
   return {

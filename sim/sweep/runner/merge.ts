@@ -138,7 +138,7 @@ class MergedSweep {
 
   result(baseline: Baseline | undefined): Result {
     const sweeps = inOrder(this.#parts);
-    const { scenario: name, file, origin: first, routes } = sweeps[0]!;
+    const { scenario: name, file, origin: first, routes, assumes } = sweeps[0]!;
     const { value: scenario, ...origin } = first!;
     const asked = distinct(sweeps.flatMap((sweep) => sweep.origin!.asked));
     const choices = distinct(asked.map(({ seeds }) => seeds));
@@ -176,6 +176,7 @@ class MergedSweep {
       file,
       outcomes,
       ...withReasons(judgeSweep({ scenario, catalogue }, outcomes, facts), missingShards(asked)),
+      ...(assumes && { assumes }),
       ...(coverages.length > 0 && { coverage: combinedCoverage(coverages) }),
     };
     return {

@@ -15,6 +15,7 @@ const inFile: ReadonlySet<string> = new Set<Field>([
   'availability',
   'messages',
   'drawn',
+  'longestFaultsUs',
   'damage',
   'figures',
   'exposed',
@@ -29,6 +30,9 @@ const shared: ReadonlySet<string> = new Set<Field>([
   'faults',
   'sometimes',
   'notCompared',
+  'handled',
+  'undelivered',
+  'clientFaults',
 ]);
 const sharedMax = 10_000;
 

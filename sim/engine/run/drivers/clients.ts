@@ -8,6 +8,7 @@ import { alarm } from '../../world/machines/host.ts';
 import type { Incarnation } from '../../world/machines/incarnation.ts';
 import type { DriverContext } from '../driver.ts';
 import { Interruptions } from './interruptions.ts';
+import { withStandIns } from './missing-methods.ts';
 
 export const slowSetUp: SetUpFailure = {
   path: ['duration'],
@@ -109,7 +110,8 @@ export class Clients {
       isCluster: isCluster(scenario),
       locks,
       keys: keyNames(keys),
-      connect: (host: Host<never>) => connect(host, servers, scenario.options as never),
+      connect: (host: Host<never>) =>
+        withStandIns(connect(host, servers, scenario.options as never), workload, world),
       session: (host) => recorder.session(host),
       shared<T>(create: () => T) {
         if (!shared.has(create)) shared.set(create, create());

@@ -213,8 +213,14 @@ export class CheckRunner {
       if (this.#isWaived(check)) continue;
       const verdict = this.#concluded.get(name) ?? this.#verdict(name, run, options);
       if (verdict.verdict === 'inconclusive') {
-        const { reason: text, budget } = verdict;
-        reasons.push({ type: 'check', check: name, text, ...(budget !== undefined && { budget }) });
+        const { reason: text, budget, isUnreadable } = verdict;
+        reasons.push({
+          type: 'check',
+          check: name,
+          text,
+          ...(budget && { budget }),
+          ...(isUnreadable && { isUnreadable }),
+        });
       }
       // Checkers use their own names in violations. A scenario knows the name of the check.
       if (verdict.verdict === 'failed') {
@@ -359,7 +365,10 @@ function judged(check: Extract<Check, { judge: unknown }>, run: FinishedRun, opt
     return check.judge(run, options);
   } catch (error) {
     if (error instanceof HistoryError)
-      return inconclusive(`the check does not support this workload: ${error.message}`);
+      return {
+        ...inconclusive(`the check does not support this workload: ${error.message}`),
+        isUnreadable: true,
+      };
     throw error;
   }
 }

@@ -12,6 +12,8 @@ export interface UndecidedCheck {
   readonly text: string;
   /** What the checker ran out of, if it gave up. */
   readonly budget?: Budget;
+  /** Set if the check could not make sense of the operations. */
+  readonly isUnreadable?: true;
   /** The entry of the scenario that is to blame, and its place as `file:line`. A sweep adds the place. */
   readonly path?: Path;
   readonly where?: string;
@@ -44,6 +46,8 @@ export type RunReason =
       readonly where?: SourceLocation;
       readonly stack?: string;
     }
+  /** The workload has called a method that the protocol's client lacks. */
+  | { readonly type: 'missing-method'; readonly text: string }
   /** The run was stopped on request (`RunOptions.untilUs`). */
   | { readonly type: 'stopped'; readonly atUs: number }
   | UndecidedCheck

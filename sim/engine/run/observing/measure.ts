@@ -1,12 +1,14 @@
 /** Counts what has happened in a run. */
 
 import { overlap } from '../../../check/index.ts';
+import { isClient } from '../../scenario/hosts.ts';
 import { runsProcesses } from '../../scenario/machines/spec.ts';
+import type { FaultKind } from '../../world/spec.ts';
 import type { World } from '../../world/world.ts';
 import { finishedRun, type Run } from '../build.ts';
 import { unhealthyIn } from '../judging/unhealthy.ts';
 import type { Judgement, Measurements, Outcome } from '../outcome.ts';
-import { measureRunAvailability } from './availability.ts';
+import { createFaultTimeline, measureRunAvailability } from './availability.ts';
 import { exercisedIn } from './exercised.ts';
 import { numbersIn } from './exposed.ts';
 
@@ -26,6 +28,7 @@ export function describeRun(
     sometimes: Object.assign(run.checks.sometimes(), run.assertions.sometimes),
     ...measurements,
     ...unhealthyIn(run),
+    ...messagesWithoutHandler(run),
     ...(absences.length > 0 && { absences }),
     ...(world.observers.hasPrinted && { hasPrinted: true }),
     ...(world.usesGlobals && { usesGlobals: true }),
@@ -57,6 +60,8 @@ export function measure(run: Run, operation: string | undefined): Measurements {
   const halts = world.machines.reduce((sum, machine) => sum + machine.halts, 0);
   return {
     faults: faults.counts(),
+    ...extentOfFaults(run),
+    servers: Object.values(run.scenario.nodes).reduce((sum, count) => sum + count, 0),
     drawn: Object.assign(
       Object.fromEntries(run.settings.map(({ path, value }) => [path, value])),
       run.recovery.drawn,
@@ -94,4 +99,29 @@ function exposedNumbers({ serverMachines }: World): Record<string, number> {
     }
   }
   return largest;
+}
+
+function messagesWithoutHandler({ world, faults }: Run): Pick<Outcome, 'undelivered' | 'handled'> {
+  const { undelivered, network } = world;
+  // A name that has come from a damaged message or file is no mistake of the program.
+  const mayBeDamaged =
+    network.counters.corrupted > 0 ||
+    faults.started.some(({ line: { fault } }) => fault.kind === 'byzantine' || fault.kind === 'disk');
+  const messages = undelivered.list().filter(({ why }) => why === 'no-handler' || !mayBeDamaged);
+  return {
+    ...(messages.length > 0 && { undelivered: messages }),
+    ...(undelivered.handled.size > 0 && { handled: [...undelivered.handled].sort() }),
+  };
+}
+
+function extentOfFaults({ faults, world }: Run): Pick<Measurements, 'longestFaultsUs' | 'clientFaults'> {
+  const longestFaultsUs: Partial<Record<FaultKind, number>> = {};
+  const clientFaults = new Set<FaultKind>();
+  for (const { started, fromUs, toUs } of createFaultTimeline(faults.started, world.nowUs).faults) {
+    if (!started.tookEffect()) continue;
+    const { kind } = started.line.fault;
+    longestFaultsUs[kind] = Math.max(longestFaultsUs[kind] ?? 0, toUs - fromUs);
+    if (started.hosts.some(isClient)) clientFaults.add(kind);
+  }
+  return { longestFaultsUs, ...(clientFaults.size > 0 && { clientFaults: [...clientFaults] }) };
 }

@@ -1,10 +1,18 @@
 /** Records the operations of the clients: what they ask, when, and what they are answered. */
+
 import { type Host, type HostId, isRefused } from '../../../../protocols/host.ts';
 import { type History, type HistoryEvent, historyOf } from '../../../check/index.ts';
 import type { Invocation, Reply, Session } from '../../scenario/catalogue/session.ts';
 import { neverSettles } from '../../world/machines/incarnation.ts';
+import { programmingErrorIn } from '../judging/programming-errors.ts';
 
 type Writable<T> = { -readonly [Field in keyof T]: T[Field] };
+
+interface RecorderListener {
+  event?(host: HostId, event: HistoryEvent): void;
+  /** An operation has ended with a programming error. */
+  bug?(host: HostId, error: Error): void;
+}
 
 export class Recorder {
   /** The number of successful operations so far. */
@@ -15,7 +23,7 @@ export class Recorder {
   readonly errorOutputs = new Map<string, string>();
   readonly #events: HistoryEvent[] = [];
   readonly #nowUs: () => number;
-  readonly #onEvent: ((host: HostId, event: HistoryEvent) => void) | undefined;
+  readonly #listener: RecorderListener;
   /** The history of the first `#historyEvents` events. */
   #history: History | undefined;
   #historyEvents = 0;
@@ -24,9 +32,9 @@ export class Recorder {
   /** For each client with an open operation: records that its outcome is unknown. */
   readonly #abandon = new Map<HostId, () => void>();
 
-  constructor(nowUs: () => number, onEvent?: (host: HostId, event: HistoryEvent) => void) {
+  constructor(nowUs: () => number, listener: RecorderListener = {}) {
     this.#nowUs = nowUs;
-    this.#onEvent = onEvent;
+    this.#listener = listener;
   }
 
   /** Must be called when a client is killed: the outcome of its open operation is unknown. */
@@ -80,7 +88,7 @@ export class Recorder {
       if (reply.ok !== undefined) event.ok = reply.ok;
       if (reply.answer?.kind !== undefined) event.answer = reply.answer;
       this.#events.push(event);
-      this.#onEvent?.(host.id, event);
+      this.#listener.event?.(host.id, event);
     };
     return {
       operate: async (invocation, run) => {
@@ -109,6 +117,8 @@ export class Recorder {
             return undefined;
           }
           record('info', invocation, { answer });
+          const bug = programmingErrorIn(error);
+          if (bug !== undefined) this.#listener.bug?.(host.id, bug);
           // The operation may still take effect, so the client continues with a new process id.
           process = this.#nextProcess();
           return undefined;

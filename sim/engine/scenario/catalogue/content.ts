@@ -34,6 +34,11 @@ export interface Workload<Client = unknown> {
   readonly about: string;
   /** The protocol must have a client library of this kind. */
   readonly needs: ClientKind<Client>;
+  /**
+   * The methods of the client that it may call, such as `get` or `locks.held`. A client need only have those that a scenario's
+   * operations use. Calling one that it lacks ends the sweep with a message that names it.
+   */
+  readonly calls?: readonly string[];
   /** The name of the model against which `linearizable` checks the history. */
   readonly model?: string;
   readonly options: OptionTable;

@@ -54,6 +54,8 @@ export interface Session {
    * - `fail`, if the operation was refused.
    * - `info` (outcome unknown), for any other error.
    *
+   * A programming error, such as a `TypeError` that is not the network error of `fetch`, also violates `no-uncaught-error`.
+   *
    * If the error has an `answer`, it is recorded in the same way as a reply's.
    *
    * The promise resolves with the reply if the outcome is `ok`, and with `undefined` otherwise. It never rejects, and it never

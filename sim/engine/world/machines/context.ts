@@ -19,6 +19,7 @@ import type { Storage } from '../spec.ts';
 import type { HasActor } from './actor.ts';
 import type { MachineClock } from './clock.ts';
 import type { HandlerSites } from './handler-sites.ts';
+import type { Undelivered } from './undelivered.ts';
 
 /**
  * The kinds of events in the queue of a world. `task` belongs to the simulator; the subject of the others is the index
@@ -54,6 +55,7 @@ export interface WorldContext extends HasActor {
   readonly programs: SharedRunState;
   readonly freezer: MessageFreezer;
   readonly handlerSites: HandlerSites;
+  readonly undelivered: Undelivered;
   /** Whether the order of events at one instant is random, rather than first in, first out. */
   readonly hasRandomTies: boolean;
   /** See `WorldSpec.hasReplicas`. */

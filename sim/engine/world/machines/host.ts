@@ -95,8 +95,11 @@ class SimulatedHost<W extends Wire> implements Host<W>, Omit<ProcessHost, keyof 
     const sent = this.#kinds.of(kind);
     if (!incarnation.effect(sent)) return;
     const destination = incarnation.machine.world.find(to);
-    if (destination === undefined) incarnation.machine.world.network.counters.dropped += 1;
-    else sendRequest(incarnation, destination, 'send', sent, request, undefined);
+    if (destination !== undefined) sendRequest(incarnation, destination, 'send', sent, request, undefined);
+    else {
+      incarnation.machine.world.network.counters.dropped += 1;
+      this.#noteUnknown(to, sent);
+    }
   }
 
   call<K extends keyof W & string>(
@@ -113,13 +116,21 @@ class SimulatedHost<W extends Wire> implements Host<W>, Omit<ProcessHost, keyof 
     const sent = this.#kinds.of(kind);
     if (!incarnation.effect(sent)) return neverSettles();
     if (signal?.aborted) return Promise.reject(new TimedOut(`${kind} to ${to} was aborted`));
-    if (destination === undefined) return Promise.reject(new CallRefused(`there is no host '${to}'`));
+    if (destination === undefined) {
+      this.#noteUnknown(to, sent);
+      return Promise.reject(new CallRefused(`there is no host '${to}'`));
+    }
     return new Promise((resolve, reject) => {
       const call = new PendingCall(incarnation, to, kind, resolve as (reply: unknown) => void, reject);
       if (sendRequest(incarnation, destination, 'call', sent, request, call)) {
         call.wait(timeoutMs, signal);
       } else reject(new CallRefused(`the outbox of ${this.id} is full`));
     });
+  }
+
+  #noteUnknown(to: HostId, { name }: MessageKind): void {
+    const { undelivered } = this.#incarnation.machine.world;
+    undelivered.note({ why: 'no-machine', kind: name, from: this.id, to: String(to) });
   }
 
   on<K extends keyof W & string>(
@@ -131,6 +142,7 @@ class SimulatedHost<W extends Wire> implements Host<W>, Omit<ProcessHost, keyof 
     if (handlers[number] !== undefined) throw new Error(`${this.id} already has a handler for '${name}'`);
     handlers[number] = handler as Handler;
     machine.world.handlerSites.note(name, handler);
+    machine.world.undelivered.handled.add(name);
   }
 
   accept(shapes: Shapes<W>): void {
@@ -260,14 +272,16 @@ export function globalsOf(incarnation: Incarnation): MachineGlobals {
 /** Passes a message to its handler. Returns false if there is none. */
 export function handleMessage(incarnation: Incarnation, packet: Packet): boolean {
   const handler = incarnation.handlers[packet.kind.number];
+  const { id, world } = incarnation.machine;
+  const from = world.names[packet.from]!;
   if (handler === undefined) {
+    world.undelivered.note({ why: 'no-handler', kind: packet.kind.name, from, to: id });
     if (packet.role === 'call') {
-      const reason = `${incarnation.machine.id} has no handler for '${packet.kind.name}'`;
+      const reason = `${id} has no handler for '${packet.kind.name}'`;
       sendFailure(incarnation, packet, 'refusal', reason);
     }
     return false;
   }
-  const from = incarnation.machine.world.names[packet.from]!;
   const wrong = incarnation.shapes?.[packet.kind.number]?.(packet.body);
   if (wrong !== undefined) {
     refuseMalformed(incarnation, packet, `'${packet.kind.name}' from ${from}: the request${wrong}`);

@@ -12,8 +12,6 @@ export interface Exporter {
    * Rejects if the process ends first.
    */
   run<T>(caller: Host<never>, task: () => T | Promise<T>): Promise<T>;
-  /** The innermost line of a stack trace that belongs to the program or its packages. */
-  whereIn(stack: string): { readonly file: string; readonly line: number } | undefined;
   /** For such tasks: resolves after this time, by the clock of the process. */
   sleep(ms: number): Promise<void>;
 }

@@ -1,0 +1,39 @@
+/** Names a method that a workload calls and the client library of a protocol lacks. That is a mistake in the scenario, not a bug to shrink. */
+
+import type { Workload } from '../../scenario/catalogue/content.ts';
+import type { World } from '../../world/world.ts';
+
+/** The name of the error with which such a run ends. It survives the way from a worker, which its class would not. */
+export const missingMethodError = 'MissingMethod';
+
+/** Gives a client a stand-in for each method that it lacks, which ends the run when it is called. */
+export function withStandIns<Client>(
+  client: Client,
+  { name, needs, calls = [] }: Workload,
+  world: World,
+): Client {
+  const whole = (client ?? {}) as Parent;
+  for (const path of calls) {
+    const keys = path.split('.');
+    const method = keys.pop()!;
+    let parent = whole;
+    for (const key of keys) parent = (parent[key] ?? added(parent, key, {})) as Parent;
+    if (typeof parent[method] === 'function') continue;
+    added(parent, method, () => {
+      const message = `the workload "${name}" calls the method ${path}, which the protocol's ${needs.name} client does not have`;
+      const error = Object.assign(new Error(message), { name: missingMethodError });
+      // The workload or the protocol might catch what is only thrown.
+      world.observers.failure ??= { error };
+      throw error;
+    });
+  }
+  return calls.length > 0 ? (whole as Client) : client;
+}
+
+type Parent = Record<string, unknown>;
+
+/** A frozen client stays as it is, and calling the method then throws a `TypeError`. */
+function added(parent: Parent, key: string, value: unknown): unknown {
+  Reflect.defineProperty(parent, key, { value, configurable: true, writable: true });
+  return value;
+}
