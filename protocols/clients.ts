@@ -67,7 +67,7 @@ export type Value = string | number | null;
  * A client for a key-value store.
  *
  * Any method can reject. `Refused` means that the operation had no effect. After any other error, the outcome is unknown: the
- * operation may have taken effect or may still do so.
+ * operation may have taken effect or may still do so. A programming error, such as a `TypeError`, fails the run.
  */
 export interface KvClient {
   /** Resolves with the key's value, or `null` if it has none. */

@@ -66,7 +66,8 @@ function undeliveredAdvice({ why }: UndeliveredMessage, { outcomes }: Result['sw
 /** One sentence for each problem of the sweep. */
 export function adviceFor(result: Result): string[] {
   const { sweep, scenario } = result;
-  if (sweep.outcomes.some(({ reasons }) => reasons[0]?.type === 'missing-method'))
+  const [first] = sweep.reasons.flatMap((reason) => ('first' in reason ? reason.first : []));
+  if (first?.reasons[0]?.type === 'missing-method')
     return [
       `Add it to the client. If only some operations need it, you can leave those out instead; see skerry list ${scenario.workload.type}.`,
     ];
@@ -83,9 +84,6 @@ export function adviceFor(result: Result): string[] {
     reason.type === 'check' && reason.path !== undefined;
   if (inconclusive.some(({ reasons }) => reasons.some(isMistake)))
     return ['Correct that entry of the scenario.'];
-  const [first] = sweep.reasons.flatMap((reason) =>
-    reason.type === 'inconclusive-seeds' ? reason.first : [],
-  );
   if (first !== undefined) {
     const {
       seed,

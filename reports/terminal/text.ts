@@ -347,7 +347,7 @@ function others({ sweep, findings }: Result, style: Style): string[] {
 function cutShort({ stopped, sweep, seedsAsked }: Result, style: Style): string {
   if (stopped === undefined || sweep.outcomes.length >= seedsAsked) return '';
   const why = {
-    bail: 'stopped at the first failure',
+    bail: sweep.verdict === 'inconclusive' ? 'stopped' : 'stopped at the first failure',
     budget: 'the time budget ran out',
     interrupt: 'interrupted',
   }[stopped];

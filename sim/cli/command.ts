@@ -53,6 +53,8 @@ export interface CommandContext {
   readonly signal: AbortSignal;
   /** Performs the command's runs. By default, the command starts workers of its own. */
   readonly pool?: JobRunner;
+  /** The work of a sweep of one scenario whose seeds were not chosen. Default: `effortDefault`. */
+  readonly effort?: number;
 }
 
 /** The arguments of a command, as typed. */

@@ -103,11 +103,11 @@ export function workplace(how: 'here' | 'built' = 'here'): Workplace {
 let previous: Promise<unknown> = Promise.resolve();
 
 /** Runs a command in this process, with `folder` as its working directory. */
-export function skerryIn(folder: string, words: readonly string[]): Promise<Ended> {
+export function skerryIn(folder: string, words: readonly string[], { effort = 0 } = {}): Promise<Ended> {
   const ended = previous.then(() => {
     const home = process.cwd();
     process.chdir(folder);
-    return skerryHere(...words).finally(() => process.chdir(home));
+    return runHere(words, effort).finally(() => process.chdir(home));
   });
   previous = ended.catch(() => {});
   return ended;
@@ -137,8 +137,10 @@ const builtWorkers: JobRunner = {
   },
 };
 
-/** Runs a command in this process. */
-export async function skerryHere(...words: readonly string[]): Promise<Ended> {
+/** Runs a command in this process. A sweep ends after the default seeds, instead of going on for half a minute. */
+export const skerryHere = (...words: readonly string[]): Promise<Ended> => runHere(words, 0);
+
+async function runHere(words: readonly string[], effort: number): Promise<Ended> {
   const texts = { stdout: '', stderr: '' };
   const stream = (name: keyof typeof texts) =>
     new Writable({
@@ -150,7 +152,7 @@ export async function skerryHere(...words: readonly string[]): Promise<Ended> {
   const terminal = openTerminal({ stdout: stream('stdout'), stderr: stream('stderr') });
   // A command that outlasts its test must not hold up the later ones.
   const signal = AbortSignal.timeout(commandMsMax);
-  const code = await program(words, { terminal, signal, pool: builtWorkers });
+  const code = await program(words, { terminal, signal, pool: builtWorkers, effort });
   return { code, out: texts.stdout, error: withoutProgress(texts.stderr) };
 }
 

@@ -389,6 +389,11 @@ describe('tokens-unique', () => {
     ]);
   });
 
+  test('each key may count its tokens from 1', () => {
+    const other = { ...holds('y', 1), held: [{ key: 'b', owner: 'y', token: 1, remainingMs: 100 }] };
+    expect(judged(tokensUnique, [0, 'c1', holds('x', 1)], [9, 'c2', other])).toEqual([]);
+  });
+
   test('a token that was issued but never delivered may be issued again', () => {
     const gives = (owner: string) => ({
       role: 'node',

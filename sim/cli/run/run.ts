@@ -38,7 +38,7 @@ export const run: Command = {
     seeds: {
       group: 'Seeds',
       value: 'N|FROM..TO|commit:N',
-      about: `A count, a range, or a count derived from the git commit. Pinned seeds come first. Default: ${seedsDefault}`,
+      about: `A count, a range, or a count derived from the git commit. Pinned seeds come first. Default: ${seedsDefault}, or about 30 s of work for a single protocol`,
       example: '1..5000',
     },
     shard: { group: 'Seeds', value: 'I/N', about: 'Run one of N shards; see skerry merge', example: '3/20' },

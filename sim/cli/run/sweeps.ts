@@ -3,6 +3,7 @@
 import { dirname, resolve } from 'node:path';
 import { notShrunkLines, printable, type Result, violationText } from '../../../reports/index.ts';
 import type { SeedRequest } from '../../engine/index.ts';
+import { effortDefault, gainsFromEffort } from '../../engine/search/effort.ts';
 import { seedsOf } from '../../engine/search/seeds.ts';
 import { shellWord } from '../../platform/shell.ts';
 import { fileTrouble } from '../../platform/usage-error.ts';
@@ -44,7 +45,7 @@ const realTimeSeeds = 4;
 export async function* sweeps(
   scenarios: readonly Loaded[],
   plan: CommandPlan,
-  { terminal, signal }: CommandContext,
+  { terminal, signal, effort = effortDefault }: CommandContext,
   context: SweepResources,
 ): AsyncGenerator<{ readonly loaded: Loaded; readonly result: Result }> {
   for (const { name } of scenarios.filter(({ isRealTime }) => isRealTime)) {
@@ -69,7 +70,10 @@ export async function* sweeps(
     };
     announcements.set(loaded, setTimeout(announce, announceAfterMs));
   };
-  const targets = scenarios.map((loaded) => createTarget(loaded, plan));
+  const targets = scenarios.map((loaded) => ({
+    ...createTarget(loaded, plan),
+    ...(scenarios.length === 1 && takesEffort(loaded, plan) && { effort }),
+  }));
   const listener = { ...createListener(terminal), failed };
   const deadline = plan.totalMs === undefined ? undefined : new Deadline(plan.totalMs);
   const whole = { ...plan, ...context, signal, listener, deadline };
@@ -88,6 +92,10 @@ function createTarget(loaded: Loaded, plan: CommandPlan): Target {
   const seeds = seedsOf(asked.seeds, loaded.scenario, asked.shard);
   return { loaded, asked, seeds, hasDefaultSeeds: !plan.hasSeeds };
 }
+
+/** Shards must agree on their seeds without knowing each other's runs. */
+const takesEffort = ({ scenario, isRealTime }: Loaded, { hasSeeds, asked }: CommandPlan): boolean =>
+  !hasSeeds && asked.shard === undefined && !isRealTime && gainsFromEffort(scenario);
 
 function requestFor(loaded: Loaded, { asked, hasSeeds, named }: CommandPlan): SeedRequest {
   const { isRealTime, file } = loaded;

@@ -4,9 +4,10 @@ import { hasLostDatabase } from '../run/judging/reason.ts';
 import type { Outcome } from '../run/outcome.ts';
 import type { Scenario } from '../scenario/index.ts';
 import type { Branches } from './branching.ts';
+import { seedsForEffort } from './effort.ts';
 import type { AskedSeeds, Searchable, SeedBatch } from './method.ts';
 import { methodOf } from './method.ts';
-import { hasOnlyWarnings, lacksEvidence } from './sweep.ts';
+import { hasOnlyWarnings, judgeSweep, lacksEvidence } from './sweep.ts';
 import { hasTimings, timingSeeds } from './timings.ts';
 
 /** The seeds of a sweep, and when it stops. */
@@ -16,6 +17,10 @@ export interface SeedPlan {
   readonly reserve?: readonly string[];
   /** Further seeds, which run a few at a time for as long as the sweep is inconclusive for lack of evidence. */
   readonly forEvidence?: readonly string[];
+  /** If the seeds before have passed, further ones run until one fails, or until all have done this much work; see `effortDefault`. */
+  readonly effort?: number | undefined;
+  /** Called before and after each batch of `effort`, with the number of seeds that the whole sweep is then expected to have. */
+  onEstimate?(seeds: number): void;
   /** For a regression test: adds its other timings to the reserve. */
   readonly triesTimings?: boolean;
   /** Stop at the first seed that fails or uses a source of nondeterminism, in the order of the seeds. */
@@ -32,6 +37,8 @@ export interface SeedPlan {
 
 /** How many further seeds run before a sweep that lacks evidence is judged again. */
 const evidenceSeeds = 4;
+/** Runs differ much in length, so the work of those so far only predicts that of so many times as many. */
+const effortGrowth = 4;
 const seedsPerBranch = 8;
 /** The size of the first batch. Later ones are larger, because workers are idle at the end of each. */
 const batchSeedsMin = 64;
@@ -50,7 +57,7 @@ const isTolerated = (scenario: Scenario, plan: Pick<SeedPlan, 'isTolerated'>, ou
   plan.isTolerated?.(outcome) ?? hasOnlyWarnings(scenario, outcome);
 
 /**
- * Yields the plan's seeds, then those for evidence, and then the reserve.
+ * Yields the plan's seeds, then those for evidence and for its effort, and then the reserve.
  * @param outcomes the caller appends those of each batch before it asks for the next one
  * @param branches adds branches of earlier runs to each batch
  */
@@ -82,8 +89,21 @@ export function* batchesOf(
   while (forEvidence.length > 0 && lacksEvidence(searched, outcomes))
     yield batch(forEvidence.splice(0, evidenceSeeds));
 
+  const hasEnded = () => outcomes.some((outcome) => endsSweep(scenario, bailing, outcome));
+  // With `bail: false`, the caller has learnt that a failure which looks new is an accepted one.
+  const further = plan.bail === false ? plan : bailing;
+  while (plan.effort !== undefined) {
+    const isPassing =
+      (plan.bail === false || !hasEnded()) &&
+      judgeSweep(searched, outcomes, { areTolerated: true }).verdict === 'passed';
+    const seeds = isPassing ? seedsForEffort(scenario, plan.effort, outcomes) : [];
+    plan.onEstimate?.(outcomes.length + seeds.length);
+    if (seeds.length === 0) break;
+    yield batch(seeds.slice(0, effortGrowth * outcomes.length), further);
+  }
+
   const tried = new Set<string>();
-  while (outcomes.length > 0 && !outcomes.some((outcome) => endsSweep(scenario, bailing, outcome))) {
+  while (outcomes.length > 0 && !hasEnded()) {
     const timings = plan.triesTimings && hasTimings(scenario) ? timingSeeds(searched, outcomes) : [];
     const reserve = [...new Set([...timings, ...(plan.reserve ?? [])])].filter((seed) => !tried.has(seed));
     if (reserve.length === 0) return;

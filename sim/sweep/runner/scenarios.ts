@@ -32,6 +32,8 @@ export interface Target {
   readonly seeds: readonly string[];
   /** The user has not chosen the seeds, so more may run until one fails, if the scenario expects that. */
   readonly hasDefaultSeeds?: boolean;
+  /** The work that further seeds may do if these pass; see `SeedPlan.effort`. */
+  readonly effort?: number | undefined;
   /** Whether the user has named one particular run. */
   readonly isOneRun?: boolean;
   /** How the seeds were asked for, so that the reports of several commands can be merged. */
@@ -74,7 +76,7 @@ interface SweepStart {
 
 interface SweepListener {
   note(outcome: Outcome): void;
-  /** Announces that this many runs of an exploration follow. */
+  /** Announces that this many runs follow. */
   expect(runs: number): void;
   /** Says what is being tried within a seed. */
   show?(activity: string): void;
@@ -182,7 +184,7 @@ async function inTurns(targets: readonly Target[], plan: Plan, budgetMs: number)
 }
 
 async function sweepScenario(
-  { loaded, seeds, asked, hasDefaultSeeds, isOneRun }: Target,
+  { loaded, seeds, asked, hasDefaultSeeds, effort, isOneRun }: Target,
   plan: Plan,
   progress: SweepListener | undefined,
 ): Promise<Swept> {
@@ -191,6 +193,7 @@ async function sweepScenario(
   const startMs = performance.now();
   const isTolerated = (outcome: Outcome) => looksTolerated(loaded, outcome, plan.baseline);
   let parts = 0;
+  let [done, estimate] = [0, 0];
   const options = {
     ...plan,
     // Once an expected failure has been found, further seeds would only prove it again, unless they measure something.
@@ -213,7 +216,12 @@ async function sweepScenario(
     triesTimings: asked === undefined ? hasDefaultSeeds || seeds.length > 1 : asked.seeds.kind !== 'one',
     ...(deadline && { signal: AbortSignal.any([deadline.endOfSweeps, signal ?? deadline.endOfSweeps]) }),
     isPart: asked?.shard !== undefined,
+    onEstimate(total: number) {
+      estimate = total;
+      progress?.expect(total - done);
+    },
     onOutcome(outcome: Outcome) {
+      done += 1;
       progress?.note(
         outcome.verdict === 'failed' && isTolerated(outcome) ? { ...outcome, verdict: 'passed' } : outcome,
       );
@@ -232,7 +240,7 @@ async function sweepScenario(
   const forEvidence = options.isPart || loaded.isRealTime ? [] : seedsForEvidence(scenario, seeds);
   const sweeping =
     changesMax === undefined
-      ? sweep(loaded, { ...options, seeds, reserve, forEvidence, branches })
+      ? sweep(loaded, { ...options, seeds, reserve, forEvidence, effort, branches })
       : explore(loaded, changesMax, options, (runs) => progress?.expect(runs));
   const result = await sweeping.catch((error): SweepResult => {
     // The caller can do more with its own error than with a report of it.
@@ -258,9 +266,10 @@ async function sweepScenario(
   const tried = new Set(outcomes.map(({ seed }) => seed));
   const seedsAsked =
     changesMax === undefined
-      ? outcomes.length + due.filter((seed) => !tried.has(seed)).length
+      ? Math.max(estimate, outcomes.length + due.filter((seed) => !tried.has(seed)).length)
       : outcomes.length + (next === undefined ? 0 : next.runs - next.done);
-  const hasBailed = outcomes.some((outcome) => endsSweep(scenario, options, outcome));
+  const stopping = estimate > outcomes.length && plan.bail !== false ? { ...options, bail: true } : options;
+  const hasBailed = outcomes.some((outcome) => endsSweep(scenario, stopping, outcome));
   const stopped = hasBailed ? 'bail' : signal?.aborted ? 'interrupt' : 'budget';
   return {
     loaded,

@@ -4,6 +4,8 @@ import type { Outcome } from '../../../sim/engine/run/outcome.ts';
 import type { Scenario } from '../../../sim/engine/scenario/index.ts';
 import { batchesOf, endsSweep, type SeedPlan } from '../../../sim/engine/search/batches.ts';
 import { Branches } from '../../../sim/engine/search/branching.ts';
+import { parseSeed } from '../../../sim/engine/search/seed.ts';
+import { seedsBetween } from '../../../sim/engine/search/seeds.ts';
 import { scenarioOf } from '../run/fixture.ts';
 import { broken, outcome } from './outcomes.ts';
 
@@ -57,6 +59,41 @@ test('further seeds run four at a time, until there is enough evidence', () => {
   expect(sizes(() => outcome(0))).toEqual([2]);
   expect(sizes((seed) => (seed === '6' ? outcome(0) : idle))).toEqual([2, 4, 4]);
   expect(sizes(() => idle)).toEqual([2, 4, 4, 4]);
+});
+
+describe('an effort', () => {
+  // With what a run costs besides its events, each seed does 1,000 events of work.
+  const run = () => outcome(0, { events: 700 });
+  const plan = { seeds: seedsTo(20), effort: 300_000 };
+  const numbers = (all: readonly (readonly string[])[]) => all.flat().map((seed) => parseSeed(seed).base);
+  const first = seedsBetween(1, 20, protocol);
+
+  test('buys consecutive seeds in growing batches, and fewer if the runs are longer', () => {
+    const all = batches({ ...plan, seeds: first }, run);
+    expect(all.map(({ length }) => length)).toEqual([20, 80, 200]);
+    expect(numbers(all)).toEqual(seedsTo(300));
+    expect(batches(plan, () => outcome(0, { events: 2700 })).flat()).toHaveLength(100);
+    expect(batches(plan, () => outcome(0, { events: 20_000 }))).toEqual([plan.seeds]);
+  });
+
+  test('announces how many seeds there will be', () => {
+    const estimates: number[] = [];
+    batches({ ...plan, onEstimate: (seeds) => estimates.push(seeds) }, run);
+    expect(estimates).toEqual([300, 300, 300]);
+  });
+
+  test('is not spent on a sweep that has failed or is inconclusive', () => {
+    expect(batches(plan, failingAt('3'))).toEqual([plan.seeds]);
+    const idle = outcome(0, { verdict: 'inconclusive', reasons: [{ type: 'no-operations' }] });
+    expect(batches(plan, () => idle)).toEqual([plan.seeds]);
+  });
+
+  test('ends at its first failure, unless that is an accepted one', () => {
+    const failing = (seed: string) =>
+      parseSeed(seed).base === '50' ? { ...broken(0, 'linearizable'), events: 700 } : run();
+    expect(batches(plan, failing)).toHaveLength(2);
+    expect(batches({ ...plan, isTolerated: () => true }, failing)).toHaveLength(3);
+  });
 });
 
 test('the search for an expected failure goes on after an unsupported run, at which bail stops', () => {

@@ -1,4 +1,5 @@
 import { describe, expect, test } from 'vitest';
+import type { RunReason } from '../../../sim/engine/run/judging/reason.ts';
 import type { Outcome } from '../../../sim/engine/run/outcome.ts';
 import type { AtLeast, Expectation } from '../../../sim/engine/scenario/index.ts';
 import type { Scenario } from '../../../sim/engine/scenario/scenario.ts';
@@ -80,19 +81,35 @@ describe('a sweep is inconclusive', () => {
     });
   });
 
-  test('if more than half of the runs are, when seeds draw their length', () => {
-    const drawing = { ...scenario, varied: [{ path: 'duration' }] };
-    const half = [...held(10), ...Array.from({ length: 10 }, (_, index) => unknown(11 + index))];
-    expect(judged(drawing, half).verdict).toBe('passed');
-    expect(judged(drawing, [...half, unknown(21)]).verdict).toBe('inconclusive');
-  });
+  test.each([
+    ['a tenth', [], 18, 2],
+    ['half', [{ path: 'duration' }], 10, 10],
+  ])(
+    'if a check had too little to judge in more than %s of the runs: %j varies',
+    (_, varied, passed, sparse) => {
+      const reasons = [{ type: 'check', check: 'linearizable', text: 'nothing was read' }] as const;
+      const withSparse = (count: number) =>
+        judged({ ...scenario, varied }, [
+          ...held(passed),
+          ...held(count, { verdict: 'inconclusive', reasons }),
+        ]);
+      expect(withSparse(sparse).verdict).toBe('passed');
+      expect(withSparse(sparse + 1).reasons).toEqual([
+        { type: 'inconclusive-seeds', inconclusive: sparse + 1, seeds: 21, first: { seed: '1', reasons } },
+      ]);
+    },
+  );
 
-  test('if a checker gives up in more than a tenth of the runs, although other settings are drawn', () => {
-    const drawing = { ...scenario, varied: [{ path: 'disk.sync' }] };
-    const reasons = [{ type: 'check', check: 'linearizable', text: 'gave up' }] as const;
-    const five = (change: Partial<Outcome>) => [...held(15), ...held(5, change)];
-    expect(judged(drawing, five(unknown(1))).verdict).toBe('passed');
-    expect(judged(drawing, five({ verdict: 'inconclusive', reasons })).verdict).toBe('inconclusive');
+  test.each<[string, RunReason]>([
+    ['its checker gave up', { type: 'check', check: 'linearizable', text: 'gave up', budget: 'steps' }],
+    ['its checker did not understand it', { type: 'check', check: 'x', text: 'no cas', isUnreadable: true }],
+    ['it had too many events', { type: 'limit', limit: 'events', value: 1000, atUs: 0 }],
+  ])('if one run of a thousand could hide a violation, because %s', (_, reason) => {
+    const unjudged = outcome(1000, { verdict: 'inconclusive', reasons: [reason] });
+    expect(judged(scenario, [unknown(1), ...held(998), unjudged])).toMatchObject({
+      verdict: 'inconclusive',
+      reasons: [{ type: 'inconclusive-seeds', first: { seed: '1000', reasons: [reason] } }],
+    });
   });
 
   test('if less than a tenth of the runs do enough, when seeds draw settings', () => {
@@ -105,13 +122,23 @@ describe('a sweep is inconclusive', () => {
     expect(judged(drawing, [...held(19), ...held(1, busy)]).verdict).toBe('inconclusive');
   });
 
-  test('if more than a tenth of the runs are', () => {
-    const tenth = [...held(18), unknown(19), unknown(20)];
-    expect(judged(scenario, tenth)).toMatchObject({ verdict: 'passed', reasons: [] });
-    const { verdict, expected, reasons } = judged(scenario, [...tenth, unknown(21)]);
-    expect({ verdict, expected }).toEqual({ verdict: 'inconclusive', expected: false });
-    const first = { seed: '19', reasons: [{ type: 'no-operations' }] };
-    expect(reasons).toEqual([{ type: 'inconclusive-seeds', inconclusive: 3, seeds: 21, first }]);
+  test('if every run was uneventful, but not if only many were', () => {
+    const uneventful = Array.from({ length: 9 }, (_, index) => unknown(index + 1));
+    expect(judged(scenario, [...uneventful, ...held(11)])).toMatchObject({ verdict: 'passed', reasons: [] });
+    const first = { seed: '1', reasons: [{ type: 'no-operations' }] };
+    expect(judged(scenario, uneventful).reasons).toEqual([
+      { type: 'inconclusive-seeds', inconclusive: 9, seeds: 9, first },
+    ]);
+  });
+
+  test('if a message reached a handler in no run, or went to a machine that does not exist', () => {
+    const message = { why: 'no-handler', kind: 'sync', from: 'n1', to: 'n2' } as const;
+    const early = outcome(1, { undelivered: [message] });
+    expect(judged(scenario, [early, outcome(2)]).reasons).toEqual([{ type: 'undelivered', ...message }]);
+    const handled = outcome(2, { handled: ['sync'] });
+    expect(judged(scenario, [early, handled]).verdict).toBe('passed');
+    const astray = outcome(1, { undelivered: [{ ...message, why: 'no-machine' }] });
+    expect(judged(scenario, [astray, handled]).verdict).toBe('inconclusive');
   });
 
   test.each<[Partial<AtLeast>, Partial<SweepReason>]>([
@@ -161,14 +188,15 @@ describe('a sweep is inconclusive', () => {
     expect(swept).toMatchObject({ verdict: 'passed', reasons: [] });
   });
 
-  test('if a kind of fault of the nemesis had an effect in none of at least 20 seeds', () => {
-    const kinds = ['kill', 'pause'] as const;
+  test('if none of its random faults had an effect, but not if only one kind had none', () => {
+    const kinds = ['kill', 'clock'] as const;
     const nemesis = { faults: kinds.map((kind) => ({ kind, weight: 1 })) } as unknown as NemesisSpec;
     const changed = { ...scenario, nemesis };
-    expect(judged(changed, held(19))).toMatchObject({ verdict: 'passed' });
-    const reasons = [{ type: 'idle-nemesis', kind: 'pause', seeds: 20 }];
-    expect(judged(changed, held(20))).toMatchObject({ verdict: 'inconclusive', reasons });
-    expect(judged({ ...changed, without: ['pause'] }, held(20))).toMatchObject({ verdict: 'passed' });
+    const idle = held(5, { faults: {} });
+    expect(judged(changed, idle).reasons).toEqual([{ type: 'idle-nemesis', kinds, seeds: 5 }]);
+    expect(judged(changed, held(20)).verdict).toBe('passed');
+    expect(judged(changed, idle.slice(0, 1)).verdict).toBe('passed');
+    expect(judged({ ...changed, without: kinds }, idle).verdict).toBe('passed');
   });
 
   test('if a coverage point was true in none of at least 20 seeds', () => {

@@ -39,9 +39,11 @@ describe('the functions of one process', () => {
     ]);
   });
 
-  test('a mistake in a function is reported with its line', async () => {
-    const { reasons } = await sweep({ ...local('kv', 'typo'), checks: ['linearizable'] });
-    expect(JSON.stringify(reasons)).toMatch(/TypeError: Cannot read .* at \S+local\.js:15/);
+  test('a mistake in a function is a bug, and is reported with its line', async () => {
+    const { verdict, outcomes } = await sweep({ ...local('kv', 'typo'), checks: ['linearizable'] });
+    const [violation] = outcomes[0]!.violations;
+    expect([verdict, violation?.check]).toEqual(['failed', 'no-uncaught-error']);
+    expect(violation!.message).toMatch(/TypeError: Cannot read .*local\.js:15/);
   });
 
   test('a missing function is reported before any seed runs', async () => {

@@ -1,0 +1,45 @@
+/**
+ * How much a sweep searches if nobody has chosen its seeds. The amount is counted in simulated events, so it is the same on every
+ * computer and with any number of workers.
+ */
+import type { Outcome } from '../run/outcome.ts';
+import { hasShortRuns } from '../scenario/cluster.ts';
+import type { Scenario } from '../scenario/index.ts';
+import { runsProcesses } from '../scenario/machines/spec.ts';
+import { seedsBetween } from './seeds.ts';
+
+/** In events of a protocol: about half a minute of one processor. */
+export const effortDefault = 3_000_000;
+/** Building the world of a run and judging it take about as long as this many events. */
+const runEvents = 300;
+/** An event of an ordinary program takes about as long as this many events of a protocol. */
+const programWeight = 10;
+/** Rounding keeps the last batch from being a few seeds, during which most workers would be idle. */
+const seedsStep = 20;
+
+/** Whether more seeds try more: each is a short, random run of a cluster that should pass. */
+export const gainsFromEffort = (scenario: Scenario): boolean =>
+  hasShortRuns(scenario) &&
+  scenario.expect.verdict === 'passed' &&
+  scenario.workload.script === undefined &&
+  scenario.regression === undefined;
+
+/**
+ * The seeds that would use up the rest of an effort, if they took as much work as those so far.
+ * @param effort in events; see `effortDefault`
+ */
+export function seedsForEffort(
+  scenario: Scenario,
+  effort: number,
+  outcomes: readonly Pick<Outcome, 'seed' | 'events'>[],
+): string[] {
+  if (outcomes.length === 0) return [];
+  const weight = runsProcesses(scenario.machines) ? programWeight : 1;
+  const work = outcomes.reduce((sum, { events }) => sum + (events + runEvents) * weight, 0);
+  const affordable = ((effort - work) / work) * outcomes.length;
+  const count = Math.max(0, Math.floor(affordable / seedsStep)) * seedsStep;
+  const tried = new Set(outcomes.map(({ seed }) => seed));
+  return seedsBetween(1, tried.size + count, scenario)
+    .filter((seed) => !tried.has(seed))
+    .slice(0, count);
+}

@@ -1,0 +1,116 @@
+/** What `skerry run` tells the author of a small protocol: about mistakes in it, and about what a pass has shown. */
+import { describe, expect, test } from 'vitest';
+import { exitCodes } from '../../sim/cli/exit.ts';
+import { scenario, skerryIn, trace, workplace } from './skerry.ts';
+
+const { folder, write, skerry } = workplace();
+
+/** A store on one server that keeps nothing on disk. The option `mistake` plants one. */
+const store = write(
+  'store.ts',
+  `
+const call = (host, to, kind, request) => host.call(to, kind, request, { timeoutMs: 200 });
+
+function server(host) {
+  const values = new Map();
+  host.on('get', ({ key }) => values.get(key) ?? null);
+  host.on('put', ({ key, value }) => void values.set(key, value));
+}
+
+function client(host, [n1], { mistake }) {
+  const put = (key, value) => {
+    if (mistake === 'kind') host.send(n1, 'audit', {});
+    if (mistake === 'machine') host.send('N1', 'put', { key, value });
+    return call(host, n1, 'put', { key, value });
+  };
+  const get = async (key) => {
+    const value = await call(host, n1, 'get', { key });
+    return mistake === 'null' ? value.valueOf() : value;
+  };
+  return mistake === 'method' ? { get } : { get, put };
+}
+
+export const protocol = {
+  name: 'store', about: 'A store.', guarantee: 'Linearizable.',
+  assumes: { allServers: true },
+  options: { mistake: { kind: 'choice', choices: ['none', 'null', 'method', 'kind', 'machine'], default: 'none', about: 'A bug.' } },
+  roles: { node: { prefix: 'n', count: 1, program: () => server } },
+  clients: { kv: client },
+};
+`,
+);
+
+const workload = '{ type: kv, clients: 2, rate: 20, keys: 1, cas: 0, deletes: 0 }';
+const fileWith = (name: string, change: Record<string, string> = {}) =>
+  write(`${name}.yaml`, scenario(`./${store}`, { nodes: '1', workload, ...change }));
+const runWith = (mistake: string) =>
+  skerry('run', fileWith(mistake, { options: `{ mistake: ${mistake} }` }), '--seeds', '3');
+
+describe('a mistake is named', () => {
+  test('a TypeError in the client, with its line', async () => {
+    const { code, out } = await runWith('null');
+    expect(out).toMatch(/did not catch TypeError: Cannot read properties of null.*store\.ts:18/s);
+    expect(code).toBe(exitCodes.violation);
+  });
+
+  test('a method that the client lacks', async () => {
+    const { code, out, error } = await runWith('method');
+    expect(out).toContain('the workload "kv" calls the method put');
+    expect(out + error).not.toMatch(trace);
+    expect(code).toBe(exitCodes.usage);
+  });
+
+  test('a message without a handler', async () => {
+    const { code, out } = await runWith('kind');
+    expect(out).toContain('sent "audit" to n1, but no machine ever had a handler for "audit"');
+    expect(out).toContain('There are handlers for get, put.');
+    expect(code).toBe(exitCodes.inconclusive);
+  });
+
+  test('a misspelled machine', async () => {
+    const { code, out } = await runWith('machine');
+    expect(out).toContain('sent "put" to "N1", but no machine has that name');
+    expect(code).toBe(exitCodes.inconclusive);
+  });
+});
+
+describe('a pass', () => {
+  const paused = fileWith('paused', { faults: '[{ at: 1s, pause: n1, for: 700ms }]' });
+
+  test('says what it has shown, and what it has not', async () => {
+    const { code, out } = await skerry('run', paused, '--seeds', '3');
+    expect(out.split('\n').slice(1, 6)).toEqual([
+      '  checked: linearizable',
+      '  faults: pause×3 (up to 700ms)',
+      '  cluster: 1 server',
+      '  assumed: progress needs all servers',
+      '  never happened: kill, partition, packet, clock or disk faults; a crash, pause or wrong clock of a client',
+    ]);
+    expect(code).toBe(exitCodes.ok);
+  });
+
+  test('takes one line among several scenarios', async () => {
+    const { out } = await skerry('run', paused, fileWith('calm'), '--seeds', '3');
+    expect(out).toMatch(/^✓ \S*paused .* pause×3\n✓ \S*calm .*\n\n/);
+  });
+});
+
+describe('the default effort', () => {
+  const calm = fileWith('calm');
+  const fingerprints = async (...words: string[]) => {
+    const { out } = await skerryIn(folder, ['run', ...words, '--reporter', 'json'], { effort: 100_000 });
+    return JSON.parse(out).results.map(({ fingerprint }: { fingerprint: string }) => fingerprint);
+  };
+
+  test('goes beyond 20 seeds for a single protocol, to the same ones with any number of workers', async () => {
+    const alone = await fingerprints(calm, '--jobs', '1');
+    expect(alone.length).toBeGreaterThan(100);
+    expect(await fingerprints(calm, '--jobs', '2')).toEqual(alone);
+  });
+
+  test('does not apply to several scenarios, chosen seeds or shards', async () => {
+    expect(await fingerprints(calm, fileWith('other'))).toHaveLength(40);
+    expect(await fingerprints(calm, '--seeds', '20')).toHaveLength(20);
+    expect(await fingerprints(calm, '--shard', '1/2')).toHaveLength(10);
+  });
+});
