@@ -228,7 +228,7 @@ function told(drafts: readonly Draft[], [name = '', , columns]: readonly string[
   const wallMs = results.reduce((sum, result) => sum + result.wallMs, 0);
   const whole: Report = { version: '0.1.0', results, wallMs };
   const parts = [
-    ...results.map((result) => reporter.result?.(result, style) ?? ''),
+    ...results.map((result) => reporter.result?.(result, { ...style, isBrief: results.length > 1 }) ?? ''),
     reporter.end(whole, style),
   ];
   return parts.filter((part) => part !== '').join('\n');
