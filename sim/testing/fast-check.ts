@@ -1,22 +1,14 @@
 /**
- * `skerry/fast-check` provides arbitraries that generate scenarios as plain data, with the same keys as a scenario file.
+ * `skerry/fast-check` runs scenarios as properties. `scenario` takes the keys of a scenario file, of which any may be an arbitrary, and
+ * `holds` searches as `skerry run` does. fast-check chooses the seeds, so its own seed and path reproduce a failure.
  *
- * Scenarios shrink towards fewer faults and operations, then towards earlier and shorter ones, fewer machines and a fault-free
- * network. fast-check makes every random choice, so its seed and path reproduce the scenario.
+ * To let fast-check script parts of a scenario, use `faultSchedule`, `topology` and `workload`.
  *
  * @module skerry/fast-check
  */
 import * as fc from 'fast-check';
 import type { HostId } from '../../protocols/host.ts';
-import { catalogue } from '../../scenarios/catalogue.ts';
-import {
-  clientIds,
-  hostsOf,
-  type Invocation,
-  numbered,
-  type Protocol,
-  type WrittenScenario,
-} from '../engine/index.ts';
+import { clientIds, type Invocation, numbered, type WrittenScenario } from '../engine/index.ts';
 import {
   type DrawnKind,
   drawnKinds,
@@ -24,12 +16,13 @@ import {
   faultWithin,
   kindsDefault,
 } from './arbitraries/faults.ts';
-import { type DrawnInvocation, drawnWorkloads, invocationsOf } from './arbitraries/operations.ts';
+import { type DrawnInvocation, invocationsOf } from './arbitraries/operations.ts';
 import { byTime, milliseconds, millisecondsIn } from './arbitraries/times.ts';
-import type { ScenarioValue, ScriptLine, WorkloadValue } from './input.ts';
+import type { ScriptLine, WorkloadValue } from './input.ts';
 
 export type { DrawnKind, FaultLine } from './arbitraries/faults.ts';
-export { holds, type Predicate, type ScenarioCounts } from './holds.ts';
+export { type GeneratedScenario, scenario, type WithArbitraries } from './arbitraries/scenarios.ts';
+export { type HoldsOptions, holds, type Predicate, type ScenarioCounts } from './holds.ts';
 
 /**
  * Either a list of machine ids or a number of machines. With a number, servers are named `n1`, `n2` and so on, and clients are
@@ -56,12 +49,10 @@ export interface FaultScheduleOptions {
  *
  * @example
  * import * as fc from 'fast-check';
- * import { faultSchedule, holds, topology, workload } from 'skerry/fast-check';
+ * import { faultSchedule, holds, scenario } from 'skerry/fast-check';
  *
- * const parts = fc.record({ faults: faultSchedule({ kinds: ['kill'] }), place: topology(), workload: workload('kv') });
- * await fc.assert(
- *   fc.asyncProperty(parts, ({ place, ...rest }) => holds()({ protocol: 'raft', ...place, ...rest })),
- * );
+ * const faults = faultSchedule({ kinds: ['kill'], duration: '2s' });
+ * await fc.assert(fc.asyncProperty(scenario({ protocol: 'raft', duration: '2s', faults }), holds()));
  *
  * @throws TypeError if a fault kind or the duration is invalid.
  */
@@ -96,6 +87,13 @@ export type Topology = { nodes: number; network: NonNullable<WrittenScenario['ne
 /**
  * Returns an arbitrary that generates a cluster and its network, including latency, packet loss, slow links and regions. It
  * shrinks towards the fewest servers, a single region and low latency.
+ *
+ * @example
+ * import * as fc from 'fast-check';
+ * import { holds, scenario, topology } from 'skerry/fast-check';
+ *
+ * const scenarios = scenario(topology().map((cluster) => ({ protocol: 'raft', ...cluster })));
+ * await fc.assert(fc.asyncProperty(scenarios, holds()));
  */
 export function topology(options: TopologyOptions = {}): fc.Arbitrary<Topology> {
   const { nodes = { min: 3, max: 5 }, clients = 0, lossMax = 5 } = options;
@@ -182,6 +180,14 @@ export interface ScriptedWorkload extends WorkloadValue {
  * skerry has generators for `kv` (get, put, cas and delete), `lock`, `ids`, `stamps` and `membership`. They give every write a
  * unique value, so a read reveals which write it saw. For any other workload, pass `operations`.
  *
+ * @example
+ * import * as fc from 'fast-check';
+ * import { holds, scenario, workload } from 'skerry/fast-check';
+ *
+ * const script = workload('kv', { duration: '2s' });
+ * const scenarios = scenario({ protocol: 'raft', duration: '2s', workload: script, checks: ['linearizable'] });
+ * await fc.assert(fc.asyncProperty(scenarios, holds()));
+ *
  * @throws TypeError if the workload has no generator and you did not pass `operations`.
  */
 export function workload(name: string, options: WorkloadOptions = {}): fc.Arbitrary<ScriptedWorkload> {
@@ -210,145 +216,6 @@ export function workload(name: string, options: WorkloadOptions = {}): fc.Arbitr
  */
 const evenly = <T>(item: fc.Arbitrary<T>, maxLength: number): fc.Arbitrary<T[]> =>
   fc.noBias(fc.array(item, { maxLength, size: 'max' }));
-
-/** Mostly adds a read of each key at this time. Otherwise a lost write would only show if a read happened to follow it. */
-function withFinalReads(
-  scripts: fc.Arbitrary<ScriptedWorkload>,
-  atMs: number,
-): fc.Arbitrary<ScriptedWorkload> {
-  return fc.tuple(scripts, fc.noBias(fc.nat(19))).map(([drawn, dice]) => {
-    const keys = new Set(
-      drawn.script.flatMap(({ f, key }) => (dice === 0 || f === 'get' ? [] : (key ?? []))),
-    );
-    const reads = [...keys].map((key) => ({ client: 'c1', at: `${atMs}ms`, f: 'get', key }));
-    return { ...drawn, script: [...drawn.script, ...reads] };
-  });
-}
-
-/** A fast disk with constant latency, because a property runs hundreds of scenarios. */
-const fastDisk = { read: '100us', write: '20us', sync: '1ms' };
-
-/** Options for `scenario`. Durations are in virtual time and include a unit, as in `4s`. */
-export interface ScenarioOptions extends Pick<FaultScheduleOptions, 'kinds' | 'maxFaults'> {
-  /** The name of a built-in protocol, the path to a module, or a `Protocol` object. */
-  readonly protocol: string | Protocol;
-  /**
-   * The number of servers, or a range to choose from. This applies to protocols with one role. Default: the protocol's default
-   * number of servers.
-   */
-  readonly nodes?: TopologyOptions['nodes'];
-  /** The number of clients. Default: 2. */
-  readonly clients?: number;
-  /** The number of keys. Default: 2. */
-  readonly keys?: number;
-  /** The maximum number of operations, not counting the final reads. Default: 20. */
-  readonly maxOperations?: number;
-  /** The name of the workload. Default: the first one that the protocol has a client for, or `kv` if the protocol is given as a path. */
-  readonly workload?: string;
-  readonly operations?: fc.Arbitrary<Invocation>;
-  /** The length of the safety phase, during which faults are injected. Default: `4s`. */
-  readonly duration?: string;
-  /** The length of the recovery phase. Default: `2s`. */
-  readonly recovery?: string;
-  /** The checks to apply. Default: the workload's checks. */
-  readonly checks?: ScenarioValue['checks'];
-  /** An arbitrary that generates the protocol's options. */
-  readonly options?: fc.Arbitrary<NonNullable<WrittenScenario['options']>>;
-  /** The maximum packet loss, as a percentage. Default: 5. */
-  readonly lossMax?: number;
-}
-
-/**
- * Returns an arbitrary that generates complete scenarios, which you can pass to `check` or `assertHolds`.
- *
- * If you specify the protocol by name, each scenario is plain data. Scenarios never include a seed. A scenario with
- * the `kv` workload usually ends by reading every key that was written.
- *
- * @example
- * import * as fc from 'fast-check';
- * import { holds, scenario } from 'skerry/fast-check';
- *
- * await fc.assert(fc.asyncProperty(scenario({ protocol: 'raft', kinds: ['kill', 'partition'] }), holds()));
- *
- * @throws TypeError if an option is invalid, or if operations cannot be generated for the workload.
- */
-export function scenario(given: ScenarioOptions): fc.Arbitrary<ScenarioValue & { name: string; schema: 1 }> {
-  const { protocol, duration = '4s', recovery = '2s', clients = 2, checks, lossMax = 5 } = given;
-  const { servers, nodes } = placesOf(given);
-  const clientMachines = clientIds(clients);
-  const type = given.workload ?? workloadFor(protocol);
-  const script = workload(type, { ...given, clients, duration });
-  const parts = fc.record({
-    size: nodes,
-    network: fc.record(networkParts(lossMax)),
-    workload:
-      type === 'kv' && given.operations === undefined
-        ? withFinalReads(script, millisecondsIn(duration) + Math.floor(millisecondsIn(recovery, 0) / 2))
-        : script,
-    ...(given.options && { options: given.options }),
-  });
-  const called = typeof protocol === 'string' ? protocol : protocol.name;
-  // Faults affect only the servers that always exist, so they stay valid when the number of servers shrinks.
-  const faults = faultSchedule({ ...given, nodes: servers(0), clients: clientMachines, duration });
-  return fc.tuple(parts, faults).map(([{ size, network, ...rest }, lines]) =>
-    printed({
-      schema: 1 as const,
-      name: `a scenario of ${called}`,
-      protocol,
-      ...(size !== undefined && { nodes: size }),
-      duration,
-      recovery,
-      network: networkOf(network, servers(size ?? 0), clientMachines),
-      disk: fastDisk,
-      ...rest,
-      faults: lines,
-      // A small scenario is still a test, and failures must be able to shrink.
-      atLeast: { operations: 1, overlapping: '0%', faults: 0 },
-      ...(checks && { checks }),
-    }),
-  );
-}
-
-/** The servers for a number of nodes (0: those that always exist), and that number as an arbitrary. */
-function placesOf({ protocol, nodes }: ScenarioOptions): {
-  servers: (size: number) => readonly HostId[];
-  nodes: fc.Arbitrary<number | undefined>;
-} {
-  const value = typeof protocol === 'string' ? catalogue.protocols.get(protocol) : protocol;
-  const roles = Object.entries(value?.roles ?? { node: { prefix: 'n', count: 3 } });
-  const [[, { prefix, count }] = ['node', { prefix: 'n', count: 3 }]] = roles;
-  if (roles.length > 1) {
-    if (nodes !== undefined) throw new TypeError(`${value!.name} has ${roles.length} roles: omit nodes`);
-    const all = hostsOf(value!, {}).servers.map(({ id }) => id);
-    return { servers: () => all, nodes: fc.constant(undefined) };
-  }
-  const { min, max } = typeof nodes === 'object' ? nodes : { min: nodes ?? count, max: nodes ?? count };
-  const named = (size: number) => hosts(prefix, size === 0 ? min : size);
-  return { servers: named, nodes: fc.integer({ min, max }) };
-}
-
-function workloadFor(protocol: string | Protocol): string {
-  const value = typeof protocol === 'string' ? catalogue.protocols.get(protocol) : protocol;
-  // A module is only loaded when a scenario runs, and a missing client is reported then.
-  if (value === undefined) return 'kv';
-  const served = [...drawnWorkloads, ...catalogue.workloads.keys()].find((name) => {
-    const { needs, operations } = catalogue.workloads.get(name)!;
-    return operations?.length !== 0 && needs.of(value) !== undefined;
-  });
-  if (served !== undefined) return served;
-  const clients = Object.keys(value.clients ?? {}).join(', ') || 'none';
-  throw new TypeError(
-    `no built-in workload supports the clients of "${value.name}" (it has ${clients}); pass the name of your own workload as "workload" and an arbitrary as "operations", and give the workload itself to holds({ workloads })`,
-  );
-}
-
-/** Makes fast-check print the name of a protocol instead of its value. */
-function printed<T extends { readonly protocol: string | Protocol }>(value: T): T {
-  const { protocol } = value;
-  if (typeof protocol === 'string') return value;
-  const text = () => fc.stringify({ ...value, protocol: protocol.name });
-  return Object.defineProperty(value, fc.toStringMethod, { value: text, configurable: true });
-}
 
 const hosts = (prefix: string, count: HostCount): readonly HostId[] =>
   typeof count === 'number' ? numbered(prefix, count) : count;

@@ -1,17 +1,21 @@
 /** The predicate that runs a generated scenario. */
+import { isDeepStrictEqual } from 'node:util';
 import * as fc from 'fast-check';
-import { reasonText } from '../../reports/index.ts';
-import type { Outcome } from '../engine/index.ts';
+import { reasonText, sweepFailureText } from '../../reports/index.ts';
+import { methodOf } from '../engine/search/method.ts';
 import { seedsBetween } from '../engine/search/seeds.ts';
 import { withVariable } from '../platform/shell.ts';
 import { readFailure } from '../sweep/findings/failure-file.ts';
-import { type CheckOptions, throwUnlessOk } from './check.ts';
-import { callingLocation, identifyTest, testCommand } from './commands.ts';
-import { type Input, loadInput, type ScenarioValue } from './input.ts';
+import type { Loaded } from '../sweep/load/load.ts';
+import type { GeneratedScenario } from './arbitraries/scenarios.ts';
+import { type CheckOptions, SimulationError, throwUnlessOk } from './check.ts';
+import { callingLocation, identifyTest, type TestLocation, testCommand } from './commands.ts';
+import { Evidence, mayHideViolation, showsMistake } from './evidence.ts';
+import { loadInput, ScenarioError, type ScenarioValue } from './input.ts';
 import { type CheckResult, runTest } from './run-test.ts';
-import { seedsFor } from './seeds.ts';
+import { type SeedOptions, seedsFor } from './seeds.ts';
 
-/** Counts the results of the scenarios passed to a predicate, including those that fast-check tried while shrinking. */
+/** Counts the scenarios that fast-check has generated for a predicate. Those that it tries while shrinking are left out. */
 export interface ScenarioCounts {
   readonly passed: number;
   readonly failed: number;
@@ -24,24 +28,23 @@ export interface ScenarioCounts {
 
 /** A fast-check predicate, as returned by `holds`. It runs scenarios and counts their results. */
 export interface Predicate {
-  (scenario: ScenarioValue): Promise<void>;
+  (scenario: GeneratedScenario): Promise<void>;
   readonly counts: ScenarioCounts;
 }
 
-/** The scenario says which faults happen, as the body of a test does, so the same strategies apply. */
-const seedsDefault = seedsBetween(1, 2, { wantsPriorities: true });
-/** A predicate warns once it has discarded this many scenarios, and more than it has judged. */
-const discardedMax = 20;
+/** Options for `holds`. They are those of `assertHolds`, except that fast-check decides which seeds run, and for how long. */
+export type HoldsOptions = Omit<CheckOptions, keyof SeedOptions | 'bail' | 'budgetMs'>;
 
 /**
- * Creates a predicate for a fast-check property. The predicate runs a scenario, saves any failure in `.skerry/failures`, and
- * throws the same errors as `assertHolds`.
+ * Creates the predicate of a property whose values come from `scenario`. Each run of the property is one seed of `skerry run`, with
+ * the same defaults and search strategies. Use one predicate for each property.
  *
- * By default, each scenario runs with two seeds, and `shrink` is off because fast-check does the shrinking. Inconclusive
- * scenarios are discarded with `fc.pre` and counted in `counts`. The predicate prints a warning if it discards most scenarios.
+ * After a failure, fast-check shrinks your arbitraries, and then skerry shrinks the faults and operations once. The error is that of
+ * `assertHolds`. With `SKERRY_FAILURE=<failure file>`, the property that saved the file runs the saved scenario instead of generated ones.
  *
- * To reproduce a failure, set `SKERRY_FAILURE=<failure file>`. The property that saved the file then runs the saved scenario
- * instead of generated ones.
+ * A property cannot pass without evidence. A run only counts if it was judged, and if the runs so far would together pass
+ * `skerry run`. Other runs are discarded, with a warning if one could hide a violation. The property fails if further runs do not
+ * help, and at once if the scenario has a mistake.
  *
  * @example
  * import * as fc from 'fast-check';
@@ -50,88 +53,173 @@ const discardedMax = 20;
  * const predicate = holds();
  * await fc.assert(fc.asyncProperty(scenario({ protocol: 'raft' }), predicate));
  * console.log(`${predicate.counts.discarded} scenarios proved nothing`);
+ *
+ * @throws TypeError if you pass `seed` or `seeds`.
  */
-export function holds(options: CheckOptions = {}): Predicate {
-  const location = callingLocation();
-  const counts = { passed: 0, failed: 0, discarded: 0 };
-  const repeat = (file: string) => withVariable('SKERRY_FAILURE', file, testCommand(location));
-  let hasWarned = false;
-  let isFinal = false;
-  const predicate = async (value: ScenarioValue): Promise<void> => {
-    // A scenario that hangs is not shrunk: each attempt would take seconds. Nor is a saved one: each would be the same run.
-    fc.pre(!isFinal);
-    // All scenarios of a property have one owner, so a smaller failure replaces the file of a larger one.
-    const owner = identifyTest(location);
-    const generated = { loaded: { ...(await loadInput(value, options)).loaded, owner } };
-    const isChosen = options.seed !== undefined || options.seeds !== undefined;
-    const saved = await savedInPlaceOf(generated);
-    const { input, seeds } = saved ?? {
-      input: generated,
-      seeds: isChosen ? seedsFor(options, generated.loaded.scenario) : seedsDefault,
+export function holds(options: HoldsOptions = {}): Predicate {
+  if ('seed' in options || 'seeds' in options)
+    throw new TypeError('fast-check chooses the seeds of holds(): pass seed or numRuns to fc.assert instead');
+  const property = new Property(callingLocation(), options);
+  return Object.assign((value: GeneratedScenario) => property.run(value), { counts: property.counts });
+}
+
+/** A simpler value changes the whole run, so the seed that has failed may now miss the bug. The following seeds get a chance, too. */
+const seedsWhileShrinking = { randomFaults: 10, givenFaults: 2 };
+
+class Property {
+  readonly counts = { passed: 0, failed: 0, discarded: 0 };
+  readonly #location: TestLocation;
+  readonly #options: HoldsOptions;
+  readonly #evidence = new Evidence();
+  /** The latest scenario that has not failed. If the next one is the same, it is not loaded and measured again. */
+  #previous: { readonly written: ScenarioValue; readonly loaded: Loaded } | undefined;
+  /** The seed of a failure that is not worth shrinking. */
+  #finalSeed: number | undefined;
+
+  constructor(location: TestLocation, options: HoldsOptions) {
+    this.#location = location;
+    this.#options = options;
+  }
+
+  async run(value: GeneratedScenario): Promise<void> {
+    if (value.seed === undefined)
+      throw new TypeError(
+        'holds() needs the values of scenario(), as in scenario({ protocol, faults: faultSchedule() })',
+      );
+    fc.pre(value.shrinking === undefined || value.seed !== this.#finalSeed);
+    this.#finalSeed = undefined;
+    try {
+      await this.#search(value);
+    } catch (error) {
+      if (!(error instanceof ScenarioError)) throw error;
+      // A simpler value that is invalid must not take the place of the failure.
+      fc.pre(value.shrinking === undefined);
+      this.#finalSeed = value.seed;
+      error.stack = [`${error.name}: ${error.message}`, ...(this.#location.frames ?? [])].join('\n');
+      throw error;
+    }
+  }
+
+  async #search(value: GeneratedScenario): Promise<void> {
+    const { seed: number, shrinking, ...written } = value;
+    const isKnown = shrinking === undefined && isDeepStrictEqual(written, this.#previous?.written);
+    const loaded = isKnown ? this.#previous!.loaded : await this.#load(written);
+    const { scenario } = loaded;
+    const saved = await savedInPlaceOf(loaded);
+    if (saved !== undefined) return this.#replay(value, saved.loaded, saved.seed);
+
+    if (choosesOwnSeeds(loaded)) {
+      const result = isKnown ? undefined : await this.#sweep(value, loaded, seedsFor({}, scenario, {}));
+      if (result?.ok === false) this.#fail(value, result);
+      this.#previous = { written, loaded };
+      if (shrinking === undefined) this.counts.passed += 1;
+      return;
+    }
+    const count = shrinking ? seedsWhileShrinking[scenario.nemesis ? 'randomFaults' : 'givenFaults'] : 1;
+    let result!: CheckResult;
+    for (const seed of [
+      ...(isKnown ? [] : scenario.seeds),
+      ...seedsBetween(number, number + count - 1, scenario),
+    ]) {
+      result = await this.#sweep(value, loaded, seed);
+      if (hasFailed(result)) this.#fail(value, result);
+    }
+    this.#previous = { written, loaded };
+    if (shrinking === undefined) this.#count(value, loaded, result);
+  }
+
+  /** All scenarios of a property have one owner, so a smaller failure replaces the file of a larger one with the same seed. */
+  async #load(written: ScenarioValue): Promise<Loaded> {
+    const owner = identifyTest(this.#location);
+    return { ...(await loadInput(written, this.#options)).loaded, owner };
+  }
+
+  /** A single seed is one run. A list is a whole sweep, to which skerry may add seeds. */
+  #sweep(
+    { shrinking }: GeneratedScenario,
+    loaded: Loaded,
+    seeds: string | readonly string[],
+  ): Promise<CheckResult> {
+    const options = {
+      // As in any sweep, only the first seed runs twice.
+      ...(this.#previous !== undefined && { twice: false }),
+      ...this.#options,
+      ...(typeof seeds === 'string' && { seed: seeds }),
+      bail: true,
+      shrink: shrinking === 'run' && this.#options.shrink !== false,
     };
-    const result = await runTest(
-      location,
-      input,
-      { bail: true, shrink: false, ...options },
-      { seeds, repeat },
-    );
-    const fate = fateOf(result);
-    isFinal = result.failure?.outcome.isAborted === true || (saved !== undefined && fate === 'failed');
-    counts[fate] += 1;
-    const { passed, failed, discarded } = counts;
-    if (
-      fate === 'discarded' &&
-      !hasWarned &&
-      failed === 0 &&
-      discarded >= discardedMax &&
-      discarded > passed
-    ) {
-      hasWarned = true;
-      const why = result.reasons.map(reasonText).join('; ');
+    const repeat = (file: string) => withVariable('SKERRY_FAILURE', file, testCommand(this.#location));
+    return runTest(this.#location, { loaded }, options, { seeds: [seeds].flat(), repeat });
+  }
+
+  #count(value: GeneratedScenario, loaded: Loaded, result: CheckResult): void {
+    const outcome = result.outcomes[0]!;
+    const fate = this.#evidence.add(loaded, outcome);
+    if (typeof fate !== 'string') {
+      this.#finalSeed = value.seed;
+      const text = sweepFailureText(loaded.name, 'inconclusive', fate.map(reasonText), []);
+      throw new SimulationError(`${text}\n  ${this.#progress()}`, { frames: this.#location.frames ?? [] });
+    }
+    if (outcome.reasons.some(mayHideViolation)) {
+      const why = outcome.reasons.map(reasonText).join('; ');
       console.warn(
-        `skerry has discarded ${discarded} of ${discarded + passed} generated scenarios, because they proved nothing. The last one: ${why}`,
+        `skerry could not judge seed ${outcome.seed} of ${loaded.name}, and has discarded it: ${why}`,
       );
     }
-    fc.pre(fate !== 'discarded');
-    if (fate === 'passed') return;
-    let note = `scenarios so far: ${passed} passed, ${failed} failed, ${discarded} discarded`;
-    if (saved !== undefined) {
-      const name = `the scenario in ${process.env.SKERRY_FAILURE}`;
-      // fast-check prints the generated value as its counterexample, although that has never run.
-      Reflect.defineProperty(value, fc.toStringMethod, { value: () => name, configurable: true });
-      note = `skerry ran ${name} instead of the one that fast-check generated`;
+    this.counts[fate] += 1;
+    fc.pre(fate === 'passed');
+  }
+
+  async #replay(value: GeneratedScenario, loaded: Loaded, seed: string): Promise<void> {
+    const result = await this.#sweep({ ...value, shrinking: 'run' }, loaded, seed);
+    if (!hasFailed(result) && result.outcomes[0]?.verdict !== 'inconclusive') {
+      this.counts.passed += 1;
+      return;
     }
-    throwUnlessOk(location, { ...result, text: `${result.text}\n  ${note}` });
-  };
-  return Object.assign(predicate, { counts });
+    this.#finalSeed = value.seed;
+    const name = `the scenario in ${process.env.SKERRY_FAILURE}`;
+    // fast-check prints the generated value as its counterexample, although that has never run.
+    Reflect.defineProperty(value, fc.toStringMethod, { value: () => name, configurable: true });
+    this.#fail(value, result, `skerry ran ${name} instead of the one that fast-check generated`);
+  }
+
+  #fail({ seed, shrinking }: GeneratedScenario, result: CheckResult, note?: string): void {
+    const isViolation = result.verdict === 'failed';
+    // Only a violation may take the place of a failure.
+    fc.pre(isViolation || shrinking === undefined);
+    if (shrinking === undefined) this.counts.failed += 1;
+    // Only violations can be shrunk, and not those that hang: each attempt would take seconds.
+    if (!isViolation || result.failure?.outcome.isAborted) this.#finalSeed = seed;
+    throwUnlessOk(this.#location, { ...result, text: `${result.text}\n  ${note ?? this.#progress()}` });
+  }
+
+  #progress(): string {
+    const { passed, failed, discarded } = this.counts;
+    return `scenarios so far: ${passed} passed, ${failed} failed, ${discarded} discarded`;
+  }
 }
 
-function fateOf({ ok, verdict, outcomes, nondeterministic }: CheckResult): keyof ScenarioCounts {
-  if (ok) return 'passed';
-  const isDeterministic =
-    nondeterministic.length === 0 && outcomes.every((outcome) => outcome.nondeterminismSource === undefined);
-  const isSupported = outcomes.every(({ unsupported }) => unsupported === undefined);
-  if (verdict !== 'inconclusive' || !isDeterministic || !isSupported) return 'failed';
-  return outcomes.every(hasPassedChecks) && outcomes.some(hasIdleFault) ? 'passed' : 'discarded';
+/** Whether no single seed can judge a scenario. It then gets a whole sweep, and there is no point in repeating that. */
+function choosesOwnSeeds(loaded: Loaded): boolean {
+  const { expect, regression } = loaded.scenario;
+  return expect.verdict === 'failed' || regression !== undefined || methodOf(loaded).plan !== undefined;
 }
 
-/** In a written scenario, a fault without effect is a mistake. Among generated ones it is common, and the checks have judged the run. */
-const hasIdleFault = ({ reasons }: Outcome): boolean =>
-  reasons.length > 0 && reasons.every(({ type }) => type === 'idle-fault');
-
-const hasPassedChecks = (outcome: Outcome): boolean => outcome.verdict === 'passed' || hasIdleFault(outcome);
+/** Whether the result of one seed ends the property, whatever the other seeds show. */
+const hasFailed = ({ verdict, nondeterministic, outcomes }: CheckResult): boolean =>
+  verdict === 'failed' || nondeterministic.length > 0 || outcomes.some(showsMistake);
 
 /** Tests that have said that `SKERRY_FAILURE` is not theirs. */
 const bystanders = new Set<string | undefined>();
 
 /** The run in the file that `SKERRY_FAILURE` names, with the protocol of the generated scenario. Undefined if it belongs to another property. */
-async function savedInPlaceOf({ loaded }: Input): Promise<{ input: Input; seeds: string[] } | undefined> {
+async function savedInPlaceOf(loaded: Loaded): Promise<{ loaded: Loaded; seed: string } | undefined> {
   const file = process.env.SKERRY_FAILURE;
   if (file === undefined || file === '') return undefined;
   const { scenario, seed } = await readFailure(file);
   const { name, owner = loaded.owner, value, hash } = scenario;
   if (name === loaded.name && owner === loaded.owner)
-    return { input: { loaded: { ...loaded, scenario: value, hash } }, seeds: [seed] };
+    return { loaded: { ...loaded, scenario: value, hash }, seed };
   if (!bystanders.has(loaded.owner))
     console.warn(`${loaded.owner} runs as usual: SKERRY_FAILURE is ${name} from ${owner}`);
   bystanders.add(loaded.owner);

@@ -1,22 +1,24 @@
-/** Arbitraries produce valid scenarios, shrink towards few faults, and reproduce a failure from fast-check's output. */
+/** A property searches as `skerry run` does, accepts what a scenario file does, and cannot pass without evidence. */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import * as fc from 'fast-check';
-import { beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest';
-import type { Protocol } from '../../protocols/protocol.ts';
-import { raft } from '../../protocols/raft/index.ts';
+import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest';
 import { catalogue } from '../../scenarios/catalogue.ts';
 import { starterProtocol } from '../../sim/cli/init/starter.ts';
-import { readScenario, type Workload } from '../../sim/engine/index.ts';
-import { loadModule } from '../../sim/sandbox/modules/modules.ts';
-import type { SimulationError } from '../../sim/testing/check.ts';
+import { readScenario } from '../../sim/engine/index.ts';
+import { readFailure } from '../../sim/sweep/findings/failure-file.ts';
+import { loadScenario } from '../../sim/sweep/load/load.ts';
+import { check, type SimulationError } from '../../sim/testing/check.ts';
 import {
   type FaultLine,
   faultSchedule,
+  type GeneratedScenario,
+  type HoldsOptions,
   holds,
   scenario,
   topology,
+  type WithArbitraries,
   workload,
 } from '../../sim/testing/fast-check.ts';
 import type { ScenarioValue } from '../../sim/testing/input.ts';
@@ -87,28 +89,6 @@ describe('arbitraries produce valid scenarios', () => {
     );
   });
 
-  test.each([...catalogue.protocols.keys()].filter((name) => !name.startsWith('zoo/')).slice(0, 12))(
-    'scenarios of %s',
-    (protocol) => {
-      const { clients } = catalogue.protocols.get(protocol)!;
-      const usual = ownWorkload(protocol);
-      const isDrawn = ['kv', 'lock', 'ids', 'clock', 'membership'].some((kind) => kind in clients);
-      const operations = isDrawn
-        ? {}
-        : { operations: fc.constant({ f: usual.operations![0]! }), workload: usual.name };
-      fc.assert(
-        fc.property(scenario({ protocol, ...operations }), (drawn) => {
-          expect(problemsOf(drawn)).toEqual([]);
-          expect(JSON.parse(JSON.stringify(drawn))).toEqual(drawn);
-        }),
-        { numRuns: 20 },
-      );
-    },
-  );
-
-  const ownWorkload = (protocol: string): Workload =>
-    [...catalogue.workloads.values()].find(({ needs }) => needs.of(catalogue.protocols.get(protocol)!))!;
-
   test('every write of a script has a unique value', () => {
     fc.assert(
       fc.property(workload('kv', { maxOperations: 30 }), ({ script }) => {
@@ -152,130 +132,239 @@ describe('shrinking removes faults', () => {
   });
 });
 
-/** A store on two servers whose clients turn to the second one when the first does not reply. */
-const drawn = scenario({
-  protocol: forgetfulPair,
-  kinds: ['clock', 'slow', 'partition'],
-  maxFaults: 5,
-  duration: '4s',
-  recovery: '1s',
-  lossMax: 0,
-  checks: ['linearizable'],
-}).filter(
-  // They would also do so without a fault: after a latency from the tail of a distribution, or before the server has booted.
-  ({ network, workload: clients }) =>
-    typeof network!.latency === 'string' &&
-    clients!.script!.every(({ at }) => Number.parseInt(at!, 10) >= 10),
-);
-const property = fc.asyncProperty(drawn, holds());
+/** Runs a property, and notes the values that its predicate was given. */
+async function search(
+  written: WithArbitraries<ScenarioValue>,
+  parameters: fc.Parameters<[GeneratedScenario]> = {},
+  options?: HoldsOptions,
+) {
+  const predicate = holds(options);
+  const tried: GeneratedScenario[] = [];
+  const property = fc.asyncProperty(scenario(written), (value) => {
+    tried.push(value);
+    return predicate(value);
+  });
+  const details = await fc.check(property, { seed: 1, ...parameters });
+  return { ...details, error: details.errorInstance as SimulationError, counts: predicate.counts, tried };
+}
 
-describe('a property that fails under a partition', () => {
-  let found: Awaited<ReturnType<typeof fc.check<[ScenarioValue]>>>;
-  beforeAll(async () => {
-    found = await fc.check(property, { seed: 3, numRuns: 300 });
+const failureFileOf = ({ commands }: SimulationError): string => /=(\S+)/.exec(commands[0]!.command)![1]!;
+
+function mutedWarnings() {
+  const warn = vi.spyOn(console, 'warn').mockImplementation(() => {});
+  onTestFinished(() => warn.mockRestore());
+  return warn;
+}
+
+describe('the starter without its sync', () => {
+  const folder = mkdtempSync(join(tmpdir(), 'skerry-property-'));
+  afterAll(() => rmSync(folder, { recursive: true }));
+  const protocol = join(folder, 'ledger.ts');
+  writeFileSync(protocol, starterProtocol('ledger').replace("await host.disk.sync('map.next');", ''));
+
+  test('is found in about as many runs as a sweep needs seeds', async () => {
+    let [runs, seeds] = [0, 0];
+    for (const seed of [1, 2, 3]) {
+      const { error, tried } = await search({ protocol }, { seed, endOnFailure: true });
+      const range = `${seed * 100}..${seed * 100 + 99}`;
+      const sweep = await check({ protocol }, { seeds: range, bail: true, shrink: false });
+      expect([error.name, sweep.verdict]).toEqual(['SimulationError', 'failed']);
+      runs += tried.length;
+      seeds += sweep.outcomes.length;
+    }
+    expect(runs).toBeLessThan(3 * seeds + 10);
   });
 
-  test('shrinks to one partition, a write and a read', () => {
-    const [{ faults, workload: clients }] = found.counterexample!;
-    expect(faults).toEqual([
-      { at: expect.any(String), for: expect.any(String), partition: expect.anything() },
-    ]);
-    expect(clients!.script!.map(({ f }) => f)).toEqual(['put', 'get']);
+  test('fails in the very run that a scenario file has for that seed, and is shrunk', async () => {
+    const { error, counterexample } = await search({ protocol, workload: { type: 'kv', cas: 0 } });
+    const file = join(folder, 'ledger.yaml');
+    writeFileSync(file, 'schema: 1\nname: ledger\nprotocol: ./ledger.ts\nworkload: { type: kv, cas: 0 }\n');
+    const { seed } = counterexample![0];
+    const { outcomes } = await check(file, { seeds: `${seed}..${seed}`, jobs: 0, shrink: false });
+    const failure = await readFailure(failureFileOf(error));
+    expect(outcomes).toMatchObject([{ seed: failure.seed, fingerprint: failure.fingerprint }]);
+    expect(failure.shrunk!.scenario.workload.script!.length).toBeLessThan(5);
+    expect(error.commands[1]!.command).toBe(`npx skerry replay ${failureFileOf(error)}`);
+  });
+});
+
+/** A store on two servers whose clients turn to the second one when the first does not reply. */
+const pair = {
+  protocol: forgetfulPair,
+  duration: '1s',
+  recovery: '1s',
+  network: { latency: '1ms' },
+  workload: { type: 'kv', cas: 0, rate: 20 },
+  checks: ['linearizable'],
+};
+const harmless = { ...pair, faults: [] };
+
+describe('a property that fails under a partition', () => {
+  const written = {
+    ...pair,
+    workload: { ...pair.workload, keys: fc.noBias(fc.integer({ min: 1, max: 4 })) },
+    nemesis: { faults: ['partition' as const] },
+  };
+  let found: Awaited<ReturnType<typeof search>>;
+  beforeAll(async () => {
+    found = await search(written, { seed: 2 });
+  });
+
+  test('has its arbitraries shrunk by fast-check, which keeps the seed, and its run shrunk once by skerry', async () => {
+    const { tried, counterexample, error } = found;
+    const failed = tried.findLast(({ shrinking }) => shrinking === undefined)!;
+    expect(failed.workload!.keys).toBeGreaterThan(1);
+    expect(counterexample).toMatchObject([{ workload: { keys: 1 }, seed: failed.seed }]);
+    expect(tried.filter(({ shrinking }) => shrinking === 'run')).toEqual(counterexample);
+    const { shrunk } = await readFailure(failureFileOf(error));
+    expect(shrunk!.scenario.faults).toMatchObject([{ fault: { kind: 'partition' } }]);
+    expect(fc.stringify(counterexample)).toContain('"protocol":"forgetful-pair"');
   });
 
   test('is reproduced by the seed and the path that fast-check prints', async () => {
-    const { seed, counterexamplePath } = found;
-    const again = await fc.check(property, { seed, path: counterexamplePath!, endOnFailure: true });
-    expect(again.counterexample).toEqual(found.counterexample);
-    expect(again.numRuns).toBe(1);
+    const { seed, counterexamplePath, counterexample, error } = found;
+    const again = await search(
+      written,
+      { seed, path: counterexamplePath!, endOnFailure: true },
+      { shrink: false },
+    );
+    expect(again.tried).toEqual(counterexample);
+    expect(again.error.seed).toBe(error.seed);
   });
 
-  test('is explained, with a command that repeats it whatever fast-check generates', async () => {
-    expect(fc.stringify(found.counterexample)).toContain('"protocol":"forgetful-pair"');
-    const { message, commands }: SimulationError = await holds()(found.counterexample![0]).catch(
-      (error) => error,
+  test('is repeated by its command, whatever fast-check generates', async () => {
+    const { error } = await search(written, { seed: 2, endOnFailure: true });
+    const file = failureFileOf(error);
+    expect(error.commands[0]!.command).toBe(
+      `SKERRY_FAILURE=${file} npx vitest run test/testing/fast-check.test.ts`,
     );
-    const [, file] = /^SKERRY_FAILURE=(\S+) npx vitest run test\/testing\/fast-check\.test\.ts$/.exec(
-      commands[0]!.command,
-    )!;
-    const harmless = { ...found.counterexample![0], faults: [] };
-    await holds()(harmless);
     vi.stubEnv('SKERRY_FAILURE', file);
     onTestFinished(() => void vi.unstubAllEnvs());
-    await expect(holds()(harmless)).rejects.toThrow(message.split('\n')[1]);
-    const replay = await fc.check(fc.asyncProperty(scenario({ protocol: forgetfulPair }), holds()));
+    const replay = await search(harmless, {}, { shrink: false });
     expect(fc.stringify(replay.counterexample)).toBe(`[the scenario in ${file}]`);
-    expect(replay.numShrinks).toBe(0);
+    expect([replay.error.seed, replay.numShrinks]).toEqual([error.seed, 0]);
   });
 
   test('is not replayed by the property of another test', async () => {
-    const { commands } = found.errorInstance as SimulationError;
-    vi.stubEnv('SKERRY_FAILURE', /=(\S+)/.exec(commands[0]!.command)![1]);
-    const warn = vi.spyOn(console, 'warn').mockImplementation(() => {});
-    onTestFinished(() => {
-      vi.unstubAllEnvs();
-      warn.mockRestore();
-    });
-    await holds()({ ...found.counterexample![0], faults: [] });
+    vi.stubEnv('SKERRY_FAILURE', failureFileOf(found.error));
+    onTestFinished(() => void vi.unstubAllEnvs());
+    const warn = mutedWarnings();
+    expect(await search(harmless, { numRuns: 2 })).toMatchObject({ failed: false });
     expect(warn).toHaveBeenCalledExactlyOnceWith(expect.stringContaining('another test runs as usual'));
   });
+
+  test('fails in its first run if it pins the seed, and passes if it expects the failure', async () => {
+    const pinned = { ...written, workload: { ...pair.workload, keys: 1 }, seeds: [found.error.seed!] };
+    const { tried, error } = await search(pinned, { endOnFailure: true });
+    expect([tried.length, error.seed]).toEqual([1, found.error.seed]);
+    expect(await search({ ...pinned, expect: { verdict: 'failed' } })).toMatchObject({ failed: false });
+  });
 });
 
-test('a protocol never gets a workload for which it has no client', () => {
-  const protocol = { ...forgetfulPair, clients: { wallet: () => ({}) } };
-  expect(() => scenario({ protocol })).toThrow(/forgetful-pair.*wallet.*"workload"/);
-  const maps = scenario({ protocol: 'gossip/map', operations: fc.constant({ f: 'get', key: 'a' }) });
-  expect(fc.sample(maps, 1)[0]!.workload!.type).toBe('entries');
-});
-
-test('a protocol object is shown by its name', () => {
-  const [value] = fc.sample(scenario({ protocol: raft as Protocol }), { numRuns: 1, seed: 1 });
-  expect(value!.protocol).toBe(raft);
-  expect(fc.stringify(value)).toContain('"protocol":"raft"');
-});
-
-test('the example of the testing guide finds a missing sync in the starter, and discards few scenarios', async () => {
-  const folder = mkdtempSync(join(tmpdir(), 'skerry-property-'));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
-  const file = join(folder, 'ledger.ts');
-  writeFileSync(file, starterProtocol('ledger').replace("await host.disk.sync('map.next');", ''));
-  const { protocol } = (await loadModule(file)).exports as { protocol: Protocol };
-  const scenarios = scenario({ protocol, kinds: ['kill', 'partition'], checks: ['linearizable'] });
-  const predicate = holds();
-  for (const seed of [1, 2, 3, 4, 5]) {
-    const { errorInstance } = await fc.check(fc.asyncProperty(scenarios, predicate), {
-      seed,
-      endOnFailure: true,
+describe('scenario() takes the keys of a scenario file', () => {
+  test('with arbitraries at any depth, and adds nothing but a seed', () => {
+    const scenarios = scenario({
+      protocol: forgetfulPair,
+      options: { electionTimeout: fc.constant('200ms') },
+      faults: [{ at: '1s', kill: { targets: ['n1', fc.constant('n2')] } }],
+      checks: [{ progress: { within: fc.constant('1s') } }],
     });
-    expect(errorInstance).toMatchObject({ name: 'SimulationError' });
-  }
-  const { passed, failed, discarded } = predicate.counts;
-  expect(failed).toBe(5);
-  expect(discarded * 5).toBeLessThan(passed + failed);
+    const [value] = fc.sample(scenarios, 1);
+    expect(value).toEqual({
+      protocol: forgetfulPair,
+      options: { electionTimeout: '200ms' },
+      faults: [{ at: '1s', kill: { targets: ['n1', 'n2'] } }],
+      checks: [{ progress: { within: '1s' } }],
+      seed: expect.any(Number),
+    });
+    expect(value!.protocol).toBe(forgetfulPair);
+  });
+
+  test('including extends, and may itself be an arbitrary', async () => {
+    const written = fc.constantFrom('150ms', '200ms').map((electionTimeout) => ({
+      extends: 'raft/partition',
+      options: { electionTimeout },
+      duration: '1s',
+      checks: ['linearizable'],
+      atLeast: null,
+    }));
+    expect(await search(written, { numRuns: 1 })).toMatchObject({ failed: false });
+  });
+
+  test('and a mistake gets the message that it gets in a file, with a stack that points to the test', async () => {
+    const folder = mkdtempSync(join(tmpdir(), 'skerry-property-'));
+    onTestFinished(() => rmSync(folder, { recursive: true }));
+    const file = join(folder, 'raft.yaml');
+    writeFileSync(file, 'schema: 1\nname: raft\nprotocol: raft\noptions: { electionTimout: 200ms }\n');
+    const loading = await loadScenario(file);
+    const { message, hint } = (loading.ok ? undefined : loading.problems[0])!;
+    const { error, numShrinks } = await search({
+      protocol: 'raft',
+      nodes: fc.integer({ min: 3, max: 9 }),
+      options: { electionTimout: '200ms' },
+    });
+    expect(error).toMatchObject({ name: 'ScenarioError', problems: [{ message, hint }] });
+    expect(error.stack).not.toMatch(/node_modules|sim.testing/);
+    expect(numShrinks).toBe(0);
+  });
+
+  test.each([
+    [{ kinds: ['kill'] }, 'nemesis'],
+    [{ maxFaults: 3 }, 'faultSchedule'],
+    [{ workload: 'lock' }, "{ type: 'lock' }"],
+    [{ nodes: { min: 3, max: 5 } }, 'fc.integer'],
+    [{ seed: 1 }, 'fc.assert'],
+  ])('and names the replacement of %j', (old, replacement) => {
+    expect(() => scenario({ protocol: 'raft', ...old } as never)).toThrow(replacement);
+  });
 });
 
-test('inconclusive scenarios are discarded and counted, and the predicate warns if most are', async () => {
-  const warn = vi.spyOn(console, 'warn').mockImplementation(() => {});
-  onTestFinished(() => warn.mockRestore());
-  const predicate = holds();
-  const idle = scenario({
-    protocol: forgetfulPair,
-    maxOperations: 0,
-    maxFaults: 0,
-    checks: ['linearizable'],
+describe('a property needs evidence', () => {
+  const brief = { ...harmless, duration: '200ms', recovery: '100ms' };
+  const idleFault = { at: '10ms', for: '10ms', partition: { isolate: ['n2'] } };
+
+  test('so it fails if a kind of operation never succeeds, although each run passes', async () => {
+    const { error, counts } = await search({ ...brief, workload: { type: 'kv', rate: 200 } });
+    expect(error.message).toMatch(/inconclusive\n.*cas/);
+    expect(counts.passed).toBe(0);
   });
-  const { failed, numRuns, numSkips } = await fc.check(fc.asyncProperty(idle, predicate), {
-    numRuns: 2,
-    maxSkipsPerRun: 12,
+
+  test('so it fails if its fault never has an effect, but not if that is only sometimes so', async () => {
+    const never = await search({ ...brief, faults: [idleFault] });
+    expect([never.error.name, never.counts.passed]).toEqual(['SimulationError', 0]);
+    const sometimes = await search({ ...brief, faults: fc.subarray([idleFault]) }, { numRuns: 10 });
+    expect(sometimes.failed).toBe(false);
   });
-  expect({ failed, numRuns }).toEqual({ failed: true, numRuns: 0 });
-  expect(predicate.counts).toEqual({ passed: 0, failed: 0, discarded: numSkips });
-  expect(warn).toHaveBeenCalledExactlyOnceWith(expect.stringContaining('20 of 20'));
+
+  test('so it discards a run that was cut short and warns, and fails if many are', async () => {
+    const warn = mutedWarnings();
+    const written = { ...brief, limits: { events: fc.noBias(fc.constantFrom(3, 100_000)) } };
+    const { error, counts, tried } = await search(written);
+    const cutShort = tried
+      .slice(0, counts.passed + counts.discarded)
+      .filter(({ limits }) => limits!.events === 3);
+    expect(error.message).toContain('inconclusive');
+    expect(counts.discarded).toBeGreaterThanOrEqual(cutShort.length);
+    expect(warn.mock.calls).toEqual(cutShort.map(({ seed }) => [expect.stringContaining(`seed ${seed}`)]));
+  });
+
+  test('and fails in its first run if the client lacks a method', async () => {
+    const kv = forgetfulPair.clients.kv!;
+    const clients = {
+      kv: (...given: Parameters<typeof kv>) => ({ ...kv(...given), get: undefined as never }),
+    };
+    const { failed, tried } = await search(
+      { protocol: { ...forgetfulPair, clients }, duration: '200ms', workload: pair.workload, faults: [] },
+      { endOnFailure: true },
+    );
+    expect([failed, tried.length]).toEqual([true, 1]);
+  });
 });
 
-test('unsupported options are rejected', () => {
+test('unsupported options are rejected', async () => {
   expect(() => faultSchedule({ kinds: ['members' as never] })).toThrow(/"members".*partition/);
   expect(() => faultSchedule({ duration: '10' })).toThrow('10ms');
   expect(() => workload('transfer')).toThrow(/"transfer".*kv/);
-  expect(() => scenario({ protocol: 'locks/redlock', nodes: 5 })).toThrow('nodes');
+  expect(() => holds({ seeds: 5 } as never)).toThrow('numRuns');
+  await expect(holds()(harmless as never)).rejects.toThrow('scenario(');
 });

@@ -3,15 +3,24 @@ import { fc, test } from '@fast-check/vitest';
 import { expect } from 'vitest';
 import { raft } from '../../protocols/raft/index.ts';
 import { check } from '../../sim/testing/check.ts';
-import { faultSchedule, holds, scenario } from '../../sim/testing/fast-check.ts';
+import { faultSchedule, holds, scenario, workload } from '../../sim/testing/fast-check.ts';
 import { forgetfulPair } from './forgetful.ts';
 
 const short = { duration: '2s', recovery: '2s', checks: ['linearizable'] };
 
-test.prop([scenario({ protocol: raft, kinds: ['partition', 'kill'], ...short })], { numRuns: 4 })(
+test.prop([scenario({ protocol: raft, ...short })], { numRuns: 4 })(
   'a random Raft cluster passes its checks',
   holds(),
 );
+
+const scripted = scenario({
+  protocol: raft,
+  faults: faultSchedule({ duration: '2s' }),
+  workload: workload('kv', { duration: '2s' }),
+  ...short,
+});
+
+test.prop([scripted], { numRuns: 3 })('fast-check can script the faults and the operations', holds());
 
 const schedule = faultSchedule({ nodes: 3, duration: '8s', kinds: ['partition'] });
 
@@ -24,6 +33,6 @@ test.prop({ faults: schedule, seed: fc.nat(99) }, { numRuns: 2 })(
   },
 );
 
-const forgetful = scenario({ protocol: forgetfulPair, kinds: ['partition'], maxFaults: 5, ...short });
+const forgetful = scenario({ protocol: forgetfulPair, workload: { cas: 0 }, ...short });
 
 test.fails.prop([forgetful], { numRuns: 300, endOnFailure: true })('what breaks fails the test', holds());

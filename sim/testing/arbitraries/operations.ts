@@ -32,14 +32,11 @@ const kinds: Readonly<Record<string, (key: fc.Arbitrary<string>) => fc.Arbitrary
   membership: () => fc.constant(() => ({ f: 'alive' })),
 };
 
-/** The workloads with random operations. */
-export const drawnWorkloads: readonly string[] = Object.keys(kinds);
-
 /** @throws TypeError there are no random operations for this workload */
 export function invocationsOf(workload: string, key: fc.Arbitrary<string>): fc.Arbitrary<DrawnInvocation> {
   const ofWorkload = kinds[workload];
   if (ofWorkload !== undefined) return ofWorkload(key);
-  const known = drawnWorkloads.join(', ');
+  const known = Object.keys(kinds).join(', ');
   throw new TypeError(
     `the operations of a workload "${workload}" cannot be generated (supported: ${known}); pass your own arbitrary as "operations"`,
   );

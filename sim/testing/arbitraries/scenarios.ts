@@ -1,0 +1,142 @@
+/** Scenarios in which any value may be an arbitrary. They have no defaults of their own: `holds` loads them like any other. */
+import * as fc from 'fast-check';
+import type { Problem } from '../../engine/index.ts';
+import { ScenarioError, type ScenarioValue } from '../input.ts';
+
+/** A value in which anything, at any depth, may be replaced with an arbitrary. */
+export type WithArbitraries<T> = fc.Arbitrary<T> | WithArbitraryParts<T>;
+type WithArbitraryParts<T> = T extends (...parameters: never[]) => unknown
+  ? T
+  : T extends object
+    ? { readonly [Key in keyof T]: WithArbitraries<T[Key]> }
+    : T;
+
+/** A value of `scenario`: the keys of a scenario, and what `holds` needs to run it. */
+export type GeneratedScenario = ScenarioValue & {
+  /** The number of the seed. As in `skerry run`, the number also selects the search strategy. */
+  readonly seed: number;
+  /**
+   * Set after a failure. It is `values` while fast-check tries simpler values, and `run` in its last step, in which skerry shrinks the
+   * faults and operations.
+   */
+  readonly shrinking?: 'values' | 'run';
+};
+
+/**
+ * Returns an arbitrary that generates a scenario and a seed for `holds`. It accepts the keys of a scenario file, and any value, at
+ * any depth, may be an arbitrary. So may the whole scenario.
+ *
+ * What you leave out gets the defaults of `skerry run`, including random faults and the settings that seeds draw. What you state is
+ * kept, and a scenario that lists its `faults` gets no others. `holds` reports mistakes with the same messages as for a file.
+ *
+ * @example
+ * import * as fc from 'fast-check';
+ * import { holds, scenario } from 'skerry/fast-check';
+ *
+ * const scenarios = scenario({ protocol: 'raft', nodes: fc.constantFrom(3, 5), workload: { type: 'kv', cas: 0 } });
+ * await fc.assert(fc.asyncProperty(scenarios, holds()));
+ *
+ * @throws ScenarioError if you use an option that was removed. The message names its replacement.
+ */
+export function scenario(written: WithArbitraries<ScenarioValue>): fc.Arbitrary<GeneratedScenario> {
+  const problems = removedFrom(written);
+  if (problems.length > 0) throw new ScenarioError(problems);
+  return new Scenarios((arbitraryIn(written) ?? fc.constant(written)) as fc.Arbitrary<ScenarioValue>);
+}
+
+/** By its methods, because a test may have both the CommonJS and the ES module of fast-check. */
+const isArbitrary = (value: object): value is fc.Arbitrary<unknown> =>
+  'generate' in value && 'canShrinkWithoutContext' in value;
+
+/** Undefined if the value contains no arbitrary. Such parts are not copied, so protocols and checks keep their identity. */
+function arbitraryIn(value: unknown, parents: readonly unknown[] = []): fc.Arbitrary<unknown> | undefined {
+  if (typeof value !== 'object' || value === null || parents.includes(value)) return undefined;
+  if (isArbitrary(value)) return value;
+  const parts = Object.entries(value).flatMap(([key, part]) => {
+    const arbitrary = arbitraryIn(part, [...parents, value]);
+    return arbitrary === undefined ? [] : [arbitrary.map((drawn) => ({ [key]: drawn }))];
+  });
+  if (parts.length === 0) return undefined;
+  return fc.tuple(...parts).map((drawn) => Object.assign(Array.isArray(value) ? [] : {}, value, ...drawn));
+}
+
+const seedMax = 999_999;
+
+/** The seed never shrinks, because a smaller seed is not a simpler run. The stage is part of the value, so that a path reproduces it. */
+class Scenarios extends fc.Arbitrary<GeneratedScenario> {
+  readonly #written: fc.Arbitrary<ScenarioValue>;
+
+  constructor(written: fc.Arbitrary<ScenarioValue>) {
+    super();
+    this.#written = written;
+  }
+
+  generate(random: fc.Random, bias: number | undefined): fc.Value<GeneratedScenario> {
+    const seed = random.nextInt(1, seedMax);
+    return generated(this.#written.generate(random, bias), { seed });
+  }
+
+  canShrinkWithoutContext(_: unknown): _ is GeneratedScenario {
+    return false;
+  }
+
+  shrink(value: GeneratedScenario, context: unknown): fc.Stream<fc.Value<GeneratedScenario>> {
+    const steps = this.#steps(value, context as fc.Value<ScenarioValue>);
+    // fast-check 5 has replaced its streams with plain iterators.
+    return Reflect.get(fc, 'stream')?.(steps) ?? steps;
+  }
+
+  /** fast-check takes the first step that fails, so it only reaches the last one when no simpler value does. */
+  *#steps({ seed, shrinking }: GeneratedScenario, written: fc.Value<ScenarioValue>) {
+    if (shrinking === 'run') return;
+    for (const simpler of this.#written.shrink(written.value, written.context))
+      yield generated(simpler, { seed, shrinking: 'values' });
+    yield generated(written, { seed, shrinking: 'run' });
+  }
+}
+
+function generated(
+  written: fc.Value<ScenarioValue>,
+  search: Pick<GeneratedScenario, 'seed' | 'shrinking'>,
+): fc.Value<GeneratedScenario> {
+  const value = { ...written.value, ...search };
+  const { protocol } = value;
+  // fast-check would print the source code of a protocol.
+  const text = () =>
+    fc.stringify({ ...value, protocol: typeof protocol === 'object' ? protocol.name : protocol });
+  if (protocol) Object.defineProperty(value, fc.toStringMethod, { value: text, configurable: true });
+  return new fc.Value(value, written);
+}
+
+/** The options that `scenario` had before it took the keys of a scenario file, and what replaces each. */
+const replacements: Readonly<Record<string, string>> = {
+  kinds: 'nemesis: { faults: [...] }',
+  maxFaults: 'faults: faultSchedule({ maxFaults })',
+  lossMax: 'network: { loss }',
+  clients: 'workload: { clients }',
+  keys: 'workload: { keys }',
+  maxOperations: 'workload: workload(name, { maxOperations })',
+  operations: 'workload: workload(name, { operations })',
+};
+
+function removedFrom(written: object): Problem[] {
+  const { workload, nodes } = written as Record<string, unknown>;
+  const problem = (path: string, message: string, hint: string): Problem => ({
+    file: 'scenario()',
+    code: 'unsupported',
+    path,
+    message,
+    hint,
+  });
+  const isRange =
+    typeof nodes === 'object' && nodes !== null && !isArbitrary(nodes) && 'min' in nodes && 'max' in nodes;
+  return [
+    ...Object.entries(replacements)
+      .filter(([key]) => key in written)
+      .map(([key, replacement]) => problem(key, 'this option was removed', `use ${replacement}`)),
+    typeof workload === 'string' &&
+      problem('workload', 'a name is not enough', `use workload: { type: '${workload}' }`),
+    isRange && problem('nodes', 'ranges were removed', 'use nodes: fc.integer({ min, max })'),
+    'seed' in written && problem('seed', 'fast-check chooses the seed', 'pass a seed to fc.assert instead'),
+  ].filter((found) => found !== false);
+}

@@ -1,0 +1,62 @@
+/** Decides which runs of a property count as passed. */
+import { judgeSweep, type Outcome, type SweepReason } from '../engine/index.ts';
+import type { Searchable } from '../engine/search/method.ts';
+import { lacksEvidence } from '../engine/search/sweep.ts';
+
+/** Fewer runs cannot tell bad luck from a scenario that shows too little. */
+const runsMin = 20;
+/** A property fails once it has discarded this many runs in a row. */
+const discardedMax = 100;
+/** After this many runs that have passed together, a further pass cannot change the verdict much, and is not worth judging them again. */
+const settledRuns = 200;
+
+type Reason = Outcome['reasons'][number];
+
+const isUneventful = (reason: Reason): boolean =>
+  reason.type === 'idle-fault' ||
+  reason.type === 'no-operations' ||
+  (reason.type === 'check' && reason.budget === undefined && reason.path === undefined);
+
+/** Whether a run was cut short or a checker gave up, so that a violation may have gone unnoticed. */
+export const mayHideViolation = (reason: Reason): boolean =>
+  reason.type === 'limit' || (reason.type === 'check' && reason.budget !== undefined);
+
+/** Whether a run is inconclusive for a reason that other seeds will not cure. */
+export const showsMistake = ({ reasons }: Outcome): boolean =>
+  reasons.some((reason) => !isUneventful(reason) && !mayHideViolation(reason));
+
+/**
+ * A predicate is not told which run is the last. So a run only counts if all runs so far would pass as one sweep. Otherwise it is
+ * discarded, and fast-check generates another, much as `skerry run` adds seeds while it lacks evidence.
+ */
+export class Evidence {
+  readonly #outcomes: Outcome[] = [];
+  /** Whether those outcomes pass as one sweep. */
+  #isEnough = false;
+  #discardedInRow = 0;
+
+  /** Takes a run that has not failed. Returns reasons if the property has no hope of passing. */
+  add(searched: Searchable, outcome: Outcome): 'passed' | 'discarded' | readonly SweepReason[] {
+    const isInconclusive = outcome.verdict === 'inconclusive';
+    // Generated scenarios are often uneventful. That says nothing about the other runs, so it does not count against them.
+    const isLeftOut = isInconclusive && outcome.reasons.every(isUneventful);
+    if (!isLeftOut) {
+      const isSettled = this.#isEnough && !isInconclusive && this.#outcomes.length >= settledRuns;
+      this.#outcomes.push(outcome);
+      this.#isEnough = isSettled || judge(searched, this.#outcomes).verdict === 'passed';
+    }
+    // If only a fault had no effect, the checks have still judged the run.
+    if (this.#isEnough && outcome.reasons.every(({ type }) => type === 'idle-fault')) {
+      this.#discardedInRow = 0;
+      return 'passed';
+    }
+    this.#discardedInRow += 1;
+    const blamed = this.#isEnough || this.#outcomes.length === 0 ? [outcome] : this.#outcomes;
+    const isHopeless = blamed.length >= runsMin && !lacksEvidence(searched, blamed);
+    return isHopeless || this.#discardedInRow >= discardedMax ? judge(searched, blamed).reasons : 'discarded';
+  }
+}
+
+/** A run that has failed and still arrives here has only warnings or accepted findings. */
+const judge = (searched: Searchable, outcomes: readonly Outcome[]) =>
+  judgeSweep(searched, outcomes, { areTolerated: true });
