@@ -92,8 +92,8 @@ export type Topology = { nodes: number; network: NonNullable<WrittenScenario['ne
  * import * as fc from 'fast-check';
  * import { holds, scenario, topology } from 'skerry/fast-check';
  *
- * const scenarios = scenario(topology().map((cluster) => ({ protocol: 'raft', ...cluster })));
- * await fc.assert(fc.asyncProperty(scenarios, holds()));
+ * const clusters = topology().map((cluster) => ({ protocol: 'raft', checks: ['linearizable'], ...cluster }));
+ * await fc.assert(fc.asyncProperty(scenario(clusters), holds()));
  */
 export function topology(options: TopologyOptions = {}): fc.Arbitrary<Topology> {
   const { nodes = { min: 3, max: 5 }, clients = 0, lossMax = 5 } = options;

@@ -156,29 +156,34 @@ function mutedWarnings() {
   return warn;
 }
 
+test('Raft without a sync is found in about as many runs as a sweep needs seeds', async () => {
+  const written = { protocol: 'zoo/raft-acknowledges-unsynced', checks: ['entries-stay'] };
+  let [runs, seeds] = [0, 0];
+  for (const seed of [1, 2, 3]) {
+    const { error, tried } = await search(written, { seed, endOnFailure: true });
+    const sweep = await check(written, { seeds: `${seed}00..${seed}99`, bail: true, shrink: false });
+    expect([error.name, sweep.verdict]).toEqual(['SimulationError', 'failed']);
+    runs += tried.length;
+    seeds += sweep.outcomes.length;
+  }
+  expect(runs).toBeLessThan(3 * seeds + 20);
+});
+
 describe('the starter without its sync', () => {
   const folder = mkdtempSync(join(tmpdir(), 'skerry-property-'));
   afterAll(() => rmSync(folder, { recursive: true }));
   const protocol = join(folder, 'ledger.ts');
   writeFileSync(protocol, starterProtocol('ledger').replace("await host.disk.sync('map.next');", ''));
-
-  test('is found in about as many runs as a sweep needs seeds', async () => {
-    let [runs, seeds] = [0, 0];
-    for (const seed of [1, 2, 3]) {
-      const { error, tried } = await search({ protocol }, { seed, endOnFailure: true });
-      const range = `${seed * 100}..${seed * 100 + 99}`;
-      const sweep = await check({ protocol }, { seeds: range, bail: true, shrink: false });
-      expect([error.name, sweep.verdict]).toEqual(['SimulationError', 'failed']);
-      runs += tried.length;
-      seeds += sweep.outcomes.length;
-    }
-    expect(runs).toBeLessThan(3 * seeds + 10);
-  });
+  // With other faults, or a server that stays down, the starter would also fail with its sync.
+  const ledger: ScenarioValue = { protocol, core: 'all', nemesis: { faults: ['kill', 'partition'] } };
 
   test('fails in the very run that a scenario file has for that seed, and is shrunk', async () => {
-    const { error, counterexample } = await search({ protocol, workload: { type: 'kv', cas: 0 } });
+    const { error, counterexample } = await search({ ...ledger, workload: { type: 'kv', cas: 0, rate: 10 } });
     const file = join(folder, 'ledger.yaml');
-    writeFileSync(file, 'schema: 1\nname: ledger\nprotocol: ./ledger.ts\nworkload: { type: kv, cas: 0 }\n');
+    writeFileSync(
+      file,
+      'schema: 1\nname: ledger\nprotocol: ./ledger.ts\ncore: all\nnemesis: { faults: [kill, partition] }\nworkload: { type: kv, cas: 0, rate: 10 }\n',
+    );
     const { seed } = counterexample![0];
     const { outcomes } = await check(file, { seeds: `${seed}..${seed}`, jobs: 0, shrink: false });
     const failure = await readFailure(failureFileOf(error));

@@ -7,9 +7,11 @@ import { ScenarioError, type ScenarioValue } from '../input.ts';
 export type WithArbitraries<T> = fc.Arbitrary<T> | WithArbitraryParts<T>;
 type WithArbitraryParts<T> = T extends (...parameters: never[]) => unknown
   ? T
-  : T extends object
-    ? { readonly [Key in keyof T]: WithArbitraries<T[Key]> }
-    : T;
+  : T extends readonly (infer Item)[]
+    ? readonly WithArbitraries<Item>[]
+    : T extends object
+      ? { readonly [Key in keyof T]: WithArbitraries<T[Key]> }
+      : T;
 
 /** A value of `scenario`: the keys of a scenario, and what `holds` needs to run it. */
 export type GeneratedScenario = ScenarioValue & {
