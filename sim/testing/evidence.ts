@@ -1,7 +1,7 @@
 /** Decides which runs of a property count as passed. */
 import { judgeSweep, type Outcome, type SweepReason } from '../engine/index.ts';
 import type { Searchable } from '../engine/search/method.ts';
-import { lacksEvidence } from '../engine/search/sweep.ts';
+import { lacksEvidence, mayHideViolation } from '../engine/search/sweep.ts';
 
 /** Fewer runs cannot tell bad luck from a scenario that shows too little. */
 const runsMin = 20;
@@ -10,20 +10,12 @@ const discardedMax = 100;
 /** After this many runs that have passed together, a further pass cannot change the verdict much, and is not worth judging them again. */
 const settledRuns = 200;
 
-type Reason = Outcome['reasons'][number];
-
-const isUneventful = (reason: Reason): boolean =>
-  reason.type === 'idle-fault' ||
-  reason.type === 'no-operations' ||
-  (reason.type === 'check' && reason.budget === undefined && reason.path === undefined);
-
-/** Whether a run was cut short or a checker gave up, so that a violation may have gone unnoticed. */
-export const mayHideViolation = (reason: Reason): boolean =>
-  reason.type === 'limit' || (reason.type === 'check' && reason.budget !== undefined);
-
-/** Whether a run is inconclusive for a reason that other seeds will not cure. */
-export const showsMistake = ({ reasons }: Outcome): boolean =>
-  reasons.some((reason) => !isUneventful(reason) && !mayHideViolation(reason));
+/** Whether a run is inconclusive for a reason that other seeds will not cure: it could hide a violation, or the scenario has a mistake. */
+export const endsProperty = (outcome: Outcome): boolean =>
+  mayHideViolation(outcome) ||
+  outcome.reasons.some(
+    (reason) => reason.type === 'set-up' || (reason.type === 'check' && reason.path !== undefined),
+  );
 
 /**
  * A predicate is not told which run is the last. So a run only counts if all runs so far would pass as one sweep. Otherwise it is
@@ -35,13 +27,11 @@ export class Evidence {
   #isEnough = false;
   #discardedInRow = 0;
 
-  /** Takes a run that has not failed. Returns reasons if the property has no hope of passing. */
+  /** Takes a run that has neither failed nor ended the property. Returns reasons if the property has no hope of passing. */
   add(searched: Searchable, outcome: Outcome): 'passed' | 'discarded' | readonly SweepReason[] {
-    const isInconclusive = outcome.verdict === 'inconclusive';
     // Generated scenarios are often uneventful. That says nothing about the other runs, so it does not count against them.
-    const isLeftOut = isInconclusive && outcome.reasons.every(isUneventful);
-    if (!isLeftOut) {
-      const isSettled = this.#isEnough && !isInconclusive && this.#outcomes.length >= settledRuns;
+    if (outcome.verdict !== 'inconclusive') {
+      const isSettled = this.#isEnough && this.#outcomes.length >= settledRuns;
       this.#outcomes.push(outcome);
       this.#isEnough = isSettled || judge(searched, this.#outcomes).verdict === 'passed';
     }

@@ -10,7 +10,7 @@ import type { Loaded } from '../sweep/load/load.ts';
 import type { GeneratedScenario } from './arbitraries/scenarios.ts';
 import { type CheckOptions, SimulationError, throwUnlessOk } from './check.ts';
 import { callingLocation, identifyTest, type TestLocation, testCommand } from './commands.ts';
-import { Evidence, mayHideViolation, showsMistake } from './evidence.ts';
+import { Evidence, endsProperty } from './evidence.ts';
 import { loadInput, ScenarioError, type ScenarioValue } from './input.ts';
 import { type CheckResult, runTest } from './run-test.ts';
 import { type SeedOptions, seedsFor } from './seeds.ts';
@@ -43,8 +43,8 @@ export type HoldsOptions = Omit<CheckOptions, keyof SeedOptions | 'bail' | 'budg
  * `assertHolds`. With `SKERRY_FAILURE=<failure file>`, the property that saved the file runs the saved scenario instead of generated ones.
  *
  * A property cannot pass without evidence. A run only counts if it was judged, and if the runs so far would together pass
- * `skerry run`. Other runs are discarded, with a warning if one could hide a violation. The property fails if further runs do not
- * help, and at once if the scenario has a mistake.
+ * `skerry run`. Other runs are discarded. The property fails if further runs do not help, and at once if a run could hide a
+ * violation or the scenario has a mistake.
  *
  * @example
  * import * as fc from 'fast-check';
@@ -160,12 +160,6 @@ class Property {
       const text = sweepFailureText(loaded.name, 'inconclusive', fate.map(reasonText), []);
       throw new SimulationError(`${text}\n  ${this.#progress()}`, { frames: this.#location.frames ?? [] });
     }
-    if (outcome.reasons.some(mayHideViolation)) {
-      const why = outcome.reasons.map(reasonText).join('; ');
-      console.warn(
-        `skerry could not judge seed ${outcome.seed} of ${loaded.name}, and has discarded it: ${why}`,
-      );
-    }
     this.counts[fate] += 1;
     fc.pre(fate === 'passed');
   }
@@ -207,7 +201,7 @@ function choosesOwnSeeds(loaded: Loaded): boolean {
 
 /** Whether the result of one seed ends the property, whatever the other seeds show. */
 const hasFailed = ({ verdict, nondeterministic, outcomes }: CheckResult): boolean =>
-  verdict === 'failed' || nondeterministic.length > 0 || outcomes.some(showsMistake);
+  verdict === 'failed' || nondeterministic.length > 0 || outcomes.some(endsProperty);
 
 /** Tests that have said that `SKERRY_FAILURE` is not theirs. */
 const bystanders = new Set<string | undefined>();

@@ -341,16 +341,11 @@ describe('a property needs evidence', () => {
     expect(sometimes.failed).toBe(false);
   });
 
-  test('so it discards a run that was cut short and warns, and fails if many are', async () => {
-    const warn = mutedWarnings();
+  test('so it fails at the first run that was cut short', async () => {
     const written = { ...brief, limits: { events: fc.noBias(fc.constantFrom(3, 100_000)) } };
-    const { error, counts, tried } = await search(written);
-    const cutShort = tried
-      .slice(0, counts.passed + counts.discarded)
-      .filter(({ limits }) => limits!.events === 3);
+    const { error, tried } = await search(written, { endOnFailure: true });
     expect(error.message).toContain('inconclusive');
-    expect(counts.discarded).toBeGreaterThanOrEqual(cutShort.length);
-    expect(warn.mock.calls).toEqual(cutShort.map(({ seed }) => [expect.stringContaining(`seed ${seed}`)]));
+    expect(tried.findIndex(({ limits }) => limits!.events === 3)).toBe(tried.length - 1);
   });
 
   test('and fails in its first run if the client lacks a method', async () => {
@@ -358,11 +353,11 @@ describe('a property needs evidence', () => {
     const clients = {
       kv: (...given: Parameters<typeof kv>) => ({ ...kv(...given), get: undefined as never }),
     };
-    const { failed, tried } = await search(
+    const { error, tried } = await search(
       { protocol: { ...forgetfulPair, clients }, duration: '200ms', workload: pair.workload, faults: [] },
       { endOnFailure: true },
     );
-    expect([failed, tried.length]).toEqual([true, 1]);
+    expect([error.message, tried.length]).toEqual([expect.stringContaining('calls the method get'), 1]);
   });
 });
 

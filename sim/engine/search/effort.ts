@@ -9,7 +9,7 @@ import { runsProcesses } from '../scenario/machines/spec.ts';
 import { seedsBetween } from './seeds.ts';
 
 /** In events of a protocol: about half a minute of one processor. */
-export const effortDefault = 3_000_000;
+export const effortDefault = 2_000_000;
 /** Building the world of a run and judging it take about as long as this many events. */
 const runEvents = 300;
 /** An event of an ordinary program takes about as long as this many events of a protocol. */

@@ -179,7 +179,7 @@ function haveSeenTooLittle(inconclusive: readonly Outcome[], seeds: number, scen
 }
 
 /** Whether an inconclusive run has done things that were not judged: it exceeded a limit, or a checker gave up or did not understand it. */
-const mayHideViolation = ({ reasons }: Outcome): boolean =>
+export const mayHideViolation = ({ reasons }: Outcome): boolean =>
   reasons.some((reason) =>
     reason.type === 'check'
       ? reason.budget !== undefined || reason.isUnreadable
