@@ -96,7 +96,8 @@ export const kvClients = clientKind<KvClient>('kv');
  * Adds servers to a cluster and removes them, one at a time. Both methods resolve once the change is committed, or if there was
  * nothing to change.
  *
- * If a method rejects with `Refused`, the change did not happen. After any other error, the outcome is unknown.
+ * If a method rejects with `Refused`, the change did not happen. After any other error, the outcome is unknown. A programming
+ * error, such as a `TypeError`, fails the run.
  */
 export interface MembersClient {
   add(server: HostId): Promise<void>;

@@ -97,7 +97,7 @@ export interface LockInfo {
 
 /**
  * A client for a lock service. Methods reject with `Refused` if the operation had no effect. After any other error, the outcome
- * is unknown.
+ * is unknown. A programming error, such as a `TypeError`, fails the run.
  */
 export interface LockClient {
   /**

@@ -87,6 +87,7 @@ function passed(result: Result, style: Style): string {
   return lines(
     `${style.palette.good('✓')} ${summary(result, style, shown.length === 0)}`,
     ...shown.map((line) => indented(line, style, style.palette.faint)),
+    ...undelivered(result, style),
     protocolsOf(result.scenario.machines).some(isMaelstromNode)
       ? indented(gradingText(result.sweep.outcomes), style)
       : unserved(result, style),
@@ -95,6 +96,14 @@ function passed(result: Result, style: Style): string {
       ? []
       : result.findings.map((finding) => findingText(result, finding, style))),
     cutShort(result, style),
+  );
+}
+
+/** The messages that reached no handler, unless they are already the reason for the verdict. */
+function undelivered({ sweep: { outcomes, reasons } }: Result, style: Style): string[] {
+  if (reasons.some(({ type }) => type === 'undelivered')) return [];
+  return neverDelivered(outcomes).map((message) =>
+    indented(`note: ${undeliveredText(message)}`, style, style.palette.doubt),
   );
 }
 
@@ -153,12 +162,9 @@ function failed(result: Result, style: Style): string {
     const head = `${index === 0 ? '' : '\n'}${sign} ${name(result, style)}  ${palette.strong(`seed ${seed}`)}${all}`;
     return lines(head, findingText(result, finding, style));
   });
-  const undelivered = neverDelivered(sweep.outcomes).map((message) =>
-    indented(`also: ${undeliveredText(message)}`, style, palette.doubt),
-  );
   return lines(
     ...blocks,
-    ...undelivered,
+    ...undelivered(result, style),
     ...others(result, style),
     ...formatReasons(result, style),
     cutShort(result, style),
@@ -194,6 +200,7 @@ function inconclusive(result: Result, style: Style): string {
   return lines(
     `${doubt('?')} ${summary(result, style)}`,
     ...result.sweep.reasons.map((reason) => indented(`inconclusive: ${reasonText(reason)}`, style, doubt)),
+    ...undelivered(result, style),
     ...unhealthyLines(
       result.sweep.outcomes.find(({ unhealthy }) => unhealthy),
       style,

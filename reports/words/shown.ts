@@ -1,42 +1,36 @@
 /** What a passing sweep has shown, and what it has not: its checks, faults and clusters, and what was assumed or never happened. */
-import type { Assumptions, FaultKind, Outcome, Scenario } from '../../sim/engine/index.ts';
+import type { Assumptions, FaultKind, Outcome, Scenario, Sweep } from '../../sim/engine/index.ts';
 import { counted, duration, grouped } from '../numbers.ts';
 import type { Result } from '../result.ts';
 import { listed } from './faults.ts';
 
-const assumptionTexts: Readonly<Record<keyof Assumptions, string>> = {
-  allServers: 'progress needs all servers',
-  steadyClocks: 'clocks do not drift',
-  synchrony: 'machines only crash, and messages are neither lost nor slow',
-};
-
 /** What happens in production, whether or not a scenario asks for it. */
 const usualKinds: readonly FaultKind[] = ['kill', 'pause', 'partition', 'packet', 'clock', 'disk'];
-const ofClients = { kill: 'crash', pause: 'pause', clock: 'wrong clock' } as const;
+const ofClients = { kill: 'crashes', pause: 'pauses', clock: 'clock errors' } as const;
 
 /** Up to five lines, each of which begins with a label. */
-export function shownLines({ scenario, sweep: { outcomes, assumes = {} } }: Result): string[] {
-  const assumed = Object.entries(assumptionTexts).flatMap(([key, text]) =>
-    assumes[key as keyof Assumptions] ? text : [],
-  );
+export function shownLines({ scenario, sweep }: Result): string[] {
+  const { outcomes, assumes = {} } = sweep;
   const faults = faultsIn(outcomes);
   const lines = {
-    checked: checkedText(scenario, outcomes),
+    checked: checkedText(scenario, sweep),
     faults: [...faults].map(([kind, { count, longestUs }]) => faultText(kind, count, longestUs)).join(', '),
     cluster: clusterText(outcomes),
-    assumed: assumed.join('; '),
-    'never happened': absentText(scenario, outcomes, [...faults.keys()]),
+    assumed: assumedText(scenario, assumes),
+    'never injected': absentText(scenario, outcomes, [...faults.keys()]),
   };
   return Object.entries(lines).flatMap(([label, text]) => (text === '' ? [] : `${label}: ${text}`));
 }
 
-/** Every check has had something to judge in a seed that has passed. */
-function checkedText({ checks, invariants = {}, nemesis }: Scenario, outcomes: readonly Outcome[]): string {
-  const names = [...checks.map(({ name }) => name), ...Object.keys(invariants)];
+/** A seed only passes if each of its checks had something to judge. Coverage points that were never true are left out. */
+function checkedText({ checks, invariants = {}, nemesis }: Scenario, { outcomes, sometimes }: Sweep): string {
+  const names = [...checks.map(({ name }) => name), ...Object.keys(invariants)].filter(
+    (name) => sometimes[name] !== 0,
+  );
   const unjudged = outcomes.filter(({ verdict }) => verdict === 'inconclusive').length;
   const rest = unjudged === 0 ? '' : ` (too little happened in ${counted(unjudged, 'seed')})`;
   const waived = nemesis?.damage === 'any' ? '; damage: any waives the checks of progress' : '';
-  return `${names.length === 0 ? 'only for crashes and assertions' : names.join(', ')}${rest}${waived}`;
+  return `${names.length === 0 ? 'only uncaught errors and assertions' : names.join(', ')}${rest}${waived}`;
 }
 
 /** The faults that had an effect, the commonest kind first. */
@@ -62,6 +56,23 @@ function clusterText(outcomes: readonly Outcome[]): string {
   return sizes.length === 1 ? counted(sizes[0]!, 'server') : `${listed(sizes.map(String), 'or')} servers`;
 }
 
+/** A protocol's assumptions only limit the default faults, so those that the scenario breaks on purpose are left out. */
+function assumedText({ core, nemesis, faults }: Scenario, { synchrony, steadyClocks }: Assumptions): string {
+  const possible = [...(nemesis?.faults ?? []), ...faults.map(({ fault }) => fault)];
+  if (possible.length === 0) return '';
+  const mayDrift = possible.some(
+    (fault) =>
+      fault.kind === 'clock' && !('variants' in fault && fault.variants?.includes('drift') === false),
+  );
+  return [
+    core === 'all' && 'all servers recover from their faults',
+    steadyClocks && !mayDrift && 'clocks do not drift',
+    synchrony && possible.every(({ kind }) => kind === 'kill') && 'the only faults are crashes',
+  ]
+    .filter(Boolean)
+    .join('; ');
+}
+
 function absentText(
   { nemesis, workload }: Scenario,
   outcomes: readonly Outcome[],
@@ -78,7 +89,7 @@ function absentText(
   return [
     idle.length > 0 && `${listed(idle, 'or')} faults that had an effect`,
     untried.length > 0 && `${listed(untried, 'or')} faults`,
-    spared.length > 0 && workload.clients > 0 && `a ${listed(spared, 'or')} of a client`,
+    spared.length > 0 && workload.clients > 0 && `client ${listed(spared, 'or')}`,
   ]
     .filter(Boolean)
     .join('; ');

@@ -145,6 +145,7 @@ export function combined(verdicts: Iterable<Verdict>): Verdict {
   const violations: Violation[] = [];
   const reasons: string[] = [];
   let budget: Budget | undefined;
+  let isUnreadable = false;
   for (const verdict of verdicts) {
     switch (verdict.verdict) {
       case 'passed':
@@ -155,13 +156,15 @@ export function combined(verdicts: Iterable<Verdict>): Verdict {
       case 'inconclusive':
         reasons.push(verdict.reason);
         budget ??= verdict.budget;
+        isUnreadable ||= verdict.isUnreadable === true;
         break;
       default:
         unreachable(verdict);
     }
   }
   if (violations.length > 0) return failed(...violations);
-  return reasons.length > 0 ? inconclusive(reasons.join('; '), budget) : passed;
+  if (reasons.length === 0) return passed;
+  return { ...inconclusive(reasons.join('; '), budget), ...(isUnreadable && { isUnreadable }) };
 }
 
 /** The subject and time of a violation that operations show: each once, by call, with the key that they share. */

@@ -12,10 +12,7 @@ const settledRuns = 200;
 
 /** Whether a run is inconclusive for a reason that other seeds will not cure: it could hide a violation, or the scenario has a mistake. */
 export const endsProperty = (outcome: Outcome): boolean =>
-  mayHideViolation(outcome) ||
-  outcome.reasons.some(
-    (reason) => reason.type === 'set-up' || (reason.type === 'check' && reason.path !== undefined),
-  );
+  mayHideViolation(outcome) || outcome.reasons.some(({ type }) => type === 'set-up');
 
 /**
  * A predicate is not told which run is the last. So a run only counts if all runs so far would pass as one sweep. Otherwise it is
@@ -26,6 +23,9 @@ export class Evidence {
   /** Whether those outcomes pass as one sweep. */
   #isEnough = false;
   #discardedInRow = 0;
+  /** The first run in which a scripted fault had no effect. */
+  #idle: Outcome | undefined;
+  #hasFaultStruck = false;
 
   /** Takes a run that has neither failed nor ended the property. Returns reasons if the property has no hope of passing. */
   add(searched: Searchable, outcome: Outcome): 'passed' | 'discarded' | readonly SweepReason[] {
@@ -35,13 +35,16 @@ export class Evidence {
       this.#outcomes.push(outcome);
       this.#isEnough = isSettled || judge(searched, this.#outcomes).verdict === 'passed';
     }
+    this.#hasFaultStruck ||= Object.values(outcome.faults).some((count) => count > 0);
+    if (outcome.reasons.some(({ type }) => type === 'idle-fault')) this.#idle ??= outcome;
+    const idle = this.#hasFaultStruck ? undefined : this.#idle;
     // If only a fault had no effect, the checks have still judged the run.
-    if (this.#isEnough && outcome.reasons.every(({ type }) => type === 'idle-fault')) {
+    if (this.#isEnough && idle === undefined && outcome.reasons.every(({ type }) => type === 'idle-fault')) {
       this.#discardedInRow = 0;
       return 'passed';
     }
     this.#discardedInRow += 1;
-    const blamed = this.#isEnough || this.#outcomes.length === 0 ? [outcome] : this.#outcomes;
+    const blamed = this.#isEnough || this.#outcomes.length === 0 ? [idle ?? outcome] : this.#outcomes;
     const isHopeless = blamed.length >= runsMin && !lacksEvidence(searched, blamed);
     return isHopeless || this.#discardedInRow >= discardedMax ? judge(searched, blamed).reasons : 'discarded';
   }

@@ -42,7 +42,7 @@ export type HoldsOptions = Omit<CheckOptions, keyof SeedOptions | 'bail' | 'budg
  * After a failure, fast-check shrinks your arbitraries, and then skerry shrinks the faults and operations once. The error is that of
  * `assertHolds`. With `SKERRY_FAILURE=<failure file>`, the property that saved the file runs the saved scenario instead of generated ones.
  *
- * A property cannot pass without evidence. A run only counts if it was judged, and if the runs so far would together pass
+ * A property cannot pass without evidence. A run only counts if it was judged, and if the judged runs so far would together pass
  * `skerry run`. Other runs are discarded. The property fails if further runs do not help, and at once if a run could hide a
  * violation or the scenario has a mistake.
  *

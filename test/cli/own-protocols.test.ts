@@ -21,19 +21,19 @@ function client(host, [n1], { mistake }) {
   const put = (key, value) => {
     if (mistake === 'kind') host.send(n1, 'audit', {});
     if (mistake === 'machine') host.send('N1', 'put', { key, value });
-    return call(host, n1, 'put', { key, value });
+    return call(host, n1, mistake === 'call' ? 'putt' : 'put', { key, value });
   };
   const get = async (key) => {
     const value = await call(host, n1, 'get', { key });
-    return mistake === 'null' ? value.valueOf() : value;
+    return mistake === 'empty' ? value.valueOf() : value;
   };
   return mistake === 'method' ? { get } : { get, put };
 }
 
 export const protocol = {
   name: 'store', about: 'A store.', guarantee: 'Linearizable.',
-  assumes: { allServers: true },
-  options: { mistake: { kind: 'choice', choices: ['none', 'null', 'method', 'kind', 'machine'], default: 'none', about: 'A bug.' } },
+  assumes: { allServers: true, synchrony: true },
+  options: { mistake: { type: 'choice', of: ['none', 'empty', 'method', 'kind', 'call', 'machine'], default: 'none', about: 'A bug.' } },
   roles: { node: { prefix: 'n', count: 1, program: () => server } },
   clients: { kv: client },
 };
@@ -48,7 +48,7 @@ const runWith = (mistake: string) =>
 
 describe('a mistake is named', () => {
   test('a TypeError in the client, with its line', async () => {
-    const { code, out } = await runWith('null');
+    const { code, out } = await runWith('empty');
     expect(out).toMatch(/did not catch TypeError: Cannot read properties of null.*store\.ts:18/s);
     expect(code).toBe(exitCodes.violation);
   });
@@ -60,11 +60,17 @@ describe('a mistake is named', () => {
     expect(code).toBe(exitCodes.usage);
   });
 
-  test('a message without a handler', async () => {
-    const { code, out } = await runWith('kind');
-    expect(out).toContain('sent "audit" to n1, but no machine ever had a handler for "audit"');
+  test('a message without a handler, if that keeps an operation from succeeding', async () => {
+    const { code, out } = await runWith('call');
+    expect(out).toMatch(/inconclusive: c\d sent "putt" to n1, but no machine ever had a handler for "putt"/);
     expect(out).toContain('There are handlers for get, put.');
     expect(code).toBe(exitCodes.inconclusive);
+  });
+
+  test('a message without a handler, in a note, if everything works', async () => {
+    const { code, out } = await runWith('kind');
+    expect(out).toMatch(/note: c\d sent "audit" to n1, but no machine ever had a handler/);
+    expect(code).toBe(exitCodes.ok);
   });
 
   test('a misspelled machine', async () => {
@@ -75,7 +81,7 @@ describe('a mistake is named', () => {
 });
 
 describe('a pass', () => {
-  const paused = fileWith('paused', { faults: '[{ at: 1s, pause: n1, for: 700ms }]' });
+  const paused = fileWith('paused', { faults: '[{ at: 1s, pause: [n1], for: 700ms }]' });
 
   test('says what it has shown, and what it has not', async () => {
     const { code, out } = await skerry('run', paused, '--seeds', '3');
@@ -83,8 +89,8 @@ describe('a pass', () => {
       '  checked: linearizable',
       '  faults: pause×3 (up to 700ms)',
       '  cluster: 1 server',
-      '  assumed: progress needs all servers',
-      '  never happened: kill, partition, packet, clock or disk faults; a crash, pause or wrong clock of a client',
+      '  assumed: all servers recover from their faults',
+      '  never injected: kill, partition, packet, clock or disk faults; client crashes, pauses or clock errors',
     ]);
     expect(code).toBe(exitCodes.ok);
   });
@@ -106,6 +112,15 @@ describe('the default effort', () => {
     const alone = await fingerprints(calm, '--jobs', '1');
     expect(alone.length).toBeGreaterThan(100);
     expect(await fingerprints(calm, '--jobs', '2')).toEqual(alone);
+  });
+
+  test('is still cut short when its report is merged', async () => {
+    const { out } = await skerryIn(folder, ['run', calm, '--reporter', 'json'], { effort: 30_000 });
+    const report = JSON.parse(out);
+    Object.assign(report.sweeps[0], { stopped: 'interrupt', seedsAsked: 900 });
+    const merged = await skerry('merge', write('interrupted.json', JSON.stringify(report)));
+    expect(merged.out).toMatch(/interrupted after \d+ of 900 seeds/);
+    expect(merged.code).not.toBe(exitCodes.ok);
   });
 
   test('does not apply to several scenarios, chosen seeds or shards', async () => {

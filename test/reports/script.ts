@@ -184,6 +184,7 @@ function resultOf(from: Draft): Result {
     atLeast,
     workload: { type: 'kv', clients: 5, rate: 60, keys: 2, options: {} },
     checks: [{ name: 'linearizable', options: {} }],
+    faults: [],
   } as unknown as Scenario;
   const first = new Map<string, Outcome>();
   for (const outcome of from.outcomes) {

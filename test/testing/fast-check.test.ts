@@ -334,10 +334,11 @@ describe('a property needs evidence', () => {
     expect(counts.passed).toBe(0);
   });
 
-  test('so it fails if its fault never has an effect, but not if that is only sometimes so', async () => {
-    const never = await search({ ...brief, faults: [idleFault] });
-    expect([never.error.name, never.counts.passed]).toEqual(['SimulationError', 0]);
-    const sometimes = await search({ ...brief, faults: fc.subarray([idleFault]) }, { numRuns: 10 });
+  test('so it fails if none of its faults ever has an effect, but not if only one has none', async () => {
+    const never = await search({ ...brief, faults: fc.subarray([idleFault]) }, { numRuns: 20 });
+    expect(never.error.message).toMatch(/inconclusive\n.*partition/s);
+    const pause = { at: '10ms', for: '50ms', pause: ['n1'] };
+    const sometimes = await search({ ...brief, faults: fc.subarray([idleFault, pause]) }, { numRuns: 10 });
     expect(sometimes.failed).toBe(false);
   });
 

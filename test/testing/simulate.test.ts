@@ -134,6 +134,13 @@ describe('a test body', () => {
     await world.operate({ f: 'read' }, (host) => wire(host).call('n2', 'get', { key: 'x' }, within));
     expect(world.history).not.toBeLinearizable('register');
   });
+
+  simulate('can expect a programming error from an operation', pair, async (world) => {
+    const invalid = world.operate({ f: 'put', key: '' }, () => Promise.reject(new RangeError('empty key')));
+    await expect(invalid).rejects.toThrow(RangeError);
+    await world.client().put('x', 1);
+    expect(await world.client().get('x')).toBe(1);
+  });
 });
 
 describe('world.leader()', () => {
@@ -385,7 +392,11 @@ describe('seeds', () => {
 
   test('take turns with the search strategies if there are random faults, and with priorities on request', async () => {
     const nemesis = { faults: ['clock'] };
-    expect((await seedsOf({ seeds: '2..3', nemesis })).seen.slice(1)).toEqual(['2+events', '3+priorities']);
+    // These faults have no effect, so further seeds follow.
+    expect((await seedsOf({ seeds: '2..3', nemesis })).seen.slice(1, 3)).toEqual([
+      '2+events',
+      '3+priorities',
+    ]);
     expect((await seedsOf({ seeds: 2, priorities: true })).seen.slice(1)).toEqual(['1', '2+priorities']);
   });
 

@@ -10,7 +10,7 @@ import { identityOf, type Order, type Services } from './order.ts';
 
 /**
  * A client for a shop. Methods reject with `Refused` if the operation had no effect. After any other error, the outcome is
- * unknown.
+ * unknown. A programming error, such as a `TypeError`, fails the run.
  */
 export interface ShopClient {
   /** Number of customers, who are numbered from 0. */

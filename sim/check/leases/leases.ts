@@ -45,9 +45,12 @@ interface Overlap {
 export function leasesKept(log: LockLog, history: History, endUs: number): Verdict {
   if (log.holds.length === 0) return inconclusive('no client was granted a lock');
   if (log.holds.some(({ token }) => Number.isNaN(token)))
-    return inconclusive(
-      'the fencingToken that acquire returns must be a number, a bigint or a string of digits',
-    );
+    return {
+      ...inconclusive(
+        'the fencingToken that acquire returns must be a number, a bigint or a string of digits',
+      ),
+      isUnreadable: true,
+    };
   const judge = new Judge(log, history, endUs);
   const errors = [judge.unexplainedOverlap(), judge.unnoticedLoss(), judge.staleToken()]
     .filter((violation) => violation !== undefined)

@@ -1,5 +1,7 @@
 /** `skerry run`: scenarios, each with many seeds. */
+
 import { counted, type Result, reporters, statusOf } from '../../../reports/index.ts';
+import { lacksMethod } from '../../engine/run/judging/reason.ts';
 import { UsageError, unwritable } from '../../platform/usage-error.ts';
 import { loadBaseline } from '../../sweep/load/baseline.ts';
 import type { Shrinking } from '../../sweep/runner/examine.ts';
@@ -38,7 +40,7 @@ export const run: Command = {
     seeds: {
       group: 'Seeds',
       value: 'N|FROM..TO|commit:N',
-      about: `A count, a range, or a count derived from the git commit. Pinned seeds come first. Default: ${seedsDefault}, or about 30 s of work for a single protocol`,
+      about: `A count, a range, or a count derived from the git commit. Pinned seeds come first. Default: ${seedsDefault}, or about 30 s of work for a single protocol or cluster`,
       example: '1..5000',
     },
     shard: { group: 'Seeds', value: 'I/N', about: 'Run one of N shards; see skerry merge', example: '3/20' },
@@ -241,7 +243,7 @@ async function openJournal(
 /** The codes for errors that ended runs; prints the first one that is a bug in skerry. */
 function codesOfErrors({ sweep }: Result, { terminal }: CommandContext): ExitCode[] {
   const all = sweep.outcomes.flatMap(({ reasons }) => reasons);
-  if (all.some(({ type }) => type === 'missing-method')) return [exitCodes.usage];
+  if (lacksMethod(all)) return [exitCodes.usage];
   const errors = all.flatMap((reason) =>
     reason.type === 'aborted' && reason.cause === 'error' ? [reason] : [],
   );

@@ -69,7 +69,7 @@ export interface GuardReports {
 export interface Measurements {
   /** The number of faults that took effect, by kind. */
   readonly faults: Readonly<Partial<Record<FaultKind, number>>>;
-  /** How long the longest of those faults lasted, by kind, in virtual microseconds. */
+  /** How long the longest of those faults lasted, by kind, in virtual microseconds. Faults that never ended are left out. */
   readonly longestFaultsUs?: Readonly<Partial<Record<FaultKind, number>>>;
   /** The kinds of those faults that have struck a client. Absent if there are none. */
   readonly clientFaults?: readonly FaultKind[];

@@ -1,6 +1,6 @@
 /** Decides which seeds a sweep runs next. The choice depends only on the batches before, and so never on the workers. */
 
-import { hasLostDatabase } from '../run/judging/reason.ts';
+import { hasLostDatabase, lacksMethod } from '../run/judging/reason.ts';
 import type { Outcome } from '../run/outcome.ts';
 import type { Scenario } from '../scenario/index.ts';
 import type { Branches } from './branching.ts';
@@ -37,7 +37,7 @@ export interface SeedPlan {
 
 /** How many further seeds run before a sweep that lacks evidence is judged again. */
 const evidenceSeeds = 4;
-/** Runs differ much in length, so the work of those so far only predicts that of so many times as many. */
+/** A batch is at most this many times the runs so far, because the lengths of runs vary widely. */
 const effortGrowth = 4;
 const seedsPerBranch = 8;
 /** The size of the first batch. Later ones are larger, because workers are idle at the end of each. */
@@ -46,8 +46,7 @@ const batchSeedsMax = 4096;
 
 /** Whether a sweep with this plan stops at an outcome. */
 export function endsSweep(scenario: Scenario, plan: Omit<SeedPlan, 'seeds'>, outcome: Outcome): boolean {
-  if (hasLostDatabase(outcome.reasons) || outcome.reasons.some(({ type }) => type === 'missing-method'))
-    return true;
+  if (hasLostDatabase(outcome.reasons) || lacksMethod(outcome.reasons)) return true;
   if (plan.bail && (outcome.nondeterminismSource ?? outcome.unsupported) !== undefined) return true;
   const stopsAtFailure = plan.bail === true || plan.untilFailure === true;
   return stopsAtFailure && outcome.verdict === 'failed' && !isTolerated(scenario, plan, outcome);

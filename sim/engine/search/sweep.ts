@@ -178,11 +178,11 @@ function haveSeenTooLittle(inconclusive: readonly Outcome[], seeds: number, scen
   return inconclusive.length === seeds || eventful.length * (isOpen(scenario, 'duration') ? 2 : 10) > seeds;
 }
 
-/** Whether an inconclusive run has done things that were not judged: it exceeded a limit, or a checker gave up or did not understand it. */
+/** Whether an inconclusive run has done things that were not judged: it exceeded a limit, or a check gave up or could not be evaluated. */
 export const mayHideViolation = ({ reasons }: Outcome): boolean =>
   reasons.some((reason) =>
     reason.type === 'check'
-      ? reason.budget !== undefined || reason.isUnreadable
+      ? reason.budget !== undefined || reason.isUnreadable || reason.path !== undefined
       : !['idle-fault', 'no-operations', 'set-up'].includes(reason.type),
   );
 

@@ -9,7 +9,7 @@ import type { SweepReason } from './sweep-result.ts';
 import { neverDelivered } from './undelivered.ts';
 
 /**
- * Why the runs do not show that the system works: a message reached no handler, nothing happened, a kind of operation never succeeded or not after the faults, or
+ * Why the runs do not show that the system works: a message went astray, nothing happened, a kind of operation never succeeded or not after the faults, or
  * nothing that was written was read back. The search method may ask for more. Scripts and scenarios that require no operations need not show that.
  */
 export function unproven(searched: Searchable, outcomes: readonly Outcome[]): SweepReason[] {
@@ -21,8 +21,17 @@ export function unproven(searched: Searchable, outcomes: readonly Outcome[]): Sw
     return gone.length > 0 ? gone : method.unproven(outcomes);
   }
   if (workload.script !== undefined || atLeast.operations === 0) return [];
-  const undelivered = neverDelivered(outcomes);
-  if (undelivered.length > 0) return undelivered.map((message) => ({ type: 'undelivered', ...message }));
+  const reasons = unexercised(outcomes) ?? method.unproven(outcomes);
+  // If everything else works, a message without a handler may be a notification that nobody needs.
+  const undelivered = neverDelivered(outcomes).filter(
+    ({ why }) => why === 'no-machine' || reasons.length > 0,
+  );
+  return undelivered.length > 0
+    ? undelivered.map((message) => ({ type: 'undelivered', ...message }))
+    : reasons;
+}
+
+function unexercised(outcomes: readonly Outcome[]): SweepReason[] | undefined {
   const kinds = new Map<string, KindCounts>();
   const readsBack = new Set<boolean | undefined>();
   let isIdle = true;
@@ -35,8 +44,7 @@ export function unproven(searched: Searchable, outcomes: readonly Outcome[]): Sw
   if (isIdle) return [{ type: 'nothing-happened' }];
   const unsuccessful = [...kinds].flatMap(([f, counts]) => withoutSuccess(f, counts));
   if (unsuccessful.length > 0) return unsuccessful;
-  if (readsBack.has(false) && !readsBack.has(true)) return [{ type: 'never-read' }];
-  return method.unproven(outcomes);
+  return readsBack.has(false) && !readsBack.has(true) ? [{ type: 'never-read' }] : undefined;
 }
 
 /** A regression test without faults tests nothing once an operation that its bug needs can no longer succeed, as when it was renamed. */

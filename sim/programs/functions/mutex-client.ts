@@ -1,5 +1,7 @@
 /** One client of the workload `mutex`. */
+
 import { type LockHold, type LockLog, shouldGoOn } from '../../check/index.ts';
+import { programmingErrorIn } from '../../engine/run/judging/programming-errors.ts';
 import type { WorkloadContext } from '../../engine/scenario/catalogue/content.ts';
 import type { Invocation, Session } from '../../engine/scenario/catalogue/session.ts';
 import { formatDuration } from '../../engine/scenario/notation/units.ts';
@@ -90,9 +92,12 @@ export class MutexClient {
     const released = caller.callOn(hold.machine, 'release', [key, lock]).finally(() => {
       release.toUs = host.run.nowUs;
     });
-    await caller
-      .within(caller.timeoutMs, released)
-      .catch(({ output = 'no answer in time' }) => log('cannot release the lock', { error: output }));
+    await caller.within(caller.timeoutMs, released).catch((error) => {
+      // A release is no operation of the session, which would report a bug.
+      const bug = programmingErrorIn(error);
+      if (bug !== undefined) throw bug;
+      log('cannot release the lock', { error: error.output ?? 'no answer in time' });
+    });
   }
 
   async #work(hold: LockHold, process: Exporter): Promise<void> {

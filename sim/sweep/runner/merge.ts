@@ -152,13 +152,18 @@ class MergedSweep {
         );
       }),
     );
-    // Adds the seeds of branches, which no command has asked for.
-    for (const seed of [...this.#outcomes.keys()].filter((seed) => !expected.has(seed)).sort())
+    // Adds the seeds that no command has asked for, such as branches.
+    for (const seed of [...this.#outcomes.keys()].filter((seed) => !expected.has(seed)).sort(byNumber))
       expected.add(seed);
     // In the order in which a single machine would have run them.
     const outcomes = [...expected].flatMap((seed) => this.#outcomes.get(seed) ?? []);
     const coverages = sweeps.flatMap(({ coverage }) => coverage ?? []);
     const stopped = sweeps.find((sweep) => sweep.stopped !== undefined)?.stopped;
+    // A sweep with the default effort decides for itself how many seeds it needs.
+    const seedsAsked = Math.max(
+      expected.size,
+      ...sweeps.map((sweep) => (sweep.stopped === undefined ? 0 : sweep.seedsAsked)),
+    );
     const findings = distinctFindings(
       inOrder(this.#findings).map((finding) => ({
         ...finding,
@@ -169,7 +174,7 @@ class MergedSweep {
       areTolerated: areAllAccepted(scenario, findings),
       isInterrupted: hasTimings(scenario)
         ? stopped !== undefined
-        : stopped === 'interrupt' && outcomes.length < expected.size,
+        : stopped === 'interrupt' && outcomes.length < seedsAsked,
     };
     const sweep = {
       scenario: name,
@@ -183,8 +188,8 @@ class MergedSweep {
       sweep: routes === undefined ? sweep : withRoutes(sweep, scenario, routes.listed),
       scenario,
       wallMs: sweeps.reduce((sum, { wallMs }) => sum + wallMs, 0),
-      seedsAsked: expected.size,
-      ...(stopped && outcomes.length < expected.size && { stopped }),
+      seedsAsked,
+      ...(stopped && outcomes.length < seedsAsked && { stopped }),
       findings: withRenames({ file, scenario }, findings, baseline),
       nondeterministic: [...this.#nondeterministic.values()].sort(bySeed),
       origin: { ...origin, asked },
@@ -207,6 +212,9 @@ function distinctFindings(all: readonly ReportedFinding[]): ReportedFinding[] {
   }
   return kept;
 }
+
+const byNumber = (left: string, right: string): number =>
+  Number.parseInt(left, 10) - Number.parseInt(right, 10) || (left < right ? -1 : 1);
 
 const bySeed = (left: { readonly seed: string }, right: { readonly seed: string }): number =>
   left.seed < right.seed ? -1 : 1;

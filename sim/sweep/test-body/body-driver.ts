@@ -12,7 +12,7 @@ import {
   programClients,
   type Value,
 } from '../../../protocols/clients.ts';
-import { type Host, type HostId, type Random, TimedOut } from '../../../protocols/host.ts';
+import { type Host, type HostId, isRefused, type Random, TimedOut } from '../../../protocols/host.ts';
 import type { History } from '../../check/index.ts';
 import {
   type ActiveDriver,
@@ -22,6 +22,7 @@ import {
   testCheck,
 } from '../../engine/run/driver.ts';
 import { formatThrown } from '../../engine/run/judging/assertions.ts';
+import { programmingErrorIn } from '../../engine/run/judging/programming-errors.ts';
 import type { Invocation, Reply, Session } from '../../engine/scenario/catalogue/session.ts';
 import { testHostId } from '../../engine/scenario/hosts.ts';
 import { formatDuration, parseDuration } from '../../engine/scenario/index.ts';
@@ -358,7 +359,8 @@ class SimulatedTestWorld implements TestWorld {
           return await task(client);
         } catch (error) {
           thrown = { error };
-          throw error;
+          // The body may expect even a programming error, which the session would report as a bug.
+          throw programmingErrorIn(error) === undefined || isRefused(error) ? error : new Error();
         }
       };
       const answer = await session.operate(invocation, run);

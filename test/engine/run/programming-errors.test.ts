@@ -36,3 +36,14 @@ test('Promise.any does not hide a programming error among timeouts', async () =>
   expect(await anyOf(new TimedOut('no reply'), bug)).toBe(bug);
   expect(await anyOf(new TimedOut('no reply'), new Refused())).toBeUndefined();
 });
+
+test('nor does an error that has it as its cause, unless a client may well have expected it', () => {
+  const wrapped = (cause: unknown) => programmingErrorIn(new Error('get failed', { cause }));
+  const bug = thrownBy('null.length');
+  expect(wrapped(new Error('retries used up', { cause: bug }))).toBe(bug);
+  expect(wrapped(thrownBy('JSON.parse("{")'))).toBeUndefined();
+  expect(wrapped(new TypeError('fetch failed', { cause: bug }))).toBeUndefined();
+  const cycle = new Error('again');
+  cycle.cause = cycle;
+  expect(wrapped(cycle)).toBeUndefined();
+});

@@ -103,6 +103,7 @@ describe('a sweep is inconclusive', () => {
   test.each<[string, RunReason]>([
     ['its checker gave up', { type: 'check', check: 'linearizable', text: 'gave up', budget: 'steps' }],
     ['its checker did not understand it', { type: 'check', check: 'x', text: 'no cas', isUnreadable: true }],
+    ['an invariant could not be evaluated', { type: 'check', check: 'x', text: 'no table', path: ['x'] }],
     ['it had too many events', { type: 'limit', limit: 'events', value: 1000, atUs: 0 }],
   ])('if one run of a thousand could hide a violation, because %s', (_, reason) => {
     const unjudged = outcome(1000, { verdict: 'inconclusive', reasons: [reason] });
@@ -131,14 +132,20 @@ describe('a sweep is inconclusive', () => {
     ]);
   });
 
-  test('if a message reached a handler in no run, or went to a machine that does not exist', () => {
+  test('if a message went to a machine that does not exist, or had a handler in no run and something does not work', () => {
     const message = { why: 'no-handler', kind: 'sync', from: 'n1', to: 'n2' } as const;
-    const early = outcome(1, { undelivered: [message] });
-    expect(judged(scenario, [early, outcome(2)]).reasons).toEqual([{ type: 'undelivered', ...message }]);
-    const handled = outcome(2, { handled: ['sync'] });
-    expect(judged(scenario, [early, handled]).verdict).toBe('passed');
-    const astray = outcome(1, { undelivered: [{ ...message, why: 'no-machine' }] });
-    expect(judged(scenario, [astray, handled]).verdict).toBe('inconclusive');
+    const reasonsOf = (...changes: Partial<Outcome>[]) =>
+      judged(
+        scenario,
+        changes.map((change) => outcome(1, change)),
+      ).reasons.map(({ type }) => type);
+    const exercised = { kinds: { put: { ended: 9, afterFaults: 3, succeeded: 0, succeededAfterFaults: 0 } } };
+    expect(reasonsOf({ undelivered: [message] })).toEqual([]);
+    expect(reasonsOf({ undelivered: [message], exercised })).toEqual(['undelivered']);
+    expect(reasonsOf({ undelivered: [message], exercised }, { handled: ['sync'] })).toEqual([
+      'never-succeeded',
+    ]);
+    expect(reasonsOf({ undelivered: [{ ...message, why: 'no-machine' }] })).toEqual(['undelivered']);
   });
 
   test.each<[Partial<AtLeast>, Partial<SweepReason>]>([

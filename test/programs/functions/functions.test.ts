@@ -39,11 +39,14 @@ describe('the functions of one process', () => {
     ]);
   });
 
-  test('a mistake in a function is a bug, and is reported with its line', async () => {
-    const { verdict, outcomes } = await sweep({ ...local('kv', 'typo'), checks: ['linearizable'] });
+  test.each([
+    ['kv', 15],
+    ['mutex', 28],
+  ])('a mistake in a function of %s is a bug, and is reported with its line', async (type, line) => {
+    const { verdict, outcomes } = await sweep(local(type, 'typo'));
     const [violation] = outcomes[0]!.violations;
     expect([verdict, violation?.check]).toEqual(['failed', 'no-uncaught-error']);
-    expect(violation!.message).toMatch(/TypeError: Cannot read .*local\.js:15/);
+    expect(violation!.message).toMatch(new RegExp(`TypeError: Cannot read .*local.js:${line}`));
   });
 
   test('a missing function is reported before any seed runs', async () => {

@@ -6,13 +6,22 @@ const names = ['TypeError', 'ReferenceError', 'RangeError', 'SyntaxError', 'URIE
 /** `fetch` reports a network error as a `TypeError` with one of these messages. */
 const fetchFailures = ['fetch failed', 'terminated'];
 
+/** A client may wrap a `SyntaxError` or `RangeError` on purpose, after a bad reply. These are bugs even then. */
+const wrappedNames = ['TypeError', 'ReferenceError'];
+/** Causes may form a cycle. */
+const depthMax = 4;
+
 /**
- * The programming error that a thrown value is, or that it gathers as the `AggregateError` of `Promise.any` does. Undefined for a
- * timeout, a network error, or an error of the protocol's own.
+ * The programming error that a thrown value is, that is its `cause`, or that it gathers as the `AggregateError` of `Promise.any` does.
+ * Undefined for a timeout, a network error, or an error of the protocol's own.
  */
-export function programmingErrorIn(error: unknown): Error | undefined {
-  const { name = '', message = '', errors } = Object(error) as Partial<AggregateError>;
-  if (name === 'AggregateError' && Array.isArray(errors)) return errors.map(programmingErrorIn).find(Boolean);
-  const isOfNetwork = name === 'TypeError' && fetchFailures.some((failure) => failure === message);
-  return names.includes(name) && !isOfNetwork ? (error as Error) : undefined;
+export const programmingErrorIn = (error: unknown): Error | undefined => errorNamed(names, error, 0);
+
+function errorNamed(wanted: readonly string[], error: unknown, depth: number): Error | undefined {
+  const { name = '', message = '', errors, cause } = Object(error) as Partial<AggregateError>;
+  if (depth > depthMax || (name === 'TypeError' && fetchFailures.includes(message))) return undefined;
+  if (wanted.includes(name)) return error as Error;
+  if (name === 'AggregateError' && Array.isArray(errors))
+    return errors.map((each) => errorNamed(wanted, each, depth + 1)).find(Boolean);
+  return errorNamed(wrappedNames, cause, depth + 1);
 }

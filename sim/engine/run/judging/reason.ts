@@ -60,3 +60,7 @@ export type RunReason =
 /** Whether a real server has ended the run. Further seeds would most likely end in the same way. */
 export const hasLostDatabase = (reasons: readonly RunReason[]): boolean =>
   reasons.some(({ type }) => type === 'service');
+
+/** Whether the run has ended at a method that the client lacks, as every further seed would. */
+export const lacksMethod = (reasons: readonly RunReason[]): boolean =>
+  reasons.some(({ type }) => type === 'missing-method');

@@ -120,7 +120,8 @@ function extentOfFaults({ faults, world }: Run): Pick<Measurements, 'longestFaul
   for (const { started, fromUs, toUs } of createFaultTimeline(faults.started, world.nowUs).faults) {
     if (!started.tookEffect()) continue;
     const { kind } = started.line.fault;
-    longestFaultsUs[kind] = Math.max(longestFaultsUs[kind] ?? 0, toUs - fromUs);
+    // A fault that never ended has shown no recovery.
+    if (toUs < world.nowUs) longestFaultsUs[kind] = Math.max(longestFaultsUs[kind] ?? 0, toUs - fromUs);
     if (started.hosts.some(isClient)) clientFaults.add(kind);
   }
   return { longestFaultsUs, ...(clientFaults.size > 0 && { clientFaults: [...clientFaults] }) };
