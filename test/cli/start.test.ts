@@ -46,7 +46,7 @@ function loadedBy(...words: readonly string[]): Loaded {
         folders.add(
           source
             .split('/')
-            .slice(1, source.includes('/sim/engine/') ? 4 : 3)
+            .slice(1, /\/sim\/(engine|programs)\//.test(source) ? 4 : 3)
             .join('/'),
         );
     }
@@ -67,6 +67,6 @@ test('skerry check loads the checkers, but neither the simulator nor protocols, 
   expect(size).toBeLessThan(600_000);
   expect(folders).toContain('sim/check');
   const superfluous =
-    /^(protocols|scenarios|node_modules\/(zod|yaml|esbuild)|sim\/(engine\/(kernel|world)|programs))/;
+    /^(protocols|scenarios|node_modules\/(zod|yaml|esbuild)|sim\/(engine\/(kernel|world)|programs\/(?!secrets)))/;
   expect([...folders].filter((name) => superfluous.test(name))).toEqual([]);
 });

@@ -31,7 +31,7 @@ test('the errors of OpenSSL say nothing about the real process', () =>
 
 describe('an HTTPS service', () => {
   const service = (certificate: string) => ({ run: program('tls/service.mjs'), args: [certificate] });
-  const env = { NODE_EXTRA_CA_CERTS: '/test/process/fixtures/machines/tls/ca.pem' };
+  const env = { NODE_EXTRA_CA_CERTS: '/test/programs/process/fixtures/machines/tls/ca.pem' };
   const front = { run: program('api.ts'), env };
   const call = async (world: TestWorld, host: string, url: string) =>
     (await world.fetch(`http://${host}:8080/call`, { method: 'POST', body: url })).text();
