@@ -1,4 +1,5 @@
 /** What a passing sweep has shown, and what it has not: its checks, faults and clusters, and what was assumed or never happened. */
+import { distinctBy } from '../../sim/check/collections.ts';
 import type { Assumptions, FaultKind, Outcome, Scenario, Sweep } from '../../sim/engine/index.ts';
 import { counted, duration, grouped } from '../numbers.ts';
 import type { Result } from '../result.ts';
@@ -8,16 +9,22 @@ import { listed } from './faults.ts';
 const usualKinds: readonly FaultKind[] = ['kill', 'pause', 'partition', 'packet', 'clock', 'disk'];
 const ofClients = { kill: 'crashes', pause: 'pauses', clock: 'clock errors' } as const;
 
+interface FaultTotals {
+  readonly count: number;
+  readonly longestUs: number;
+}
+
 /** Up to five lines, each of which begins with a label. */
 export function shownLines({ scenario, sweep }: Result): string[] {
   const { outcomes, assumes = {} } = sweep;
   const faults = faultsIn(outcomes);
+  const tried = distinctBy([...faults.keys(), ...(scenario.nemesis?.faults ?? []).map(({ kind }) => kind)]);
   const lines = {
     checked: checkedText(scenario, sweep),
-    faults: [...faults].map(([kind, { count, longestUs }]) => faultText(kind, count, longestUs)).join(', '),
+    faults: tried.map((kind) => faultText(kind, faults.get(kind))).join(', '),
     cluster: clusterText(outcomes),
     assumed: assumedText(scenario, assumes),
-    'never injected': absentText(scenario, outcomes, [...faults.keys()]),
+    'never injected': absentText(scenario, outcomes, tried),
   };
   return Object.entries(lines).flatMap(([label, text]) => (text === '' ? [] : `${label}: ${text}`));
 }
@@ -34,8 +41,8 @@ function checkedText({ checks, invariants = {}, nemesis }: Scenario, { outcomes,
 }
 
 /** The faults that had an effect, the commonest kind first. */
-function faultsIn(outcomes: readonly Outcome[]): Map<FaultKind, { count: number; longestUs: number }> {
-  const kinds = new Map<FaultKind, { count: number; longestUs: number }>();
+function faultsIn(outcomes: readonly Outcome[]): Map<FaultKind, FaultTotals> {
+  const kinds = new Map<FaultKind, FaultTotals>();
   for (const { faults, longestFaultsUs = {} } of outcomes) {
     for (const [kind, added] of Object.entries(faults) as [FaultKind, number][]) {
       const { count = 0, longestUs = 0 } = kinds.get(kind) ?? {};
@@ -45,8 +52,11 @@ function faultsIn(outcomes: readonly Outcome[]): Map<FaultKind, { count: number;
   return new Map([...kinds].sort(([, left], [, right]) => right.count - left.count));
 }
 
-const faultText = (kind: FaultKind, count: number, longestUs: number): string =>
-  `${kind}×${grouped(count)}${longestUs > 0 ? ` (up to ${duration(longestUs / 1000)})` : ''}`;
+function faultText(kind: FaultKind, totals: FaultTotals | undefined): string {
+  if (totals === undefined) return `${kind} without effect`;
+  const { count, longestUs } = totals;
+  return `${kind}×${grouped(count)}${longestUs > 0 ? ` (up to ${duration(longestUs / 1000)})` : ''}`;
+}
 
 function clusterText(outcomes: readonly Outcome[]): string {
   const sizes = [...new Set(outcomes.flatMap(({ servers }) => servers ?? []))].sort(
@@ -74,20 +84,16 @@ function assumedText({ core, nemesis, faults }: Scenario, { synchrony, steadyClo
 }
 
 function absentText(
-  { nemesis, workload }: Scenario,
+  { workload }: Scenario,
   outcomes: readonly Outcome[],
-  struck: readonly FaultKind[],
+  tried: readonly FaultKind[],
 ): string {
-  if (struck.length === 0) return 'any fault';
-  const tried = (nemesis?.faults ?? []).map(({ kind }) => kind);
-  const absent = [...new Set([...usualKinds, ...tried])].filter((kind) => !struck.includes(kind));
-  const idle = absent.filter((kind) => tried.includes(kind));
-  const untried = absent.filter((kind) => !tried.includes(kind));
+  if (tried.length === 0) return 'any fault';
+  const untried = usualKinds.filter((kind) => !tried.includes(kind));
   const spared = Object.entries(ofClients).flatMap(([kind, text]) =>
     outcomes.some(({ clientFaults }) => clientFaults?.includes(kind as FaultKind)) ? [] : text,
   );
   return [
-    idle.length > 0 && `${listed(idle, 'or')} faults that had an effect`,
     untried.length > 0 && `${listed(untried, 'or')} faults`,
     spared.length > 0 && workload.clients > 0 && `client ${listed(spared, 'or')}`,
   ]

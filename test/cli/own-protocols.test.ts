@@ -95,6 +95,22 @@ describe('a pass', () => {
     expect(code).toBe(exitCodes.ok);
   });
 
+  test('lists a kind of fault that had no effect', async () => {
+    const text = scenario(`./${store}`, {
+      nodes: '1',
+      workload,
+      nemesis: '{ faults: [pause, clock], budget: { down: none } }',
+    });
+    const { code, out } = await skerry(
+      'run',
+      write('idle.yaml', text.replace('faults: []\n', '')),
+      '--seeds',
+      '3',
+    );
+    expect(out).toMatch(/^ {2}faults: pause×\d+ \(up to .*\), clock without effect$/m);
+    expect(code).toBe(exitCodes.ok);
+  });
+
   test('takes one line among several scenarios', async () => {
     const { out } = await skerry('run', paused, fileWith('calm'), '--seeds', '3');
     expect(out).toMatch(/^✓ \S*paused .* pause×3\n✓ \S*calm .*\n\n/);

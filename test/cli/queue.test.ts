@@ -141,7 +141,7 @@ describe.skipIf(!hasRedis)('a queue (skipped without redis-server)', { timeout: 
     write('here/store.mjs', readOnlyStore('null'));
     write('there/store.mjs', readOnlyStore('7'));
     write('here/store.yaml', scenario('./store.mjs', { nodes: '1' }));
-    const run = start(['run', 'store.yaml', '--queue', url], {}, 'here');
+    const run = start(['run', 'store.yaml', '--seeds', '20', '--queue', url], {}, 'here');
     const refused = await start(['cluster', 'work', url], {}, 'there').ended;
     expect(refused).toMatchObject({ code: 64, error: expect.stringContaining('here/store') });
     const worker = start(['cluster', 'work', url], {}, 'here');
