@@ -81,8 +81,11 @@ export function resultText(result: Result, style: Style): string {
 /** `✓ raft/partition   500 seeds   1.2M events   97% succeeded   9.8s (virtual 2h46m)   partition×1204`. */
 function passed(result: Result, style: Style): string {
   const { replay, scenario, sweep } = result;
-  // Regression tests and the race finder have their own account of what they have covered.
-  const isOwnAccount = scenario.regression !== undefined || raceCoveragesOf(sweep.outcomes).length > 0;
+  // Regression tests, explorations and the race finder have their own account of what they have covered.
+  const isOwnAccount =
+    scenario.regression !== undefined ||
+    sweep.explored !== undefined ||
+    raceCoveragesOf(sweep.outcomes).length > 0;
   const shown = style.isBrief || replay !== undefined || isOwnAccount ? [] : shownLines(result);
   return lines(
     `${style.palette.good('✓')} ${summary(result, style, shown.length === 0)}`,
