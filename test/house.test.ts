@@ -410,8 +410,12 @@ const interpreters = [
   'exec',
 ];
 
-/** These need facts that the errors of JavaScript and of yargs have only in their message. */
-const readsForeignErrors = ['sim/check/formats/json-lines.ts', 'sim/cli/rejection.ts'];
+/** These need facts that the errors of JavaScript, fetch and yargs have only in their message. */
+const readsForeignErrors = [
+  'sim/check/formats/json-lines.ts',
+  'sim/cli/rejection.ts',
+  'sim/engine/run/judging/programming-errors.ts',
+];
 /** Rewording a message must not change what the program does. */
 const readsNoSentences: Rule = ({ path, tree }) => {
   if (['test', 'reports'].includes(layerOf(path)?.name ?? '')) return [];

@@ -10,8 +10,8 @@ import type { Loaded } from '../sweep/load/load.ts';
 import type { GeneratedScenario } from './arbitraries/scenarios.ts';
 import { type CheckOptions, SimulationError, throwUnlessOk } from './check.ts';
 import { callingLocation, identifyTest, type TestLocation, testCommand } from './commands.ts';
-import { Evidence, endsProperty } from './evidence.ts';
 import { loadInput, ScenarioError, type ScenarioValue } from './input.ts';
+import { endsProperty, PropertyRuns } from './property-runs.ts';
 import { type CheckResult, runTest } from './run-test.ts';
 import { type SeedOptions, seedsFor } from './seeds.ts';
 
@@ -70,7 +70,7 @@ class Property {
   readonly counts = { passed: 0, failed: 0, discarded: 0 };
   readonly #location: TestLocation;
   readonly #options: HoldsOptions;
-  readonly #evidence = new Evidence();
+  readonly #runs = new PropertyRuns();
   /** The latest scenario that has not failed. If the next one is the same, it is not loaded and measured again. */
   #previous: { readonly written: ScenarioValue; readonly loaded: Loaded } | undefined;
   /** The seed of a failure that is not worth shrinking. */
@@ -154,7 +154,7 @@ class Property {
 
   #count(value: GeneratedScenario, loaded: Loaded, result: CheckResult): void {
     const outcome = result.outcomes[0]!;
-    const fate = this.#evidence.add(loaded, outcome);
+    const fate = this.#runs.add(loaded, outcome);
     if (typeof fate !== 'string') {
       this.#finalSeed = value.seed;
       const text = sweepFailureText(loaded.name, 'inconclusive', fate.map(reasonText), []);

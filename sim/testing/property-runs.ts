@@ -18,7 +18,7 @@ export const endsProperty = (outcome: Outcome): boolean =>
  * A predicate is not told which run is the last. So a run only counts if all runs so far would pass as one sweep. Otherwise it is
  * discarded, and fast-check generates another, much as `skerry run` adds seeds while it lacks evidence.
  */
-export class Evidence {
+export class PropertyRuns {
   readonly #outcomes: Outcome[] = [];
   /** Whether those outcomes pass as one sweep. */
   #isEnough = false;
