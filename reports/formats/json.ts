@@ -152,6 +152,7 @@ function jsonResult(scenario: string, outcome: Outcome, expected: boolean): Json
       'faults',
       'longestFaultsUs',
       'clientFaults',
+      'serverFaults',
       'servers',
       'drawn',
       'damage',

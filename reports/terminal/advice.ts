@@ -125,7 +125,7 @@ export function adviceFor(result: Result): string[] {
   }
   if (sweep.reasons.some(({ type }) => type === 'idle-nemesis')) {
     sentences.push(
-      'Aim the faults at machines that they can affect (nemesis.targets, nemesis.budget), or add other kinds to nemesis.faults. To test without faults, write faults: [] instead.',
+      'Aim the faults at machines that they can affect (nemesis.targets, nemesis.budget), or add other kinds to nemesis.faults. To test without faults, replace the nemesis section with faults: [].',
     );
   }
   return sentences;

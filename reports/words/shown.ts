@@ -7,7 +7,7 @@ import { listed } from './faults.ts';
 
 /** What happens in production, whether or not a scenario asks for it. */
 const usualKinds: readonly FaultKind[] = ['kill', 'pause', 'partition', 'packet', 'clock', 'disk'];
-const ofClients = { kill: 'crashes', pause: 'pauses', clock: 'clock errors' } as const;
+const ofMachines = { kill: 'crashes', pause: 'pauses', clock: 'clock errors' } as const;
 
 interface FaultTotals {
   readonly count: number;
@@ -90,12 +90,17 @@ function absentText(
 ): string {
   if (tried.length === 0) return 'any fault';
   const untried = usualKinds.filter((kind) => !tried.includes(kind));
-  const spared = Object.entries(ofClients).flatMap(([kind, text]) =>
-    outcomes.some(({ clientFaults }) => clientFaults?.includes(kind as FaultKind)) ? [] : text,
+  const struck = (side: 'clientFaults' | 'serverFaults', kind: string) =>
+    outcomes.some((outcome) => outcome[side]?.includes(kind as FaultKind));
+  const kinds = Object.entries(ofMachines);
+  const ofClients = kinds.flatMap(([kind, text]) => (struck('clientFaults', kind) ? [] : text));
+  const ofServers = kinds.flatMap(([kind, text]) =>
+    struck('clientFaults', kind) && !struck('serverFaults', kind) ? text : [],
   );
   return [
     untried.length > 0 && `${listed(untried, 'or')} faults`,
-    spared.length > 0 && workload.clients > 0 && `client ${listed(spared, 'or')}`,
+    ofServers.length > 0 && `server ${listed(ofServers, 'or')}`,
+    ofClients.length > 0 && workload.clients > 0 && `client ${listed(ofClients, 'or')}`,
   ]
     .filter(Boolean)
     .join('; ');

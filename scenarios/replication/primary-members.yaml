@@ -54,3 +54,4 @@ checks:
   - followers-catch-up: { within: 2s }
   - progress: { within: 5s }
 atLeast: { operations: 50, faults: 1 }
+seeds: [70004+events] # the snapshot for a server whose join had timed out was still being sent when it joined again

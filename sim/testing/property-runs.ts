@@ -29,13 +29,16 @@ export class PropertyRuns {
 
   /** Takes a run that has neither failed nor ended the property. Returns reasons if the property has no hope of passing. */
   add(searched: Searchable, outcome: Outcome): 'passed' | 'discarded' | readonly SweepReason[] {
+    this.#hasFaultStruck ||= Object.values(outcome.faults).some((count) => count > 0);
     // Generated scenarios are often uneventful. That says nothing about the other runs, so it does not count against them.
     if (outcome.verdict !== 'inconclusive') {
       const isSettled = this.#isEnough && this.#outcomes.length >= settledRuns;
       this.#outcomes.push(outcome);
-      this.#isEnough = isSettled || judge(searched, this.#outcomes).verdict === 'passed';
+      // A sweep of one seed asks for that very run, and so is not expected to have faults.
+      const isFirstIdle =
+        this.#outcomes.length === 1 && searched.scenario.nemesis !== undefined && !this.#hasFaultStruck;
+      this.#isEnough = isSettled || (!isFirstIdle && judge(searched, this.#outcomes).verdict === 'passed');
     }
-    this.#hasFaultStruck ||= Object.values(outcome.faults).some((count) => count > 0);
     if (outcome.reasons.some(({ type }) => type === 'idle-fault')) this.#idle ??= outcome;
     const idle = this.#hasFaultStruck ? undefined : this.#idle;
     // If only a fault had no effect, the checks have still judged the run.

@@ -203,7 +203,8 @@ export async function runTest(
   const outside = saved?.file === undefined ? file && seedCommand(loaded, seed) : saved.replay;
   const commands = [
     {
-      what: kind.repeat && saved?.file ? 'this scenario again' : 'this seed again',
+      // Without a failure file, only the seed that fast-check prints repeats the run of a property.
+      what: kind.repeat === undefined ? 'this seed again' : saved?.file ? 'this scenario again' : all.what,
       command: again(seed, saved?.file),
     },
     outside === undefined || loaded.isInMemory

@@ -95,6 +95,12 @@ describe('a pass', () => {
     expect(code).toBe(exitCodes.ok);
   });
 
+  test('does not take the pause of a client for that of a server', async () => {
+    const file = fileWith('client', { faults: '[{ at: 1s, pause: [c1], for: 700ms }]' });
+    const { out } = await skerry('run', file, '--seeds', '3');
+    expect(out).toContain('; server pauses; client crashes or clock errors');
+  });
+
   test('lists a kind of fault that had no effect', async () => {
     const text = scenario(`./${store}`, {
       nodes: '1',

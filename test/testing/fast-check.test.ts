@@ -342,6 +342,12 @@ describe('a property needs evidence', () => {
     expect(sometimes.failed).toBe(false);
   });
 
+  test('so even a single run does not count if its random faults have no effect', async () => {
+    const { faults: _, ...written } = brief;
+    const { error, counts } = await search({ ...written, nemesis: { faults: ['clock'] } }, { numRuns: 1 });
+    expect([error.message, counts.passed]).toEqual([expect.stringContaining('no fault had an effect'), 0]);
+  });
+
   test('so it fails at the first run that was cut short', async () => {
     const written = { ...brief, limits: { events: fc.noBias(fc.constantFrom(3, 100_000)) } };
     const { error, tried } = await search(written, { endOnFailure: true });

@@ -290,6 +290,8 @@ export class Primary {
     if (progress.storedTo >= replica.snapshot.lastIndex) replica.takeSnapshot();
     const { snapshot } = replica;
     const isStored = await sendSnapshot(snapshot, options.batchCharactersMax, async (part) => {
+      // If the secondary was dropped and is added again, two transfers would keep making each other start over.
+      if (this.#secondaries.get(progress.id) !== progress) return null;
       const request = { ...part, epoch: this.epoch, incarnation };
       const send = (timeoutMs: number) => answerOf(host.call(progress.id, 'install', request, { timeoutMs }));
       // Unlike entries, a lost part is not sent again with the next heartbeat.

@@ -73,6 +73,8 @@ export interface Measurements {
   readonly longestFaultsUs?: Readonly<Partial<Record<FaultKind, number>>>;
   /** The kinds of those faults that have struck a client. Absent if there are none. */
   readonly clientFaults?: readonly FaultKind[];
+  /** The kinds of those faults that have struck a server. Absent if there are none. */
+  readonly serverFaults?: readonly FaultKind[];
   /** The number of servers, without spare ones. */
   readonly servers?: number;
   /**

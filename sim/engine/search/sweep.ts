@@ -39,7 +39,7 @@ interface SweepFacts {
  * - a run that could hide a violation was not judged, for example because it exceeded a limit;
  * - too few runs had anything to judge (`haveSeenTooLittle`), or the median run did less than the scenario requires (`busyRunsMin`);
  * - together they do not show that the system works (`unproven`);
- * - none of its random faults had an effect;
+ * - it asks for random faults, and no fault had an effect;
  * - it has at least 20 seeds, and a coverage point was never true.
  *
  * Otherwise it has passed.

@@ -22,9 +22,9 @@ export function unproven(searched: Searchable, outcomes: readonly Outcome[]): Sw
   }
   if (workload.script !== undefined || atLeast.operations === 0) return [];
   const reasons = unexercised(outcomes) ?? method.unproven(outcomes);
-  // If everything else works, a message without a handler may be a notification that nobody needs.
+  // If everything else works, a one-way message without a handler may be a notification that nobody needs.
   const undelivered = neverDelivered(outcomes).filter(
-    ({ why }) => why === 'no-machine' || reasons.length > 0,
+    ({ why, isCall }) => why === 'no-machine' || isCall || reasons.length > 0,
   );
   return undelivered.length > 0
     ? undelivered.map((message) => ({ type: 'undelivered', ...message }))

@@ -176,7 +176,10 @@ async function inTurns(targets: readonly Target[], plan: Plan, budgetMs: number)
       if (failure.signal.aborted && !hasFailed) return [];
       // With a baseline, only shrinking can tell whether the failure is new.
       if (plan.bail && hasFailed && !plan.baseline?.entries.length) failure.abort();
-      return [{ ...result, wallMs: allocation.spentMs(target.loaded) }];
+      const wallMs = allocation.spentMs(target.loaded);
+      // A seed that has only waited for its turn was not running for all that time.
+      const { abandoned, ...sweep } = result.sweep;
+      return [{ ...result, wallMs, ...(abandoned && abandoned.wallMs > wallMs && { sweep }) }];
     }),
   );
   progress?.stop();

@@ -33,6 +33,7 @@ const shared: ReadonlySet<string> = new Set<Field>([
   'handled',
   'undelivered',
   'clientFaults',
+  'serverFaults',
 ]);
 const sharedMax = 10_000;
 

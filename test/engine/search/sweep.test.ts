@@ -141,6 +141,7 @@ describe('a sweep is inconclusive', () => {
       ).reasons.map(({ type }) => type);
     const exercised = { kinds: { put: { ended: 9, afterFaults: 3, succeeded: 0, succeededAfterFaults: 0 } } };
     expect(reasonsOf({ undelivered: [message] })).toEqual([]);
+    expect(reasonsOf({ undelivered: [{ ...message, isCall: true }] })).toEqual(['undelivered']);
     expect(reasonsOf({ undelivered: [message], exercised })).toEqual(['undelivered']);
     expect(reasonsOf({ undelivered: [message], exercised }, { handled: ['sync'] })).toEqual([
       'never-succeeded',

@@ -114,15 +114,22 @@ function messagesWithoutHandler({ world, faults }: Run): Pick<Outcome, 'undelive
   };
 }
 
-function extentOfFaults({ faults, world }: Run): Pick<Measurements, 'longestFaultsUs' | 'clientFaults'> {
+function extentOfFaults({
+  faults,
+  world,
+}: Run): Pick<Measurements, 'longestFaultsUs' | 'clientFaults' | 'serverFaults'> {
   const longestFaultsUs: Partial<Record<FaultKind, number>> = {};
-  const clientFaults = new Set<FaultKind>();
+  const [clientFaults, serverFaults] = [new Set<FaultKind>(), new Set<FaultKind>()];
   for (const { started, fromUs, toUs } of createFaultTimeline(faults.started, world.nowUs).faults) {
     if (!started.tookEffect()) continue;
     const { kind } = started.line.fault;
     // A fault that never ended has shown no recovery.
     if (toUs < world.nowUs) longestFaultsUs[kind] = Math.max(longestFaultsUs[kind] ?? 0, toUs - fromUs);
-    if (started.hosts.some(isClient)) clientFaults.add(kind);
+    for (const host of started.hosts) (isClient(host) ? clientFaults : serverFaults).add(kind);
   }
-  return { longestFaultsUs, ...(clientFaults.size > 0 && { clientFaults: [...clientFaults] }) };
+  return {
+    longestFaultsUs,
+    ...(clientFaults.size > 0 && { clientFaults: [...clientFaults].sort() }),
+    ...(serverFaults.size > 0 && { serverFaults: [...serverFaults].sort() }),
+  };
 }

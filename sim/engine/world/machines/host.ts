@@ -275,7 +275,13 @@ export function handleMessage(incarnation: Incarnation, packet: Packet): boolean
   const { id, world } = incarnation.machine;
   const from = world.names[packet.from]!;
   if (handler === undefined) {
-    world.undelivered.note({ why: 'no-handler', kind: packet.kind.name, from, to: id });
+    world.undelivered.note({
+      why: 'no-handler',
+      kind: packet.kind.name,
+      from,
+      to: id,
+      ...(packet.role === 'call' && { isCall: true }),
+    });
     if (packet.role === 'call') {
       const reason = `${id} has no handler for '${packet.kind.name}'`;
       sendFailure(incarnation, packet, 'refusal', reason);

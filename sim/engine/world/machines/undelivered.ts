@@ -7,6 +7,8 @@ export interface UndeliveredMessage {
   readonly kind: string;
   readonly from: HostId;
   readonly to: string;
+  /** Set if the sender waited for a reply. */
+  readonly isCall?: true;
 }
 
 /** A protocol may make up kinds or names without end. */
