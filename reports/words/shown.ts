@@ -21,7 +21,7 @@ export function shownLines({ scenario, sweep }: Result): string[] {
   const tried = distinctBy([...faults.keys(), ...(scenario.nemesis?.faults ?? []).map(({ kind }) => kind)]);
   const lines = {
     checked: checkedText(scenario, sweep),
-    faults: tried.map((kind) => faultText(kind, faults.get(kind))).join(', '),
+    faults: faultsText(faults, tried),
     cluster: clusterText(outcomes),
     assumed: assumedText(scenario, assumes),
     'never injected': absentText(scenario, outcomes, tried),
@@ -52,10 +52,13 @@ function faultsIn(outcomes: readonly Outcome[]): Map<FaultKind, FaultTotals> {
   return new Map([...kinds].sort(([, left], [, right]) => right.count - left.count));
 }
 
-function faultText(kind: FaultKind, totals: FaultTotals | undefined): string {
-  if (totals === undefined) return `${kind} without effect`;
-  const { count, longestUs } = totals;
-  return `${kind}×${grouped(count)}${longestUs > 0 ? ` (up to ${duration(longestUs / 1000)})` : ''}`;
+function faultsText(faults: ReadonlyMap<FaultKind, FaultTotals>, tried: readonly FaultKind[]): string {
+  const struck = [...faults].map(
+    ([kind, { count, longestUs }]) =>
+      `${kind}×${grouped(count)}${longestUs > 0 ? ` (up to ${duration(longestUs / 1000)})` : ''}`,
+  );
+  const idle = tried.filter((kind) => !faults.has(kind));
+  return [struck.join(', '), idle.length > 0 && `${listed(idle)} had no effect`].filter(Boolean).join('; ');
 }
 
 function clusterText(outcomes: readonly Outcome[]): string {

@@ -113,7 +113,7 @@ describe('a pass', () => {
       '--seeds',
       '3',
     );
-    expect(out).toMatch(/^ {2}faults: pause×\d+ \(up to .*\), clock without effect$/m);
+    expect(out).toMatch(/^ {2}faults: pause×\d+ \(up to .*\); clock had no effect$/m);
     expect(code).toBe(exitCodes.ok);
   });
 

@@ -1,5 +1,7 @@
 /** Calls the thread of an embedded server synchronously. */
+
 import { MessageChannel, type MessagePort, receiveMessageOnPort, Worker } from 'node:worker_threads';
+import { waitForFlag } from '../../../platform/flags.ts';
 import { unguarded } from '../../../sandbox/guards/guards.ts';
 import { expectSlowEvent } from '../../../sandbox/guards/pump.ts';
 import { DatabaseError, EmbeddedLimit } from '../engine.ts';
@@ -61,8 +63,8 @@ export class ServerThread {
     const flags = this.#flags;
     Atomics.store(flags, slots.hasAnswered, 0);
     this.#port.postMessage(question);
-    Atomics.wait(flags, slots.hasAnswered, 0, turnMsMax);
-    if (Atomics.load(flags, slots.isLoading) === 1) Atomics.wait(flags, slots.hasAnswered, 0, loadingMsMax);
+    waitForFlag(flags, slots.hasAnswered, turnMsMax);
+    if (Atomics.load(flags, slots.isLoading) === 1) waitForFlag(flags, slots.hasAnswered, loadingMsMax);
     return receiveMessageOnPort(this.#port)?.message as ThreadAnswer | undefined;
   }
 }

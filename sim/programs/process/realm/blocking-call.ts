@@ -1,5 +1,7 @@
 /** Calls an asynchronous function of a native addon, and blocks until it has finished, so that virtual time can stand still. */
+
 import { MessageChannel, receiveMessageOnPort, Worker } from 'node:worker_threads';
+import { waitForFlag } from '../../../platform/flags.ts';
 import { unguarded } from '../../../sandbox/guards/guards.ts';
 import { setRunning } from '../../../sandbox/guards/running.ts';
 
@@ -47,7 +49,7 @@ export function callAndWait(
       const { port, flag } = helper;
       Atomics.store(flag, 0, 0);
       port.postMessage({ file, name, parameters, hasCallback });
-      Atomics.wait(flag, 0, 0);
+      waitForFlag(flag, 0);
       const { result, error } = receiveMessageOnPort(port)!.message;
       if (error !== undefined) throw error;
       return result;
