@@ -48,21 +48,34 @@ export interface Protocol {
 }
 
 /**
- * The conditions that a protocol needs in order to keep its guarantee.
+ * The conditions that a system needs in order to keep its guarantee. A protocol declares them as `assumes`, and so does a scenario,
+ * whose entries take precedence.
  *
- * A protocol that declares no assumptions must tolerate partitions, crashes, pauses, clock errors, and lost, delayed or
- * duplicated messages. It must also make progress with any majority of its servers.
+ * A system that declares no assumptions must tolerate partitions, crashes and pauses of any length, on clients as well as on servers,
+ * wrong clocks, and lost, delayed or duplicated messages. It must also make progress with any majority of its servers.
  *
- * Assumptions change only a scenario's defaults. An explicit `core` or `nemesis.faults` takes precedence.
+ * Assumptions only limit what a scenario leaves open. They do not change timed faults, or a setting that the scenario gives.
  */
 export interface Assumptions {
   /**
-   * Whether the protocol may need more than a majority of its servers to make progress. If so, all servers recover in the
+   * Whether the system may need more than a majority of its servers to make progress. If so, all servers recover in the
    * recovery phase. Default: `true` if the protocol has several roles.
    */
   readonly allServers?: boolean;
-  /** Assumes that clocks do not drift, so leases expire on time. Wall clocks can still jump or stop. */
+  /** Assumes that a majority of the servers is up at all times, so that data is safe in their memory. */
+  readonly majorityUp?: boolean;
+  /** Assumes that clients do not crash. They can still be paused or cut off. */
+  readonly clientsStayUp?: boolean;
+  /** Assumes that a client makes one call at a time. */
+  readonly sequentialClients?: boolean;
+  /** Assumes that clocks do not drift, so leases expire on time. Wall clocks can still be wrong, jump or stop. */
   readonly steadyClocks?: boolean;
+  /** Assumes that no clock runs faster or slower than real time by more than this, such as `'500ppm'`. */
+  readonly maxDrift?: string;
+  /** Assumes that two wall clocks never differ by more than this, such as `'250ms'`. They then neither drift nor stop. */
+  readonly maxSkew?: string;
+  /** Assumes that no fault lasts longer than this, such as `'30s'`, and so that all servers recover. Faults may follow each other. */
+  readonly maxOutage?: string;
   /**
    * Assumes that machines fail only by crashing, that no messages are lost, and that networks and disks are much faster than the
    * timeouts.

@@ -45,7 +45,7 @@ export interface JsonReport {
 
 /** A failure with everything that it takes to explain it. */
 export interface JsonFinding
-  extends Pick<Finding, 'settings' | 'decisions' | 'counterexample' | 'repeatedAs'>,
+  extends Pick<Finding, 'settings' | 'excludedBy' | 'decisions' | 'counterexample' | 'repeatedAs'>,
     Pick<ReportedFinding, 'cause' | 'seeds' | 'unexamined' | 'accepted' | 'sources' | 'guide'> {
   readonly scenario: string;
   readonly seed: string;
@@ -184,7 +184,7 @@ export function jsonFinding(scenario: string, finding: ReportedFinding): JsonFin
     ...pick(outcome, 'seed', 'violations'),
     ...pick(finding, 'replay', 'cause', 'seeds', 'unexamined', 'accepted', 'repeatedAs', 'sources', 'guide'),
     ...(shrunk !== undefined && { shrunk: jsonShrunk(shrunk) }),
-    ...pick(finding, 'settings', 'counterexample', 'decisions'),
+    ...pick(finding, 'settings', 'excludedBy', 'counterexample', 'decisions'),
     ...(run?.outcome.record !== undefined && { run: jsonRun(run, run.outcome.record) }),
   };
 }
@@ -218,7 +218,6 @@ export function jsonSweep(result: Result): JsonSweep {
       'availability',
       'coverage',
       'routes',
-      'assumes',
       'explored',
       'abandoned',
       'sometimes',

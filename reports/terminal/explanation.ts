@@ -5,11 +5,11 @@ import type { Replay } from '../result.ts';
 import { indented, type Style, spoken, wrapped } from '../style.ts';
 import { decisionTexts } from '../words/decisions.ts';
 import { drawnCounterexample, settingLines, violationsOf } from './counterexample.ts';
-import { necessityLines, sizes } from './shrunk.ts';
+import { neededFaultLines, sizes } from './shrunk.ts';
 
 /** What follows the violation: the guarantee, the diagram, and what the failure needs. Empty if the run was not recorded. */
 export function explanationText(finding: Finding, style: Style): string {
-  const { counterexample, shrunk, decisions = [] } = finding;
+  const { counterexample, decisions = [] } = finding;
   if (counterexample === undefined) return '';
   const { guarantee } = counterexample;
   // A table of requests already shows everything about a shrunk run, so the decisions are not listed.
@@ -22,7 +22,7 @@ export function explanationText(finding: Finding, style: Style): string {
       ...settingLines(finding, style),
       ...drawnCounterexample(finding, violationsOf(finding)[0], style),
     ],
-    shrunk === undefined ? [] : necessityLines(shrunk, style),
+    neededFaultLines(finding, style),
     choices.length === 0 ? [] : ['  Its faults, operations and decisive random choices:', ...choices],
   ];
   return [

@@ -1,7 +1,8 @@
 /** How small a failure became, and which faults it needs. */
-import type { NotShrunkReason, Shrunk } from '../../sim/engine/index.ts';
+import type { Finding, NotShrunkReason, Shrunk } from '../../sim/engine/index.ts';
 import { counted, grouped, moment, virtual } from '../numbers.ts';
 import { indented, type Style } from '../style.ts';
+import { exclusionTexts } from '../words/assumptions.ts';
 import { faultName } from '../words/faults.ts';
 
 /** `shrunk: 9 faults → 1, 150 operations → 3, 5 servers → 3`. */
@@ -36,8 +37,14 @@ const change = (before: number, after: number, noun: string): string | undefined
 /** More faults than this are only counted. */
 const namedMax = 6;
 
+/** Which faults a shrunk failure needs, and how to rule them out. */
+export const neededFaultLines = (finding: Finding, style: Style): string[] => [
+  ...(finding.shrunk === undefined ? [] : necessityLines(finding.shrunk, style)),
+  ...exclusionTexts(finding).map((text) => indented(text, style, style.palette.faint)),
+];
+
 /** For each remaining fault, whether the failure needs it: `without the pause of c2 at 5.1 s, the check passes`. */
-export function necessityLines({ necessity, scenario }: Shrunk, style: Style): string[] {
+function necessityLines({ necessity, scenario }: Shrunk, style: Style): string[] {
   const needed = necessity.filter(({ isNeeded }) => isNeeded);
   const unknown = necessity.filter(({ isNeeded }) => !isNeeded);
   const namesOf = (some: typeof necessity, all: string) =>
@@ -56,8 +63,7 @@ export function necessityLines({ necessity, scenario }: Shrunk, style: Style): s
       indented('at the end, servers were cut off in turn to read what the others had stored', style),
     ];
   if (scenario.readBack !== 'restart' && scenario.readBack !== 'power-failure') return lines;
-  const excuse =
-    'if the protocol is not meant to survive that, limit the nemesis with budget: { down: minority }';
+  const excuse = 'if the protocol is not meant to survive that, write assumes: { majorityUp: true }';
   // A single server has no majority that could keep its data.
   const hasMajority = Object.values(scenario.nodes).some((count) => count > 2);
   return [

@@ -5,6 +5,7 @@ import { locationText } from '../../sim/engine/source-location.ts';
 import { printableLines } from '../printable.ts';
 import type { ReportedFinding } from '../result.ts';
 import { plainStyle } from '../style.ts';
+import { exclusionTexts } from '../words/assumptions.ts';
 import { reasonText } from '../words/reasons.ts';
 import { unsupportedText } from '../words/unsupported.ts';
 import { counterexampleLines, settingLines, violationText } from './counterexample.ts';
@@ -54,6 +55,7 @@ export function testFailureText(failure: TestFailure): string {
     if (!isStated) lines.push(...new Set(violations.map((violation) => `  ${violationText(violation)}`)));
     lines.push(...settingLines(finding, plainStyle));
     lines.push(...counterexampleLines(finding, violations[0], plainStyle));
+    lines.push(...exclusionTexts(finding).map((text) => `  ${text}`));
     if (shrunk !== undefined && isSmaller(shrunk)) lines.push(shrunkLine(shrunk));
     lines.push(...reasons.map((reason) => `  ${reasonText(reason)}`), ...unhealthyLines(outcome, plainStyle));
   }

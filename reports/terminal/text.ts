@@ -34,7 +34,7 @@ import { coverageLines } from './coverage.ts';
 import { explanationText, formatReplay } from './explanation.ts';
 import { findingLines } from './findings.ts';
 import { overviewLines } from './overview.ts';
-import { necessityLines, shrunkLine } from './shrunk.ts';
+import { neededFaultLines, shrunkLine } from './shrunk.ts';
 import { unhealthyLines } from './unhealthy.ts';
 
 export const textReporter: Reporter = {
@@ -322,7 +322,7 @@ function counterexample(finding: ReportedFinding, style: Style): string[] {
     counterexampleLines(finding, shown, style).join('\n'),
     ...(shrunk === undefined
       ? []
-      : [...necessityLines(shrunk, style), style.palette.faint(shrunkLine(shrunk))]),
+      : [...neededFaultLines(finding, style), style.palette.faint(shrunkLine(shrunk))]),
   ];
 }
 

@@ -1,8 +1,9 @@
 /** What a passing sweep has shown, and what it has not: its checks, faults and clusters, and what was assumed or never happened. */
 import { distinctBy } from '../../sim/check/collections.ts';
-import type { Assumptions, FaultKind, Outcome, Scenario, Sweep } from '../../sim/engine/index.ts';
+import type { FaultKind, Outcome, Scenario, Sweep } from '../../sim/engine/index.ts';
 import { counted, duration, grouped } from '../numbers.ts';
 import type { Result } from '../result.ts';
+import { assumedText } from './assumptions.ts';
 import { listed } from './faults.ts';
 
 /** What happens in production, whether or not a scenario asks for it. */
@@ -16,28 +17,44 @@ interface FaultTotals {
 
 /** Up to five lines, each of which begins with a label. */
 export function shownLines({ scenario, sweep }: Result): string[] {
-  const { outcomes, assumes = {} } = sweep;
+  const { outcomes } = sweep;
   const faults = faultsIn(outcomes);
   const tried = distinctBy([...faults.keys(), ...(scenario.nemesis?.faults ?? []).map(({ kind }) => kind)]);
   const lines = {
     checked: checkedText(scenario, sweep),
     faults: faultsText(faults, tried),
     cluster: clusterText(outcomes),
-    assumed: assumedText(scenario, assumes),
+    assumed: assumedText(scenario),
     'never injected': absentText(scenario, outcomes, tried),
   };
   return Object.entries(lines).flatMap(([label, text]) => (text === '' ? [] : `${label}: ${text}`));
 }
 
-/** A seed only passes if each of its checks had something to judge. Coverage points that were never true are left out. */
-function checkedText({ checks, invariants = {}, nemesis }: Scenario, { outcomes, sometimes }: Sweep): string {
-  const names = [...checks.map(({ name }) => name), ...Object.keys(invariants)].filter(
+const largest = (outcomes: readonly Outcome[], field: 'recoveredUs' | 'callsInFlight' | 'skewUs'): number =>
+  outcomes.reduce((most, outcome) => Math.max(most, outcome[field] ?? 0), 0);
+
+/** A seed only passes if each of its checks had something to judge, or was skipped. Coverage points that were never true are left out. */
+function checkedText({ checks, invariants = {} }: Scenario, { outcomes, sometimes }: Sweep): string {
+  const all = [...checks.map(({ name }) => name), ...Object.keys(invariants)].filter(
     (name) => sometimes[name] !== 0,
   );
+  const skipped = all.filter((name) => outcomes.every(({ skippedChecks }) => skippedChecks?.includes(name)));
+  const recoveredUs = largest(outcomes, 'recoveredUs');
+  const names = all
+    .filter((name) => !skipped.includes(name))
+    .map((name) =>
+      name === 'progress' && recoveredUs > 0
+        ? `progress (recovery took up to ${duration(recoveredUs / 1000)})`
+        : name,
+    );
   const unjudged = outcomes.filter(({ verdict }) => verdict === 'inconclusive').length;
-  const rest = unjudged === 0 ? '' : ` (too little happened in ${counted(unjudged, 'seed')})`;
-  const waived = nemesis?.damage === 'any' ? '; damage: any waives the checks of progress' : '';
-  return `${names.length === 0 ? 'only uncaught errors and assertions' : names.join(', ')}${rest}${waived}`;
+  return [
+    names.length === 0 ? 'only uncaught errors and assertions' : names.join(', '),
+    skipped.length > 0 && `${listed(skipped)} had nothing to judge`,
+    unjudged > 0 && `too little happened in ${counted(unjudged, 'seed')}`,
+  ]
+    .filter(Boolean)
+    .join('; ');
 }
 
 /** The faults that had an effect, the commonest kind first. */
@@ -66,21 +83,11 @@ function clusterText(outcomes: readonly Outcome[]): string {
     (left, right) => left - right,
   );
   if (sizes.length === 0) return '';
-  return sizes.length === 1 ? counted(sizes[0]!, 'server') : `${listed(sizes.map(String), 'or')} servers`;
-}
-
-/** A protocol's assumptions only limit the default faults, so those that the scenario breaks on purpose are left out. */
-function assumedText({ core, nemesis, faults }: Scenario, { synchrony, steadyClocks }: Assumptions): string {
-  const possible = [...(nemesis?.faults ?? []), ...faults.map(({ fault }) => fault)];
-  if (possible.length === 0) return '';
-  const mayDrift = possible.some(
-    (fault) =>
-      fault.kind === 'clock' && !('variants' in fault && fault.variants?.includes('drift') === false),
-  );
+  const [calls, skewUs] = [largest(outcomes, 'callsInFlight'), largest(outcomes, 'skewUs')];
   return [
-    core === 'all' && 'all servers recover from their faults',
-    steadyClocks && !mayDrift && 'clocks do not drift',
-    synchrony && possible.every(({ kind }) => kind === 'kill') && 'the only faults are crashes',
+    sizes.length === 1 ? counted(sizes[0]!, 'server') : `${listed(sizes.map(String), 'or')} servers`,
+    calls > 0 && `up to ${calls} calls in flight per client`,
+    skewUs > 0 && `clocks off by up to ${duration(skewUs / 1000)}`,
   ]
     .filter(Boolean)
     .join('; ');

@@ -3,7 +3,7 @@ import { cacheClients } from '../../protocols/caching/main.ts';
 import type { Value } from '../../protocols/clients.ts';
 import type { Host } from '../../protocols/host.ts';
 import { duration, flag, integer } from '../../protocols/options.ts';
-import { createWorkload, deadline, nothing, readingKeys, weight } from '../general/workload.ts';
+import { concurrency, createWorkload, deadline, nothing, readingKeys, weight } from '../general/workload.ts';
 
 export const cache = createWorkload({
   name: 'cache',
@@ -30,9 +30,10 @@ export const cache = createWorkload({
       1_000_000,
       'Clients start no operations after this time, so that caches can converge.',
     ),
+    concurrency,
   },
   operations: ['get', 'put', 'delete', 'invalidate'],
-  checks: ['read-your-writes', 'monotonic-reads', 'progress'],
+  checks: ['read-your-writes', 'monotonic-reads', 'fresh-at-rest', 'progress'],
   readBack: readingKeys('get'),
   handlers: ({ client, operate, host, options: { ttlMax } }) => ({
     get: ({ f, key = '' }) => operate({ f, key }, async () => ({ value: await client.get(key) })),

@@ -8,8 +8,8 @@ import { fewValues, kv } from './kv.ts';
 import { replicatedLogChecks } from './log-invariants.ts';
 import { logChecks } from './logs.ts';
 import { oneVote } from './one-vote.ts';
-import { outdated, writesKept } from './outdated.ts';
-import { promisesKept } from './promises.ts';
+import { freshAtRest, outdated, writesKept } from './outdated.ts';
+import { allOrNothing, promisesKept } from './promises.ts';
 import { quorumChecks } from './quorums.ts';
 import { replicaChecks } from './replicas.ts';
 
@@ -20,6 +20,7 @@ export const checks = [
   ...fieldChecks,
   alerts,
   promisesKept,
+  allOrNothing,
   ...consistencyChecks,
   ...logChecks,
   ...quorumChecks,
@@ -28,6 +29,7 @@ export const checks = [
   oneVote,
   outdated,
   writesKept,
+  freshAtRest,
 ];
 
 export const models = [...modelsByName.values()];

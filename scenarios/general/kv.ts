@@ -7,7 +7,15 @@ import {
   preservingWrites,
   writesOption,
 } from '../../sim/engine/scenario/catalogue/key-writes.ts';
-import { createWorkload, nothing, percentage, readingKeys, weight, writesUntil } from './workload.ts';
+import {
+  concurrency,
+  createWorkload,
+  nothing,
+  percentage,
+  readingKeys,
+  weight,
+  writesUntil,
+} from './workload.ts';
 
 export const kv = createWorkload({
   name: 'kv',
@@ -31,6 +39,7 @@ export const kv = createWorkload({
       'Writes come in bursts of this length, with pauses of the same length. Later writes may hide that a copy is wrong. Use 0 for no pauses.',
     ),
     writes: writesOption,
+    concurrency,
   },
   preserving: preservingWrites,
   operations: ['get', 'put', 'cas', 'delete'],

@@ -8,6 +8,7 @@ import {
   shownByOperations,
 } from '../../sim/check/index.ts';
 import type { Check } from '../../sim/engine/index.ts';
+import { atRest } from './at-rest.ts';
 import { settleOption, withQuietReads } from './quiet-reads.ts';
 
 const end = ({ return: position }: Operation): number => position ?? Number.POSITIVE_INFINITY;
@@ -31,6 +32,25 @@ function readsIn(history: History): { readonly read: Operation; readonly missed:
       .map((read) => ({ read, missed: writes.filter(isMissedBy(read, writersOf(read, writes))) }));
   });
 }
+
+/** A cache may serve an old value for a while. How long is up to it, so only the end of the run is judged; see `bounded-staleness`. */
+export const freshAtRest = atRest({
+  name: 'fresh-at-rest',
+  about: 'Once writes have stopped, reads do not keep returning a value that was overwritten.',
+  settleMs: 600_000,
+  fits: ({ name }) => name === 'cache' || name === 'kv',
+  keysOf: () => [],
+  leftoverIn(reads, history) {
+    const stale = readsIn(history)
+      .flat()
+      .find(({ read, missed }) => missed.length > 0 && reads.get(read.key ?? '') === read);
+    if (stale === undefined) return undefined;
+    const { read, missed } = stale;
+    const newer = missed.at(-1)!;
+    const message = `${read.client} still read ${JSON.stringify(read.output)} from "${read.key}" after ${newer.client}'s ${newer.f}`;
+    return { message, operations: [newer, read] };
+  },
+});
 
 /** Always holds: it only measures, for `skerry analyze compare`. */
 export const outdated: Check = {

@@ -9,6 +9,7 @@ import {
   type Verdict,
 } from '../../sim/check/index.ts';
 import type { Check, Workload } from '../../sim/engine/index.ts';
+import { atRest, type Leftover } from './at-rest.ts';
 
 /** An operation adds `amount` to the total called `name`, which the reads of `key` return. */
 interface Effect {
@@ -24,6 +25,8 @@ export interface Ledger {
   totalsOf(operation: Operation): ReadonlyMap<string, number> | undefined;
   /** Whether a read may show an operation that is refused in the end, as with sagas. */
   readonly isDirty?: boolean;
+  /** Finds an operation that has only some of its effects, given the last read of every key of a system at rest. */
+  halfDoneIn?(reads: ReadonlyMap<string, Operation>, history: History): Leftover | undefined;
 }
 
 /** For reads that return the elements of a set as a list. */
@@ -34,6 +37,8 @@ export const elementsOf =
       ? new Map((read.output as readonly unknown[]).map((element) => [String(element), 1]))
       : undefined;
 
+const ledgerOf = (workload: Workload): Ledger => (workload as Workload & { readonly ledger: Ledger }).ledger;
+
 const name = 'promises-kept';
 
 export const promisesKept: Check = {
@@ -43,10 +48,20 @@ export const promisesKept: Check = {
   kind: 'history',
   fits: (workload) => 'ledger' in workload,
   judge({ history, workload, isScripted }) {
-    const verdict = judgeTotals(history, (workload as Workload & { readonly ledger: Ledger }).ledger);
+    const verdict = judgeTotals(history, ledgerOf(workload!));
     return isScripted && verdict.verdict === 'inconclusive' ? passed : verdict;
   },
 };
+
+export const allOrNothing = atRest({
+  name: 'all-or-nothing',
+  about: 'Once the system is at rest, reads show either all effects of an operation or none.',
+  settleMs: 120_000,
+  fits: (workload) => 'ledger' in workload && ledgerOf(workload).halfDoneIn !== undefined,
+  keysOf: (history, workload) =>
+    history.flatMap((operation) => ledgerOf(workload).effectsOf(operation)).map(({ key = '' }) => key),
+  leftoverIn: (reads, history, workload) => ledgerOf(workload).halfDoneIn!(reads, history),
+});
 
 interface Entry extends Effect {
   readonly operation: Operation;

@@ -17,13 +17,18 @@ import type { Ledger } from './promises.ts';
 type Perform = (invocation: Invocation) => Promise<Reply | undefined>;
 
 /** The context of one client. */
-type ClientContext<Client, Table extends OptionTable> = Omit<WorkloadContext<Client>, 'options'> & {
+type ClientContext<Client, Table extends OptionTable> = Omit<
+  WorkloadContext<Client>,
+  'options' | 'isRecovering'
+> & {
   readonly options: OptionsOf<Table>;
   readonly host: Host<never>;
   readonly client: Client;
   readonly operate: Session['operate'];
   /** Waits for a random time, so that the clients together reach the rate of the scenario. */
   think(): Promise<void>;
+  /** Whether the faults are over. */
+  isRecovering(): boolean;
   anyKey(): string;
   /** Draws a name with a probability proportional to its weight, or the last one if all weights are 0. */
   choose<Name extends string>(weights: Readonly<Record<Name, number>>): Name;
@@ -65,7 +70,8 @@ export function createWorkload<Client, const Table extends OptionTable, Name ext
       options: shared.options as OptionsOf<Table>,
       client: shared.connect(host),
       operate: shared.session(host).operate,
-      think: () => think(shared, host),
+      think: () => think({ thinkUs: shared.thinkUs * concurrencyOf(shared) }, host),
+      isRecovering: () => shared.isRecovering === true,
       anyKey: () => shared.keys[host.random.below(shared.keys.length, 'key')]!,
       choose: (weights) => choose(weights, host),
     };
@@ -83,10 +89,16 @@ export function createWorkload<Client, const Table extends OptionTable, Name ext
     performer: (shared, host) => start(shared, host).perform,
     program: (shared) => async (host: Host<never>) => {
       const { context, perform } = start(shared, host);
-      await run(perform, context);
+      await Promise.all(Array.from({ length: concurrencyOf(shared) }, () => run(perform, context)));
     },
   } satisfies Workload<Client>;
 }
+
+/** The option of workloads whose `run` may go on several times at once, with one client library. */
+export const concurrency = integer(1, 'How many calls each client may have in flight.');
+
+const concurrencyOf = ({ options }: Pick<WorkloadContext, 'options'>): number =>
+  Number(options.concurrency ?? 1);
 
 function choose<Name extends string>(weights: Readonly<Record<Name, number>>, { random }: Host<never>): Name {
   const names = Object.keys(weights) as Name[];

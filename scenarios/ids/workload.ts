@@ -1,5 +1,5 @@
 import { idClients } from '../../protocols/ids/main.ts';
-import { asking, createWorkload, repeatedly } from '../general/workload.ts';
+import { asking, concurrency, createWorkload, repeatedly } from '../general/workload.ts';
 
 export const ids = createWorkload({
   name: 'ids',
@@ -7,7 +7,7 @@ export const ids = createWorkload({
   needs: idClients,
   calls: ['generate'],
   model: 'unique-ids',
-  options: {},
+  options: { concurrency },
   operations: ['generate'],
   checks: ['unique-ids', 'progress'],
   readBack: asking('generate'),

@@ -18,6 +18,7 @@ import {
 import type { Check } from '../../sim/engine/index.ts';
 import { withOptions } from '../../sim/engine/scenario/catalogue/with-options.ts';
 import { ofCurrentLeader } from '../general/current-leader.ts';
+import { fencingTokens } from './fencing-tokens.ts';
 import { holderNamed, lockKept, lockTaken, lockUsable } from './kept-invariant.ts';
 import { changesStored } from './stored-invariant.ts';
 import { lockTable, tableOf } from './table-of.ts';
@@ -296,6 +297,7 @@ export const lockChecks: readonly Check[] = [
   lockUsable,
   holderNamed,
   fencing,
+  fencingTokens,
   noOvertaking,
   tokensUnique,
   changesStored,

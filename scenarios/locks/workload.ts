@@ -56,6 +56,7 @@ export const lock = createWorkload({
     hold: duration(40, 'Mean time between two operations under a lock.', { min: 0 }),
     work: duration(20, 'Mean time between checking the lock and writing.', { min: 0 }),
     writes: integer(2, 'Writes under each lock.', { min: 0 }),
+    overstay: percentage(0, 'locks that their holders keep until about the end of the lease, or beyond it.'),
     autoRenew: flag(false, 'Locks are renewed until they are released.'),
     ttlMax: duration(
       0,
@@ -79,7 +80,7 @@ export const lock = createWorkload({
     ),
   },
   operations: ['acquire', 'write', 'renew', 'release', 'unlock', 'use', 'info'],
-  checks: ['mutual-exclusion', 'lock-usable', 'lock-freed', 'progress'],
+  checks: ['mutual-exclusion', 'fencing-tokens', 'lock-usable', 'lock-freed', 'progress'],
   // Waiting for a lock that others keep taking is no stall. The built-in services give up after 5 s.
   checkOptions: { progress: { within: 6000 } },
   // A client checks its lock before it writes, and skips the write if it knows that the lock is lost. Then it works for a
@@ -91,7 +92,7 @@ export const lock = createWorkload({
       await attempt({ f: 'acquire', key });
     }
   },
-  handlers({ client: { locks, resource }, operate, host, options }) {
+  handlers({ client: { locks, resource }, operate, host, options, noteLease }) {
     const { autoRenew, fair, limit, readers, ttlMax = 0 } = options;
     if (fair && !locks.canBeFair) throw new TypeError(notFair);
     const isReader = limit > 0 || (readers > 0 && host.random.below(100, 'reader') < readers);
@@ -142,6 +143,7 @@ export const lock = createWorkload({
           const ttl = anyTtl();
           const given = await locks.acquire(key, { ...habits, ...(ttl !== undefined && { ttl }) });
           heldLocks.set(key, given);
+          noteLease?.(host, given.remaining());
           if (given.remaining() === 0) late = { key, owner: given.owner };
           return { value: given.token ?? given.owner };
         }),
@@ -188,7 +190,7 @@ export const lock = createWorkload({
         ),
     };
   },
-  async run(perform, { host, options, think, anyKey, fresh }) {
+  async run(perform, { client: { locks }, host, options, think, anyKey, fresh, isRecovering }) {
     for (;;) {
       await think();
       const key = anyKey();
@@ -200,6 +202,11 @@ export const lock = createWorkload({
         if (options.force) await perform({ f: 'unlock', key });
         continue;
       }
+      if (options.overstay > 0 && !isRecovering() && host.random.below(100, 'overstay') < options.overstay)
+        await outstayLease(
+          host,
+          locks.held().find((lock) => lock.key === key),
+        );
       if (options.asking) await perform({ f: 'info', key });
       for (let write = 0; write < options.writes; write += 1) {
         if (options.ttlMax > 0) await perform({ f: 'renew', key });
@@ -210,6 +217,14 @@ export const lock = createWorkload({
     }
   },
 });
+
+/** Waits until shortly before or after a lease ends, or until long after that. A lock without a lease is not kept. */
+async function outstayLease({ clock, random }: Host<never>, lock: Lock | undefined): Promise<void> {
+  const remainingMs = lock?.remaining() ?? 0;
+  const percents = [90, 99, 101, 110, 150, 220];
+  if (Number.isFinite(remainingMs))
+    await clock.sleep((remainingMs * percents[random.below(percents.length, 'overstay')]!) / 100);
+}
 
 /** A random time with this mean. */
 function drawnMs(host: Host<never>, meanMs: number, label: string): number {

@@ -1,14 +1,41 @@
 import { bookingClients } from '../../protocols/transactions/main.ts';
+import type { Operation } from '../../sim/check/index.ts';
 import { elementsOf, type Ledger } from '../general/promises.ts';
-import { createWorkload, deadline, nothing, percentage, repeatedly } from '../general/workload.ts';
+import {
+  concurrency,
+  createWorkload,
+  deadline,
+  nothing,
+  percentage,
+  repeatedly,
+} from '../general/workload.ts';
+
+type Step = [service: string, item: number];
+
+const stepsOf = ({ value }: Operation) => value as Step[];
 
 const ledger: Ledger = {
   effectsOf: ({ f, value }) =>
-    f === 'book'
-      ? (value as [string, number][]).map(([key, item]) => ({ key, name: String(item), amount: 1 }))
-      : [],
+    f === 'book' ? (value as Step[]).map(([key, item]) => ({ key, name: String(item), amount: 1 })) : [],
   totalsOf: elementsOf('booked'),
   isDirty: true,
+  // Several bookings may ask for an item. One of them must be complete, and not refused.
+  halfDoneIn(reads, history) {
+    const isBooked = ([service, item]: Step) => (reads.get(service)!.output as number[]).includes(item);
+    const bookings = history.filter(({ f }) => f === 'book');
+    const complete = bookings.filter(
+      (booking) => booking.type !== 'fail' && stepsOf(booking).every(isBooked),
+    );
+    const explained = new Set(complete.flatMap(stepsOf).map(String));
+    for (const booking of bookings.toReversed()) {
+      const left = stepsOf(booking).find((step) => isBooked(step) && !explained.has(String(step)));
+      if (left === undefined) continue;
+      const [service, item] = left;
+      const message = `item ${item} is still booked at ${service}, but every booking that asked for it was refused or is incomplete`;
+      return { message, operations: [booking, ...stepsOf(booking).map(([key]) => reads.get(key)!)] };
+    }
+    return undefined;
+  },
 };
 
 export const book = createWorkload({
@@ -22,18 +49,18 @@ export const book = createWorkload({
       11000,
       'No booking starts after this time, so that all have ended when the run ends.',
     ),
+    concurrency,
   },
   isTimed: true,
   operations: ['book', 'booked'],
   ledger,
-  checks: ['saga-order', 'sagas-end', 'promises-kept', 'progress'],
+  checks: ['saga-order', 'sagas-end', 'promises-kept', 'all-or-nothing', 'progress'],
   async readBack({ ask }, { client }) {
     for (const key of client.services) await ask({ f: 'booked', key });
   },
   handlers: ({ client, operate }) => ({
     booked: ({ f, key = '' }) => operate({ f, key }, async () => ({ value: await client.booked(key) })),
-    book: ({ f, value }) =>
-      operate({ f, value }, () => client.book(value as [string, number][]).then(nothing)),
+    book: ({ f, value }) => operate({ f, value }, () => client.book(value as Step[]).then(nothing)),
   }),
   run: repeatedly(({ client: { services, items }, host: { random }, options }) => {
     const first = random.below(services.length, 'first service');

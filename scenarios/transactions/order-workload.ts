@@ -2,7 +2,7 @@ import { integer } from '../../protocols/options.ts';
 import { type Order, shopClients } from '../../protocols/transactions/main.ts';
 import { identityOf } from '../../protocols/transactions/order/order.ts';
 import { elementsOf, type Ledger } from '../general/promises.ts';
-import { asking, createWorkload, deadline, nothing, percentage } from '../general/workload.ts';
+import { asking, concurrency, createWorkload, deadline, nothing, percentage } from '../general/workload.ts';
 
 const ledger: Ledger = {
   effectsOf({ f, value }) {
@@ -32,6 +32,7 @@ export const order = createWorkload({
       11000,
       'No order is placed after this time, so that all have ended when the run ends.',
     ),
+    concurrency,
   },
   isTimed: true,
   operations: ['place', 'orders', 'look', 'mend'],

@@ -1,7 +1,14 @@
 import { integer } from '../../protocols/options.ts';
 import { bankClients } from '../../protocols/transactions/main.ts';
 import type { Ledger } from '../general/promises.ts';
-import { createWorkload, deadline, nothing, percentage, repeatedly } from '../general/workload.ts';
+import {
+  concurrency,
+  createWorkload,
+  deadline,
+  nothing,
+  percentage,
+  repeatedly,
+} from '../general/workload.ts';
 
 const ledger: Ledger = {
   effectsOf({ f, value }) {
@@ -13,6 +20,12 @@ const ledger: Ledger = {
     ];
   },
   totalsOf: ({ f, key = '', output }) => (f === 'gained' ? new Map([[key, output as number]]) : undefined),
+  halfDoneIn(reads) {
+    const changed = [...reads.values()].filter(({ output }) => output !== 0);
+    const sum = changed.reduce((total, { output }) => total + Number(output), 0);
+    const message = `the accounts together have ${sum > 0 ? 'gained' : 'lost'} ${Math.abs(sum)}`;
+    return sum === 0 ? undefined : { message, operations: changed };
+  },
 };
 
 export const transfer = createWorkload({
@@ -27,12 +40,13 @@ export const transfer = createWorkload({
       13000,
       'No transfer starts after this time, so that all have ended when the run ends.',
     ),
+    concurrency,
   },
   isTimed: true,
   operations: ['transfer', 'gained'],
   ledger,
   // Without in-doubt: participants may block for as long as faults last, so only a scenario can give it a bound.
-  checks: ['atomic-commitment', 'money-conserved', 'promises-kept', 'progress'],
+  checks: ['atomic-commitment', 'money-conserved', 'promises-kept', 'all-or-nothing', 'progress'],
   async readBack({ ask }, { client }) {
     for (const key of client.accounts) await ask({ f: 'gained', key });
   },

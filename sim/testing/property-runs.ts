@@ -1,7 +1,7 @@
 /** Decides which runs of a property count as passed. */
 import { judgeSweep, type Outcome, type SweepReason } from '../engine/index.ts';
 import type { Searchable } from '../engine/search/method.ts';
-import { lacksEvidence, mayHideViolation } from '../engine/search/sweep.ts';
+import { lacksEvidence, mayHideViolation, wasStruck } from '../engine/search/sweep.ts';
 
 /** Fewer runs cannot tell bad luck from a scenario that shows too little. */
 const runsMin = 20;
@@ -29,7 +29,7 @@ export class PropertyRuns {
 
   /** Takes a run that has neither failed nor ended the property. Returns reasons if the property has no hope of passing. */
   add(searched: Searchable, outcome: Outcome): 'passed' | 'discarded' | readonly SweepReason[] {
-    this.#hasFaultStruck ||= Object.values(outcome.faults).some((count) => count > 0);
+    this.#hasFaultStruck ||= wasStruck(outcome);
     // Generated scenarios are often uneventful. That says nothing about the other runs, so it does not count against them.
     if (outcome.verdict !== 'inconclusive') {
       const isSettled = this.#isEnough && this.#outcomes.length >= settledRuns;

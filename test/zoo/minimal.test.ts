@@ -79,6 +79,8 @@ test('no seed draws a duration beyond the time at which the clients stop', () =>
   const timescales = {
     timersUs: [],
     callTimeoutsUs: [3_000_000],
+    leasesUs: [],
+    optionsUs: [],
     operationUs: 1000,
     startEvents: 10,
     operationEvents: 10,

@@ -126,7 +126,10 @@ function buildViolation(operation: Operation, callUs: number, fromUs: number, du
   return { check: name, message, about: shownByOperations([operation]).about, atUs: dueUs };
 }
 
-/** Operations that were pending when their client was killed: it later called again under another process id. */
+/**
+ * Operations that were pending when their client was killed: it later called again under another process id. A history with sessions
+ * ends such operations itself, and its clients may have several calls in flight.
+ */
 function abandonedIn(history: History): Set<Operation> {
   const lastCallOf = new Map<string, Operation>();
   for (const operation of history) {
@@ -138,7 +141,7 @@ function abandonedIn(history: History): Set<Operation> {
     history.filter((operation) => {
       const { client, type, call, process } = operation;
       const last = client === undefined ? undefined : lastCallOf.get(client);
-      const isPending = type === 'info' && operation.return === null;
+      const isPending = type === 'info' && operation.return === null && operation.session === undefined;
       return isPending && last !== undefined && last.call > call && last.process !== process;
     }),
   );

@@ -1,5 +1,6 @@
 /** A failed run with everything that it takes to explain it: what every reporter, test runner and command starts from. */
 
+import type { Assumptions } from '../../../protocols/protocol.ts';
 import type { Moment } from '../run/observing/probe.ts';
 import type { Outcome } from '../run/outcome.ts';
 import { type ChosenSetting, hasSetting, isAboutPhases } from '../run/settings/chosen.ts';
@@ -10,6 +11,7 @@ import { type Decision, decisionsOf } from '../search/shrink/decisions.ts';
 import type { Shrunk } from '../search/shrink/shrink.ts';
 import type { TraceEvent } from '../world/events.ts';
 import { buildCounterexample, type Counterexample } from './counterexample.ts';
+import { exclusionsFor } from './exclusions.ts';
 import { explainerOf } from './plugin.ts';
 
 /** A run that did not pass, together with the results of analysing it, such as the shrunk run and its counterexample. */
@@ -25,6 +27,8 @@ export interface Finding {
   readonly shrunk?: Shrunk;
   /** The values that `run` used for settings that vary between seeds. Only values that differ from the scenario are listed. */
   readonly settings?: readonly ChosenSetting[];
+  /** The entries of `assumes` that would rule out a fault which the shrunk run needs. Their bounds are examples. */
+  readonly excludedBy?: Assumptions;
   /** Everything in the shrunk run that would not happen in a fault-free run. */
   readonly decisions?: readonly Decision[];
   /** The steps that explain the failure in `run`. Absent if no check was violated. */
@@ -64,8 +68,10 @@ export function buildFinding(
   const settings = (outcome.record?.settings ?? []).filter((setting) =>
     shrunk ? hasSetting(shrunk.scenario, setting) : !isShownAnyway(setting),
   );
+  const excludedBy = shrunk === undefined ? {} : exclusionsFor(scenario, shrunk.scenario);
   return {
     outcome: withoutRecord(outcome),
+    ...(Object.keys(excludedBy).length > 0 && { excludedBy }),
     ...(settings.length > 0 && { settings }),
     run: { scenario: run.scenario, seed: run.seed, outcome: run.outcome },
     ...(shrunk !== undefined && { shrunk, decisions: decisionsOf(shrunk) }),

@@ -12,7 +12,7 @@ import type { Scenario } from '../scenario/index.ts';
 import type { Machines } from '../scenario/machines/spec.ts';
 import { type System, systemOf } from '../scenario/machines/system.ts';
 import { workloadOf } from '../scenario/notation/workload-model.ts';
-import { withoutOpenSettings } from '../scenario/open.ts';
+import { isOpen, withoutOpenSettings } from '../scenario/open.ts';
 import type { TraceEvent } from '../world/events.ts';
 import { Faults } from '../world/faults/faults.ts';
 import { Nemesis } from '../world/faults/nemesis.ts';
@@ -37,7 +37,8 @@ import { analysesOf } from './plugin.ts';
 import { type ChosenSetting, withSettings } from './settings/chosen.ts';
 import { drawSettings } from './settings/draw.ts';
 import { drawIncident } from './settings/incidents.ts';
-import { type Timescales, withTimeToRecover } from './settings/timescales.ts';
+import { withTimeToRecover } from './settings/patience.ts';
+import type { Timescales } from './settings/timescales.ts';
 import type { Seed } from './strategy.ts';
 
 export interface BuildOptions {
@@ -62,6 +63,8 @@ export interface Run extends AnalysedRun {
   readonly assertions: Assertions;
   readonly invariants: DataInvariants;
   readonly recording: Recording | undefined;
+  /** The length of the recovery phase before `withTimeToRecover`. */
+  readonly usualRecoveryUs: number;
 }
 
 /** Every machine is about to boot, and no fault is scheduled yet. */
@@ -72,7 +75,7 @@ export function buildRun(given: Scenario, seed: Seed, catalogue: Catalogue, opti
   const system = systemOf(given, catalogue);
   const drawn = withSettings(given, settings);
   const scenario = options.timescales
-    ? withTimeToRecover(drawn, given, options.timescales, system.options)
+    ? withTimeToRecover(drawn, given, options.timescales, catalogue)
     : drawn;
 
   const checks = new CheckRunner(scenario, catalogue);
@@ -151,6 +154,7 @@ export function buildRun(given: Scenario, seed: Seed, catalogue: Catalogue, opti
     invariants: new DataInvariants(scenario, catalogue, world),
     assertions: new Assertions(world, end),
     recording,
+    usualRecoveryUs: given.recoveryUs,
     followsRequests,
     ...context,
   };
@@ -175,9 +179,14 @@ export function settingsOf(
 ): ChosenSetting[] {
   const { contention = [1, 3], allowsIncidents } = seed.strategy;
   const varying = drawsSettings(seed, options) ? scenario : withoutOpenSettings(scenario);
-  const settings = drawSettings(varying, choices, { catalogue, timescales: options.timescales, contention });
-  if (seed.strategy.settings !== undefined)
-    return [...settings, ...seed.strategy.settings(scenario, choices)];
+  const { timescales, driver } = options;
+  const settings = drawSettings(varying, choices, { catalogue, timescales, contention });
+  if (seed.strategy.settings !== undefined && driver?.controlsRun !== true) {
+    const wanted = seed.strategy
+      .settings({ given: scenario, scenario: withSettings(scenario, settings), choices, timescales })
+      .filter(({ path }) => isOpen(scenario, path));
+    return [...settings.filter(({ path }) => wanted.every((other) => other.path !== path)), ...wanted];
+  }
   if (scenario.nemesis?.incidents === undefined || !allowsIncidents || !drawsSettings(seed, options))
     return settings;
   return [...settings, ...drawIncident(withSettings(scenario, settings), seed.base, choices, catalogue)];
@@ -198,7 +207,7 @@ export function finishedRun(run: Run): FinishedRun {
   const { core, phaseUs } = run.recovery;
   const { model } = workload;
   const { faults, endUs } = createFaultTimeline(run.faults.started, run.world.nowUs);
-  const { finalFaultsUs, doubt } = run.driving.report();
+  const { finalReadsUs, finalFaultsUs, doubt } = run.driving.report();
   const finished: FinishedRun = {
     isScripted: run.driver.isScripted,
     history: run.recorder.history(),
@@ -211,6 +220,7 @@ export function finishedRun(run: Run): FinishedRun {
     ...(core && { healed: new Set(core.map(({ id }) => id)) }),
     recoveryUs: phaseUs,
     hasRecovered: run.recovery.hasEndedEarly,
+    finalReadsUs,
     finalFaultsUs,
     doubt,
     faultsEndUs: Math.max(durationUs, run.recovery.settledUs),

@@ -58,6 +58,8 @@ export interface DriverReport {
   readonly unfinished?: string | undefined;
   /** Present once the clients have begun to read back. */
   readonly readBack?: ReadBackRecord | undefined;
+  /** When they began. */
+  readonly finalReadsUs?: number | undefined;
   /** When servers were first restarted or cut off in the course of that. */
   readonly finalFaultsUs?: number | undefined;
 }

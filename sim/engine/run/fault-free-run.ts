@@ -22,11 +22,12 @@ export const measuredScenario = (scenario: Scenario): Scenario => ({
 });
 
 /** Watches the run of a `measuredScenario`, and ends it as soon as it has seen enough. */
-export function observeTimescales({ world, recorder }: Run): () => Timescales {
-  const [timers, calls] = [new Timeouts(), new Timeouts()];
+export function observeTimescales({ world, recorder, system, scenario }: Run): () => Timescales {
+  const [timers, calls, leases] = [new Timeouts(), new Timeouts(), new Timeouts()];
   let startEvents = 0;
   world.observers.subscribe({
     wait: (us, isCall) => (isCall ? calls : timers).note(us),
+    lease: (_, us) => leases.note(us),
     operation(_, stage) {
       if (stage === 'ok') startEvents ||= world.loop.event;
     },
@@ -43,6 +44,11 @@ export function observeTimescales({ world, recorder }: Run): () => Timescales {
     return {
       timersUs: timers.all,
       callTimeoutsUs: calls.all,
+      leasesUs: leases.all,
+      optionsUs: Object.keys(system.options)
+        .filter((name) => system.options[name]!.type === 'duration')
+        .map((name) => 1000 * Number(scenario.options[name]))
+        .sort((left, right) => left - right),
       operationUs: latencies.sort((left, right) => left - right)[latencies.length >> 1] ?? 0,
       startEvents,
       operationEvents: (world.loop.event - startEvents) / Math.max(succeeded.length, operationsMin),

@@ -75,6 +75,12 @@ export interface Measurements {
   readonly clientFaults?: readonly FaultKind[];
   /** The kinds of those faults that have struck a server. Absent if there are none. */
   readonly serverFaults?: readonly FaultKind[];
+  /** How long after the faults the system was seen to have recovered, in virtual microseconds. Absent if the run did not look for that. */
+  readonly recoveredUs?: number;
+  /** The most calls that one client had in flight. Absent if none had more than one. */
+  readonly callsInFlight?: number;
+  /** The bound on the standing error of the wall clocks, in microseconds. Absent if it is 0. */
+  readonly skewUs?: number;
   /** The number of servers, without spare ones. */
   readonly servers?: number;
   /**
@@ -108,6 +114,8 @@ export interface Diagnostics {
   readonly exercised?: Exercised;
   /** Whether each coverage point was true in this run, by name. */
   readonly sometimes: Readonly<Record<string, boolean>>;
+  /** The checks that had nothing to judge, as `fencing-tokens` has for a lock without tokens. Absent if there are none. */
+  readonly skippedChecks?: readonly string[];
   /** The messages that went to an unknown machine, or whose kind had no handler on any machine. Absent if there are none. */
   readonly undelivered?: readonly UndeliveredMessage[];
   /** The kinds of messages for which some machine had a handler. Absent if there are none. */

@@ -7,6 +7,7 @@ import type { Nemesis } from '../world/faults/nemesis.ts';
 import type { World } from '../world/world.ts';
 import type { Phases } from './phases/phases.ts';
 import type { ChosenSetting } from './settings/chosen.ts';
+import type { Timescales } from './settings/timescales.ts';
 
 /** A way to look for failures. A seed names the one that its run uses: `17+events`. */
 export interface Strategy {
@@ -18,8 +19,8 @@ export interface Strategy {
   appliesTo(subject: SearchSubject): boolean;
   /** Whether the settings that a scenario leaves open keep their defaults. Default: the seed draws them. */
   readonly keepsDefaults?: boolean;
-  /** Values that it needs for settings which the scenario leaves open. */
-  settings?(scenario: Scenario, choices: Choices): ChosenSetting[];
+  /** The values that it wants. They take the place of drawn ones, and are ignored for settings that the scenario does not leave open. */
+  settings?(drawn: DrawnSeed): ChosenSetting[];
   /** Whether it leaves faults to chance, so that its seeds may have an incident instead; see `settings/incidents.ts`. */
   readonly allowsIncidents?: boolean;
   /** The odds that its seeds draw a contended run: a few clients that keep using one key. Default: one in three. */
@@ -30,9 +31,20 @@ export interface Strategy {
   install(stage: Stage): void;
 }
 
+/** What a strategy knows when it chooses settings. */
+export interface DrawnSeed {
+  /** As it was parsed, so it tells which settings are open. */
+  readonly given: Scenario;
+  /** With the settings that the seed has drawn. */
+  readonly scenario: Scenario;
+  readonly choices: Choices;
+  /** Undefined if no time is left open. */
+  readonly timescales: Timescales | undefined;
+}
+
 /** What decides which strategies suit a sweep. */
 export interface SearchSubject
-  extends Partial<Pick<Scenario, 'nemesis' | 'machines' | 'workload' | 'varied'>> {
+  extends Partial<Pick<Scenario, 'nemesis' | 'machines' | 'workload' | 'varied' | 'nodes' | 'network'>> {
   /** Whether a test asks for priorities although there are no random faults. */
   readonly wantsPriorities?: boolean;
 }

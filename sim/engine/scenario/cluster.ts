@@ -1,6 +1,7 @@
 /** Which systems are clusters. This decides how they are searched, and never how a run is judged. */
 
 import { entriesOf, type Machines, protocolsOf, runsProcesses, soleProtocol } from './machines/spec.ts';
+import type { Scenario } from './scenario.ts';
 import { isComparedSerially } from './self-model.ts';
 
 interface Subject {
@@ -33,6 +34,15 @@ export function isCluster(subject: Subject): boolean {
 /** Whether the machines of a cluster run ordinary programs. */
 export const isClusterOfPrograms = (subject: Subject): boolean =>
   isCluster(subject) && soleProtocol(subject.machines ?? {}) === undefined;
+
+/** Whether clients run code of the system, so that their faults matter. Otherwise, they only stand for its users. */
+export const runsClientCode = ({
+  machines = {},
+  workload,
+}: Partial<Pick<Scenario, 'machines' | 'workload'>>): boolean =>
+  workload !== undefined &&
+  workload.clients > 0 &&
+  (soleProtocol(machines) ?? workload.settings?.run) !== undefined;
 
 /** Whether runs are short and many: those of a cluster, unless they are compared serially or a Maelstrom node may take real time. */
 export const hasShortRuns = (subject: Required<Subject>): boolean =>

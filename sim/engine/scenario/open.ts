@@ -3,7 +3,7 @@ import type { OptionTable } from '../../../protocols/options.ts';
 import { allowsFault } from '../world/faults/permissions.ts';
 import { alternativesOf, countsOf } from './alternatives.ts';
 import type { Catalogue } from './catalogue/catalogue.ts';
-import { hasShortRuns, isCluster, isClusterOfPrograms } from './cluster.ts';
+import { hasShortRuns, isCluster, isClusterOfPrograms, runsClientCode } from './cluster.ts';
 import { protocolsOf, soleProtocol } from './machines/spec.ts';
 import { systemOf } from './machines/system.ts';
 import { type DataMap, isMap } from './notation/source.ts';
@@ -57,11 +57,11 @@ export function variedSettings(
   return [...drawn.map((path) => (open.includes(path) ? { path } : { path, isRequested: true })), ...listed];
 }
 
-/** Lets the seeds of a service draw incidents, unless the file says which faults occur, or when. */
+/** Lets the seeds of a service draw incidents, unless the file says when faults occur, or how long they last. */
 export function withIncidents(scenario: Scenario, written: DataMap, catalogue: Catalogue): Scenario {
   const { nemesis, machines, faults, varied = [] } = scenario;
   const isDescribed =
-    [...swarmPaths, 'nemesis.swarm'].some((path) => isWritten(written, path.split('.'))) ||
+    ['every', 'lasts', 'swarm'].some((key) => isWritten(written, ['nemesis', key])) ||
     varied.some(({ path }) => path.startsWith('nemesis'));
   if (
     nemesis === undefined ||
@@ -85,8 +85,8 @@ function isWritten(data: unknown, [key, ...rest]: readonly string[]): boolean {
 export function drawableSettings(scenario: Scenario, catalogue: Catalogue): string[] {
   // Other scenarios describe one system, one course of events or one measurement, so what they leave out has its default.
   if (!isRandom(scenario, catalogue) || !hasShortRuns(scenario)) return [];
-  const { network, workload } = scenario;
-  const { roles, options, assumes } = systemOf(scenario, catalogue);
+  const { network, workload, assumes } = scenario;
+  const { roles, options } = systemOf(scenario, catalogue);
   // A program knows its peers from its own configuration.
   const isCounted = isClusterOfPrograms(scenario) || soleProtocol(scenario.machines)?.count !== undefined;
   const sizes = Object.keys(roles).filter((name) => !isCounted && countsOf(roles[name]!).length > 0);
@@ -98,6 +98,7 @@ export function drawableSettings(scenario: Scenario, catalogue: Catalogue): stri
   const { preserving, operations, options: workloadOptions } = workloadOf(workload, catalogue);
   const mayBeSlow = !assumes?.synchrony;
   const hasClients = workload.clients > 0 && operations?.length !== 0;
+  const mayOverlap = runsClientCode(scenario) && !assumes?.sequentialClients;
   return [
     ...(namesMachines(scenario)
       ? []
@@ -119,6 +120,15 @@ export function drawableSettings(scenario: Scenario, catalogue: Catalogue): stri
     ...(isClusterOfPrograms(scenario) && 'timeout' in workloadOptions ? ['workload.timeout'] : []),
     ...names('workload', preserving ? [preserving.option] : []),
     ...swarmPaths,
+    // Only strategies give values to the rest.
+    'nemesis.targets',
+    ...(allowsFault(scenario.nemesis!, 'clock', 'offset') ? ['clocks.skew'] : []),
+    ...(allowsFault(scenario.nemesis!, 'clock', 'drift') ? ['clocks.drift'] : []),
+    ...('concurrency' in workloadOptions && mayOverlap ? ['workload.concurrency'] : []),
+    ...names(
+      'workload',
+      ['overstay', 'stopAfter'].filter((name) => name in workloadOptions),
+    ),
   ];
 }
 

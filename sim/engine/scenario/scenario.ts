@@ -12,6 +12,7 @@ import type {
   NetworkSpec,
   TimedFault,
 } from '../world/spec.ts';
+import type { AssumedSpec } from './assumptions.ts';
 import type { Interruption } from './interruption.ts';
 import type { Machines } from './machines/spec.ts';
 
@@ -27,6 +28,8 @@ export interface Scenario {
   /** Additional servers of the first role that are not members at the start. Default: 0. */
   readonly spares?: number;
   readonly options: OptionValues;
+  /** What the system may count on, according to its protocol and the file. `nemesis` and `core` already respect it. */
+  readonly assumes?: AssumedSpec;
   /** When runs begin: a day or a time in UTC, written as in ISO 8601. Default: 1 January 2026. */
   readonly date?: string;
   /** The length of the safety phase, in which faults occur. */

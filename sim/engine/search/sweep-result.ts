@@ -1,6 +1,5 @@
 /** The results of sweeps, as plain data. */
 
-import type { Assumptions } from '../../../protocols/protocol.ts';
 import type { Availability } from '../../check/index.ts';
 import type { RunReason } from '../run/judging/reason.ts';
 import type { GapInRun, Outcome } from '../run/outcome.ts';
@@ -32,8 +31,6 @@ export interface Sweep {
   readonly medians: Medians;
   /** Set if the sweep ended during a run that had already taken far longer than the others. That run was not judged. */
   readonly abandoned?: { readonly seed: string; readonly wallMs: number };
-  /** What the protocol assumes, if it declares anything. */
-  readonly assumes?: Assumptions;
   /** How far the exploration got, if the sweep was an exhaustive one. */
   readonly explored?: Explored;
   /** The coverage that the runs achieved, if it was measured. */

@@ -193,6 +193,9 @@ const hasSeenTooLittle = (outcome: Outcome): boolean =>
 const isUneventful = ({ reasons }: Outcome): boolean =>
   reasons.every(({ type }) => type === 'idle-fault' || type === 'no-operations');
 
+/** Whether a fault had an effect in a run. */
+export const wasStruck = ({ faults }: Outcome): boolean => Object.values(faults).some((count) => count > 0);
+
 /** A reason if the scenario has random faults, and no fault had an effect in any run. */
 function idleNemesis(
   { nemesis, machines, without = [] }: Scenario,
@@ -203,8 +206,9 @@ function idleNemesis(
   const kinds = distinctBy((nemesis?.faults ?? []).map(({ kind }) => kind)).filter(
     (kind) => !excused.includes(kind),
   );
-  const hasStruck = outcomes.some(({ faults }) => Object.values(faults).some((count) => count > 0));
-  return kinds.length === 0 || hasStruck ? [] : [{ type: 'idle-nemesis', kinds, seeds: outcomes.length }];
+  return kinds.length === 0 || outcomes.some(wasStruck)
+    ? []
+    : [{ type: 'idle-nemesis', kinds, seeds: outcomes.length }];
 }
 
 function unexpectedReasons(

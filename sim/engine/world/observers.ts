@@ -47,6 +47,8 @@ export interface Subscriber<M> {
   transit?(stage: TransitStage, stream: unknown, from: number, to: number, reverse?: unknown): void;
   /** Called with the timeout of every call, and the length of every timer of a server. Those of clients are mostly pauses. */
   wait?(us: number, isCall: boolean): void;
+  /** Called when a client has got a lock that is valid for this long. */
+  lease?(client: number, us: number): void;
   /** Called when a client calls an operation or learns its outcome. `hasValue`: whether there is an argument, or a result. */
   operation?(client: number, stage: HostEventFields<'operation'>['stage'], hasValue: boolean): void;
   /** Called with every packet that a machine receives, before the program handles it. */
@@ -131,6 +133,11 @@ export class Observers<M extends ObservedMachine = ObservedMachine> {
   waits(index: number, ms: number, isCall: boolean): void {
     if (!isCall && index >= this.#world.serverMachines.length) return;
     for (const subscriber of this.#subscribers) subscriber.wait?.(1000 * ms, isCall);
+  }
+
+  /** See `Subscriber.lease`. */
+  leases(client: number, us: number): void {
+    for (const subscriber of this.#subscribers) subscriber.lease?.(client, us);
   }
 
   arrives(packet: Packet): void {

@@ -384,6 +384,10 @@ export interface NemesisSpec {
   readonly down: 'minority' | 'none';
   /** Whether `minority` also holds after the recovery phase, which rules out a restart of all servers. Default: false. */
   readonly keepsMajority?: boolean;
+  /** Whether kills spare clients, even if they are among the targets. Default: false. */
+  readonly keepsClients?: boolean;
+  /** No fault lasts longer than this, whatever `lasts` a seed draws. */
+  readonly outageUsMax?: number;
   /** What faults may do to synced data. Default: `recoverable`. */
   readonly damage?: DamageBudget;
   /**

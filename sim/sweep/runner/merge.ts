@@ -138,7 +138,7 @@ class MergedSweep {
 
   result(baseline: Baseline | undefined): Result {
     const sweeps = inOrder(this.#parts);
-    const { scenario: name, file, origin: first, routes, assumes } = sweeps[0]!;
+    const { scenario: name, file, origin: first, routes } = sweeps[0]!;
     const { value: scenario, ...origin } = first!;
     const asked = distinct(sweeps.flatMap((sweep) => sweep.origin!.asked));
     const choices = distinct(asked.map(({ seeds }) => seeds));
@@ -181,7 +181,6 @@ class MergedSweep {
       file,
       outcomes,
       ...withReasons(judgeSweep({ scenario, catalogue }, outcomes, facts), missingShards(asked)),
-      ...(assumes && { assumes }),
       ...(coverages.length > 0 && { coverage: combinedCoverage(coverages) }),
     };
     return {
@@ -191,7 +190,9 @@ class MergedSweep {
       seedsAsked,
       ...(stopped && outcomes.length < seedsAsked && { stopped }),
       findings: withRenames({ file, scenario }, findings, baseline),
-      nondeterministic: [...this.#nondeterministic.values()].sort(bySeed),
+      nondeterministic: [...this.#nondeterministic.values()].sort((left, right) =>
+        byNumber(left.seed, right.seed),
+      ),
       origin: { ...origin, asked },
     };
   }
@@ -215,9 +216,6 @@ function distinctFindings(all: readonly ReportedFinding[]): ReportedFinding[] {
 
 const byNumber = (left: string, right: string): number =>
   Number.parseInt(left, 10) - Number.parseInt(right, 10) || (left < right ? -1 : 1);
-
-const bySeed = (left: { readonly seed: string }, right: { readonly seed: string }): number =>
-  left.seed < right.seed ? -1 : 1;
 
 type Judged = ReturnType<typeof judgeSweep>;
 

@@ -8,7 +8,6 @@ import {
   type RunSettings,
   type Sweep,
 } from '../../engine/index.ts';
-import { systemOf } from '../../engine/scenario/machines/system.ts';
 import { batchesOf, type SeedPlan } from '../../engine/search/batches.ts';
 import { Branches } from '../../engine/search/branching.ts';
 import { combinedCoverage } from '../../engine/search/coverage.ts';
@@ -90,13 +89,11 @@ export async function sweep(loaded: Loaded, options: SweepOptions): Promise<Swee
     options.signal?.removeEventListener('abort', end);
   });
   const outcomes = results.map(({ outcome }) => outcome);
-  const { assumes } = systemOf(loaded.scenario, loaded.catalogue);
   return {
     scenario: loaded.name,
     file: loaded.file,
     outcomes,
     ...judgeSweep(loaded, outcomes, { isPart: options.isPart }),
-    ...(assumes && { assumes }),
     ...(abandoned && { abandoned }),
     ...(options.coverage && {
       coverage: combinedCoverage(results.flatMap(({ coverage }) => coverage ?? [])),

@@ -54,8 +54,8 @@ interface ClientHost {
   readonly host: Host<never>;
   /** Clients of the protocol, by the name of their kind. */
   readonly clients: Map<string, unknown>;
-  /** A session performs one operation at a time. These are free. */
-  readonly idle: Session[];
+  /** Is started with the first operation. */
+  session?: Session;
 }
 
 /** Something that the body waits for. */
@@ -88,7 +88,7 @@ class RunningBody implements ActiveDriver {
   }
 
   boot(host: Host<never>): void {
-    if (host.id !== testHostId) this.#clients.set(host.id, { host, clients: new Map(), idle: [] });
+    if (host.id !== testHostId) this.#clients.set(host.id, { host, clients: new Map() });
     // A body that was killed does not start again.
     else if (!this.#hasBegun) void this.#begin(host);
   }
@@ -353,7 +353,7 @@ class SimulatedTestWorld implements TestWorld {
     const what = `${id}'s ${f}${key === undefined ? '' : ` "${key}"`}`;
     let thrown: { readonly error: unknown } | undefined;
     const reply = await this.#runOn(id, what, async (client) => {
-      const session = client.idle.pop() ?? this.#context.recorder.session(client.host);
+      client.session ??= this.#context.recorder.session(client.host);
       const run = async () => {
         try {
           return await task(client);
@@ -363,8 +363,7 @@ class SimulatedTestWorld implements TestWorld {
           throw programmingErrorIn(error) === undefined || isRefused(error) ? error : new Error();
         }
       };
-      const answer = await session.operate(invocation, run);
-      client.idle.push(session);
+      const answer = await client.session.operate(invocation, run);
       return answer;
     });
     if (thrown !== undefined) throw thrown.error;

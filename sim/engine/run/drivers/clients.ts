@@ -121,7 +121,7 @@ export class Clients {
         const { incarnation } = world.machine(id);
         if (incarnation !== undefined) this.readers.set(incarnation, reader);
       },
-
+      noteLease: ({ id }, ms) => world.observers.leases(world.indexOf(id), 1000 * ms),
       fresh: () => {
         values += 1;
         return values;

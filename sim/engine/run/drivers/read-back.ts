@@ -49,6 +49,8 @@ export class ReadBack {
   #operationsBefore: number | undefined;
   #deadlineUs = 0;
   #isOver = false;
+  /** When it began; undefined if it has not. */
+  finalReadsUs: number | undefined;
   /** When servers were first killed or cut off; undefined if they were not. */
   finalFaultsUs: number | undefined;
 
@@ -74,13 +76,14 @@ export class ReadBack {
   /** Stops the clients and begins to read. Pauses the loop when it is over. */
   start(): void {
     this.#recorder.close();
+    this.finalReadsUs = this.#run.world.nowUs;
     this.#operationsBefore = this.#recorder.history().length;
     this.#extendDeadline();
     this.#watchDeadline();
     this.#whenIdle((client, reader) => void this.#read(client, reader));
   }
 
-  /** The reader keeps its session and its library, and neither can take a second operation while one is open. */
+  /** The reader keeps its library, which may be unable to take a second operation while one is open. */
   #whenIdle(task: (client: Machine, reader: Reader) => void): void {
     const { world } = this.#run;
     const isTaken = (client: Machine): boolean => {
@@ -109,17 +112,35 @@ export class ReadBack {
     const reads: FinalReads = { history: this.#recorder.history(), attempt, ask };
     // From here on, this runs in turns of the client.
     await sleep(1);
+    const read = () => reader.readBack(reads);
+    const readUntilAtRest = async () => {
+      await read();
+      for (let pauseUs = retryUsMin; this.#isUndecided(); pauseUs *= 2) {
+        this.#deadlineUs += pauseUs;
+        await sleep(pauseUs);
+        await read();
+      }
+    };
     if (this.#hasFailovers()) {
-      await this.#readWithFailovers(client, () => reader.readBack(reads));
+      await this.#readWithFailovers(client, readUntilAtRest, read);
       return this.#end();
     }
-    await reader.readBack(reads);
+    await readUntilAtRest();
     if (this.#restartServers()) {
       this.#extendDeadline();
       await sleep(downUs + 1);
-      await reader.readBack(reads);
+      await read();
     }
     this.#end();
+  }
+
+  /** Whether a check waits for the system to come to rest. */
+  #isUndecided(): boolean {
+    const { scenario, catalogue, verdictOf } = this.#run;
+    return scenario.checks.some(({ name }) => {
+      const check = catalogue.checks.get(name)!;
+      return 'judge' in check && check.readsAgain && verdictOf(name)?.verdict === 'inconclusive';
+    });
   }
 
   #hasFailovers(): boolean {
@@ -145,7 +166,11 @@ export class ReadBack {
    * Reads, and then reads again through each smallest majority of the replicas while the others are cut off. The replica that has
    * answered last is cut off first, so that another one has to answer from its copy.
    */
-  async #readWithFailovers(client: Machine, read: () => Promise<unknown>): Promise<void> {
+  async #readWithFailovers(
+    client: Machine,
+    readFirst: () => Promise<unknown>,
+    read: () => Promise<unknown>,
+  ): Promise<void> {
     const { world, faults } = this.#run;
     const replicas = replicasAmong(world);
     let answering = '';
@@ -154,7 +179,7 @@ export class ReadBack {
         if (to === client.index) answering = world.names[from]!;
       },
     });
-    await read();
+    await readFirst();
     this.#kind = 'failovers';
     this.finalFaultsUs = world.nowUs;
     world.network.path.healTheRest();

@@ -27,6 +27,7 @@ export function driveClients(clients: Clients, program: AnyProgram): ActiveDrive
       setUpFailure: clients.setUpFailure,
       doubt: clients.run.workload.doubtOf?.(clients.context),
       readBack: readBack.record,
+      finalReadsUs: readBack.finalReadsUs,
       finalFaultsUs: readBack.finalFaultsUs,
     }),
   };

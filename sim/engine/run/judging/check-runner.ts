@@ -271,6 +271,13 @@ export class CheckRunner {
     return kind === 'eventually' && this.#scenario.nemesis?.damage === 'any';
   }
 
+  /** The checks that judge nothing in this run, because they are waived or it lacks what they are about. */
+  skipped(finished: () => FinishedRun): string[] {
+    const isSkipped = (check: Check) =>
+      this.#isWaived(check) || ('judge' in check && check.hasSubject?.(finished()) === false);
+    return this.#scenario.checks.map(({ name }) => name).filter((name) => isSkipped(this.#check(name)));
+  }
+
   /** Whether each coverage point was true, by name. */
   sometimes(): Record<string, boolean> {
     const points = Object.fromEntries(this.#sometimes.map(({ name, isTrue }) => [name, isTrue]));
@@ -362,7 +369,7 @@ const withSubject = ({ about = {}, ...violation }: Violation): Violation => ({ .
 /** The verdict of a check that judges the finished run; inconclusive if it does not understand the operations. */
 function judged(check: Extract<Check, { judge: unknown }>, run: FinishedRun, options: OptionValues): Verdict {
   try {
-    return check.judge(run, options);
+    return check.hasSubject?.(run) === false ? passed : check.judge(run, options);
   } catch (error) {
     if (error instanceof HistoryError)
       return {

@@ -20,12 +20,14 @@ export function describeRun(
   const { world, scenario, recording } = run;
   const absences = world.programs.absences.list();
   const { readBack } = run.driving.report();
+  const skippedChecks = run.checks.skipped(() => finishedRun(run));
   return {
     fingerprint: world.fingerprint.hex(),
     events: world.loop.event + 1,
     virtualUs: world.nowUs,
     exercised: exercisedIn(run),
     sometimes: Object.assign(run.checks.sometimes(), run.assertions.sometimes),
+    ...(skippedChecks.length > 0 && { skippedChecks }),
     ...measurements,
     ...unhealthyIn(run),
     ...messagesWithoutHandler(run),
@@ -56,11 +58,17 @@ export function measure(run: Run, operation: string | undefined): Measurements {
   const measured = history.filter(({ f }) => operation === undefined || f === operation);
   const availability = measureRunAvailability(measured, faults.started, world.nowUs);
   const { sent, delivered, duplicated } = world.network.counters;
+  const { hasEndedEarly, phaseUs } = run.recovery;
+  const { callsInFlight } = run.recorder;
+  const { skewUs } = run.scenario.clocks;
   const damage = world.disks.ledger.totals();
   const halts = world.machines.reduce((sum, machine) => sum + machine.halts, 0);
   return {
     faults: faults.counts(),
     ...extentOfFaults(run),
+    ...(hasEndedEarly && phaseUs && { recoveredUs: phaseUs.to - phaseUs.from }),
+    ...(callsInFlight > 1 && { callsInFlight }),
+    ...(skewUs > 0 && { skewUs }),
     servers: Object.values(run.scenario.nodes).reduce((sum, count) => sum + count, 0),
     drawn: Object.assign(
       Object.fromEntries(run.settings.map(({ path, value }) => [path, value])),

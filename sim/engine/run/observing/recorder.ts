@@ -1,12 +1,20 @@
 /** Records the operations of the clients: what they ask, when, and what they are answered. */
 
 import { type Host, type HostId, isRefused } from '../../../../protocols/host.ts';
+import { getOrCreate } from '../../../check/collections.ts';
 import { type History, type HistoryEvent, historyOf } from '../../../check/index.ts';
 import type { Invocation, Reply, Session } from '../../scenario/catalogue/session.ts';
 import { neverSettles } from '../../world/machines/incarnation.ts';
 import { programmingErrorIn } from '../judging/programming-errors.ts';
 
 type Writable<T> = { -readonly [Field in keyof T]: T[Field] };
+
+/** Performs one operation at a time. After each, it adds itself to those of its session that are idle. */
+type Sequence = (
+  invocation: Invocation,
+  run: () => Promise<Reply>,
+  idle: Sequence[],
+) => Promise<Reply | undefined>;
 
 interface RecorderListener {
   event?(host: HostId, event: HistoryEvent): void;
@@ -17,6 +25,8 @@ interface RecorderListener {
 export class Recorder {
   /** The number of successful operations so far. */
   ok = 0;
+  /** The most operations that one client has had open at a time. */
+  callsInFlight = 0;
   /** Whether clients have been told to stop. */
   isClosed = false;
   /** The server's last error output for each kind of operation. Checkers must not see it, so it is not part of the history. */
@@ -29,18 +39,18 @@ export class Recorder {
   #historyEvents = 0;
   #processes = 0;
   #sessions = 0;
-  /** For each client with an open operation: records that its outcome is unknown. */
-  readonly #abandon = new Map<HostId, () => void>();
+  /** By client: a function for each of its open operations, which records that the outcome is unknown. */
+  readonly #open = new Map<HostId, Set<() => void>>();
 
   constructor(nowUs: () => number, listener: RecorderListener = {}) {
     this.#nowUs = nowUs;
     this.#listener = listener;
   }
 
-  /** Must be called when a client is killed: the outcome of its open operation is unknown. */
+  /** Must be called when a client is killed: the outcome of its open operations is unknown. */
   killed(host: HostId): void {
-    this.#abandon.get(host)?.();
-    this.#abandon.delete(host);
+    for (const abandon of this.#open.get(host) ?? []) abandon();
+    this.#open.delete(host);
   }
 
   /** Clients start no further operations. */
@@ -61,10 +71,19 @@ export class Recorder {
 
   /** Whether a client has an open operation. */
   isWaiting(host: HostId): boolean {
-    return this.#abandon.has(host);
+    return (this.#open.get(host)?.size ?? 0) > 0;
   }
 
+  /** Checkers take the operations of a process or session to be in sequence, so one that overlaps another gets others. */
   session(host: Host<never>): Session {
+    const idle = [this.#sequence(host)];
+    return {
+      operate: (invocation, run) =>
+        this.isClosed ? neverSettles() : (idle.pop() ?? this.#sequence(host))(invocation, run, idle),
+    };
+  }
+
+  #sequence(host: Host<never>): Sequence {
     let process = this.#nextProcess();
     const session = this.#sessions++;
     const record = (
@@ -90,41 +109,43 @@ export class Recorder {
       this.#events.push(event);
       this.#listener.event?.(host.id, event);
     };
-    return {
-      operate: async (invocation, run) => {
-        if (this.isClosed) return neverSettles();
-        record('invoke', invocation, { value: invocation.value });
-        let isAbandoned = false;
-        this.#abandon.set(host.id, () => {
-          isAbandoned = true;
-          record('info', invocation);
-        });
-        try {
-          const reply = await run();
-          // The code of a killed client runs on to the end of its turn, but must not have any effect.
-          if (isAbandoned) return neverSettles();
-          this.#abandon.delete(host.id);
-          this.ok += 1;
-          record('ok', invocation, reply);
-          return reply;
-        } catch (error) {
-          if (isAbandoned) return neverSettles();
-          this.#abandon.delete(host.id);
-          const { answer, output } = (error ?? {}) as Reply & { readonly output?: unknown };
-          if (typeof output === 'string') this.errorOutputs.set(invocation.f, output);
-          if (isRefused(error)) {
-            record('fail', invocation, { answer });
-            return undefined;
-          }
-          record('info', invocation, { answer });
-          const bug = programmingErrorIn(error);
-          if (bug !== undefined) this.#listener.bug?.(host.id, bug);
-          // The operation may still take effect, so the client continues with a new process id.
-          process = this.#nextProcess();
+    const sequence: Sequence = async (invocation, run, idle) => {
+      record('invoke', invocation, { value: invocation.value });
+      let isAbandoned = false;
+      const abandon = () => {
+        isAbandoned = true;
+        record('info', invocation);
+      };
+      const open = getOrCreate(this.#open, host.id, () => new Set()).add(abandon);
+      this.callsInFlight = Math.max(this.callsInFlight, open.size);
+      try {
+        const reply = await run();
+        // The code of a killed client runs on to the end of its turn, but must not have any effect.
+        if (isAbandoned) return neverSettles();
+        open.delete(abandon);
+        idle.push(sequence);
+        this.ok += 1;
+        record('ok', invocation, reply);
+        return reply;
+      } catch (error) {
+        if (isAbandoned) return neverSettles();
+        open.delete(abandon);
+        idle.push(sequence);
+        const { answer, output } = (error ?? {}) as Reply & { readonly output?: unknown };
+        if (typeof output === 'string') this.errorOutputs.set(invocation.f, output);
+        if (isRefused(error)) {
+          record('fail', invocation, { answer });
           return undefined;
         }
-      },
+        record('info', invocation, { answer });
+        const bug = programmingErrorIn(error);
+        if (bug !== undefined) this.#listener.bug?.(host.id, bug);
+        // The operation may still take effect, so the client continues with a new process id.
+        process = this.#nextProcess();
+        return undefined;
+      }
     };
+    return sequence;
   }
 
   /** The position in the history that the next event gets. */

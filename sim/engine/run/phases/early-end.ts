@@ -1,5 +1,5 @@
 /**
- * Ends the recovery phase of a short run as soon as the system has recovered. Otherwise that phase would take most of the time. A system
+ * Ends the recovery phase as soon as the system has recovered, in runs in which that phase would take most of the time. A system
  * that does not recover gets the whole phase, and is judged as usual.
  */
 import type { History } from '../../../check/index.ts';
@@ -8,8 +8,11 @@ import { finishedRun, type Run } from '../build.ts';
 /** The pause before the first check for recovery. Each later pause is 50% longer than the one before. */
 const firstPauseUs = 40_000;
 
-/** To be called when the recovery phase begins. */
-export function endWhenRecovered(run: Run): void {
+/**
+ * To be called when the recovery phase begins.
+ * @param afterUs the least time that the phase lasts
+ */
+export function endWhenRecovered(run: Run, afterUs = firstPauseUs): void {
   const { world, phases, recovery, checks, recorder } = run;
   const fromUs = world.nowUs;
   const lookAfter = (pauseUs: number) => {
@@ -25,12 +28,13 @@ export function endWhenRecovered(run: Run): void {
       phases.endRecoveryNow();
     });
   };
-  lookAfter(firstPauseUs);
+  lookAfter(afterUs);
 }
 
-/** Whether each client that has tried since then has succeeded, and so has each kind of operation that was tried. */
+/** Whether all earlier operations have ended, each client that has tried since then has succeeded, and so has each kind of operation. */
 function isServedSince(fromUs: number, history: History): boolean {
   const tried = history.filter(({ returnUs }) => (returnUs ?? fromUs) >= fromUs);
+  if (tried.some(({ callUs = 0, returnUs }) => callUs < fromUs && returnUs === null)) return false;
   const succeeded = tried.filter(({ type, callUs = 0 }) => type === 'ok' && callUs >= fromUs);
   const [clients, kinds] = [
     new Set(succeeded.map(({ client }) => client)),

@@ -44,7 +44,8 @@ function* stepsOf(run: Run, onRecovered: () => void): Generator<Step> {
     onRecovered();
 
     // Give replicas that must converge the time to do so, without new operations.
-    const quietFromUs = world.nowUs;
+    // TCP may still be waiting to retransmit what the faults made it lose.
+    const quietFromUs = Math.max(world.nowUs, run.recovery.settledUs);
     while (checks.needsQuiet && !checks.settle(finishedRun(run), world.nowUs - quietFromUs)) {
       recorder.close();
       yield waitUntil(world.nowUs + quietStepUs);
@@ -73,4 +74,5 @@ function beginRecovery(run: Run): void {
     for (const machine of run.world.serverMachines) run.checks.observe(machine, run.world);
   run.recovery.begin(run.phases.recoveryEndUs - run.world.nowUs);
   if (run.scenario.shortRunEvents !== undefined) endWhenRecovered(run);
+  else if (run.scenario.recoveryUs > run.usualRecoveryUs) endWhenRecovered(run, run.usualRecoveryUs);
 }

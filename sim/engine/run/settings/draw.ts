@@ -51,6 +51,8 @@ interface Pace {
 
 /** One seed in so many keeps the default of all times, which makes a long, quiet run. For programs, it costs as much as fifty short ones. */
 const longSeeds = { protocols: 32, programs: 256 };
+/** One seed in so many has the largest cluster, whatever else it draws. Some mistakes with quorums only show if two servers may fail. */
+const largeSeeds = 10;
 /** About the most operations and faults of a run whose length the scenario has fixed. */
 const operationsMax = 1000;
 const faultsMax = 100;
@@ -111,11 +113,13 @@ class Draws {
 
   #drawSystem(): void {
     const { roles, options } = this.#system;
+    const isLarge = this.#below('largest cluster', largeSeeds) === largeSeeds - 1;
     for (const [name, role] of Object.entries(roles)) {
       const counts = [role.count, ...countsOf(role)];
-      const count = this.#isContended
+      const usual = this.#isContended
         ? Math.min(...counts.filter((candidate) => candidate >= Math.min(3, role.count)))
         : this.#pick(`nodes.${name}`, counts);
+      const count = isLarge ? Math.max(...counts) : usual;
       if (count !== role.count) this.#set(`nodes.${name}`, count, { nodes: { [name]: count } });
     }
     this.#drawOptions('options', options, this.#below('options', 5), (values) => ({ options: values }));
@@ -217,10 +221,7 @@ class Draws {
 
   #drawPace(timescales: Timescales): Pace {
     const usualUs = Math.max(1, medianUs(this.#scenario.network.latency));
-    const timeoutUs = this.#pick(
-      'timeout',
-      weightedTimeouts(timescales, this.#scenario, this.#system.options),
-    );
+    const timeoutUs = this.#pick('timeout', weightedTimeouts(timescales, this.#scenario));
     const patienceUs = Math.min(timeoutUs, timescales.callTimeoutsUs[0] ?? timeoutUs);
     const latencyUs = this.#isOpen('network.latency') ? this.#drawLatency(timeoutUs, patienceUs) : usualUs;
     // About half of the time of an operation was spent on the network.

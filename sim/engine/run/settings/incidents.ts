@@ -4,12 +4,13 @@
  */
 import type { Choices, RandomStream } from '../../kernel/choices.ts';
 import type { Catalogue } from '../../scenario/catalogue/catalogue.ts';
+import { hasDefaultKinds } from '../../scenario/faults/nemesis.ts';
 import { hostsOf } from '../../scenario/hosts.ts';
 import { systemOf } from '../../scenario/machines/system.ts';
 import type { Scenario } from '../../scenario/scenario.ts';
 import { killUsMax } from '../../world/faults/kill.ts';
-import { anyServer } from '../../world/faults/permissions.ts';
-import type { Distribution, Incident, Storage } from '../../world/spec.ts';
+import { allowsFault, anyServer } from '../../world/faults/permissions.ts';
+import type { Distribution, Incident, NemesisSpec, Storage } from '../../world/spec.ts';
 import type { Outcome } from '../outcome.ts';
 import { type ChosenSetting, createSetting } from './chosen.ts';
 
@@ -26,26 +27,34 @@ interface Occasion {
   readonly storage: Storage;
   /** The time until the safety phase would end. */
   readonly leftUs: number;
+  readonly nemesis: NemesisSpec;
 }
 
 interface IncidentKind {
   readonly name: string;
+  /** Whether a nemesis has the faults that it needs. */
+  isAllowed(nemesis: NemesisSpec): boolean;
   draw(occasion: Occasion): Omit<Incident, 'atUs'>;
 }
 
 const about = (meanUs: number): Distribution => ({ dist: 'exponential', meanUs });
 
+const mayKill = (nemesis: NemesisSpec): boolean => allowsFault(nemesis, 'kill');
+const mayIsolate = (nemesis: NemesisSpec): boolean => allowsFault(nemesis, 'partition', 'isolate');
+
 const outage: IncidentKind = {
   name: 'a long outage',
-  draw: ({ random, targets, storage }) => ({
+  isAllowed: (nemesis) => mayKill(nemesis) || mayIsolate(nemesis),
+  draw: ({ random, targets, storage, nemesis }) => ({
     faults: [
       {
         afterUs: 0,
         // Longer than common clients retry. One that doubles its pauses for ever still returns within the grace of `progress`.
         forUs: random.pick([30_000_000, 45_000_000]),
-        fault: random.chance([1, 4])
-          ? { kind: 'partition', shape: 'isolate', targets }
-          : { kind: 'kill', targets, storage },
+        fault:
+          (random.chance([1, 4]) && mayIsolate(nemesis)) || !mayKill(nemesis)
+            ? { kind: 'partition', shape: 'isolate', targets }
+            : { kind: 'kill', targets, storage },
       },
     ],
   }),
@@ -56,6 +65,7 @@ const crashes = 16;
 /** Most crashes come with one of the first things that the machine does: while it starts, or while clients connect again. */
 const crashLoop: IncidentKind = {
   name: 'a crash loop',
+  isAllowed: mayKill,
   draw({ random, targets, storage }) {
     let nextUs = 0;
     const faults = Array.from({ length: crashes }, () => {
@@ -73,6 +83,8 @@ const crashLoop: IncidentKind = {
 
 const badLink: IncidentKind = {
   name: 'a bad link',
+  isAllowed: (nemesis) =>
+    ['loss', 'delay', 'reset'].every((variant) => allowsFault(nemesis, 'packet', variant)),
   draw({ random, targets, leftUs }) {
     const fault = {
       kind: 'packet',
@@ -89,6 +101,8 @@ const badLink: IncidentKind = {
 /** The usual faults go on: a slow disk makes them likelier to interrupt a write. */
 const slowDisk: IncidentKind = {
   name: 'a slow disk',
+  // The default nemesis has no faults of disks, but no program can count on a fast one.
+  isAllowed: (nemesis) => hasDefaultKinds(nemesis) || allowsFault(nemesis, 'disk', 'slow'),
   draw({ random, targets, leftUs }) {
     const delay = about(random.pick([100_000, 1_000_000]));
     const fault = { kind: 'disk', shape: 'slow', targets, delay, factor: 1 } as const;
@@ -99,7 +113,7 @@ const slowDisk: IncidentKind = {
 /** Numbered seeds take turns, so that a short sweep has every kind. */
 const kinds = [crashLoop, outage, slowDisk, badLink, badLink, outage];
 
-/** No settings if the nemesis may strike no server in particular. */
+/** No settings if the nemesis may strike no server in particular, or lacks the faults for the incident whose turn it is. */
 export function drawIncident(
   scenario: Scenario,
   seed: string,
@@ -107,17 +121,22 @@ export function drawIncident(
   catalogue: Catalogue,
 ): ChosenSetting[] {
   const { durationUs } = scenario;
-  const { incidents, storage: allowed = ['keep'] } = scenario.nemesis!;
+  const nemesis = scenario.nemesis!;
+  const { incidents, storage: allowed = ['keep'] } = nemesis;
   const { all, databases } = targetsOf(scenario, catalogue);
   if (all.length === 0) return [];
   const random = choices.stream('draw incident');
   const kind = kinds[Number(seed) % kinds.length] ?? random.pick(kinds);
+  if (!kind.isAllowed(nemesis)) return [];
   // What matters most is how programs cope with the trouble of their databases.
   const target = random.pick(databases.length > 0 && random.chance([3, 4]) ? databases : all);
   // The system has begun to work by then, and most of the phase is left.
   const atUs = Math.round((durationUs * (100 + random.below(300))) / 1000);
   const storage = allowed.includes('keep') ? 'keep' : allowed[0]!;
-  const incident = { atUs, ...kind.draw({ random, targets: [target], storage, leftUs: durationUs - atUs }) };
+  const incident = {
+    atUs,
+    ...kind.draw({ random, targets: [target], storage, leftUs: durationUs - atUs, nemesis }),
+  };
   const endUs = Math.max(durationUs, ...incident.faults.map(({ afterUs, forUs }) => atUs + afterUs + forUs));
   const changes = { nemesis: { incident }, ...(incidents === 'any length' && { durationUs: endUs }) };
   return [createSetting(incidentPath, `${kind.name} of ${target}`, changes)];

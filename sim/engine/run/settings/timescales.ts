@@ -1,5 +1,4 @@
 /** How fast a protocol is. What seeds draw is scaled to it. */
-import type { OptionTable } from '../../../../protocols/options.ts';
 import { rounded } from '../../scenario/notation/units.ts';
 import { isOpen } from '../../scenario/open.ts';
 import type { Scenario } from '../../scenario/scenario.ts';
@@ -11,6 +10,10 @@ export interface Timescales {
   readonly timersUs: readonly number[];
   /** How long servers and clients were willing to wait for replies. */
   readonly callTimeoutsUs: readonly number[];
+  /** How long the locks that clients got were valid. */
+  readonly leasesUs: readonly number[];
+  /** The options that are durations. A server that polls its clock sets no timer for its timeouts, but they may be among these. */
+  readonly optionsUs: readonly number[];
   /** The median latency of an operation, which is a few round trips. */
   readonly operationUs: number;
   /** The number of events until the first operation succeeded, and for each further one. */
@@ -25,12 +28,8 @@ export const needsTimescales = (scenario: Scenario): boolean =>
   timedSettings.some((path) => isOpen(scenario, path));
 
 /** The timeouts of a protocol, each as often as it should be drawn: long ones make dull runs. Never empty. */
-export function weightedTimeouts(timescales: Timescales, scenario: Scenario, table: OptionTable): number[] {
-  const { timersUs, callTimeoutsUs, operationUs } = timescales;
-  // A server that polls its clock sets no timer for its timeouts, but they may be options.
-  const optionsUs = Object.keys(table)
-    .filter((name) => table[name]!.type === 'duration')
-    .map((name) => 1000 * Number(scenario.options[name]));
+export function weightedTimeouts(timescales: Timescales, scenario: Scenario): number[] {
+  const { timersUs, callTimeoutsUs, optionsUs, operationUs } = timescales;
   // The shortest timer is the heartbeat, and nothing is decided when one is missed.
   const heartbeatUs = timersUs.length > 1 ? timersUs[0]! : 0;
   const lowestUs = Math.max(heartbeatUs, 8 * medianUs(scenario.network.latency));
@@ -41,30 +40,8 @@ export function weightedTimeouts(timescales: Timescales, scenario: Scenario, tab
   return [shortestUs, ...distinct.flatMap((us) => Array.from({ length: weightOf(us) }, () => us))];
 }
 
-/**
- * Gives a slow protocol the time to recover that it needs: three of its longest timeouts, if that is more than `progress` allows by
- * default. Does nothing if the scenario gives `recovery` or options of `progress`.
- * @param given the scenario as it was parsed
- * @param drawn the same with the settings of a seed
- */
-export function withTimeToRecover(
-  drawn: Scenario,
-  given: Scenario,
-  timescales: Timescales,
-  table: OptionTable,
-): Scenario {
-  const progress = drawn.checks.find(({ name }) => name === 'progress');
-  if (progress === undefined || !isOpen(given, 'recovery')) return drawn;
-  const longestUs = Math.max(...timescales.callTimeoutsUs, ...weightedTimeouts(timescales, given, table));
-  const factor = (3 * longestUs) / 1000 / Number(progress.options.within);
-  if (factor <= 1) return drawn;
-  const patient = {
-    ...progress,
-    options: { ...progress.options, within: Math.round((3 * longestUs) / 1000) },
-  };
-  return {
-    ...drawn,
-    recoveryUs: rounded(factor * drawn.recoveryUs),
-    checks: drawn.checks.map((check) => (check === progress ? patient : check)),
-  };
-}
+/** Every duration that the protocol is known to wait for, the shortest first. */
+export const knownTimeouts = ({ timersUs, callTimeoutsUs, leasesUs, optionsUs }: Timescales): number[] =>
+  [...new Set([...timersUs, ...callTimeoutsUs, ...leasesUs, ...optionsUs].map(rounded))].sort(
+    (left, right) => left - right,
+  );

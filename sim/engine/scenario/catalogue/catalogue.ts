@@ -24,6 +24,8 @@ export const workloadKeys = ['type', 'clients', 'rate', 'keys', 'script', 'model
 
 export interface Catalogue {
   readonly protocols: ReadonlyMap<string, Protocol>;
+  /** The protocols that it was created with, as opposed to those that were added from users' modules. */
+  readonly builtInProtocols: ReadonlySet<Protocol>;
   readonly workloads: ReadonlyMap<string, Workload>;
   readonly checks: ReadonlyMap<string, Check>;
   readonly models: ReadonlyMap<string, Model>;
@@ -47,6 +49,7 @@ export interface Catalogue {
 export function createCatalogue(...modules: readonly Module[]): Catalogue {
   const catalogue = {
     protocols: unique(modules.flatMap(({ protocols = [] }) => protocols)),
+    builtInProtocols: new Set(modules.flatMap(({ protocols = [] }) => protocols)),
     workloads: unique(modules.flatMap(({ workloads = [] }) => workloads)),
     checks: unique(modules.flatMap(({ checks = [] }) => checks)),
     models: unique(modules.flatMap(({ models = [] }) => models)),

@@ -158,6 +158,8 @@ export interface WorkloadContext<Client = unknown> {
    * in simulations.
    */
   offerReader?(host: Host<never>, reader: Reader): void;
+  /** Reports that a client has got a lock which is valid for this long, so that faults can outlast it. Available only in simulations. */
+  noteLease?(host: Host<never>, ms: number): void;
 
   /** Whether the faults are over. Available only in simulations. */
   readonly isRecovering?: boolean;
@@ -220,6 +222,13 @@ export type Check =
       readonly kind: 'eventually' | 'history';
       /** Returns whether the check supports a workload's operations. By default, it supports every workload. */
       fits?(workload: Workload): boolean;
+      /**
+       * Returns whether a run has what the check is about, such as fencing tokens, which a lock need not have. If not, the check is
+       * skipped, and a pass says so. Default: yes.
+       */
+      hasSubject?(run: FinishedRun): boolean;
+      /** Whether the final reads are repeated, after longer and longer pauses, for as long as the check is inconclusive. */
+      readonly readsAgain?: boolean;
       judge(run: FinishedRun, options: OptionValues): Verdict;
       /** Returns the check's measurements by name. As with `finally` invariants, these are totals for the run. */
       figures?(run: FinishedRun): Readonly<Record<string, number>>;
@@ -245,6 +254,8 @@ export interface FinishedRun {
   readonly healed?: ReadonlySet<string>;
   /** The start and end of the recovery phase, or `undefined` if the run ended before that phase. */
   readonly recoveryUs: { readonly from: number; readonly to: number } | undefined;
+  /** When the final reads began; undefined if there were none. */
+  readonly finalReadsUs?: number;
   /** When servers were first restarted or cut off for the final reads; undefined if they were not. */
   readonly finalFaultsUs?: number;
   /** When the recovery phase ends unless a check with `grace` extends it. */

@@ -37,8 +37,8 @@ export interface Reply {
 }
 
 /**
- * Records the operations of one client in the history that checks judge. It lasts until the client's machine restarts, and performs
- * one operation at a time.
+ * Records the operations of one client in the history that checks judge. It lasts until the client's machine restarts. Checks
+ * see operations that overlap as those of separate processes.
  *
  * @example
  * import type { Session } from 'skerry';

@@ -14,6 +14,10 @@ import { writeTargets } from './notation.ts';
 /** Faults that every protocol must tolerate while a majority of its servers is up. */
 const kindsDefault = ['partition', 'packet', 'kill', 'pause', 'clock'] as const;
 
+/** Whether a nemesis has at least the kinds of faults that it has by default. */
+export const hasDefaultKinds = ({ faults }: NemesisSpec): boolean =>
+  kindsDefault.every((wanted) => faults.some(({ kind }) => kind === wanted));
+
 const variantsOf = (kind: FaultKind): readonly string[] => faultInjectors[kind].variants ?? [];
 
 const weighted = z
@@ -103,7 +107,7 @@ export const nemesis = map({
       }
     })
     .describe(
-      'The kinds of faults to choose from. The default excludes any faults that the protocol rules out in `assumes`.',
+      'The kinds of faults to choose from. The default excludes any faults that `assumes` rules out.',
     ),
   every: distribution
     .prefault({ dist: 'exponential', mean: '2s' })
@@ -117,14 +121,16 @@ export const nemesis = map({
     .array(targets)
     .min(1)
     .prefault(['one', 'minority', 'leader'])
-    .describe('The targets to choose from for each fault.'),
+    .describe(
+      'The targets to choose from for each fault. If you leave them out, some seeds also strike clients, or several servers at once.',
+    ),
   budget: map({
     down: nameOf('budget', ['minority', 'none'])
       .optional()
       .describe(
         'How many servers may be down at once. With `minority`, a majority is always up; use this if the protocol keeps ' +
-          'its data only in memory. With `none`, there is no limit. The default is like `minority`, except that all ' +
-          'servers may be restarted at the end (see `readBack`).',
+          'its data only in memory. With `none`, there is no limit. The default is like `minority` in most seeds, but ' +
+          'some crash several servers at once, and all may be restarted at the end (see `readBack`).',
       ),
     damage: nameOf('damage', ['none', 'recoverable', 'any'])
       .prefault('recoverable')

@@ -4,10 +4,10 @@ import { combine, type Part } from '../../../../protocols/building-blocks/system
 import type { Protocol, Role } from '../../../../protocols/protocol.ts';
 import { type Catalogue, entryOf } from '../catalogue/catalogue.ts';
 import { readOptions } from '../notation/options.ts';
-import { entriesOf, type Machines, soleProtocol, systemName, unnamed } from './spec.ts';
+import { entriesOf, type Machines, systemName, unnamed } from './spec.ts';
 
 /** A role is called like its entry. The roles of a protocol in the short form keep their names, and the system has its options. */
-export type System = Omit<Protocol, 'guarantee'>;
+export type System = Omit<Protocol, 'guarantee' | 'assumes'>;
 
 /** @throws TypeError if the catalogue lacks a protocol, or an entry was not loaded; neither can happen to a parsed scenario */
 export function systemOf({ machines }: { readonly machines: Machines }, catalogue: Catalogue): System {
@@ -18,11 +18,9 @@ export function systemOf({ machines }: { readonly machines: Machines }, catalogu
   const others = Object.entries(machines).flatMap(([name, spec]): [string, Role][] =>
     spec.kind === 'protocol' ? [] : [[name, entryOf('machine', catalogue.roles ?? new Map(), name)(spec)]],
   );
-  const assumes = soleProtocol(machines) && parts[0]?.protocol.assumes;
   return {
     name: systemName(machines),
     about: `Machines: ${Object.keys(machines).join(', ')}.`,
-    ...(assumes && { assumes }),
     options: {},
     roles: { ...Object.fromEntries(others), ...protocols.roles },
     clients: { ...protocols.clients, ...catalogue.clients },

@@ -1,7 +1,6 @@
 /** The defaults of a scenario that depend on what its machines run. They only fill in what the file leaves out. */
 
-import type { Assumptions, Protocol } from '../../../../protocols/protocol.ts';
-import type { NemesisKind } from '../../world/spec.ts';
+import { assumes, respecting } from '../assumptions.ts';
 import type { Catalogue } from '../catalogue/catalogue.ts';
 import { notationsOf } from '../catalogue/plugin.ts';
 import { callsFunctions, isCluster } from '../cluster.ts';
@@ -10,6 +9,7 @@ import { entriesOf, isMaelstromNode, type Machines, shortForm, soleProtocol } fr
 import { nothingRequired } from '../regression.ts';
 import type { Scenario, WorkloadSpec } from '../scenario.ts';
 import { isComparedSerially } from '../self-model.ts';
+import { check } from './issues.ts';
 import type { Sections } from './schema.ts';
 import { type DataMap, isMap } from './source.ts';
 
@@ -32,10 +32,17 @@ export function withDefaults(parsed: Sections, written: DataMap, catalogue: Cata
     machines,
     ...(isFaultTolerant && !describesRun(written) && { nemesis: nemesisSection.parse({}) }),
   };
-  if (protocol === undefined) return forAnySystem(sections, written, catalogue);
-  const known = catalogue.protocols.get(protocol);
-  return known === undefined ? sections : withAssumptions(sections, written, known);
+  if (protocol === undefined) return withAssumptions(forAnySystem(sections, written, catalogue), written);
+  // A majority of all servers might lack a whole role.
+  const roles = Object.keys(catalogue.protocols.get(protocol)?.roles ?? {});
+  const ofProtocol = assumptionsOf(protocol, catalogue).data;
+  const assumed = (ofProtocol ?? given.assumes) && { assumes: { ...ofProtocol, ...given.assumes } };
+  return withAssumptions({ ...sections, ...assumed }, written, roles.length > 1);
 }
+
+/** What a protocol declares as `assumes`, which is written as in a scenario. */
+export const assumptionsOf = (protocol: string, { protocols }: Catalogue) =>
+  check(assumes.optional(), protocols.get(protocol)?.assumes, ['assumes']);
 
 const warningsOfRegression = (check: string, catalogue: Catalogue) =>
   notationsOf(catalogue).flatMap((notation) => notation.warningsOfRegression(check) ?? [])[0];
@@ -50,7 +57,7 @@ const describesRun = (written: DataMap): boolean =>
  */
 function forAnySystem(sections: Sections, written: DataMap, { workloads }: Catalogue): Sections {
   const { nemesis, core, workload } = sections;
-  const isLimited = isMap(written.nemesis) && 'budget' in written.nemesis;
+  const isLimited = (isMap(written.nemesis) && 'budget' in written.nemesis) || sections.assumes?.majorityUp;
   const hasMajority =
     isCluster(sections) && entriesOf(sections.machines!, 'program').some(([, { count }]) => count > 2);
   const described = [...workloads.values()].find(({ notation }) =>
@@ -64,32 +71,23 @@ function forAnySystem(sections: Sections, written: DataMap, { workloads }: Catal
   };
 }
 
-function withAssumptions(sections: Sections, written: DataMap, protocol: Protocol): Sections {
-  const { core, nemesis } = sections;
-  const { assumes = {}, roles } = protocol;
-  // A majority of all servers might lack a whole role.
-  const { allServers = Object.keys(roles).length > 1 } = assumes;
-  const hasKinds = isMap(written.nemesis) && 'faults' in written.nemesis;
+/** @param needsAll the default of `allServers` */
+function withAssumptions(sections: Sections, written: DataMap, needsAll = false): Sections {
+  const { core, nemesis, assumes: assumed = {} } = sections;
+  const { allServers = needsAll, outageUsMax } = assumed;
   return {
     ...sections,
-    ...(core && allServers && !('core' in written) && { core: 'all' }),
-    ...(nemesis && !hasKinds && { nemesis: { ...nemesis, faults: tolerated(nemesis.faults, assumes) } }),
+    // The faults of servers outside the core never end.
+    ...(core && (allServers || outageUsMax !== undefined) && !('core' in written) && { core: 'all' }),
+    ...(nemesis && { nemesis: respecting(assumed, nemesis, isMap(written.nemesis) ? written.nemesis : {}) }),
   };
 }
 
-function tolerated(kinds: readonly NemesisKind[], { steadyClocks, synchrony }: Assumptions): NemesisKind[] {
-  if (synchrony) return kinds.filter(({ kind }) => kind === 'kill');
-  return kinds.map((fault) =>
-    steadyClocks && fault.kind === 'clock' ? { ...fault, variants: ['offset', 'freeze'] } : fault,
-  );
-}
-
 /** With one or two servers, keeping a majority up would rule out most faults. So drop that rule unless the file says otherwise. */
-export function withoutMajority(scenario: Scenario, written: DataMap): Scenario {
+export function withoutMajority(scenario: Scenario): Scenario {
   const { nemesis, nodes } = scenario;
-  const given = isMap(written.nemesis) ? written.nemesis : {};
   const servers = Object.values(nodes).reduce((sum, count) => sum + count, 0);
-  if (nemesis === undefined || servers > 2 || 'faults' in given || nemesis.keepsMajority) return scenario;
+  if (nemesis === undefined || servers > 2 || nemesis.keepsMajority) return scenario;
   return { ...scenario, nemesis: { ...nemesis, down: 'none' } };
 }
 

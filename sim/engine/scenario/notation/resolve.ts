@@ -18,7 +18,7 @@ import { listed, nearest } from '../nearest.ts';
 import type { Issue, Path, ProblemDetails } from '../problem.ts';
 import type { CheckSpec, Scenario, WorkloadSpec } from '../scenario.ts';
 import { isComparedSerially } from '../self-model.ts';
-import { readsBack, withDefaults, withoutMajority } from './defaults.ts';
+import { assumptionsOf, readsBack, withDefaults, withoutMajority } from './defaults.ts';
 import { hostIssues } from './host-mentions.ts';
 import { check as checkValue, unknownKey, unknownName } from './issues.ts';
 import { readOptions } from './options.ts';
@@ -41,7 +41,7 @@ export function resolve(
   const resolved = resolver.resolve(written);
   const { issues } = resolver;
   if (resolved === undefined || issues.length > 0) return { scenario: undefined, issues };
-  return { scenario: withoutMajority(resolved, written), issues };
+  return { scenario: withoutMajority(resolved), issues };
 }
 
 class Resolver {
@@ -98,7 +98,7 @@ class Resolver {
     const { schema, name, about, machines, duration, recovery, network, clocks, disk } = this.#sections;
     const { faults, nemesis, seeds, expect, limits, ties, atLeast, core, buggify, without, spares } =
       this.#sections;
-    const { regression, invariants, readBack, temporary, warnings, date } = this.#sections;
+    const { regression, invariants, readBack, temporary, warnings, date, assumes } = this.#sections;
     if (schema === undefined || name === undefined || about === undefined || machines === undefined)
       return undefined;
     if (nodes === undefined || options === undefined || workload === undefined || checks === undefined)
@@ -117,6 +117,7 @@ class Resolver {
       nodes,
       ...(spares !== undefined && spares > 0 && { spares }),
       options,
+      ...(assumes && { assumes }),
       ...(date !== undefined && { date }),
       durationUs: duration,
       recoveryUs: recovery,
@@ -171,6 +172,14 @@ class Resolver {
     const protocol = this.#protocolCalled(spec.protocol, [...path, 'protocol']);
     if (protocol === undefined) return false;
     this.#options(spec.options, protocol.options, [...path, 'options']);
+    for (const { message, hint } of assumptionsOf(spec.protocol, this.#catalogue).issues) {
+      const problem = {
+        code: 'invalid-value',
+        expected: ['assumptions'],
+        message: `in the assumes of "${protocol.name}": ${message}`,
+      } as const;
+      this.#reject([...path, 'protocol'], { ...problem, ...(hint && { hint }) });
+    }
     const before = this.issues.length;
     if (spec.count !== undefined) this.#nodes(protocol, spec.count, [...path, 'count']);
     return this.issues.length === before;
@@ -548,7 +557,7 @@ class Resolver {
   #checkBudget(nodes: Scenario['nodes']): void {
     const { nemesis } = this.#sections;
     const servers = Object.values(nodes).reduce((sum, count) => sum + count, 0);
-    if (nemesis === undefined || nemesis.down !== 'minority' || servers > 2) return;
+    if (!nemesis?.keepsMajority || servers > 2) return;
     const clients = /^(one-client|c\d+)$/;
     if (nemesis.targets.some((targets) => [targets].flat().some((target) => clients.test(target)))) return;
     for (const [index, { kind, variants }] of nemesis.faults.entries()) {

@@ -5,6 +5,7 @@
 
 import { z } from 'zod';
 import type { BuggifySpec, ClockSpec, DiskSpec, TimeServiceSpec } from '../../world/spec.ts';
+import { assumes } from '../assumptions.ts';
 import type { Catalogue, workloadKeys } from '../catalogue/catalogue.ts';
 import { pluginKeys } from '../catalogue/plugin.ts';
 import { faultKind } from '../faults/kinds.ts';
@@ -32,19 +33,11 @@ import {
   odds,
   optionValue,
   positiveDuration,
-  ppm,
+  rateOfClocks,
   size,
   text,
   whole,
 } from './values.ts';
-
-const notNegative = ppm.transform(
-  whenValid((value, context) => {
-    if (value >= 0) return value;
-    const hint = 'the rate applies in both directions';
-    return reject(context, { code: 'out-of-range', min: '0ppm', message: 'this rate is negative', hint });
-  }),
-);
 
 const timeService = map({
   every: distribution.prefault('8s').describe('The interval between clock corrections.'),
@@ -54,7 +47,7 @@ const timeService = map({
     .describe(
       'A clock that is off by more than this jumps to the correct time. Smaller errors are corrected gradually (slewed).',
     ),
-  slew: notNegative.prefault('500ppm').describe('The largest rate at which a clock is slewed.'),
+  slew: rateOfClocks.prefault('500ppm').describe('The largest rate at which a clock is slewed.'),
 })
   .transform(
     whenValid(
@@ -70,7 +63,7 @@ const timeService = map({
 
 const clocks = map({
   skew: duration.prefault('0s').describe('The largest initial error of a wall clock, fast or slow.'),
-  drift: notNegative
+  drift: rateOfClocks
     .optional()
     .describe(
       'The largest drift of a machine’s clocks, fast or slow. It also affects timers. Default `0ppm`.',
@@ -92,7 +85,9 @@ const clocks = map({
       }),
     ),
   )
-  .describe('How accurate the clocks of the machines are. By default they are exact.');
+  .describe(
+    'How accurate the clocks of the machines are. They are exact, except in seeds that choose a skew and a drift because you leave them out.',
+  );
 
 const buggify = z
   .union([
@@ -148,9 +143,7 @@ const scriptedOperation = map({
   overlaps: z
     .boolean()
     .optional()
-    .describe(
-      "For requests to programs: sends the request without waiting for the client's previous operation to finish.",
-    ),
+    .describe("Starts the operation without waiting for the client's previous operation to finish."),
   interrupt: map({
     by: nameOf('interruption', interruptionKinds).describe(
       'How the request is interrupted. `others` holds back the result while other requests proceed, `kill` kills and ' +
@@ -352,6 +345,7 @@ export const scenarioFile = map({
     .record(z.string(), optionValue)
     .prefault({})
     .describe('Options to pass to the protocol. Run `skerry list NAME` to see them.'),
+  assumes: assumes.optional(),
   date: date
     .optional()
     .describe(

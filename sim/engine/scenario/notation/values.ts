@@ -108,6 +108,15 @@ export const ppm = withFacts(z.string().meta({ pattern: patterns.ppm }), { notat
     description: 'Parts per million, such as `100ppm`: a clock with this drift gains 8.64 s a day.',
   });
 
+/** How fast a clock may gain or lose time, in parts per million. */
+export const rateOfClocks = ppm.transform(
+  whenValid((value, context) => {
+    if (value >= 0) return value;
+    const hint = 'the rate applies in both directions';
+    return reject(context, { code: 'out-of-range', min: '0ppm', message: 'this rate is negative', hint });
+  }),
+);
+
 const shape = z
   .number()
   .meta({ exclusiveMinimum: 0 })

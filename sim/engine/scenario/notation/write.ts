@@ -4,6 +4,7 @@ import { stringify } from 'yaml';
 import type { z } from 'zod';
 import type { OptionTable, OptionValues } from '../../../../protocols/options.ts';
 import type { ClockSpec, LinkSpec, NetworkSpec } from '../../world/spec.ts';
+import { writeAssumptions } from '../assumptions.ts';
 import type { Catalogue } from '../catalogue/catalogue.ts';
 import { pluginKeys, valuesFor } from '../catalogue/plugin.ts';
 import { writeNemesis } from '../faults/nemesis.ts';
@@ -48,13 +49,14 @@ export function writeScenario(scenario: Scenario, catalogue: Catalogue): Written
   if (isOpen(scenario, 'nemesis.faults') && !isOpen(scenario, 'nemesis.every')) delete nemesis.faults;
   if (varied.some(({ isRequested, alternatives }) => isRequested && !alternatives)) nemesis.swarm = true;
   const { incidents } = scenario.nemesis ?? {};
-  if (incidents !== undefined) for (const key of ['faults', 'every', 'lasts']) delete nemesis[key];
+  if (incidents !== undefined) for (const key of ['every', 'lasts']) delete nemesis[key];
   if (incidents === 'any length') delete file.duration;
   return file as WrittenScenario;
 }
 
 function writeDefault(section: string, key: string, scenario: Scenario, catalogue: Catalogue) {
   if (section === 'network') return 'delivery';
+  if (section === 'clocks') return formatPpm(0);
   const { options } =
     section === 'options' ? systemOf(scenario, catalogue) : catalogue.workloads.get(scenario.workload.type)!;
   return writeOption(options[key], options[key]!.default);
@@ -75,6 +77,7 @@ function writeSections(scenario: Scenario, catalogue: Catalogue): WrittenScenari
     nodes: { ...scenario.nodes },
     ...(scenario.spares !== undefined && { spares: scenario.spares }),
     options: writeOptions(scenario.options, systemOf(scenario, catalogue).options),
+    ...(scenario.assumes && { assumes: writeAssumptions(scenario.assumes) }),
     ...(scenario.date !== undefined && { date: scenario.date }),
     duration: formatDuration(scenario.durationUs),
     recovery: formatDuration(scenario.recoveryUs),

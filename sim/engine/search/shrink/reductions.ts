@@ -1,6 +1,6 @@
 /** Ways to make a scenario smaller or simpler. Each yields candidates, the most effective first. */
 import type { HostId } from '../../../../protocols/host.ts';
-import { isClusterOfPrograms } from '../../scenario/cluster.ts';
+import { isCluster, isClusterOfPrograms } from '../../scenario/cluster.ts';
 import { conditions } from '../../scenario/conditions.ts';
 import { clientIds } from '../../scenario/hosts.ts';
 import { hostsIn, restrictedTo, withExistingHosts } from '../../scenario/hosts-named.ts';
@@ -100,6 +100,14 @@ const clients: Reduction = function* (scenario) {
   const used = new Set((workload.script ?? []).map(({ client }) => client));
   const needed = Math.max(1, clientIds(workload.clients).findLastIndex((id) => used.has(id)) + 1);
   if (needed < workload.clients) yield { ...scenario, workload: { ...workload, clients: needed } };
+};
+
+/** Each client waits for its previous operation. */
+const sequential: Reduction = function* (scenario) {
+  const { workload } = scenario;
+  if (!workload.script?.some(({ overlaps }) => overlaps) || !isCluster(scenario)) return;
+  const script = workload.script.map(({ overlaps: _, ...operation }) => operation);
+  yield { ...scenario, workload: { ...workload, script } };
 };
 
 /** Simpler network, disks and clocks around the faults. */
@@ -236,4 +244,4 @@ export const ofFaults: readonly Reduction[] = [faults];
 export const cheap: readonly Reduction[] = [nodes, clients, faults];
 
 /** The reductions that make the run easier to understand. */
-export const small: readonly Reduction[] = [clients, environment, faults, times];
+export const small: readonly Reduction[] = [clients, sequential, environment, faults, times];

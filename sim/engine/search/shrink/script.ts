@@ -24,7 +24,7 @@ export function toScript(
   const { record } = outcome;
   if (record === undefined) throw new TypeError('only a recorded run can be written as a script');
 
-  const { nemesis: _, shortRunEvents: __, killsOutsideCore: ___, ...rest } = withSettings(scenario, settings);
+  const { nemesis, assumes, shortRunEvents, killsOutsideCore, ...rest } = withSettings(scenario, settings);
   const { workload } = rest;
   const { readBack } = record;
   const operations = record.history.slice(0, readBack?.operationsBefore);
@@ -39,14 +39,21 @@ export function toScript(
     ...(includesOperations && {
       workload: {
         ...workload,
-        script: workload.script ?? operations.flatMap(scripted),
+        script: workload.script ?? scripted(operations),
       },
     }),
     atLeast: { operations: 0, overlapping: [0, 1], faults: 0 },
   };
 }
 
-const scripted = ({ client, callUs, f, key, value }: Operation): ScriptedOperation[] =>
-  client === undefined || callUs === undefined
-    ? []
-    : [{ client, atUs: callUs, f, ...(key !== undefined && { key }), ...(value !== undefined && { value }) }];
+/** An operation overlaps if its client has called it before an earlier one had ended. */
+function scripted(operations: readonly Operation[]): ScriptedOperation[] {
+  const busyUntil = new Map<string, number>();
+  return operations.flatMap(({ client, call, return: end, callUs, f, key, value }) => {
+    if (client === undefined || callUs === undefined) return [];
+    const until = busyUntil.get(client) ?? 0;
+    busyUntil.set(client, Math.max(until, end ?? Number.POSITIVE_INFINITY));
+    const invocation = { f, ...(key !== undefined && { key }), ...(value !== undefined && { value }) };
+    return { client, atUs: callUs, ...invocation, ...(call < until && { overlaps: true }) };
+  });
+}

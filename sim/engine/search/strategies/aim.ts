@@ -38,16 +38,17 @@ export function nearTimeout(planned: PlannedFault, timeouts: Timeouts, { choices
 const bootsAtFirst = { protocols: 20, programs: 6 };
 const eventsPerBoot = 2000;
 
+/** Whether a machine has been restarted often enough for now. */
+export const isWornOut = ({ boots }: Machine, { hasReplicas, loop }: World): boolean =>
+  boots > bootsAtFirst[hasReplicas ? 'programs' : 'protocols'] + loop.event / eventsPerBoot;
+
 /**
  * Kills a machine after the current turn and boots it at once, if the nemesis may. No timeout expires and no message is lost, so the
  * others go on as if it still knew everything.
  */
 export function restartInstantly(machine: Machine, label: string, nemesis: Nemesis, world: World): void {
   const { permissions } = nemesis;
-  const isWornOut =
-    machine.boots >
-    bootsAtFirst[world.hasReplicas ? 'programs' : 'protocols'] + world.loop.event / eventsPerBoot;
-  if (isWornOut || !permissions.allows('kill') || !permissions.mayStrike(machine)) return;
+  if (isWornOut(machine, world) || !permissions.mayKill(machine)) return;
   const kind = { kind: 'kill', weight: 1 } as const;
   const kill = nemesis.drawFault({ label, kind }) as FaultOf<'kill'>;
   const storage = kill.storage === 'lose-unsynced' ? 'lose-all' : kill.storage;
@@ -103,6 +104,24 @@ export function startThinned(
     const isKept =
       kind === 'members' || (kind !== replaced && choices.below(4, `${draft.label} skipped`) < quarters);
     if (isKept) nemesis.begin(nemesis.plan(draft));
+  });
+}
+
+/**
+ * Starts the nemesis, and turns half of its faults into ones of a given kind.
+ * @param begin starts such a fault
+ */
+export function startFavouring(
+  nemesis: Nemesis,
+  { choices }: World,
+  kind: FaultKind,
+  begin: (planned: PlannedFault, random: RandomStream) => void,
+): void {
+  nemesis.start((draft) => {
+    const random = choices.stream(`${draft.label} aim`);
+    const favoured = random.below(2) === 0 ? undefined : nemesis.draftOf(kind);
+    if (favoured === undefined) nemesis.begin(nemesis.plan(draft));
+    else begin(nemesis.plan(favoured), random);
   });
 }
 

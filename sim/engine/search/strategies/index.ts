@@ -1,14 +1,19 @@
 import type { Strategy } from '../../run/strategy.ts';
 import { timing } from '../timings.ts';
+import { clients } from './clients.ts';
+import { clocks } from './clocks.ts';
+import { crashes } from './crashes.ts';
 import { events } from './events/events.ts';
 import { faultFree } from './fault-free.ts';
 import { leases } from './leases.ts';
 import { majorities } from './majorities.ts';
 import { messages } from './messages.ts';
+import { outages } from './outages.ts';
 import { overlaps } from './overlaps.ts';
 import { priorities } from './priorities.ts';
 import { quorums } from './quorums.ts';
 import { random } from './random.ts';
+import { resets } from './resets.ts';
 
 /** The order in which the seeds of a sweep use the strategies that apply. Those that find more bugs get more turns. */
 export const rotations: Readonly<Record<'longRuns' | 'shortRuns', readonly Strategy[]>> = {
@@ -24,11 +29,17 @@ export const rotations: Readonly<Record<'longRuns' | 'shortRuns', readonly Strat
     messages,
     overlaps,
     quorums,
+    clients,
+    clocks,
+    crashes,
+    resets,
   ],
   // These have no use for `priorities`: they draw uneven latencies anyway, and `quorums` starves messages, too.
   shortRuns: [
     ...[random, leases, events, leases, majorities, leases, messages, overlaps, leases, quorums],
+    ...[clients, outages, clocks, crashes, resets],
     ...[majorities, leases, messages, overlaps, leases, quorums, majorities, majorities, majorities],
+    ...[clients, outages, resets],
   ],
 };
 

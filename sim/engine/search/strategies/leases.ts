@@ -17,6 +17,7 @@ import type { Nemesis } from '../../world/faults/nemesis.ts';
 import { allowsFault } from '../../world/faults/permissions.ts';
 import type { Machine } from '../../world/machines/machine.ts';
 import type { Fault } from '../../world/spec.ts';
+import { includingClients } from './client-faults.ts';
 
 /** Longer than the usual default of a lease, which is up to half a minute. */
 const stopUsMin = 40_000_000;
@@ -30,16 +31,17 @@ const revocationUs = 200_000;
 export const leases: Strategy = {
   name: 'leases',
   about: 'The holder of a lock is paused or cut off until another client has got the lock.',
-  appliesTo: ({ nemesis, machines, workload }) =>
+  appliesTo: ({ nemesis, machines, workload, varied }) =>
     workload?.type === 'mutex' &&
     callsFunctions({ machines, workload }) &&
     nemesis !== undefined &&
-    // Clients that run the lock themselves are only struck if the scenario says so.
+    // Clients that run the lock themselves are struck unless the scenario's targets leave them out.
     (workload.settings?.run === undefined ||
+      isOpen({ varied }, 'nemesis.targets') ||
       nemesis.targets.some((targets) => targets === 'one-client' || typeof targets !== 'string')) &&
     (allowsFault(nemesis, 'pause') || allowsFault(nemesis, 'partition', 'isolate')),
   keepsDefaults: true,
-  settings(scenario, choices) {
+  settings({ given: scenario, choices }) {
     if (!leases.appliesTo(scenario)) return [];
     const { hold, lease } = scenario.workload.options;
     const holdUs = 1000 * Number(hold);
@@ -58,7 +60,8 @@ export const leases: Strategy = {
         durationUs,
         shortRunEvents: eventsMax,
       }),
-    ].filter(({ path }) => isOpen(scenario, path));
+      ...includingClients(scenario),
+    ];
   },
   install(stage) {
     const { nemesis, locks } = stage;

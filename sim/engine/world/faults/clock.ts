@@ -95,5 +95,5 @@ function skip({ clock, index }: Machine, byUs: number, { loop }: World): void {
 }
 
 /** The choices below a bound and the bound itself, because many bugs show only at the limit of what is allowed. */
-const upTo = (bound: number | undefined, choices: readonly number[]): readonly number[] =>
+export const upTo = (bound: number | undefined, choices: readonly number[]): readonly number[] =>
   bound === undefined ? choices : [...choices.filter((choice) => choice < bound), bound];

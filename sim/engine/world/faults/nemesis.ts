@@ -1,6 +1,6 @@
 /** Starts random faults at random times until the safety phase ends. A search strategy can decide when each one begins. */
 import { createSampler, type Sampler } from '../distribution.ts';
-import type { Fault, Incident, NemesisKind, NemesisSpec } from '../spec.ts';
+import type { Fault, FaultKind, Incident, NemesisKind, NemesisSpec } from '../spec.ts';
 import type { World } from '../world.ts';
 import type { TurnPoint } from './context.ts';
 import { isLatent } from './disk.ts';
@@ -68,7 +68,7 @@ export class Nemesis {
       if (this.#faults.areHeld) return this.#startIncident(incident, atUs + this.typicalGapUs);
       const { downMax } = this.permissions;
       for (const [index, { afterUs, forUs: wantedUs, fault }] of incident.faults.entries()) {
-        const forUs = Math.min(wantedUs, this.untilUs - atUs - afterUs);
+        const forUs = Math.min(wantedUs, this.spec.outageUsMax ?? Infinity, this.untilUs - atUs - afterUs);
         const options = { label: `incident ${index + 1}`, forUs, ...(downMax !== undefined && { downMax }) };
         if (forUs > 0) this.#world.at(atUs + afterUs, () => this.#faults.start(fault, options));
       }
@@ -80,10 +80,10 @@ export class Nemesis {
     return Math.max(1, this.#every.medianUs);
   }
 
-  /** The `max` of `lasts`, which holds however a fault is aimed: the bounds of a scenario's checks may rely on it. */
+  /** The `max` of `lasts`, or the assumed bound. It holds however a fault is aimed: the bounds of a scenario's checks may rely on it. */
   get lastsUsMax(): number {
-    const { lasts } = this.spec;
-    return ('maxUs' in lasts ? lasts.maxUs : undefined) ?? Infinity;
+    const { lasts, outageUsMax = Infinity } = this.spec;
+    return Math.min(outageUsMax, ('maxUs' in lasts ? lasts.maxUs : undefined) ?? Infinity);
   }
 
   /** A random time between two faults. */
@@ -93,8 +93,7 @@ export class Nemesis {
 
   /** Draws the kind of the next fault. */
   draft(): FaultDraft {
-    this.#count += 1;
-    const label = `nemesis ${this.#count}`;
+    const label = this.#nextLabel();
     const { faults } = this.spec;
     const total = faults.reduce((sum, { weight }) => sum + weight, 0);
     let random = this.#world.choices.below(total, `${label} kind`);
@@ -105,6 +104,17 @@ export class Nemesis {
     throw new Error('a nemesis needs a kind of fault with a positive weight');
   }
 
+  /** Like `draft`, for a given kind. Undefined if the nemesis does not have it. */
+  draftOf(wanted: FaultKind): FaultDraft | undefined {
+    const kind = this.spec.faults.find(({ kind }) => kind === wanted);
+    return kind && { label: this.#nextLabel(), kind };
+  }
+
+  #nextLabel(): string {
+    this.#count += 1;
+    return `nemesis ${this.#count}`;
+  }
+
   /** Draws what a fault does, and how long it lasts. */
   plan(draft: FaultDraft): PlannedFault {
     const lastsUs = this.#lasts.next(this.#world.choices.stream(`${draft.label} lasts`));
@@ -113,7 +123,10 @@ export class Nemesis {
 
   drawFault({ label, kind }: FaultDraft): Fault {
     const random = this.#world.choices.stream(`${label} how`);
-    return injectorOf(kind.kind).draw(random, random.pick(this.spec.targets), this.spec, kind);
+    const { targets, keepsClients } = this.spec;
+    const allowed =
+      keepsClients && kind.kind === 'kill' ? targets.filter((some) => some !== 'one-client') : targets;
+    return injectorOf(kind.kind).draw(random, random.pick(allowed), this.spec, kind);
   }
 
   /** Starts a fault within the limits of the scenario. Does nothing after the safety phase. */

@@ -53,6 +53,12 @@ export class Permissions {
     });
   }
 
+  /** Like `mayStrike`, for a kill. */
+  mayKill(machine: Machine): boolean {
+    const isSpared = this.#spec.keepsClients === true && this.#world.clientMachines.includes(machine);
+    return this.allows('kill') && this.mayStrike(machine) && !isSpared;
+  }
+
   /** Whether one fault may affect all servers. */
   get mayStrikeAll(): boolean {
     return this.#spec.targets.some((targets) => groups.includes(targets));

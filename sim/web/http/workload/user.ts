@@ -99,7 +99,7 @@ export class User {
   readonly #client: ProgramClient;
   readonly #identity: Identity;
   /** A session records one operation at a time. */
-  readonly #idleSessions: Session[];
+  readonly #session: Session;
 
   constructor(
     context: WorkloadContext<ProgramClient>,
@@ -120,7 +120,7 @@ export class User {
     this.#client = clients.get(host) ?? context.connect(host);
     clients.set(host, this.#client);
     this.#identity = this.memory.identityOf(host.id);
-    this.#idleSessions = [context.session(host)];
+    this.#session = context.session(host);
   }
 
   sender({ jar }: Pick<Identity, 'jar'> = this.#identity): Sender {
@@ -238,7 +238,7 @@ export class User {
       });
     };
     const sentMs = this.#context.elapsedMs();
-    const reply = await gate(label, () => this.#record(recorded, exchange));
+    const reply = await gate(label, () => this.#session.operate(recorded, exchange));
     const { response, error } = result;
     if (response === undefined) return { label, bindings: chosen, error };
     note.response = response;
@@ -256,13 +256,6 @@ export class User {
       ...credentialsOf(this.#identity, variables),
       ...(hangUpMs !== undefined && { hangUpMs }),
     };
-  }
-
-  async #record(invocation: Invocation, exchange: () => Promise<Reply>): Promise<Reply | undefined> {
-    const session = this.#idleSessions.pop() ?? this.#context.session(this.host);
-    const reply = await session.operate(invocation, exchange);
-    this.#idleSessions.push(session);
-    return reply;
   }
 
   /** What a login captures stays with its client. Everything else is for all clients. */

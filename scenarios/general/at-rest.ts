@@ -1,0 +1,75 @@
+/** Checks of what clients read at the end of a run, once the system has had time to finish its work. They need nothing from servers. */
+import { duration } from '../../protocols/options.ts';
+import {
+  failed,
+  type History,
+  inconclusive,
+  type Operation,
+  passed,
+  shownByOperations,
+} from '../../sim/check/index.ts';
+import { showUs } from '../../sim/check/plain.ts';
+import type { Check, FinishedRun, Workload } from '../../sim/engine/index.ts';
+
+/** What is wrong with the last reads, and the operations that show it. */
+export interface Leftover {
+  readonly message: string;
+  readonly operations: readonly Operation[];
+}
+
+interface Definition {
+  readonly name: string;
+  readonly about: string;
+  /** The default of the option `settle`. */
+  readonly settleMs: number;
+  fits(workload: Workload): boolean;
+  /** The keys that must have been read before the check can judge. */
+  keysOf(history: History, workload: Workload): Iterable<string>;
+  /** @param reads the last one of each key */
+  leftoverIn(
+    reads: ReadonlyMap<string, Operation>,
+    history: History,
+    workload: Workload,
+  ): Leftover | undefined;
+}
+
+/** A check that fails if the final reads are still wrong after the time of its option `settle`. They are repeated until then. */
+export const atRest = ({ name, about, settleMs, fits, keysOf, leftoverIn }: Definition): Check => ({
+  name,
+  about,
+  kind: 'history',
+  options: {
+    settle: duration(
+      settleMs,
+      'How long the system may take after the recovery phase, without new operations.',
+    ),
+  },
+  fits,
+  readsAgain: true,
+  hasSubject(run) {
+    const reads = lastReads(run);
+    return reads.size > 0 && [...keysOf(run.history, run.workload!)].every((key) => reads.has(key));
+  },
+  judge(run, { settle }) {
+    const reads = lastReads(run);
+    const leftover = leftoverIn(reads, run.history, run.workload!);
+    if (leftover === undefined) return passed;
+    const waitedUs = Math.min(...[...reads.values()].map(({ callUs = 0 }) => callUs)) - run.finalReadsUs!;
+    if (waitedUs < Number(settle) * 1000)
+      return inconclusive('the final reads ended before the system had come to rest');
+    const message = `${leftover.message}, although the system had been left alone for ${showUs(waitedUs)}`;
+    return failed({ check: name, message, ...shownByOperations(leftover.operations) });
+  },
+});
+
+/** The last of the final reads of each key, before any server was restarted or cut off for them. */
+function lastReads({
+  history,
+  finalReadsUs = Infinity,
+  finalFaultsUs = Infinity,
+}: FinishedRun): Map<string, Operation> {
+  const reads = history.filter(
+    ({ type, callUs = 0, returnUs }) => type === 'ok' && callUs > finalReadsUs && returnUs! <= finalFaultsUs,
+  );
+  return new Map(reads.map((read) => [read.key ?? '', read]));
+}

@@ -1,0 +1,74 @@
+/** The assumptions that would rule out the faults which a failure needs. Whether they are fair is for the owner of the system to say. */
+import type { Assumptions } from '../../../protocols/protocol.ts';
+import { writeAssumptions } from '../scenario/assumptions.ts';
+import { isClient } from '../scenario/hosts.ts';
+import { rounded } from '../scenario/notation/units.ts';
+import { isOpen } from '../scenario/open.ts';
+import type { Scenario } from '../scenario/scenario.ts';
+import type { Fault, TimedFault } from '../world/spec.ts';
+
+/** Every system should survive a shorter fault. */
+const outageUsMin = 5_000_000;
+/** The bounds to suggest, unless the failure needs less than ten times as much: good quartz, and NTP over the internet. */
+const usual = { driftPpm: 100, skewUs: 100_000 };
+
+/**
+ * Only names assumptions that the scenario does not make yet, and that would change its random faults. A bound is an example.
+ * @param shrunk a script with only the faults and settings that the failure needs
+ */
+export function exclusionsFor(scenario: Scenario, shrunk: Scenario): Assumptions {
+  const { nemesis, assumes = {} } = scenario;
+  if (nemesis === undefined || scenario.faults.length > 0) return {};
+  const faults = shrunk.faults.map(({ fault }) => fault);
+  const clockFaults = faults.filter((fault) => fault.kind === 'clock');
+  const limits = nemesis.faults.find(({ kind }) => kind === 'clock');
+  const standing = (path: string, value = 0) => (isOpen(scenario, path) ? value : 0);
+  const driftPpm = Math.max(
+    standing('clocks.drift', shrunk.clocks.driftPpm),
+    ...clockFaults.map((fault) => ('driftPpm' in fault ? Math.abs(fault.driftPpm) : 0)),
+  );
+  const skewUs = Math.max(
+    standing('clocks.skew', shrunk.clocks.skewUs),
+    ...clockFaults.map((fault) =>
+      'offsetUs' in fault ? Math.abs(fault.offsetUs) : 'freeze' in fault ? Infinity : 0,
+    ),
+  );
+  const outageUs = Math.max(0, ...shrunk.faults.map(({ forUs = 0 }) => forUs));
+  const choosesTargets = isOpen(scenario, 'nemesis.targets');
+  const hasOverlaps =
+    shrunk.workload.script?.some(({ overlaps }) => overlaps) ??
+    Number(shrunk.workload.options.concurrency) > 1;
+  return writeAssumptions({
+    ...(choosesTargets && killedBy(faults).some(isClient) && { clientsStayUp: true }),
+    ...(isOpen(scenario, 'workload.concurrency') && hasOverlaps && { sequentialClients: true }),
+    ...(choosesTargets && losesMajority(shrunk) && { majorityUp: true }),
+    ...(driftPpm > 0 &&
+      limits?.driftPpmMax === undefined && {
+        driftPpmMax: Math.min(usual.driftPpm, Math.ceil(driftPpm / 10)),
+      }),
+    ...(skewUs > 0 &&
+      limits?.offsetUsMax === undefined && { skewUsMax: Math.min(usual.skewUs, Math.ceil(skewUs / 10)) }),
+    ...(isOpen(scenario, 'nemesis.lasts') &&
+      outageUs >= outageUsMin &&
+      assumes.outageUsMax === undefined && { outageUsMax: rounded(outageUs / 4) }),
+  });
+}
+
+const killedBy = (faults: readonly Fault[]): string[] =>
+  faults.flatMap((fault) =>
+    fault.kind === 'kill' && typeof fault.targets !== 'string' ? fault.targets : [],
+  );
+
+/** Whether half or more of at least three servers are down at some moment. */
+function losesMajority({ faults, nodes }: Scenario): boolean {
+  const servers = Object.values(nodes).reduce((sum, count) => sum + count, 0);
+  const isInForce = ({ atUs = 0, forUs = Infinity }: TimedFault, nowUs: number) =>
+    atUs <= nowUs && nowUs < atUs + forUs;
+  const downAt = (nowUs: number) =>
+    new Set(
+      killedBy(faults.filter((line) => isInForce(line, nowUs)).map(({ fault }) => fault)).filter(
+        (id) => !isClient(id),
+      ),
+    );
+  return servers > 2 && faults.some(({ atUs = 0 }) => 2 * downAt(atUs).size >= servers);
+}

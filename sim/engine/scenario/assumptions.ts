@@ -1,0 +1,86 @@
+/** The section `assumes`: what a system may count on, and how that limits the nemesis. */
+import { z } from 'zod';
+import type { Assumptions } from '../../../protocols/protocol.ts';
+import type { NemesisKind, NemesisSpec } from '../world/spec.ts';
+import { whenValid } from './notation/issues.ts';
+import type { DataMap } from './notation/source.ts';
+import { formatDuration, formatPpm } from './notation/units.ts';
+import { map, positiveDuration, rateOfClocks } from './notation/values.ts';
+
+/** `Assumptions` with their bounds as numbers. */
+export interface AssumedSpec extends Omit<Assumptions, 'maxDrift' | 'maxSkew' | 'maxOutage'> {
+  readonly driftPpmMax?: number;
+  readonly skewUsMax?: number;
+  readonly outageUsMax?: number;
+}
+
+const flag = (about: string) => z.boolean().optional().describe(about);
+
+export const assumes = map({
+  allServers: flag('Progress needs all servers, so all of them recover, as with `core: all`.'),
+  majorityUp: flag('A majority of the servers is up at all times, as with `nemesis.budget.down: minority`.'),
+  clientsStayUp: flag('Clients do not crash. They can still be paused or cut off.'),
+  sequentialClients: flag('A client makes one call at a time.'),
+  steadyClocks: flag('Clocks do not drift. Wall clocks can still be wrong, jump or stop.'),
+  maxDrift: rateOfClocks
+    .optional()
+    .describe('No clock runs faster or slower than real time by more than this.'),
+  maxSkew: positiveDuration
+    .optional()
+    .describe('Two wall clocks never differ by more than this. They then neither drift nor stop.'),
+  maxOutage: positiveDuration
+    .optional()
+    .describe('No fault lasts longer than this, so all servers recover. Faults may follow each other.'),
+  synchrony: flag('Crashes are the only fault, and networks and disks are much faster than the timeouts.'),
+} satisfies Record<keyof Assumptions, z.ZodType>)
+  .transform(
+    whenValid(
+      ({ maxDrift, maxSkew, maxOutage, ...flags }): AssumedSpec => ({
+        ...flags,
+        ...(maxDrift !== undefined && { driftPpmMax: maxDrift }),
+        ...(maxSkew !== undefined && { skewUsMax: maxSkew }),
+        ...(maxOutage !== undefined && { outageUsMax: maxOutage }),
+      }),
+    ),
+  )
+  .describe(
+    "What the system may count on. Random faults respect it, except where the scenario says otherwise. Its entries take precedence over those of the protocol's own `assumes`.",
+  );
+
+export const writeAssumptions = ({
+  driftPpmMax,
+  skewUsMax,
+  outageUsMax,
+  ...flags
+}: AssumedSpec): Assumptions => ({
+  ...flags,
+  ...(driftPpmMax !== undefined && { maxDrift: formatPpm(driftPpmMax) }),
+  ...(skewUsMax !== undefined && { maxSkew: formatDuration(skewUsMax) }),
+  ...(outageUsMax !== undefined && { maxOutage: formatDuration(outageUsMax) }),
+});
+
+/**
+ * The nemesis without what the assumptions rule out.
+ * @param written the section `nemesis` of the file, whose keys take precedence
+ */
+export function respecting(assumed: AssumedSpec, nemesis: NemesisSpec, written: DataMap): NemesisSpec {
+  const { synchrony, majorityUp, clientsStayUp, outageUsMax } = assumed;
+  const kinds = nemesis.faults.filter(({ kind }) => !synchrony || 'faults' in written || kind === 'kill');
+  return {
+    ...nemesis,
+    faults: kinds.map((kind) => (isUnlimitedClock(kind) ? { ...kind, ...clockLimitsOf(assumed) } : kind)),
+    ...(majorityUp && nemesis.down === 'minority' && { keepsMajority: true }),
+    ...(clientsStayUp && !('targets' in written) && { keepsClients: true }),
+    ...(outageUsMax !== undefined && !('lasts' in written) && { outageUsMax }),
+  };
+}
+
+const isUnlimitedClock = ({ kind, variants, offsetUsMax, driftPpmMax }: NemesisKind): boolean =>
+  kind === 'clock' && (variants ?? offsetUsMax ?? driftPpmMax) === undefined;
+
+function clockLimitsOf({ steadyClocks, driftPpmMax, skewUsMax }: AssumedSpec): Partial<NemesisKind> {
+  // One clock may be ahead while another is behind. A clock that drifts or stops would exceed any bound in the end.
+  if (skewUsMax !== undefined) return { variants: ['offset'], offsetUsMax: Math.ceil(skewUsMax / 2) };
+  if (steadyClocks || driftPpmMax === 0) return { variants: ['offset', 'freeze'] };
+  return driftPpmMax === undefined ? {} : { driftPpmMax };
+}

@@ -1,0 +1,65 @@
+/**
+ * Strikes clients while they are busy, and lets them have several calls in flight. A client library is part of its protocol: it may
+ * write to a quorum, run the steps of a saga, or number its requests.
+ */
+import type { Stage, Strategy } from '../../run/strategy.ts';
+import { runsClientCode } from '../../scenario/cluster.ts';
+import { isOpen } from '../../scenario/open.ts';
+import type { Nemesis } from '../../world/faults/nemesis.ts';
+import type { Machine } from '../../world/machines/machine.ts';
+import { isWornOut, someOf, startThinned } from './aim.ts';
+import {
+  type ClientFaultKind,
+  includingClients,
+  overstaying,
+  planClientFault,
+  workloadOption,
+} from './client-faults.ts';
+
+export const clients: Strategy = {
+  name: 'clients',
+  about:
+    'Clients crash, pause or are cut off in the middle of an operation, and have several calls in flight.',
+  appliesTo: (subject) =>
+    runsClientCode(subject) &&
+    (isOpen(subject, 'nemesis.targets') || isOpen(subject, 'workload.concurrency')),
+  contention: [1, 2],
+  settings: ({ scenario, choices }) => [
+    ...includingClients(scenario),
+    ...workloadOption('concurrency', [undefined, undefined, 2, 4], choices),
+    ...overstaying(choices),
+  ],
+  install(stage) {
+    const { nemesis, world } = stage;
+    if (nemesis === undefined) return;
+    strikeBusyClients(stage, nemesis);
+    startThinned(nemesis, world, world.choices.stream('clients with other faults').pick([1, 2, 4]));
+  },
+};
+
+function strikeBusyClients({ world, faults }: Stage, nemesis: Nemesis): void {
+  const random = world.choices.stream('clients');
+  const kinds = someOf<ClientFaultKind>(['kill', 'kill', 'pause', 'partition'], random);
+  // In half of the runs, a crashed client is back at once, while its old messages are still under way.
+  const restartsAtOnce = random.below(2) === 0;
+  const odds = [1, random.pick([6, 16, 40])] as const;
+  const strike = (client: Machine, effects: number) => {
+    if (!client.up || faults.down.has(client)) return;
+    const planned = planClientFault(client, random.pick(kinds), nemesis, world);
+    if (planned === undefined) return;
+    const { fault } = planned;
+    if (fault.kind !== 'kill') return world.at(world.nowUs + 1, () => nemesis.begin(planned));
+    if (isWornOut(client, world)) return;
+    if (effects > 0) return nemesis.begin({ ...planned, fault: { ...fault, afterEffects: [effects] } });
+    world.at(world.nowUs + 1, () => nemesis.begin(restartsAtOnce ? { ...planned, lastsUs: 1 } : planned));
+  };
+  world.observers.subscribe({
+    // A kill may come between the first messages of an operation, so that only some servers hear of it.
+    operation(client, stage) {
+      if (random.chance(odds)) strike(world.machines[client]!, stage === 'invoke' ? random.below(3) : 0);
+    },
+    send(machine) {
+      if (world.clientMachines.includes(machine) && random.chance(odds)) strike(machine, 0);
+    },
+  });
+}
