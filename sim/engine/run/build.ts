@@ -181,7 +181,7 @@ export function settingsOf(
   const varying = drawsSettings(seed, options) ? scenario : withoutOpenSettings(scenario);
   const { timescales, driver } = options;
   const settings = drawSettings(varying, choices, { catalogue, timescales, contention });
-  if (seed.strategy.settings !== undefined && driver?.controlsRun !== true) {
+  if (seed.strategy.settings !== undefined && isOpen(scenario) && driver?.controlsRun !== true) {
     const wanted = seed.strategy
       .settings({ given: scenario, scenario: withSettings(scenario, settings), choices, timescales })
       .filter(({ path }) => isOpen(scenario, path));
