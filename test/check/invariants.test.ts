@@ -145,6 +145,9 @@ c1: [put x 1]   [put x 2 !]  [put x 3 !]
     const recoveryUs = { from: 10_000, to: 90_000 };
     const invariant = progress({ withinUs: 20_000 });
     expect(invariant.judge(killed, recoveryUs).verdict).toBe('passed');
+    // In a history with sessions, the second call has only overlapped the first.
+    const overlapping = killed.map((operation) => ({ ...operation, session: operation.process }));
+    expect(invariant.judge(overlapping, recoveryUs).verdict).toBe('failed');
     const alive = killed.map((operation) =>
       operation.value === 1 ? { ...operation, client: 'c2' } : operation,
     );

@@ -73,3 +73,9 @@ test('long values are shortened, and times are in seconds', () => {
     '60s',
   ]);
 });
+
+test('combined verdicts are unreadable if one of them is', () => {
+  const unreadable = { ...inconclusive('odd operations'), isUnreadable: true } as const;
+  expect(combined([inconclusive('too few'), unreadable])).toMatchObject({ isUnreadable: true });
+  expect(combined([inconclusive('too few')])).not.toHaveProperty('isUnreadable');
+});

@@ -69,7 +69,7 @@ test('machines only crash, and nothing is slow, if the protocol assumes synchron
 });
 
 test('what a scenario says overrides what its protocol assumes', () => {
-  const scenario = minimal('locks/raft', 'core: majority\nnemesis: { faults: [clock] }\nrecovery: 7s');
+  const scenario = minimal('locks/raft', 'core: majority\nassumes: { steadyClocks: false }\nrecovery: 7s');
   expect(scenario).toMatchObject({ core: 'majority', recoveryUs: 7_000_000 });
   expect(clockFaults(scenario).variants).toBeUndefined();
 });

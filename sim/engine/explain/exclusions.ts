@@ -33,7 +33,10 @@ export function exclusionsFor(scenario: Scenario, shrunk: Scenario): Assumptions
       'offsetUs' in fault ? Math.abs(fault.offsetUs) : 'freeze' in fault ? Infinity : 0,
     ),
   );
-  const outageUs = Math.max(0, ...shrunk.faults.map(({ forUs = 0 }) => forUs));
+  const outageUs = Math.max(
+    0,
+    ...shrunk.faults.map(({ atUs = 0, forUs = Infinity }) => Math.min(forUs, shrunk.durationUs - atUs)),
+  );
   const choosesTargets = isOpen(scenario, 'nemesis.targets');
   const hasOverlaps =
     shrunk.workload.script?.some(({ overlaps }) => overlaps) ??

@@ -40,6 +40,19 @@ test('a client continues with a new process id after an unknown outcome', async 
   expect(processes).toEqual(['0 fail', '0 info', '1 ok']);
 });
 
+test('calls that overlap belong to separate processes and sessions, and a kill ends all of them', async () => {
+  const recorder = new Recorder(() => 0);
+  const session = recorder.session(host);
+  await Promise.all([session.operate(put, async () => ({})), session.operate(put, async () => ({}))]);
+  for (let call = 0; call < 2; call += 1) void session.operate(put, () => new Promise(() => {}));
+  recorder.killed('c1');
+  const operations = recorder
+    .history()
+    .map(({ session, process, type, returnUs }) => `${session} ${process} ${type} ${returnUs}`);
+  expect(operations.sort()).toEqual(['0 0 info 0', '0 0 ok 0', '1 1 info 0', '1 1 ok 0']);
+  expect([recorder.callsInFlight, recorder.isWaiting('c1')]).toEqual([2, false]);
+});
+
 test('a client that restarts has a new session and a new process id', async () => {
   const recorder = new Recorder(() => 0);
   const before = recorder.session(host);

@@ -107,6 +107,7 @@ describe('a scenario', () => {
         'network.partitions',
         'disk.sync',
         'nemesis.lasts',
+        'clocks.drift',
       ].map((path) => ({ path })),
     });
   });

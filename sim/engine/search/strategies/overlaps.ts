@@ -50,8 +50,7 @@ function keepBridging(stage: Stage, nemesis: Nemesis, replicas: readonly HostId[
     const groups = [order.slice(0, size), order.slice(size, 2 * size)];
     middle = order.slice(2 * size);
     if (splitsClients) for (const { id } of world.clientMachines) how.pick(groups).push(id);
-    const wantedUs = 1 + faultsPerBridge * createSampler(nemesis.spec.lasts).next(how);
-    const lastsUs = Math.min(wantedUs, nemesis.spec.outageUsMax ?? Infinity);
+    const lastsUs = nemesis.withinOutage(1 + faultsPerBridge * createSampler(nemesis.spec.lasts).next(how));
     faults.start({ kind: 'partition', shape: 'groups', groups }, { label, forUs: lastsUs });
     world.at(world.nowUs + lastsUs, () => world.nowUs < nemesis.untilUs && bridge(count + 1));
   };

@@ -68,7 +68,7 @@ export class Nemesis {
       if (this.#faults.areHeld) return this.#startIncident(incident, atUs + this.typicalGapUs);
       const { downMax } = this.permissions;
       for (const [index, { afterUs, forUs: wantedUs, fault }] of incident.faults.entries()) {
-        const forUs = Math.min(wantedUs, this.spec.outageUsMax ?? Infinity, this.untilUs - atUs - afterUs);
+        const forUs = Math.min(this.withinOutage(wantedUs), this.untilUs - atUs - afterUs);
         const options = { label: `incident ${index + 1}`, forUs, ...(downMax !== undefined && { downMax }) };
         if (forUs > 0) this.#world.at(atUs + afterUs, () => this.#faults.start(fault, options));
       }
@@ -82,8 +82,13 @@ export class Nemesis {
 
   /** The `max` of `lasts`, or the assumed bound. It holds however a fault is aimed: the bounds of a scenario's checks may rely on it. */
   get lastsUsMax(): number {
-    const { lasts, outageUsMax = Infinity } = this.spec;
-    return Math.min(outageUsMax, ('maxUs' in lasts ? lasts.maxUs : undefined) ?? Infinity);
+    const { lasts } = this.spec;
+    return this.withinOutage(('maxUs' in lasts ? lasts.maxUs : undefined) ?? Infinity);
+  }
+
+  /** For a fault that need not keep to `lasts`: its length, within what the system assumes. */
+  withinOutage(us: number): number {
+    return Math.min(us, this.spec.outageUsMax ?? Infinity);
   }
 
   /** A random time between two faults. */

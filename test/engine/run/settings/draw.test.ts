@@ -209,7 +209,7 @@ test('a system that does not recover gets the whole recovery phase, and fails', 
   const { outcomes } = await runsOf('checks: [progress]\nnemesis: { faults: [kill] }', { stalls: true }, 12);
   const failed = outcomes.filter(({ verdict }) => verdict === 'failed');
   expect(failed.length).toBeGreaterThan(2);
-  expect(new Set(failed.map(({ virtualUs }) => virtualUs))).toEqual(new Set([15_000_000]));
+  expect(new Set(failed.map(({ virtualUs }) => virtualUs))).toEqual(new Set([130_000_000]));
 });
 
 test('a protocol with long timeouts gets more time to recover, unless the scenario says how much', async () => {
@@ -218,8 +218,9 @@ test('a protocol with long timeouts gets more time to recover, unless the scenar
   const boundOf = async (check: string, timeoutMs: number) =>
     (await runsOf(`checks: [${check}]`, { timeoutMs }, 1, 'full')).outcomes[0]!.record!.checks[0]!.options
       .within;
-  expect(await boundOf('progress', 20_000)).toBe(60_000);
-  expect(await boundOf('progress', 500)).toBe(3000);
+  expect(await boundOf('progress', 40_000)).toBe(120_000);
+  // It may have further timeouts that no run has shown.
+  expect(await boundOf('progress', 500)).toBe(70_000);
   expect(await boundOf('{ progress: { within: 3s } }', 20_000)).toBe(3000);
 });
 

@@ -46,12 +46,22 @@ test('a default sweep has every kind, but most of its seeds have none', async ()
   expect(incidents.length).toBeLessThan(10);
 });
 
-test.each([{ faults: ['kill'] }, { every: '1s' }, { lasts: '1s' }, { swarm: false }])(
+test.each([{ faults: ['pause'] }, { every: '1s' }, { lasts: '1s' }, { swarm: false }])(
   'there are none with %j',
   async (nemesis) => {
     expect(await incidentsOf({ nemesis })).toEqual([]);
   },
 );
+
+test('they keep to the kinds of faults that the file lists', async () => {
+  const faultsWith = async (kind: string) =>
+    (await incidentsOf({ nemesis: { faults: [kind] } })).flatMap(({ faults }) =>
+      faults.map(({ fault }) => fault),
+    );
+  for (const kind of ['kill', 'partition'])
+    expect(new Set((await faultsWith(kind)).map((fault) => fault.kind))).toEqual(new Set([kind]));
+  expect(await faultsWith('packet')).toContainEqual(expect.objectContaining({ reset: expect.anything() }));
+});
 
 test('there are none for protocols', async () => {
   expect(await incidentsOf({ machines: { store: { protocol: 'raft' } } })).toEqual([]);
@@ -67,7 +77,7 @@ test('they keep to the duration, the targets and the storage of the file', async
     expect(fault).toMatchObject({ targets: ['worker'], ...(fault.kind === 'kill' && { storage: 'torn' }) });
 });
 
-test.each([{}, { duration: '4s' }])(
+test.each([{}, { duration: '4s' }, { nemesis: { faults: ['kill'] } }])(
   'a scenario with %j still has them when it is written out',
   async (more) => {
     const { scenario, catalogue } = await load(more);

@@ -28,7 +28,7 @@ const nemesesOf = (scenario: Scenario) =>
 const drawnPaths = (scenario: Scenario, suffix = '') =>
   [...new Set(seeds.flatMap((seed) => settingsFor(scenario, seed + suffix).map(({ path }) => path)))].sort();
 const variedPaths = ({ varied = [] }: Scenario) =>
-  varied.map(({ path }) => path).filter((path) => path.startsWith('nemesis.'));
+  varied.map(({ path }) => path).filter((path) => path.startsWith('nemesis.') && path !== 'nemesis.targets');
 const allThree = ['nemesis.every', 'nemesis.faults', 'nemesis.lasts'];
 
 describe('with swarm: true', () => {

@@ -1,0 +1,250 @@
+/** With no setting, whatever happens in production happens in some seeds, unless the scenario or its assumptions rule it out. */
+import { describe, expect, test } from 'vitest';
+import type { Protocol } from '../../../../protocols/protocol.ts';
+import { raft } from '../../../../protocols/raft/main.ts';
+import { exclusionTexts } from '../../../../reports/words/assumptions.ts';
+import { isClient, type Outcome, readScenario, writeScenario } from '../../../../sim/engine/index.ts';
+import { listStrategies } from '../../../../sim/engine/search/seeds.ts';
+import * as own from './protocols.ts';
+import { parsed, subject } from './runs.ts';
+
+const kv = 'workload: { type: kv, cas: 0, deletes: 0 }';
+/** These protocols keep their data in memory, and do not recognise a message that arrives twice. */
+const only = (kinds: string) => `nemesis: { faults: [${kinds}] }`;
+const lock = (check: string, kinds: string) => `checks: [${check}, progress]\n${only(kinds)}`;
+
+interface Case {
+  readonly protocol: Protocol;
+  readonly lines: string;
+  readonly strategy: string;
+  readonly check: string;
+  /** The assumption that the finding must name. */
+  readonly excludedBy?: string;
+}
+
+const cases: Readonly<Record<string, Case>> = {
+  'a store that trusts the clocks of its clients': {
+    protocol: own.lastWriteWins,
+    lines: `${kv}\n${only('clock')}`,
+    strategy: 'clocks',
+    check: 'linearizable',
+    excludedBy: 'maxSkew',
+  },
+  'a server that remembers one request for each client': {
+    protocol: own.oneRequestPerClient,
+    lines: only('clock'),
+    strategy: 'clients',
+    check: 'unique-ids',
+    excludedBy: 'sequentialClients',
+  },
+  'a cache that ignores its lease': {
+    protocol: own.leasedCache,
+    lines: `${kv}\n${only('partition')}`,
+    strategy: 'outages',
+    check: 'linearizable',
+  },
+  'a cache whose entries never expire': {
+    protocol: own.cacheWithoutTtl,
+    lines: `checks: [fresh-at-rest]\n${only('partition')}`,
+    strategy: 'clients',
+    check: 'fresh-at-rest',
+  },
+  'a lease that ends by the wall clock of its holder': {
+    protocol: own.lockByWallClock,
+    lines: lock('mutual-exclusion', 'clock'),
+    strategy: 'clocks',
+    check: 'mutual-exclusion',
+    excludedBy: 'maxSkew',
+  },
+  'a lease without a margin for drift': {
+    protocol: own.lockWithoutMargin,
+    lines: lock('mutual-exclusion', 'clock'),
+    strategy: 'clocks',
+    check: 'mutual-exclusion',
+    excludedBy: 'maxDrift',
+  },
+  'a resource that ignores fencing tokens': {
+    protocol: own.lockWithoutFencing,
+    lines: lock('fencing-tokens', 'pause'),
+    strategy: 'outages',
+    check: 'fencing-tokens',
+    excludedBy: 'maxOutage',
+  },
+};
+
+const verdictsOf = (outcomes: readonly Outcome[]) => new Set(outcomes.map(({ verdict }) => verdict));
+const faultsOf = (outcomes: readonly Outcome[]) => outcomes.flatMap(({ record }) => record!.faults);
+const targetsOf = (outcomes: readonly Outcome[], kind: string) =>
+  faultsOf(outcomes).flatMap(({ fault }) =>
+    fault.kind === kind && 'targets' in fault ? [fault.targets as string[]] : [],
+  );
+
+describe.each(Object.entries(cases))('%s', (_, { protocol, lines, strategy, check, excludedBy }) => {
+  test('is found, and shrinks', async () => {
+    const finding = await subject(protocol, lines).finding(strategy, 60);
+    expect(finding?.check).toBe(check);
+    expect(finding?.shrunk).toBeDefined();
+    expect(Object.keys(finding?.excludedBy ?? {})).toEqual(excludedBy ? [excludedBy] : []);
+  });
+
+  test('passes without its bug', async () => {
+    const verdicts = verdictsOf(
+      await subject(protocol, `${lines}\noptions: { bug: false }`).runs(strategy, 12),
+    );
+    expect(verdicts).toContain('passed');
+    expect(verdicts).not.toContain('failed');
+  });
+});
+
+describe('a saga that its client runs', () => {
+  // The servers keep their data in memory, so only clients may crash.
+  const lines =
+    'checks: [all-or-nothing, progress]\nnemesis: { faults: [kill, pause], targets: [one-client] }';
+
+  test('is left half done when the client crashes', async () => {
+    expect((await subject(own.sagaInClient, lines).finding('clients', 20))?.check).toBe('all-or-nothing');
+  });
+
+  test('is completed if a server runs it', async () => {
+    const outcomes = await subject(own.sagaInClient, `${lines}\noptions: { bug: false }`).runs('clients', 12);
+    expect(verdictsOf(outcomes)).toEqual(new Set(['passed']));
+  });
+});
+
+describe('by default', () => {
+  const { runs, scenario } = subject(raft, '');
+
+  test('a sweep takes turns with the strategies for all of this', () => {
+    const names = listStrategies([scenario]).map(({ name }) => name);
+    expect(names).toEqual(expect.arrayContaining(['clients', 'clocks', 'outages', 'crashes']));
+  });
+
+  test('clients crash, pause, are cut off, and have several calls in flight', async () => {
+    const outcomes = await runs('clients', 10);
+    const kinds = outcomes.flatMap(({ clientFaults = [] }) => clientFaults);
+    expect(kinds).toEqual(expect.arrayContaining(['kill', 'pause', 'partition']));
+    expect(outcomes.some(({ callsInFlight = 1 }) => callsInFlight > 1)).toBe(true);
+    expect(verdictsOf(outcomes)).not.toContain('failed');
+  });
+
+  test('a built-in protocol, whose timeouts are known, gets less time to recover than that of a user', async () => {
+    const boundOf = async (protocol: Protocol) => {
+      const [outcome] = await subject(protocol, 'checks: [progress]').runs('events', 1);
+      return outcome!.record!.checks[0]!.options.within;
+    };
+    expect(await boundOf({ ...raft })).toBe(70_000);
+    expect(await boundOf(raft)).toBeLessThan(20_000);
+  });
+
+  test('a majority of the servers crashes at once', async () => {
+    const outcomes = await subject(raft, 'nodes: 3').runs('crashes', 3);
+    expect(targetsOf(outcomes, 'kill').some(({ length }) => length > 1)).toBe(true);
+  });
+});
+
+describe('what a scenario states is kept', () => {
+  const strategiesWith = (lines: string) =>
+    listStrategies([subject(raft, lines).scenario]).map(({ name }) => name);
+
+  test.each([
+    ['faults: []', ['clients', 'clocks', 'outages', 'crashes']],
+    ['faults: [{ at: 1s, kill: [n1] }]', ['clients', 'clocks', 'outages', 'crashes']],
+    ['duration: 5s', ['outages']],
+    ['nemesis: { lasts: 1s }', ['outages']],
+    ['checks: [{ progress: { within: 2s } }]', ['outages']],
+    ['nemesis: { faults: [partition] }', ['clocks', 'crashes']],
+    ['nemesis: { budget: { down: minority } }', ['crashes']],
+    ['assumes: { majorityUp: true }', ['crashes']],
+    ['nemesis: { targets: [one] }\nworkload: { concurrency: 1 }', ['clients', 'crashes']],
+  ])('%j rules out %j', (lines, names) => {
+    expect(strategiesWith(lines).filter((name) => names.includes(name))).toEqual([]);
+  });
+
+  test.each(['clients', 'clocks', 'outages', 'crashes'])(
+    'even by a seed that names the strategy %s',
+    async (strategy) => {
+      const lines = `duration: 2s\nrecovery: 4s\nclocks: { skew: 0s, drift: 0ppm }\nworkload: { concurrency: 1, rate: 10 }
+nemesis: { faults: [kill, pause, clock], targets: [one], every: 50ms, lasts: { dist: uniform, min: 1ms, max: 100ms } }`;
+      const outcomes = await subject(raft, `${lines}\ncore: all\nreadBack: none`).runs(strategy, 2);
+      const targets = ['kill', 'pause', 'clock'].flatMap((kind) => targetsOf(outcomes, kind));
+      expect(targets.length).toBeGreaterThan(0);
+      expect(targets.filter((ids) => ids.length > 1 || ids.some(isClient))).toEqual([]);
+      expect(Math.max(...faultsOf(outcomes).map(({ forUs = 0 }) => forUs))).toBeLessThanOrEqual(100_000);
+      expect(outcomes.filter(({ skewUs, callsInFlight }) => skewUs ?? callsInFlight)).toEqual([]);
+    },
+  );
+});
+
+describe('assumes', () => {
+  const assuming = (line: string) => subject(raft, `assumes: { ${line} }`);
+
+  test('clientsStayUp spares clients from kills, but not from pauses', async () => {
+    const outcomes = await assuming('clientsStayUp: true').runs('clients', 4);
+    const kinds = outcomes.flatMap(({ clientFaults = [] }) => clientFaults);
+    expect(kinds).toContain('pause');
+    expect(kinds).not.toContain('kill');
+  });
+
+  test('sequentialClients makes the bug that needs several calls in flight go away', async () => {
+    const lines = `${only('clock')}\nassumes: { sequentialClients: true }`;
+    expect(await subject(own.oneRequestPerClient, lines).finding('clients', 20)).toBeUndefined();
+  });
+
+  test('maxSkew bounds standing errors and jumps, which never add up', async () => {
+    const outcomes = await assuming('maxSkew: 20ms').runs('clocks', 4);
+    const clockFaults = (some: readonly Outcome[]) =>
+      faultsOf(some).flatMap(({ fault }) =>
+        fault.kind === 'clock' ? [Math.abs(Object(fault).offsetUs)] : [],
+      );
+    expect(new Set(clockFaults(outcomes))).toEqual(new Set([10_000]));
+    const skewed = outcomes.filter(({ skewUs }) => skewUs !== undefined);
+    expect(new Set(skewed.map(({ skewUs }) => skewUs))).toEqual(new Set([10_000]));
+    expect(clockFaults(skewed)).toEqual([]);
+    expect(outcomes.filter(({ drawn }) => drawn!['clocks.drift'])).toEqual([]);
+  });
+
+  test('maxDrift also bounds a kind that the scenario lists', async () => {
+    const outcomes = await subject(raft, `${only('clock')}\nassumes: { maxDrift: 100ppm }`).runs('clocks', 6);
+    const drifts = faultsOf(outcomes).flatMap(({ fault }) =>
+      'driftPpm' in fault ? Math.abs(fault.driftPpm) : [],
+    );
+    expect(new Set(drifts)).toEqual(new Set([100]));
+    expect(new Set(outcomes.flatMap(({ drawn }) => drawn!['clocks.drift'] ?? []))).toEqual(
+      new Set(['100ppm']),
+    );
+  });
+
+  test.each(['outages', 'overlaps', 'majorities', 'events', 'messages', 'quorums'])(
+    'maxOutage bounds the faults of %s',
+    async (strategy) => {
+      const outcomes = await assuming('maxOutage: 20ms').runs(strategy, 2);
+      const lengths = faultsOf(outcomes).map(({ forUs = 0 }) => forUs);
+      expect(Math.max(...lengths)).toBe(20_000);
+    },
+  );
+
+  test("a scenario's entries take precedence over those of its protocol, and are written to its file", () => {
+    const protocol = { ...raft, assumes: { clientsStayUp: true, maxDrift: '500ppm' } };
+    const { scenario, catalogue } = subject(protocol, 'assumes: { clientsStayUp: false, maxOutage: 2s }');
+    expect(scenario.assumes).toEqual({ clientsStayUp: false, driftPpmMax: 500, outageUsMax: 2_000_000 });
+    const read = readScenario(writeScenario(scenario, catalogue), { file: 'own.yaml', catalogue });
+    expect(read).toEqual({ ok: true, scenario });
+  });
+
+  test('a mistake in those of a protocol is named', () => {
+    const parsing = parsed({ ...raft, assumes: { clientStayUp: true } as never }, '');
+    expect(!parsing.ok && parsing.problems).toMatchObject([
+      {
+        message: expect.stringContaining('in the assumes of "raft"'),
+        hint: expect.stringContaining('clientsStayUp'),
+      },
+    ]);
+  });
+
+  test('a finding names the line to write', () => {
+    expect(exclusionTexts({ excludedBy: { clientsStayUp: true, maxDrift: '100ppm' } })).toEqual([
+      'this needs a client to crash; if you can rule that out, write assumes: { clientsStayUp: true }',
+      'this needs a clock that runs fast or slow; if you can count on a bound, state it, as in assumes: { maxDrift: 100ppm }',
+    ]);
+  });
+});

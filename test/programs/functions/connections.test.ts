@@ -1,0 +1,27 @@
+/** Connections between the machines of a cluster: they break, and TCP gets the time to deliver what it still has. */
+import { fileURLToPath } from 'node:url';
+import { expect, test } from 'vitest';
+import { check, type ScenarioValue } from '../../../sim/main.ts';
+
+const run = fileURLToPath(new URL('fixtures/stream-counter.js', import.meta.url));
+const verdictOf = async (env: object, more: object, options: Parameters<typeof check>[1]) => {
+  const scenario = { machines: { n: { run, count: 2, env } }, checks: [{ converges: 'count' }], ...more };
+  return (await check(scenario as ScenarioValue, { shrink: false, ...options })).verdict;
+};
+
+const packets = { duration: '2s', nemesis: { faults: ['packet'], every: '300ms', lasts: '300ms' } };
+
+test('the fault packet resets connections in some seeds', async () => {
+  expect(await verdictOf({ BUG: '1' }, packets, { seeds: 12, bail: true })).toBe('failed');
+  expect(await verdictOf({}, packets, { seeds: 12 })).toBe('passed');
+});
+
+test('it does not if its variants leave that out', async () => {
+  const nemesis = { ...packets.nemesis, faults: [{ kind: 'packet', variants: ['loss', 'delay'] }] };
+  expect(await verdictOf({ BUG: '1' }, { ...packets, nemesis }, { seed: '1+resets' })).toBe('passed');
+});
+
+test('copies need not converge while TCP is still backing off', async () => {
+  const faults = [{ at: '1s', for: '27s', partition: { isolate: ['n2'] } }];
+  expect(await verdictOf({}, { duration: '28s', faults }, { seed: '1' })).toBe('passed');
+});

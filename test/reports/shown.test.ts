@@ -1,0 +1,68 @@
+/** What a pass says that it has shown, for made-up outcomes. */
+import { expect, test } from 'vitest';
+import type { Result } from '../../reports/result.ts';
+import { shownLines } from '../../reports/words/shown.ts';
+import { catalogue } from '../../scenarios/catalogue.ts';
+import { type Outcome, parseScenario } from '../../sim/engine/index.ts';
+import { outcome } from '../engine/search/outcomes.ts';
+
+function lineOf(label: string, lines: string, changes: Partial<Outcome>[] = [{}], sometimes = {}) {
+  const text = `schema: 1\nname: shown\nprotocol: locks/single-node\n${lines}`;
+  const parsed = parseScenario(text, { file: 'shown.yaml', catalogue });
+  if (!parsed.ok) throw new Error(JSON.stringify(parsed.problems));
+  const sweep = { outcomes: changes.map((change) => ({ ...outcome(0), ...change })), sometimes };
+  const result = { scenario: parsed.scenario, sweep } as unknown as Result;
+  return shownLines(result)
+    .find((line) => line.startsWith(label))
+    ?.slice(label.length + 2);
+}
+
+test('a check is only left out if it had nothing to judge in any run', () => {
+  const checks = 'checks: [mutual-exclusion, fencing-tokens]';
+  const skipped = { skippedChecks: ['fencing-tokens'] };
+  expect(lineOf('checked', checks, [skipped, skipped])).toBe(
+    'mutual-exclusion; fencing-tokens had nothing to judge',
+  );
+  expect(lineOf('checked', checks, [skipped, {}])).toBe('mutual-exclusion, fencing-tokens');
+});
+
+test('a coverage point that was never true does not count as checked', () => {
+  expect(lineOf('checked', 'checks: [fencing, lock-passed-on]', [{}], { 'lock-passed-on': 0 })).toBe(
+    'fencing',
+  );
+});
+
+test('progress comes with the slowest recovery', () => {
+  const runs = [{ recoveredUs: 100_000 }, { recoveredUs: 12_000_000 }];
+  expect(lineOf('checked', 'checks: [progress]', runs)).toBe('progress (recovery took up to 12s)');
+});
+
+test('the cluster comes with the calls in flight and the skew', () => {
+  const runs = [
+    { servers: 2, callsInFlight: 4 },
+    { servers: 2, skewUs: 500_000 },
+  ];
+  expect(lineOf('cluster', '', runs)).toBe(
+    '2 servers; up to 4 calls in flight per client; clocks off by up to 500ms',
+  );
+});
+
+test.each([
+  ['', 'clocks do not drift'],
+  ['assumes: { steadyClocks: false, maxDrift: 500ppm }', 'clocks drift by at most 500 ppm'],
+  ['assumes: { maxSkew: 250ms }', 'clocks differ by at most 250ms'],
+  ['assumes: { maxOutage: 30s }', 'no fault lasts longer than 30s'],
+  ['assumes: { clientsStayUp: true }', 'clients do not crash'],
+  ['assumes: { sequentialClients: true }', 'a client makes one call at a time'],
+  ['assumes: { majorityUp: true }', 'a majority of the servers stays up'],
+])('with %j, it is assumed that %s', (lines, text) => {
+  expect(lineOf('assumed', lines)).toContain(text);
+});
+
+test.each([
+  'nemesis: { faults: [{ kind: clock, variants: [drift] }] }',
+  'nemesis: { faults: [kill], targets: [one-client], budget: { down: none } }\nassumes: { clientsStayUp: true }',
+  'nemesis: { lasts: 1m, faults: [pause] }\nassumes: { maxOutage: 30s }',
+])('an assumption that the scenario breaks is left out: %j', (lines) => {
+  expect(lineOf('assumed', lines)).toBe('all servers recover from their faults');
+});
