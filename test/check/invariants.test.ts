@@ -133,6 +133,16 @@ c1: [put x 1]   [put x 2 !]  [put x 3 !] [put x 4 !] [put x 5 !] [put x 6 !]
       expect(judged(...others, ...unlucky, ...unlucky, ...puts(10)).verdict).toBe('passed');
     });
   });
+  test('refusals only count if their operations began after the faults', () => {
+    const refused = (callUs: number) =>
+      Array.from({ length: 5 }, (_, at): Operation => {
+        const times = { call: at, return: 5 + at, callUs, returnUs: 12_000 };
+        return { process: at, f: 'get', type: 'fail', ...times };
+      });
+    const verdictOf = (callUs: number) =>
+      progress({ withinUs: 20_000 }).judge(refused(callUs), { from: 10_000, to: 90_000 }).verdict;
+    expect([verdictOf(9000), verdictOf(11_000)]).toEqual(['inconclusive', 'failed']);
+  });
   test('a few refusals prove nothing', () => {
     expect(
       judged(`

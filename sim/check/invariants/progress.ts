@@ -73,7 +73,9 @@ function judge(history: History, recoveryUs: RecoveryUs, withinUs: number): Verd
   };
   const succeeded = during.filter(({ type }) => type === 'ok').length;
   if (succeeded === 0) {
-    if (due.length >= refusalsMin) return noneOf(due, 'operation');
+    // An earlier operation may have used up its attempts during the faults.
+    if (due.filter(({ callUs }) => callUs! >= recoveryUs.from).length >= refusalsMin)
+      return noneOf(due, 'operation');
     return inconclusive(
       `none of ${counted(due.length, 'operation')} in the recovery phase succeeded, but that is too few to judge`,
     );
