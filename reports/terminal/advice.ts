@@ -14,6 +14,8 @@ const proofAdvice: Partial<Record<SweepReason['type'], string>> = {
   'never-succeeded': `Check that the request has the path, body and credentials that the system expects. ${waiver}`,
   'never-worked':
     'Check the login and the bodies of the requests, or add a read that shows what they write. If a response means that a write has worked, say so with its status, as in status: 200.',
+  'ended-at-finding':
+    'Fix the accepted bug, or leave out the operations or faults that lead to it, so that runs get further.',
   interrupted: 'Give the sweep more time with --budget.',
   'never-collided': `Add a request that writes, and use at least two clients. ${waiver}`,
   'lost-premise':
@@ -36,6 +38,10 @@ export function adviceOn(
 ): string | undefined {
   if (reason.type === 'undelivered') return undeliveredAdvice(reason, sweep);
   if (reason.type === 'untested-routes') return untestedAdvice(reason.routes, sweep);
+  if (reason.type === 'hidden-by-finding')
+    return reason.hidden.every(({ isBlocked }) => isBlocked)
+      ? 'skerry cannot get past that bug to look for others. Fix it, or remove the request that runs into it from the scenario, and list its route under leftOut.'
+      : 'These seeds ran without the baseline. Run them again with it, so that skerry goes on after an accepted finding.';
   if (reason.type === 'never-succeeded' && reason.unknownRoute !== undefined)
     return `If a route was renamed or removed, ${initCommand(sweep)} updates the requests that it has learnt. Change your own ones by hand.`;
   if (reason.type === 'no-premise') {

@@ -82,7 +82,7 @@ export function coveredLines({ sweep, scenario, findings, replay }: Result): str
       : !Array.isArray(routes) && 'the data after random faults, except by invariants',
     Array.isArray(routes) && 'random runs, which a limited sweep skips',
     findings.some(({ accepted, cause }) => accepted && cause?.severity !== 'warning') &&
-      'other bugs in collisions that already have an accepted finding',
+      'other bugs that look like an accepted finding',
     scenario.workload.settings?.run !== undefined &&
       'collisions of what the function only sends after its first 30 requests, such as the last unit of a limit',
   ];

@@ -1,10 +1,11 @@
 /** Why a verdict is inconclusive or unexpected, in words. */
 
+import { groupBy } from '../../sim/check/collections.ts';
 import type { RunReason, SweepReason, UndeliveredMessage } from '../../sim/engine/index.ts';
 import { locationText } from '../../sim/engine/source-location.ts';
 import { counted, duration, grouped, moment, percent, virtual } from '../numbers.ts';
 import { idleFieldsText } from './covered.ts';
-import { untestedText } from './routes.ts';
+import { abridged, untestedText } from './routes.ts';
 
 export function reasonText(reason: RunReason | SweepReason): string {
   switch (reason.type) {
@@ -50,6 +51,15 @@ export function reasonText(reason: RunReason | SweepReason): string {
       return `no write has changed anything, so no read could be stale: ${idleFieldsText(reason.idleFields)}`;
     case 'untested-routes':
       return untestedText(reason.routes);
+    case 'hidden-by-finding':
+      return [...groupBy(reason.hidden, ({ by }) => by)]
+        .map(
+          ([by, all]) =>
+            `the accepted finding "${by}" kept experiments with ${abridged(all.map(({ of }) => of))} from being tried`,
+        )
+        .join('; ');
+    case 'ended-at-finding':
+      return `${grouped(reason.ended)} of ${counted(reason.seeds, 'seed')} ended at an accepted finding (${abridged(reason.findings, 3)})`;
     case 'never-collided':
       return 'no two requests that change something ever overlapped, so no race condition could occur';
     case 'missing-shards': {

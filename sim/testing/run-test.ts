@@ -43,6 +43,9 @@ import { warnOfSharedVariables } from './imported-protocol.ts';
 import { type Input, ScenarioError } from './input.ts';
 import { type SeedOptions, seedInFocus, seedsFor, seedsText } from './seeds.ts';
 
+/** The reasons whose advice also suits a test, whose scenario may have no file. */
+const alwaysAdvised = ['untested-routes', 'hidden-by-finding', 'ended-at-finding'];
+
 export interface TestOptions extends SeedOptions {
   /**
    * The number of workers. Use 0 to run the scenario in the calling thread, which is required if you pass the protocol as an
@@ -185,7 +188,7 @@ export async function runTest(
   const blamed = findBlamed(result, [...fresh.map(({ outcome }) => outcome), ...failing]);
   if (blamed === undefined) {
     const advice = sweep.reasons
-      .filter(({ type }) => scenario.regression !== undefined || type === 'untested-routes')
+      .filter(({ type }) => scenario.regression !== undefined || alwaysAdvised.includes(type))
       .flatMap((reason) => adviceOn(reason, result) ?? []);
     return {
       ...common,

@@ -135,6 +135,46 @@ test('an accepted crash that keeps a request from ever succeeding makes the swee
   await skerry('keep', 'out.json', '--accept', 'nobody wants one');
   expect(await run()).toMatchObject({
     code: 2,
-    report: { sweeps: [{ reasons: [{ type: 'never-succeeded', f: 'gift' }] }] },
+    report: {
+      sweeps: [
+        {
+          reasons: [
+            { type: 'hidden-by-finding', hidden: [{ of: 'gift', isBlocked: true }] },
+            { type: 'never-succeeded', f: 'gift' },
+          ],
+        },
+      ],
+    },
   });
+});
+
+test('an accepted crash does not hide the other schedules of its requests', async () => {
+  write('skerry-baseline.yaml', '');
+  write('skerry.yaml', read('skerry.yaml').replace(/requests: \{.*?\}/, 'requests: { add: POST /add }'));
+  write(
+    'api.mjs',
+    `import { promises, readFileSync, writeFileSync } from 'node:fs';
+import { createServer } from 'node:http';
+let starting = 0;
+writeFileSync('/tmp/count', '0');
+createServer(async (_, response) => {
+  if (starting++ > 0) throw new Error('too early');
+  await promises.readFile('/tmp/count');
+  starting -= 1;
+  const count = Number(readFileSync('/tmp/count'));
+  await promises.readFile('/tmp/count');
+  writeFileSync('/tmp/count', String(count + 1));
+  response.end();
+}).listen(80);`,
+  );
+  const first = await run('--no-shrink', '--reporter', 'json:out.json');
+  expect(first.report.groups.map(({ title }) => /\/add/.test(title) && /race/.test(title))).toEqual([false]);
+  await skerry('keep', 'out.json', '--accept', 'it is rare');
+  const merged = await reported('merge', 'out.json');
+  expect([merged.code, merged.report.sweeps[0]!.reasons[0]]).toMatchObject([
+    2,
+    { type: 'hidden-by-finding', hidden: [{ of: 'add × add', isBlocked: false }] },
+  ]);
+  const { code, report } = await run('--no-shrink');
+  expect([code, ...report.groups.map(({ state }) => state)]).toEqual([1, 'new', 'accepted']);
 });

@@ -85,7 +85,9 @@ export function* batchesOf(
 
   for (const seeds of branches ? growing(plan.seeds) : [plan.seeds]) if (seeds.length > 0) yield batch(seeds);
   const forEvidence = [...(plan.forEvidence ?? [])];
-  while (forEvidence.length > 0 && lacksEvidence(searched, outcomes))
+  const areTolerated = () =>
+    outcomes.every((outcome) => outcome.verdict !== 'failed' || isTolerated(scenario, plan, outcome));
+  while (forEvidence.length > 0 && lacksEvidence(searched, outcomes, { areTolerated: areTolerated() }))
     yield batch(forEvidence.splice(0, evidenceSeeds));
 
   const hasEnded = () => outcomes.some((outcome) => endsSweep(scenario, bailing, outcome));

@@ -132,6 +132,13 @@ type EngineReason =
       readonly median: number;
       readonly required: number;
     }
+  /** Most runs have ended at accepted findings, which explains the reasons that follow. It has the names of their causes. */
+  | {
+      readonly type: 'ended-at-finding';
+      readonly findings: readonly string[];
+      readonly ended: number;
+      readonly seeds: number;
+    }
   /** A failure was recorded with an env file that is not here. */
   | { readonly type: 'missing-env-file'; readonly file: string }
   /** In no run was anything requested, sent or asserted. */

@@ -2,6 +2,7 @@
 
 import { distinctBy } from '../../check/collections.ts';
 import type { Violation } from '../../check/index.ts';
+import { causeOf } from '../run/judging/causes.ts';
 import { hasLostDatabase } from '../run/judging/reason.ts';
 import type { Outcome } from '../run/outcome.ts';
 import { hasShortRuns } from '../scenario/cluster.ts';
@@ -37,6 +38,7 @@ interface SweepFacts {
 /**
  * A sweep has failed if any run has, with more than warnings. Otherwise it is inconclusive if:
  * - a run that could hide a violation was not judged, for example because it exceeded a limit;
+ * - a plug-in knows of something that it has left `untested`;
  * - too few runs had anything to judge (`haveSeenTooLittle`), or the median run did less than the scenario requires (`busyRunsMin`);
  * - together they do not show that the system works (`unproven`);
  * - it asks for random faults, and no fault had an effect;
@@ -65,7 +67,10 @@ export function judgeSweep(
   const cutShort = ended.filter((outcome) => method.scriptFor(outcome) === undefined);
   const inconclusive = isDecided
     ? aborted
-    : despiteAccepted(inconclusiveReasons(searched, outcomes, medians, sometimes), outcomes, cutShort);
+    : [
+        ...searched.catalogue.plugins.flatMap((plugin) => plugin.untested?.(scenario, outcomes) ?? []),
+        ...withLikelyCause(inconclusiveReasons(searched, outcomes, medians, sometimes), outcomes, cutShort),
+      ];
   const verdict = failed.length > 0 ? 'failed' : inconclusive.length > 0 ? 'inconclusive' : 'passed';
   const isStillMissing = isPart && verdict === 'passed';
   const unexpected = isStillMissing ? [] : unexpectedReasons(scenario, failed, verdict);
@@ -82,24 +87,35 @@ export function judgeSweep(
 }
 
 /** Whether a sweep is inconclusive only because something has not happened yet, so that further seeds may decide it. */
-export function lacksEvidence(searched: Searchable, outcomes: readonly Outcome[]): boolean {
-  const { verdict, reasons } = judgeSweep(searched, outcomes);
+export function lacksEvidence(
+  searched: Searchable,
+  outcomes: readonly Outcome[],
+  facts: SweepFacts = {},
+): boolean {
+  const { verdict, reasons } = judgeSweep(searched, outcomes, facts);
   const mayBeChance = ({ type }: SweepReason) =>
     type === 'inconclusive-seeds'
       ? outcomes.every((outcome) => isUneventful(outcome) || hasSeenTooLittle(outcome))
-      : ['too-few', 'never-true', 'idle-nemesis', 'never-succeeded', 'never-read'].includes(type);
+      : [
+          'too-few',
+          'never-true',
+          'idle-nemesis',
+          'never-succeeded',
+          'never-read',
+          'ended-at-finding',
+        ].includes(type);
   return verdict === 'inconclusive' && reasons.every(mayBeChance);
 }
 
-/** Runs that end at an accepted finding have no chance to show much. */
-function despiteAccepted(
+/** Runs that end at an accepted finding have no chance to show much. If most did, that is why the sweep has shown too little. */
+function withLikelyCause(
   reasons: SweepReason[],
   outcomes: readonly Outcome[],
   cutShort: readonly Outcome[],
 ): SweepReason[] {
-  return 2 * cutShort.length <= outcomes.length
-    ? reasons
-    : reasons.filter(({ type }) => type === 'inconclusive-seeds');
+  if (reasons.length === 0 || 2 * cutShort.length <= outcomes.length) return reasons;
+  const findings = distinctBy(cutShort.map(({ violations }) => causeOf(violations[0]!).name));
+  return [{ type: 'ended-at-finding', findings, ended: cutShort.length, seeds: outcomes.length }, ...reasons];
 }
 
 function abortedReasons(outcomes: readonly Outcome[]): SweepReason[] {

@@ -195,6 +195,7 @@ async function sweepScenario(
   const { budgetMs, changesMax, signal, listener, deadline } = plan;
   const startMs = performance.now();
   const isTolerated = (outcome: Outcome) => looksTolerated(loaded, outcome, plan.baseline);
+  const mayAccept = plan.isThorough === true || Boolean(plan.baseline?.entries.length);
   let parts = 0;
   let [done, estimate] = [0, 0];
   const options = {
@@ -212,9 +213,9 @@ async function sweepScenario(
         : asked.seeds.kind === 'one'
           ? undefined
           : { seeds: seedsOf(asked.seeds, scenario), shard: asked.shard },
-    // An accepted finding must not end a part.
-    stopsAtDamage:
-      scenario.expect.verdict === 'failed' || (plan.bail === true && !plan.baseline?.entries.length),
+    // An accepted finding must end neither a part, nor the experiments with its requests.
+    stopsAtDamage: scenario.expect.verdict === 'failed' || (plan.bail === true && !mayAccept),
+    isExhaustive: scenario.expect.verdict === 'passed' && mayAccept,
     onActivity: progress?.show,
     triesTimings: asked === undefined ? hasDefaultSeeds || seeds.length > 1 : asked.seeds.kind !== 'one',
     ...(deadline && { signal: AbortSignal.any([deadline.endOfSweeps, signal ?? deadline.endOfSweeps]) }),

@@ -34,6 +34,8 @@ interface JobOptions {
   readonly coverage?: boolean | 'lines';
   /** Whether a part of an agenda ends at its first finding that damages data. */
   readonly stopsAtDamage?: boolean;
+  /** Whether it tries all schedules of requests in which it has found a bug. */
+  readonly isExhaustive?: boolean;
   /** The settings of every run. */
   readonly settings?: RunSettings;
   /**
@@ -135,7 +137,11 @@ async function runBatches(
           ? jobOf(seed, place === first, options)
           : jobOf(seed, false, {
               ...options,
-              settings: { ...options.settings, stopsAtDamage: options.stopsAtDamage },
+              settings: {
+                ...options.settings,
+                stopsAtDamage: options.stopsAtDamage,
+                isExhaustive: options.isExhaustive,
+              },
             }),
       ),
       workers,

@@ -1,5 +1,6 @@
 /** Brings the system to the state of each experiment as cheaply as its requests allow, and starts it afresh when it must. */
 
+import { causeOf } from '../../engine/run/judging/causes.ts';
 import type { Outcome } from '../../engine/run/outcome.ts';
 import { entriesOf } from '../../engine/scenario/machines/spec.ts';
 import { Bench, type InTurn, type Retried, WorldEnded } from './bench.ts';
@@ -38,10 +39,12 @@ const hitBurstSize = 6;
 export interface Concern {
   readonly check: string;
   readonly experiment: Experiment;
+  /** The name of the violation's cause, if it has ended the world. */
+  readonly cause?: string | undefined;
 }
 
 /** A violation has ended the world during an experiment. It is among the `concerns`. */
-class Abandoned extends Error {}
+export class Abandoned extends Error {}
 
 /** Undefined if the task was abandoned. */
 export const unlessAbandoned = <T>(task: Promise<T>): Promise<T | undefined> =>
@@ -137,11 +140,12 @@ export class Lab {
    */
   async observe(experiment: Experiment, inTurn?: InTurn, mayGoOn = false): Promise<Observed> {
     const { state, round, probes } = experiment;
-    const note = (check: string) => {
+    const note = (check: string, cause?: string) => {
       const sent = inTurn?.order.map((index) => [unscheduled(round[index]!)]) ?? [round];
       const rounds = [...state, ...sent];
       this.concerns.push({
         check,
+        cause,
         experiment: { ...experiment, state: rounds.slice(0, -1), round: rounds.at(-1) ?? [] },
       });
     };
@@ -206,7 +210,9 @@ export class Lab {
     this.#reached = undefined;
     return this.#bench
       ?.sendAt(atUs, round, settleUs)
-      .catch((error) => this.#abandon(error, (check) => this.concerns.push({ check, experiment })));
+      .catch((error) =>
+        this.#abandon(error, (check, cause) => this.concerns.push({ check, cause, experiment })),
+      );
   }
 
   /**
@@ -230,14 +236,17 @@ export class Lab {
     this.#reached = undefined;
     return this.#bench
       ?.retry(move, waitsUs, settleUs)
-      .catch((error) => this.#abandon(error, (check) => this.concerns.push({ check, experiment })));
+      .catch((error) =>
+        this.#abandon(error, (check, cause) => this.concerns.push({ check, cause, experiment })),
+      );
   }
 
-  async #abandon(error: unknown, note: (check: string) => unknown): Promise<never> {
+  async #abandon(error: unknown, note: (check: string, cause: string) => unknown): Promise<never> {
     if (!(error instanceof WorldEnded)) throw error;
     await this.close();
     if (error.outcome.verdict !== 'failed') throw error;
-    note(error.outcome.violations[0]!.check);
+    const violation = error.outcome.violations[0]!;
+    note(violation.check, causeOf(violation).name);
     throw new Abandoned();
   }
 

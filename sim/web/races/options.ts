@@ -10,6 +10,8 @@ export interface RaceControls {
   readonly isAlone?: boolean;
   /** Whether a seed that consists of many experiments ends at the first that damages data. */
   readonly stopsAtDamage?: boolean;
+  /** Whether it tries all schedules of requests in which it has found a bug, since that bug may be an accepted one. */
+  readonly isExhaustive?: boolean;
   /** Also sends the requests of a regression test one at a time if the run fails. */
   readonly findsPremise?: boolean;
 }

@@ -67,6 +67,8 @@ export interface RaceCoverage {
   readonly caches: Readonly<Record<string, { readonly lastedUs?: number }>>;
   /** The writes for which no state was found in which they succeed. */
   readonly unreached: readonly string[];
+  /** What this part has not tried, or not to the end, because of one of its findings. */
+  readonly hidden?: readonly HiddenExperiments[];
   /** The entries of `ignore` that have matched nothing, neither in this part nor in the survey. */
   readonly unusedIgnores?: readonly string[];
   /** The requests that this part could not undo, so that each experiment with them began with a fresh start. */
@@ -79,6 +81,15 @@ export interface RaceCoverage {
   readonly unlimited: Readonly<Record<string, number>>;
   /** For each program whose replicas this part has started together: in how many ways. 0 if its start writes nothing. */
   readonly startUps: Readonly<Record<string, number>>;
+}
+
+export interface HiddenExperiments {
+  /** `book × cancel`, or the name of a single request. */
+  readonly of: string;
+  /** The name of the finding's cause. */
+  readonly by: string;
+  /** Whether no search can get past the finding, because the requests also run into it one at a time. */
+  readonly isBlocked: boolean;
 }
 
 /** Something that a pass says nothing about. */

@@ -13,7 +13,7 @@ import type { Catalogue } from '../../engine/scenario/catalogue/catalogue.ts';
 import { asRegression } from '../../engine/scenario/regression.ts';
 import type { Scenario } from '../../engine/scenario/scenario.ts';
 import { serialEquivalenceCheck } from '../evidence.ts';
-import { type AgendaItem, agendaOf, burstSizes } from './agenda.ts';
+import { type Agenda, type AgendaItem, agendaOf, burstSizes } from './agenda.ts';
 import { quietUs, WorldEnded } from './bench.ts';
 import { isBurst } from './burst.ts';
 import {
@@ -35,7 +35,7 @@ import { tryBurst } from './overload.ts';
 import { needsPremise, sendInTurn } from './premise.ts';
 import { Profiler } from './profiles.ts';
 import { experimentsIn, replayScript } from './replay.ts';
-import type { Omission, OneAtATime } from './results.ts';
+import type { HiddenExperiments, Omission, OneAtATime } from './results.ts';
 import { withResults } from './results.ts';
 import { Routine } from './routine.ts';
 import { allowedFor, allowedLike } from './schedules.ts';
@@ -102,10 +102,9 @@ export async function withOneAtATime(
 /** So many suspects of one bug are replayed before it counts as unconfirmed. */
 const replaysMax = 4;
 
-const nameOfConcern = ({ check, experiment }: Concern): string =>
-  `${check} after ${experiment.round.at(-1)?.f ?? 'the set-up'}`;
+const isDamage = ({ cause }: Pick<Violation, 'cause'>): boolean => cause!.severity === 'data';
 
-async function tryAny(item: AgendaItem, context: SearchContext, isExhaustive = false): Promise<TriedItem> {
+async function tryAny(item: AgendaItem, context: SearchContext, isExhaustive: boolean): Promise<TriedItem> {
   if (item.limit) return tryLimit(item, context);
   if (item.cachedReads) return tryStampedes(item, context);
   const attempt = () => {
@@ -132,8 +131,10 @@ class RaceRun {
   readonly #system: TestedSystem;
   /** By the name of their cause. */
   readonly #findings = new Map<string, ReplayedScript & { readonly violation: Violation }>();
-  /** By the name that the search has given a bug: how often it was replayed, or true once that has worked. */
-  readonly #replays = new Map<string, number | true>();
+  /** By the name that the search has given a bug: how often it was replayed in vain. */
+  readonly #replays = new Map<string, number>();
+  /** By the same name: what the replay has shown that confirmed it. */
+  readonly #confirmed = new Map<string, Violation>();
   /** What replays have put down to time. */
   readonly #expired: Omission[] = [];
 
@@ -228,6 +229,7 @@ class RaceRun {
       index === 0
         ? totalOf(this.#seed, [...agenda.outcomes, ...lab.outcomes])
         : totalOf(this.#seed, lab.outcomes, agenda.outcomes);
+    const hidden = [...(index === 0 ? this.#hiddenInSurvey(agenda) : []), ...this.#hiddenIn(tried)];
     const raceCoverage = {
       part: index + 1,
       parts: parts.length,
@@ -239,6 +241,7 @@ class RaceRun {
       writes,
       idleFields,
       unreached,
+      ...(hidden.length > 0 && { hidden: distinctBy(hidden) }),
       ...(lab.unusedIgnores.length > 0 && { unusedIgnores: lab.unusedIgnores }),
       compared: distinctBy([...tried.values()].flatMap(({ compared = [] }) => compared)),
       caches: Object.assign({}, ...[...tried.values()].map(({ caches }) => caches)),
@@ -263,6 +266,37 @@ class RaceRun {
       parts[index]![0],
       steady,
     );
+  }
+
+  /** A write that runs into a bug whenever it is sent has no experiments at all. */
+  #hiddenInSurvey({ unreached, concerns }: Agenda): HiddenExperiments[] {
+    return concerns.flatMap((concern) => {
+      const f = concern.experiment.round.at(-1)?.f ?? '';
+      const finding = concern.cause && unreached.includes(f) && this.#confirmed.get(this.#nameOf(concern));
+      return finding ? { of: f, by: finding.cause!.name, isBlocked: true } : [];
+    });
+  }
+
+  #hiddenIn(tried: ReadonlyMap<AgendaItem, TriedItem>): HiddenExperiments[] {
+    return [...tried].flatMap(([item, each]) => {
+      const finding = this.#stoppedBy(item, each);
+      const isBlocked = this.#options.isExhaustive === true;
+      return finding ? { of: item.name, by: finding.cause!.name, isBlocked } : [];
+    });
+  }
+
+  /** The confirmed bug because of which an item has left out experiments. A burst that ends in a bug has been tried. */
+  #stoppedBy({ burst }: AgendaItem, { isCutShort, suspects, endedBy }: TriedItem): Violation | undefined {
+    if (endedBy !== undefined) return burst ? undefined : this.#confirmed.get(this.#nameOf(endedBy));
+    return (isCutShort ? suspects : [])
+      .filter((suspect) => isDamage(suspect) || suspect.experiment.retry)
+      .flatMap(({ cause }) => this.#confirmed.get(cause.name) ?? [])
+      .find(({ cause }) => cause!.severity !== 'warning');
+  }
+
+  /** An accepted crash must not stand for other crashes of the same request. */
+  #nameOf({ check, cause, experiment }: Concern): string {
+    return `${(this.#options.isExhaustive && cause) || check} after ${experiment.round.at(-1)?.f ?? 'the set-up'}`;
   }
 
   /** Any change to a program moves its accesses, so the one schedule with which a bug was found says little about a fix. */
@@ -332,7 +366,6 @@ class RaceRun {
   ): Promise<Map<AgendaItem, TriedItem>> {
     const [{ lab }, steady] = [context, context.system.scenario];
     const all = new Map<AgendaItem, TriedItem>();
-    const isDamage = ({ cause }: Pick<Violation, 'cause'>) => cause!.severity === 'data';
     const pending: Suspect[] = [];
     // Only one world runs at a time, so suspects wait for the end unless they may end the sweep.
     const confirm = async () => {
@@ -347,25 +380,20 @@ class RaceRun {
         const isUrgent =
           pending.some((suspect) => isDamage(suspect) && this.#mayReplay(suspect.cause.name)) ||
           lab.concerns.some(
-            (concern) => concern.check === 'invariants' && this.#mayReplay(nameOfConcern(concern)),
+            (concern) => concern.check === 'invariants' && this.#mayReplay(this.#nameOf(concern)),
           );
         if (this.#options.stopsAtDamage && isUrgent && (await confirm())) break;
-        all.set(item, await tryAny(item, context));
+        all.set(item, await tryAny(item, context, this.#options.isExhaustive === true));
         pending.push(...all.get(item)!.suspects);
         queue.unshift(...(all.get(item)!.next ?? []));
       }
       await confirm();
-      // Suspects that turn out to be false must not hide the schedules after them.
-      for (const [item, { isCutShort, suspects }] of all) {
-        if (
-          !isCutShort ||
-          suspects.some((each) => isDamage(each) && this.#replays.get(each.cause.name) === true)
-        )
-          continue;
+      // Suspects that turn out to be false, or mere warnings, must not hide the schedules after them.
+      for (const [item, tried] of all) {
+        if (!tried.isCutShort || this.#stoppedBy(item, tried)) continue;
         all.set(item, await tryAny(item, context, true));
-        pending.push(...all.get(item)!.suspects.slice(suspects.length));
-        for (const { cause } of pending)
-          if (this.#replays.get(cause.name) !== true) this.#replays.delete(cause.name);
+        pending.push(...all.get(item)!.suspects.slice(tried.suspects.length));
+        for (const { cause } of pending) this.#replays.delete(cause.name);
         await confirm();
       }
     } finally {
@@ -375,8 +403,7 @@ class RaceRun {
   }
 
   #mayReplay(name: string): boolean {
-    const replays = this.#replays.get(name) ?? 0;
-    return replays !== true && replays < replaysMax;
+    return !this.#confirmed.has(name) && (this.#replays.get(name) ?? 0) < replaysMax;
   }
 
   async #confirmSuspect(
@@ -407,7 +434,8 @@ class RaceRun {
     );
   }
 
-  async #confirmConcern({ check, experiment }: Concern, steady: Scenario): Promise<void> {
+  async #confirmConcern(concern: Concern, steady: Scenario): Promise<void> {
+    const { check, experiment } = concern;
     const { state, round } = experiment;
     const moves = [...state.flat(), ...round];
     // An invariant may count on `{value}` and `{uuid}` being new in each request, which they are not in a duplicate.
@@ -423,9 +451,8 @@ class RaceRun {
       check === 'connections-returned'
         ? ['x', 'y', 'z'].map((suffix) => round.map((move) => duplicateOf(move, suffix)))
         : [];
-    const name = nameOfConcern({ check, experiment });
     await this.#confirm(
-      name,
+      this.#nameOf(concern),
       () => this.#record(this.#scriptOf({ ...experiment, state: [...state, ...copies] }, steady, check)),
       true,
     );
@@ -474,10 +501,11 @@ class RaceRun {
     if (!this.#mayReplay(name)) return;
     this.#system.announce(`confirming from a fresh start: ${name}`);
     const { script, outcome } = await replay();
-    const isConfirmed = outcome.violations.some(
+    const confirming = outcome.violations.find(
       ({ check, cause }) => isHint || check === serialEquivalenceCheck || cause!.severity === 'data',
     );
-    this.#replays.set(name, isConfirmed || Number(this.#replays.get(name) ?? 0) + (isHint ? 2 : 1));
+    if (confirming) this.#confirmed.set(name, confirming);
+    else this.#replays.set(name, (this.#replays.get(name) ?? 0) + (isHint ? 2 : 1));
     this.#expired.push(
       ...(outcome.methodResults?.notCompared ?? []).filter(({ reason }) => reason === 'expired'),
     );
@@ -499,7 +527,7 @@ class RaceRun {
     const unconfirmed = tried
       .flatMap(({ suspects }) => suspects.map(({ cause }) => cause.name))
       .flatMap((name): Omission[] =>
-        this.#replays.get(name) === true ? [] : [{ reason: 'unconfirmed', path: [name] }],
+        this.#confirmed.has(name) ? [] : [{ reason: 'unconfirmed', path: [name] }],
       );
     const notCompared = notComparedIn(this.#system, [
       ...omissions,

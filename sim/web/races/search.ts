@@ -22,7 +22,7 @@ import {
   replicaOf,
 } from './experiment.ts';
 import type { Fit, Order, OtherRequests } from './judge.ts';
-import { freshStart, type Lab, unlessAbandoned } from './lab.ts';
+import { type Concern, freshStart, type Lab, unlessAbandoned } from './lab.ts';
 import { withValues } from './moves.ts';
 import { mismatches } from './noise.ts';
 import { endlessRefusalAfter, refusalCause, retryAfter } from './refusals.ts';
@@ -69,8 +69,10 @@ export interface TriedItem {
   struck?: readonly (readonly [f: string, Interruption])[];
   readonly suspects: Suspect[];
   readonly omissions: Omission[];
-  /** Whether schedules were left out because others had already damaged data. */
+  /** Whether schedules were left out because of the suspects so far. */
   isCutShort: boolean;
+  /** What has ended the world, and with it the item. */
+  endedBy?: Concern;
   /** How many requests its burst had. */
   burstSize?: number;
   /** After a search for a limit: how often the write was repeated without reaching one, or else the items that begin there. */
@@ -91,11 +93,11 @@ interface Judged {
 
 /** Long enough for the usual retries, and for a queue to notice that a worker has gone. */
 export const repairUs = 65_000_000;
-/** Once so many schedules of an item have damaged data, the others would only show the same. */
+/** Once so many schedules of an item have damaged data, the others can wait until that bug is fixed or accepted. */
 const suspectsMax = 2;
 
 /**
- * @param isExhaustive whether to try all schedules, however many of them damage data
+ * @param isExhaustive whether to try all schedules, whatever the earlier ones have shown
  * @throws WorldEnded the system cannot be simulated
  */
 export function tryItem(item: AgendaItem, context: SearchContext, isExhaustive = false): Promise<TriedItem> {
@@ -118,9 +120,13 @@ export async function tryUntilRestored(
     tried = { collisions: 0, faults: 0, suspects: [], omissions: [], isCutShort: false };
     return attempt(tried);
   });
-  if (!(await unlessAbandoned(finished.then(() => true))))
-    tried.omissions.push({ reason: 'abandoned', path: [name] });
+  if (!(await unlessAbandoned(finished.then(() => true)))) noteAbandoned(tried, name, lab);
   return tried;
+}
+
+export function noteAbandoned(tried: TriedItem, name: string, { concerns }: Lab): void {
+  tried.omissions.push({ reason: 'abandoned', path: [name] });
+  tried.endedBy = concerns.at(-1)!;
 }
 
 /**
@@ -344,8 +350,9 @@ class ItemSearch {
     for (const round of group) {
       this.#tried.isCutShort =
         !this.#isExhaustive &&
-        suspects.filter(({ cause }) => cause.severity === 'data').length === suspectsMax;
-      if (this.#tried.isCutShort || suspects.some(({ experiment }) => experiment.retry)) break;
+        (suspects.filter(({ cause }) => cause.severity === 'data').length >= suspectsMax ||
+          suspects.some(({ experiment }) => experiment.retry));
+      if (this.#tried.isCutShort) break;
       const hasFault = round.some(isFaulty);
       const restartUs = system.scenario.recoveryUs + Math.ceil(lab.startUs / 1e6) * 1e6;
       if (system.targeted?.assertion) {
@@ -353,13 +360,14 @@ class ItemSearch {
         continue;
       }
       let judged = await this.#judge(order, round, hasFault ? restartUs : this.#item.settleUs);
-      const isInDoubt = judged?.fit.deviations.length && !judged.experiment.retry;
+      const isInDoubt = judged !== 'ended' && judged?.fit.deviations.length && !judged.experiment.retry;
       if (hasFault && isInDoubt) judged = await this.#judge(order, round, repairUs);
       if (!hasFault && isInDoubt && suspects.length === 0 && !this.#isExact)
-        judged = await this.#judgeAgain(order, judged!);
+        judged = await this.#judgeAgain(order, judged as Judged);
       if (judged === undefined) return false;
-      const { seen, fit } = judged;
       this.#tried[hasFault ? 'faults' : 'collisions'] += 1;
+      if (judged === 'ended') continue;
+      const { seen, fit } = judged;
       this.#tried.struck = [
         ...(this.#tried.struck ?? []),
         ...callsOf(seen).flatMap(({ operation, fault }) => (fault ? [[operation.f, fault] as const] : [])),
@@ -368,7 +376,11 @@ class ItemSearch {
       if (judged.experiment.retry) suspects.push(refusalSuspect(judged.experiment));
       else if (fit.deviations.length > 0) this.#suspect(judged);
       // What varies in the serial orders may still have to be the same on all replicas.
-      else if (!hasFault && suspects.length === 0) await noteAgreement(judged, this.#context, this.#tried);
+      else if (
+        !hasFault &&
+        (this.#isExhaustive || suspects.every(({ cause }) => cause.severity === 'warning'))
+      )
+        await noteAgreement(judged, this.#context, this.#tried);
       if (order.length === 2 && hasWaited(seen.calls[order[1]!]!, usualCalls)) break;
     }
     return true;
@@ -410,15 +422,21 @@ class ItemSearch {
     this.#comparisons.delete(settleUs);
     const second = await this.#judge(order, round, settleUs);
     const interleaving = interleavingOf(first.seen);
+    if (second === 'ended') return first;
     return second && (interleaving !== '' && interleaving === interleavingOf(second.seen) ? second : first);
   }
 
-  /** Undefined if the state turns out not to be restored. */
-  async #judge(order: Order, round: Round, settleUs: number): Promise<Judged | undefined> {
+  /**
+   * Undefined if the state turns out not to be restored. `ended` if the schedule violates another check, and the search is to go on. If a
+   * serial order does that, there is nothing to compare with, and so the item is abandoned all the same.
+   */
+  async #judge(order: Order, round: Round, settleUs: number): Promise<Judged | 'ended' | undefined> {
     const { lab } = this.#context;
     const { state, probes } = this.#item;
     const experiment = { state, round, probes, settleUs };
-    const played = await lab.observe(experiment);
+    const playing = lab.observe(experiment);
+    const played = await (this.#isExhaustive ? unlessAbandoned(playing) : playing);
+    if (played === undefined) return 'ended';
     const seen = { ...played, calls: order.map((_, index) => played.calls[order.indexOf(index)]) };
     // A limit that the requests also reach one at a time may well last.
     const isLimited = [...this.#serial.values()].flatMap(callsOf).some(isTurnedAway);

@@ -26,7 +26,7 @@ import {
 import { type Lab, unlessAbandoned } from './lab.ts';
 import { kindOfLoad, loadsBeyond, loadsOf } from './loads.ts';
 import { duplicateOf } from './moves.ts';
-import type { SearchContext, TriedItem } from './search.ts';
+import { noteAbandoned, type SearchContext, type TriedItem } from './search.ts';
 import type { TestedSystem } from './system.ts';
 import { evidenceOf, namesOf, roughly } from './violation.ts';
 
@@ -95,7 +95,7 @@ export async function tryStampedes(item: AgendaItem, context: SearchContext): Pr
   context.system.announce(`looking for stampedes in ${item.name}`);
   const search = new StampedeSearch(item, context);
   if (!(await unlessAbandoned(search.run().then(() => true))))
-    search.tried.omissions.push({ reason: 'abandoned', path: [item.name] });
+    noteAbandoned(search.tried, item.name, context.lab);
   await context.lab.close();
   return search.tried;
 }

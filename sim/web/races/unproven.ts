@@ -1,11 +1,12 @@
 /** What the race finder must have shown before a sweep can pass. */
 
+import { distinctBy } from '../../check/collections.ts';
 import type { Outcome } from '../../engine/run/outcome.ts';
 import type { Scenario } from '../../engine/scenario/scenario.ts';
 import type { SweepReason } from '../../engine/search/sweep-result.ts';
 import type { LostPremise } from './premise.ts';
 import { lostPremise } from './premise.ts';
-import { raceCoveragesOf } from './results.ts';
+import { type HiddenExperiments, raceCoveragesOf } from './results.ts';
 import { isLimited } from './sweep.ts';
 
 /** Why a sweep of a web service is inconclusive. */
@@ -16,6 +17,8 @@ export type WebReason =
   | { readonly type: 'never-changed'; readonly idleFields: Readonly<Record<string, readonly string[]>> }
   /** The programs have routes that write, and that the scenario neither requests nor leaves out on purpose. */
   | { readonly type: 'untested-routes'; readonly routes: readonly string[] }
+  /** An accepted finding has kept experiments from being tried. */
+  | { readonly type: 'hidden-by-finding'; readonly hidden: readonly HiddenExperiments[] }
   /** With `model: self`: no two operations that change something have overlapped in any run. */
   | { readonly type: 'never-collided' }
   /** One at a time, the requests of a regression test no longer get what they got when it was saved. */
@@ -30,6 +33,12 @@ export type WebReason =
 /** Why a sweep is inconclusive although no experiment has failed: no write worked, none collided, or a regression test has lost its premise. */
 export function unprovenByExperiments(scenario: Scenario, outcomes: readonly Outcome[]): SweepReason[] {
   return (scenario.regression === undefined ? neverCollided : unconfirmed)(scenario, outcomes);
+}
+
+/** In a sweep that has not failed, any finding that has hidden experiments is an accepted one. */
+export function hiddenByFindings(outcomes: readonly Outcome[]): SweepReason[] {
+  const hidden = distinctBy(raceCoveragesOf(outcomes).flatMap((coverage) => coverage.hidden ?? []));
+  return hidden.length === 0 ? [] : [{ type: 'hidden-by-finding', hidden }];
 }
 
 /** A service that only has reads needs no collision, if their cache was tried. */

@@ -61,6 +61,14 @@ test('further seeds run four at a time, until there is enough evidence', () => {
   expect(sizes(() => idle)).toEqual([2, 4, 4, 4]);
 });
 
+test('further seeds also run if accepted findings have ended the first ones too early', () => {
+  const early = { ...broken(0, 'one-leader'), operations: { ...outcome(0).operations, ok: 0 } };
+  const plan = { seeds: ['a', 'b'], forEvidence: seedsTo(12) };
+  const run = (seed: string) => (plan.seeds.includes(seed) ? early : outcome(0));
+  expect(batches({ ...plan, isTolerated: () => true }, run)).toEqual([plan.seeds, seedsTo(4)]);
+  expect(batches(plan, run)).toEqual([plan.seeds]);
+});
+
 describe('an effort', () => {
   // With what a run costs besides its events, each seed does 1,000 events of work.
   const run = () => outcome(0, { events: 700 });

@@ -40,6 +40,19 @@ test('one aborted run makes a sweep inconclusive, and is never expected', () => 
   expect(swept).toMatchObject({ verdict: 'failed', expected: false, reasons: [reason] });
 });
 
+test('runs that end at an accepted finding must still show enough', () => {
+  const idle = { invoked: 3, ok: 0, fail: 0, info: 3, overlapping: 0 };
+  const ended = [1, 2, 3].map((seed) => broken(seed, 'one-leader'));
+  expect(judged(scenario, ended, { areTolerated: true }).verdict).toBe('passed');
+  const early = ended.map((run) => ({ ...run, operations: idle }));
+  const { verdict, reasons } = judged(scenario, early, { areTolerated: true });
+  expect([verdict, ...reasons.slice(0, 2)]).toMatchObject([
+    'inconclusive',
+    { type: 'ended-at-finding', findings: ['one-leader'], ended: 3, seeds: 3 },
+    { type: 'too-few', of: 'operations' },
+  ]);
+});
+
 test('a part of a sweep need not show what all parts together must', () => {
   const known = expecting({ verdict: 'failed', by: 'linearizable' });
   const never = held(30, {

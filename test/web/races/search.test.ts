@@ -1,6 +1,7 @@
 /** Which schedules become suspects, with a lab that only hands out data. */
 import { expect, test } from 'vitest';
 import type { InTurn } from '../../../sim/web/races/bench.ts';
+import { Abandoned } from '../../../sim/web/races/lab.ts';
 import { Routine } from '../../../sim/web/races/routine.ts';
 import { type SearchContext, tryItem } from '../../../sim/web/races/search.ts';
 import { call, footprintOf, row, seen } from './observations.ts';
@@ -19,6 +20,7 @@ function tried(collide: (index: number) => ReturnType<typeof adding>, isExhausti
   const lab = {
     entries: new Map(),
     startUs: 0,
+    concerns: [{ check: 'no-uncaught-error' }],
     remedyFor: () => 0,
     untilRestored: (_: unknown, task: () => Promise<boolean>) => task(),
     observe: async (_: unknown, inTurn?: InTurn) => (inTurn ? adding(2) : collide(collisions++)),
@@ -40,4 +42,14 @@ test('a difference stays a suspect if its repetition has interleaved in another 
 test('two suspects end an item, unless it is to be exhausted', async () => {
   expect(await tried(() => adding(1))).toMatchObject({ collisions: 2, isCutShort: true });
   expect(await tried(() => adding(1), true)).toMatchObject({ collisions: 4, isCutShort: false });
+});
+
+test('a schedule that crashes the program ends an item, unless it is to be exhausted', async () => {
+  const crashingFirst = (index: number) => {
+    if (index === 0) throw new Abandoned();
+    return adding(1);
+  };
+  expect(await tried(crashingFirst)).toMatchObject({ suspects: [], endedBy: { check: 'no-uncaught-error' } });
+  const exhausted = await tried(crashingFirst, true);
+  expect([exhausted.collisions, exhausted.suspects.length, exhausted.endedBy]).toEqual([4, 3, undefined]);
 });
