@@ -81,6 +81,9 @@ declare module '../engine/search/sweep-result.ts' {
     /** With `model: self`: what was done about each route that the programs have. */
     readonly routes?: TestedRoutes;
   }
+  interface SweepFacts {
+    readonly routes?: TestedRoutes | undefined;
+  }
   interface SweepReasonsBySource {
     readonly web: WebReason;
   }

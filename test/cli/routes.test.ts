@@ -98,6 +98,26 @@ describe.skipIf(!hasPackages)(`a service in a repository (${withoutPackages})`, 
     },
   );
 
+  test('a GET route that nothing requests is inconclusive if it writes', async () => {
+    const reads = `app.get('/stock', (_, response) => response.json(readFileSync('stock', 'utf8')));
+app.get('/reset/:id', async (_, response) => {
+  response.end();
+  await writeFile('stock', '5');
+});
+`;
+    write('api.js', api(atomic, reads).replace(/app.post\('\/restock.*?\n\}\);/s, ''));
+    const { code, report } = await reported(
+      'run',
+      'skerry.yaml',
+      '--set',
+      'workload.requests={ sell: POST /sell }',
+    );
+    expect([code, report.sweeps[0]!.reasons]).toMatchObject([
+      2,
+      [{ type: 'untested-routes', routes: ['GET /reset/{id}'] }],
+    ]);
+  });
+
   releaseTest('a change to the documentation selects nothing', async () => {
     write('api.js', api(atomic));
     const { code, out } = await skerry('run', '--changed', 'HEAD');

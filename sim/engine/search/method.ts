@@ -8,14 +8,14 @@ import type { Seed } from '../run/strategy.ts';
 import type { Catalogue } from '../scenario/catalogue/catalogue.ts';
 import type { ScenarioPlugin } from '../scenario/catalogue/plugin.ts';
 import type { Scenario, ScriptedOperation } from '../scenario/scenario.ts';
-import type { SweepReason } from './sweep-result.ts';
+import type { SweepFacts, SweepReason } from './sweep-result.ts';
 
 /** What a plug-in can add to the search. */
 export interface SearchPlugin extends ScenarioPlugin {
   /** Its method for a scenario, or undefined if it leaves that scenario to random runs. */
   methodOf?(scenario: Scenario): SearchMethod | undefined;
   /** What a sweep should have tested, but has not. Unlike `SearchMethod.unproven`, no setting of `atLeast` waives it. */
-  untested?(scenario: Scenario, outcomes: readonly Outcome[]): SweepReason[];
+  untested?(scenario: Scenario, outcomes: readonly Outcome[], facts: SweepFacts): SweepReason[];
   /** Whether a regression test needs this operation of its script to succeed, although it neither overlaps nor is interrupted. */
   mustSucceed?(operation: ScriptedOperation): boolean;
   /** Whether each run with this violation takes long to reach its verdict, so that shrinking should only try the cheap reductions. */

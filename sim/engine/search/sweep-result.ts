@@ -49,6 +49,15 @@ export interface Sweep {
   readonly metrics: Readonly<Record<string, Percentiles>>;
 }
 
+/** What a verdict depends on besides the outcomes. A plug-in adds its own facts by declaration merging. */
+export interface SweepFacts {
+  /** Whether other machines run the rest of the seeds: what all of them together must show is then not required. */
+  readonly isPart?: boolean | undefined;
+  /** Whether all findings are accepted or warnings, so that no run counts as failed. */
+  readonly areTolerated?: boolean;
+  readonly isInterrupted?: boolean;
+}
+
 /** Values are rounded to three digits if there are more than 1,000 seeds. */
 export interface Percentiles {
   /** The number of runs that have a value. */

@@ -12,7 +12,7 @@ import { isOpen } from '../scenario/open.ts';
 import type { Searchable } from './method.ts';
 import { methodOf } from './method.ts';
 import { combinedAvailability, median, metricsOf } from './statistics.ts';
-import type { Medians, Sweep, SweepReason } from './sweep-result.ts';
+import type { Medians, Sweep, SweepFacts, SweepReason } from './sweep-result.ts';
 import { unproven } from './unproven.ts';
 
 /** So many seeds are enough to expect that everything rare has happened at least once. */
@@ -26,14 +26,6 @@ export const isWarning = (
 
 export const hasOnlyWarnings = (scenario: Scenario, { violations }: Outcome): boolean =>
   violations.every((violation) => isWarning(scenario, violation));
-
-interface SweepFacts {
-  /** Whether other machines run the rest of the seeds: what all of them together must show is then not required. */
-  readonly isPart?: boolean | undefined;
-  /** Whether all findings are accepted or warnings, so that no run counts as failed. */
-  readonly areTolerated?: boolean;
-  readonly isInterrupted?: boolean;
-}
 
 /**
  * A sweep has failed if any run has, with more than warnings. Otherwise it is inconclusive if:
@@ -49,9 +41,10 @@ interface SweepFacts {
 export function judgeSweep(
   searched: Searchable,
   outcomes: readonly Outcome[],
-  { isPart = false, areTolerated = false, isInterrupted = false }: SweepFacts = {},
+  facts: SweepFacts = {},
 ): Pick<Sweep, 'verdict' | 'expected' | 'reasons' | 'medians' | 'availability' | 'sometimes' | 'metrics'> {
   const { scenario } = searched;
+  const { isPart = false, areTolerated = false, isInterrupted = false } = facts;
   const method = methodOf(searched);
   const medians = mediansOf(outcomes);
   const availability = combinedAvailability(outcomes);
@@ -68,7 +61,7 @@ export function judgeSweep(
   const inconclusive = isDecided
     ? aborted
     : [
-        ...searched.catalogue.plugins.flatMap((plugin) => plugin.untested?.(scenario, outcomes) ?? []),
+        ...searched.catalogue.plugins.flatMap((plugin) => plugin.untested?.(scenario, outcomes, facts) ?? []),
         ...withLikelyCause(inconclusiveReasons(searched, outcomes, medians, sometimes), outcomes, cutShort),
       ];
   const verdict = failed.length > 0 ? 'failed' : inconclusive.length > 0 ? 'inconclusive' : 'passed';

@@ -38,6 +38,8 @@ export interface Job {
   readonly tracesCode?: true;
   /** Perform the trial before a sweep, and ask its programs for their routes. */
   readonly listsRoutes?: true;
+  /** Then send a request to their `GET` routes, to see which of them write. */
+  readonly triesReads?: true;
   readonly settings?: RunSettings;
   /** Run the seed again, at once or after another seed, and compare. The latter takes longer, and finds more. */
   readonly twice?: 'at once' | 'after another';

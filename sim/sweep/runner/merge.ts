@@ -23,7 +23,7 @@ import { combinedCoverage } from '../../engine/search/coverage.ts';
 import { seedsOf } from '../../engine/search/seeds.ts';
 import { hasTimings } from '../../engine/search/timings.ts';
 import { fileTrouble, UsageError } from '../../platform/usage-error.ts';
-import { withRoutes } from '../../web/routes/table.ts';
+import { testedRoutes, withRoutes } from '../../web/routes/table.ts';
 import type { Baseline } from '../findings/baseline.ts';
 import { identify, isSameFinding } from '../findings/identity.ts';
 import { areAllAccepted, withRenames, withSeedsOf } from '../findings/triage.ts';
@@ -175,6 +175,7 @@ class MergedSweep {
       isInterrupted: hasTimings(scenario)
         ? stopped !== undefined
         : stopped === 'interrupt' && outcomes.length < seedsAsked,
+      routes: routes && testedRoutes(scenario, routes.listed, outcomes),
     };
     const sweep = {
       scenario: name,
@@ -185,7 +186,7 @@ class MergedSweep {
       ...(coverages.length > 0 && { coverage: combinedCoverage(coverages) }),
     };
     return {
-      sweep: routes === undefined ? sweep : withRoutes(sweep, scenario, routes.listed),
+      sweep: withRoutes(sweep, facts.routes),
       scenario,
       wallMs: sweeps.reduce((sum, { wallMs }) => sum + wallMs, 0),
       seedsAsked,

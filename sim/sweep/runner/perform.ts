@@ -48,7 +48,7 @@ export async function performJob(job: Job, program: Program, heartbeat?: Heartbe
     const routes = {};
     const options = () => ({
       ...settings,
-      inspection: routeListing((listed) => Object.assign(routes, listed)),
+      inspection: routeListing(routes, job.triesReads === true),
     });
     return { outcome: await runs.simulate(scenario, seed, options), routes };
   }

@@ -12,7 +12,7 @@ import { dueSeeds, endsSweep } from '../../engine/search/batches.ts';
 import { seedsForEvidence, seedsOf, seedsToFailure } from '../../engine/search/seeds.ts';
 import { hasTimings, timingSeeds } from '../../engine/search/timings.ts';
 import { errorAsData } from '../../sandbox/threads/job.ts';
-import { hasRoutes, withRoutes } from '../../web/routes/table.ts';
+import { hasRoutes, testedRoutes, withRoutes } from '../../web/routes/table.ts';
 import type { ListedRoutes } from '../../web/routes/tested-routes.ts';
 import { firstUntolerated, isUnexpected, looksTolerated } from '../findings/identity.ts';
 import { areAllAccepted, type TriageOptions, triage } from '../findings/triage.ts';
@@ -291,7 +291,7 @@ async function sweepScenario(
 async function examined(
   { loaded, sweep, ...figures }: Swept,
   plan: Plan,
-  routes: ListedRoutes | undefined,
+  listed: ListedRoutes | undefined,
 ): Promise<Result> {
   const findings = await triage(loaded, sweep.outcomes, examinerOf(loaded, plan), plan);
   const facts = {
@@ -299,9 +299,10 @@ async function examined(
     areTolerated: areAllAccepted(loaded.scenario, findings),
     isInterrupted:
       figures.stopped === 'interrupt' || (figures.stopped === 'budget' && hasTimings(loaded.scenario)),
+    routes: listed && testedRoutes(loaded.scenario, listed, sweep.outcomes),
   };
   const judged =
-    (facts.areTolerated || facts.isInterrupted) &&
+    (facts.areTolerated || facts.isInterrupted || facts.routes !== undefined) &&
     judgeSweep(
       sweep.explored ? { ...loaded, scenario: asExplored(loaded.scenario) } : loaded,
       sweep.outcomes,
@@ -310,9 +311,8 @@ async function examined(
   const [first, ...others] = sweep.outcomes;
   const isMissing = plan.isRecorded && findings.length === 0 && first !== undefined && !plan.signal?.aborted;
   const outcomes = isMissing ? [await runFully(loaded, first.seed, plan), ...others] : sweep.outcomes;
-  const whole = { ...sweep, ...judged, outcomes };
   return {
-    sweep: routes === undefined ? whole : withRoutes(whole, loaded.scenario, routes, facts.isPart),
+    sweep: withRoutes({ ...sweep, ...judged, outcomes }, facts.routes),
     scenario: loaded.scenario,
     ...figures,
     findings,

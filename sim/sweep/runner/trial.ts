@@ -5,6 +5,7 @@ import { workloadOf } from '../../engine/scenario/notation/workload-model.ts';
 import { ModuleError } from '../../sandbox/modules/module-error.ts';
 import { hasRoutes } from '../../web/routes/table.ts';
 import type { ListedRoutes } from '../../web/routes/tested-routes.ts';
+import { claimsAllRoutes } from '../../web/routes/untested.ts';
 import type { Loaded } from '../load/load.ts';
 import type { Job } from './job-data.ts';
 import { type OneRunOptions, runOne } from './one-run.ts';
@@ -22,7 +23,13 @@ export async function tryWorkload(loaded: Loaded, options: OneRunOptions): Promi
     settings: { isTrial: true },
     ...(hasRoutes(scenario) && !loaded.targeted && { listsRoutes: true }),
   };
-  const { outcome, routes = job.listsRoutes && {} } = await runOne(loaded, job, options);
+  const withReads =
+    job.listsRoutes && claimsAllRoutes(scenario)
+      ? await runOne(loaded, { ...job, triesReads: true }, options)
+      : undefined;
+  // A read that takes its worker down must not cost the list of routes.
+  const { outcome, routes = job.listsRoutes && {} } =
+    withReads?.routes === undefined ? await runOne(loaded, job, options) : withReads;
   for (const reason of outcome.reasons) {
     if (reason.type !== 'set-up') continue;
     const { unreached: _address, ...failure } = reason.failure;

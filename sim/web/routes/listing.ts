@@ -1,6 +1,7 @@
 /** Asks the programs of a trial run for their routes. */
 import type { Host } from '../../../protocols/host.ts';
 import type { TrialInspection } from '../../engine/run/drivers/trial.ts';
+import type { Scenario } from '../../engine/scenario/scenario.ts';
 import { send } from '../http/client/exchange.ts';
 import { fill } from '../http/requests/fill.ts';
 import type { RequestSettings } from '../http/requests/notation.ts';
@@ -8,31 +9,71 @@ import { planRequests, type RequestPlan } from '../http/requests/plan.ts';
 import { User } from '../http/workload/user.ts';
 import { RouteFinder } from './finder.ts';
 import { programsOf } from './programs.ts';
-import { isWrite, type ServiceRoute } from './route.ts';
+import { isWrite, type ServiceRoute, titleOf } from './route.ts';
+import { testedRoutes } from './table.ts';
 import type { ListedRoutes, ServedRoute } from './tested-routes.ts';
+import { findWritingReads, type Get } from './writing-reads.ts';
 
 /** How long a program gets for each question. It may not answer at all to a path that it does not know. */
 const timeoutMs = 2_000;
 
-/** @param onListed is called whenever more routes of a program are known, so that a run which ends early loses none */
-export function routeListing(onListed: (routes: ListedRoutes) => void): TrialInspection {
+/** How long a request is watched after its response, for the writes that it has not waited for. */
+const settleUs = 200_000;
+
+/**
+ * @param routes is updated whenever more is known, so that a run which ends early loses nothing
+ * @param triesReads whether to find out if the `GET` routes that the scenario does not request write
+ */
+export function routeListing(
+  routes: Record<string, readonly ServedRoute[]>,
+  triesReads: boolean,
+): TrialInspection {
   const finder = new RouteFinder();
   return {
     inspector: finder,
+    readsAccesses: triesReads,
     async inspect(clients, host) {
-      const { machines, workload } = clients.run.scenario;
+      const { scenario, world } = clients.run;
+      const { machines, workload } = scenario;
       const settings: RequestSettings = workload.settings ?? {};
       const plan = planRequests(settings);
       const sender = senderOf(new User(clients.context as never, host, userOptions(plan)), settings, host);
       for (const [program, origin] of programsOf(plan, machines)) {
         await finder.list(
-          clients.run.world.serverMachines.find(({ entry }) => entry === program)!.id,
+          world.serverMachines.find(({ entry }) => entry === program)!.id,
           (method, path, json) => sender(method, origin + path, json),
-          (routes) => onListed({ [program]: routes.map(served) }),
+          (found) => {
+            routes[program] = found.map(served);
+          },
         );
+      }
+      for (const [program, origin] of triesReads ? programsOf(plan, machines) : []) {
+        const listed = routes[program] ?? [];
+        const get: Get = async (path) => {
+          const { log } = world.programs.accesses;
+          const from = log.length;
+          await sender('GET', origin + path, undefined);
+          await clients.sleep(settleUs);
+          return log.slice(from).filter(({ task }) => task.name === `GET ${path}`);
+        };
+        await findWritingReads(readsToTry(scenario, routes, program), get, (writing) => {
+          routes[program] = listed.map((route) =>
+            writing.includes(route) ? { ...route, isWrite: true } : route,
+          );
+        });
       }
     },
   };
+}
+
+/** None if the scenario requests them all. Otherwise, those that it does request help to tell what is written for every request. */
+function readsToTry(scenario: Scenario, listed: ListedRoutes, program: string): ServedRoute[] {
+  const rows = testedRoutes(scenario, listed, []).rows.filter((row) => (row.program ?? program) === program);
+  const standingOf = (route: ServedRoute) => rows.find(({ title }) => title === titleOf(route))!.standing;
+  const reads = (listed[program] ?? []).filter(
+    (route) => route.method === 'GET' && ['requested', 'untested'].includes(standingOf(route)),
+  );
+  return reads.some((route) => standingOf(route) === 'untested') ? reads : [];
 }
 
 function served(route: ServiceRoute): ServedRoute {

@@ -4,6 +4,7 @@ import type { Outcome, Scenario, Sweep, SweepReason } from '../../engine/index.t
 import type { RequestSettings } from '../http/requests/notation.ts';
 import { planRequests, type RequestTemplate, stepsOf } from '../http/requests/plan.ts';
 import { isSelected, lineOf, namesRoute, routesFor, titleOf } from '../http/requests/routes.ts';
+import { raceCoveragesOf } from '../races/results.ts';
 import { hasAgenda } from '../races/sweep.ts';
 import { programAt, programsOf } from './programs.ts';
 import type { ListedRoutes, RouteRow, ServedRoute, TestedRoutes } from './tested-routes.ts';
@@ -15,11 +16,12 @@ export const hasRoutes = (scenario: Scenario): boolean =>
 export function testedRoutes(
   { workload, machines }: Scenario,
   listed: ListedRoutes,
-  outcomes: readonly Pick<Outcome, 'exercised'>[],
+  outcomes: readonly Pick<Outcome, 'exercised' | 'methodResults'>[],
 ): TestedRoutes {
   const settings: RequestSettings = workload.settings ?? {};
   const plan = planRequests(settings);
   const programs = [...programsOf(plan, machines).keys()];
+  const [coverage] = raceCoveragesOf(outcomes);
   const rows = programs.flatMap((program) => {
     const served = listed[program] ?? [];
     const goesHere = ({ url }: RequestTemplate) => programAt(url, machines) === program;
@@ -57,7 +59,7 @@ export function testedRoutes(
       return {
         title: titleOf(route),
         ...(programs.length > 1 && { program }),
-        isWrite: route.isWrite,
+        isWrite: route.isWrite || requests.some(({ name }) => coverage?.writes[name] === true),
         standing,
         requests: requests.map(({ name }) => name),
         ...(standing === 'left-out' && { reason: reason! }),
@@ -78,38 +80,18 @@ function otherRoutes(steps: readonly RequestTemplate[], served: readonly ServedR
   return others;
 }
 
-/**
- * Adds the routes to a sweep. A route that writes and is untested makes a pass inconclusive, unless the scenario only claims to test some.
- * @param isPart whether other machines run the rest of the seeds
- */
-export function withRoutes<Judged extends Pick<Sweep, 'outcomes' | 'verdict' | 'expected' | 'reasons'>>(
+/** Adds the routes to a sweep that was judged with them, and names the missing route of a request that never succeeded. */
+export function withRoutes<Judged extends Pick<Sweep, 'reasons'>>(
   sweep: Judged,
-  scenario: Scenario,
-  listed: ListedRoutes,
-  isPart = false,
+  routes: TestedRoutes | undefined,
 ): Judged & Pick<Sweep, 'routes'> {
-  const routes = testedRoutes(scenario, listed, sweep.outcomes);
-  const { routes: claim = 'all' }: RequestSettings = scenario.workload.settings ?? {};
-  const claimsAll = claim === 'all' || claim.includes('*');
-  // Without a whole part of the agenda, nothing tells which routes webhooks call.
-  const isKnown =
-    sweep.outcomes.some(({ methodResults }) => methodResults?.raceCoverage !== undefined) && !isPart;
-  const untested = routes.rows.flatMap(({ title, isWrite, standing }) =>
-    isWrite && standing === 'untested' && claimsAll && isKnown ? title : [],
-  );
+  if (routes === undefined) return sweep;
   const reasons = sweep.reasons.map((reason): SweepReason => {
+    if (reason.type !== 'never-succeeded') return reason;
     const gone = routes.rows.find(
-      ({ standing, requests }) =>
-        standing === 'unknown' && reason.type === 'never-succeeded' && requests.includes(reason.f),
+      ({ standing, requests }) => standing === 'unknown' && requests.includes(reason.f),
     );
-    return gone && reason.type === 'never-succeeded' ? { ...reason, unknownRoute: gone.title } : reason;
+    return gone ? { ...reason, unknownRoute: gone.title } : reason;
   });
-  if (untested.length === 0 || sweep.verdict === 'failed') return { ...sweep, reasons, routes };
-  return {
-    ...sweep,
-    verdict: 'inconclusive',
-    expected: false,
-    reasons: [{ type: 'untested-routes', routes: untested }, ...reasons],
-    routes,
-  };
+  return { ...sweep, reasons, routes };
 }

@@ -7,6 +7,7 @@ export interface ServedRoute {
   readonly path: string;
   /** Tells apart the operations that share a path, as those of GraphQL do. */
   readonly operation?: string;
+  /** Whether its method says so, or it was seen to write. */
   readonly isWrite: boolean;
   /** The title of another route that has the same handler. */
   readonly sameAs?: string;

@@ -53,6 +53,17 @@ test('runs that end at an accepted finding must still show enough', () => {
   ]);
 });
 
+test('what a plug-in finds untested keeps a whole sweep from passing, even if no operations are required', () => {
+  const reason = { type: 'untested-routes', routes: ['PUT /b'] } as const;
+  const searched = {
+    scenario: expecting({ verdict: 'passed' }, { operations: 0 }),
+    catalogue: { plugins: [{ name: 'strict', untested: () => [reason] }] },
+  };
+  expect(judgeSweep(searched, held(2))).toMatchObject({ verdict: 'inconclusive', reasons: [reason] });
+  expect(judgeSweep(searched, held(2), { isPart: true }).verdict).toBe('passed');
+  expect(judgeSweep(searched, [broken(1, 'linearizable')])).toMatchObject({ verdict: 'failed', reasons: [] });
+});
+
 test('a part of a sweep need not show what all parts together must', () => {
   const known = expecting({ verdict: 'failed', by: 'linearizable' });
   const never = held(30, {

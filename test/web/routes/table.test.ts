@@ -5,6 +5,7 @@ import { routeLines, routeSummaries } from '../../../reports/words/routes.ts';
 import { includesRouteOf } from '../../../sim/cli/run/baseline.ts';
 import type { Scenario, Sweep } from '../../../sim/engine/index.ts';
 import { unexecutedIn } from '../../../sim/sweep/pages/unexecuted.ts';
+import { webPlugin } from '../../../sim/web/plugin.ts';
 import { testedRoutes, withRoutes } from '../../../sim/web/routes/table.ts';
 import type { ServedRoute } from '../../../sim/web/routes/tested-routes.ts';
 
@@ -139,7 +140,10 @@ describe('a pass', () => {
   } as unknown as Sweep;
   const judged = (titles: readonly string[], settings = {}, sweep = passed) => {
     const scenario = scenarioWith({ requests: { a: 'PUT /a' }, ...settings });
-    return { scenario, sweep: withRoutes(sweep, scenario, { api: titles.map(routeOf) }) };
+    const routes = testedRoutes(scenario, { api: titles.map(routeOf) }, sweep.outcomes);
+    const reasons = [...webPlugin.untested!(scenario, sweep.outcomes, { routes }), ...sweep.reasons];
+    const verdict = reasons.length > 0 ? 'inconclusive' : 'passed';
+    return { scenario, sweep: withRoutes({ ...sweep, reasons, verdict }, routes) };
   };
 
   test.each([[undefined], [['*']]])(
@@ -159,6 +163,11 @@ describe('a pass', () => {
   test.each([['some'], [['a']]])('only lists that route with routes: %j', (routes) => {
     const { sweep } = judged(['PUT /a', 'GET /c', 'PUT /b'], { routes });
     expect([sweep.verdict, routeLines(sweep)]).toEqual(['passed', ['not requested: PUT /b, GET /c']]);
+  });
+
+  test('counts a requested GET route as a write once it has changed something', () => {
+    const { sweep } = judged(['GET /a', 'GET /b'], { requests: { a: 'GET /a', b: 'GET /b' } });
+    expect(sweep.routes!.rows.map(({ isWrite }) => isWrite)).toEqual([true, false]);
   });
 
   test('names a route that writes and is only sent to log in', () => {

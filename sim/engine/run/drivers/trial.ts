@@ -8,6 +8,8 @@ import { Clients, slowSetUp } from './clients.ts';
 /** Looks inside the programs of a trial. */
 export interface TrialInspection {
   readonly inspector: ProgramInspector;
+  /** Whether it needs the log of accesses. */
+  readonly readsAccesses: boolean;
   /** Is called on the first client, if the workload has found no mistake. */
   inspect(clients: Clients, host: Host<never>): Promise<void>;
 }
@@ -18,7 +20,7 @@ export const trialDriver = ({ durationUs, regression }: Scenario, inspection?: T
   isScripted: true,
   start(run) {
     const { workload, world } = run;
-    world.programs.accesses.isFollowing = false;
+    world.programs.accesses.isFollowing = inspection?.readsAccesses === true;
     world.programs.absences.trustsTasks = false;
     if (inspection !== undefined) world.programs.inspectors.push(inspection.inspector);
     const clients = new Clients(run);
