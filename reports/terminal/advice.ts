@@ -38,6 +38,8 @@ export function adviceOn(
 ): string | undefined {
   if (reason.type === 'undelivered') return undeliveredAdvice(reason, sweep);
   if (reason.type === 'untested-routes') return untestedAdvice(reason.routes, sweep);
+  if (reason.type === 'stale-baseline')
+    return `Delete ${reason.findings.length === 1 ? 'that entry' : 'those entries'} from ${reason.baseline}. Otherwise, a bug that comes back would be accepted again.`;
   if (reason.type === 'hidden-by-finding')
     return reason.hidden.every(({ isBlocked }) => isBlocked)
       ? 'skerry cannot get past that bug to look for others. Fix it, or remove the request that runs into it from the scenario, and list its route under leftOut.'

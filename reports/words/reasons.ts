@@ -60,6 +60,10 @@ export function reasonText(reason: RunReason | SweepReason): string {
         .join('; ');
     case 'ended-at-finding':
       return `${grouped(reason.ended)} of ${counted(reason.seeds, 'seed')} ended at an accepted finding (${abridged(reason.findings, 3)})`;
+    case 'stale-baseline': {
+      const names = reason.findings.map((name) => `"${name}"`).join(', ');
+      return `${names} ${reason.findings.length === 1 ? 'is accepted, but no longer occurs' : 'are accepted, but no longer occur'} in any experiment`;
+    }
     case 'never-collided':
       return 'no two requests that change something ever overlapped, so no race condition could occur';
     case 'missing-shards': {

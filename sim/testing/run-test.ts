@@ -44,7 +44,7 @@ import { type Input, ScenarioError } from './input.ts';
 import { type SeedOptions, seedInFocus, seedsFor, seedsText } from './seeds.ts';
 
 /** The reasons whose advice also suits a test, whose scenario may have no file. */
-const alwaysAdvised = ['untested-routes', 'hidden-by-finding', 'ended-at-finding'];
+const alwaysAdvised = ['untested-routes', 'hidden-by-finding', 'ended-at-finding', 'stale-baseline'];
 
 export interface TestOptions extends SeedOptions {
   /**

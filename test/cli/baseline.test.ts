@@ -91,13 +91,18 @@ test('a renamed route needs one command, and a renamed program none', async () =
   write('skerry-baseline.yaml', baseline);
 });
 
-test('an accepted finding that no longer occurs is pointed out', async () => {
+test('an accepted finding that no longer occurs keeps a whole sweep from passing', async () => {
   writeService(['/draft', '/coupon']);
-  const { code, out } = await skerry('run', '.', '--seeds', '1');
-  expect({ code, absent: out.match(/POST \S+(?=.* no longer occurs)/g) }).toEqual({
-    code: 0,
-    absent: ['POST /seat'],
-  });
+  const stale = {
+    code: 2,
+    report: {
+      sweeps: [{ reasons: [{ type: 'stale-baseline', findings: [expect.stringContaining('POST /seat')] }] }],
+    },
+  };
+  expect(await run('--reporter', 'json:out.json')).toMatchObject(stale);
+  expect(await reported('merge', 'out.json')).toMatchObject(stale);
+  const { code, out } = await skerry('run', '.', '--route', 'POST /seat');
+  expect([code, out.match(/POST \S+(?=.* no longer occurs)/g)]).toEqual([0, ['POST /seat']]);
 });
 
 test('a warning only fails if the scenario says so', async () => {

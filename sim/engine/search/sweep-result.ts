@@ -56,6 +56,15 @@ export interface SweepFacts {
   /** Whether all findings are accepted or warnings, so that no run counts as failed. */
   readonly areTolerated?: boolean;
   readonly isInterrupted?: boolean;
+  readonly stale?: StaleEntries | undefined;
+}
+
+/** Accepted findings that a sweep would have shown if their bugs were still there. */
+interface StaleEntries {
+  /** The names of their causes. */
+  readonly findings: readonly string[];
+  /** The path of the file that accepts them. */
+  readonly baseline: string;
 }
 
 /** Values are rounded to three digits if there are more than 1,000 seeds. */
@@ -148,6 +157,8 @@ type EngineReason =
       readonly ended: number;
       readonly seeds: number;
     }
+  /** The baseline would accept bugs that are gone, if they came back. */
+  | ({ readonly type: 'stale-baseline' } & StaleEntries)
   /** A failure was recorded with an env file that is not here. */
   | { readonly type: 'missing-env-file'; readonly file: string }
   /** In no run was anything requested, sent or asserted. */

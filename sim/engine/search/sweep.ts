@@ -31,6 +31,7 @@ export const hasOnlyWarnings = (scenario: Scenario, { violations }: Outcome): bo
  * A sweep has failed if any run has, with more than warnings. Otherwise it is inconclusive if:
  * - a run that could hide a violation was not judged, for example because it exceeded a limit;
  * - a plug-in knows of something that it has left `untested`;
+ * - the baseline accepts a bug that it has shown to be gone;
  * - too few runs had anything to judge (`haveSeenTooLittle`), or the median run did less than the scenario requires (`busyRunsMin`);
  * - together they do not show that the system works (`unproven`);
  * - it asks for random faults, and no fault had an effect;
@@ -44,7 +45,7 @@ export function judgeSweep(
   facts: SweepFacts = {},
 ): Pick<Sweep, 'verdict' | 'expected' | 'reasons' | 'medians' | 'availability' | 'sometimes' | 'metrics'> {
   const { scenario } = searched;
-  const { isPart = false, areTolerated = false, isInterrupted = false } = facts;
+  const { isPart = false, areTolerated = false, isInterrupted = false, stale } = facts;
   const method = methodOf(searched);
   const medians = mediansOf(outcomes);
   const availability = combinedAvailability(outcomes);
@@ -63,6 +64,7 @@ export function judgeSweep(
     : [
         ...searched.catalogue.plugins.flatMap((plugin) => plugin.untested?.(scenario, outcomes, facts) ?? []),
         ...withLikelyCause(inconclusiveReasons(searched, outcomes, medians, sometimes), outcomes, cutShort),
+        ...(stale === undefined ? [] : [{ type: 'stale-baseline' as const, ...stale }]),
       ];
   const verdict = failed.length > 0 ? 'failed' : inconclusive.length > 0 ? 'inconclusive' : 'passed';
   const isStillMissing = isPart && verdict === 'passed';

@@ -26,6 +26,7 @@ import { fileTrouble, UsageError } from '../../platform/usage-error.ts';
 import { testedRoutes, withRoutes } from '../../web/routes/table.ts';
 import type { Baseline } from '../findings/baseline.ts';
 import { identify, isSameFinding } from '../findings/identity.ts';
+import { staleEntries } from '../findings/stale.ts';
 import { areAllAccepted, withRenames, withSeedsOf } from '../findings/triage.ts';
 import { readReport } from './report-file.ts';
 import { SpillFile } from './spill-file.ts';
@@ -175,6 +176,7 @@ class MergedSweep {
       isInterrupted: hasTimings(scenario)
         ? stopped !== undefined
         : stopped === 'interrupt' && outcomes.length < seedsAsked,
+      stale: staleEntries({ name, file, scenario }, outcomes, findings, baseline),
       routes: routes && testedRoutes(scenario, routes.listed, outcomes),
     };
     const sweep = {

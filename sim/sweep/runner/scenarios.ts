@@ -15,6 +15,7 @@ import { errorAsData } from '../../sandbox/threads/job.ts';
 import { hasRoutes, testedRoutes, withRoutes } from '../../web/routes/table.ts';
 import type { ListedRoutes } from '../../web/routes/tested-routes.ts';
 import { firstUntolerated, isUnexpected, looksTolerated } from '../findings/identity.ts';
+import { staleEntries } from '../findings/stale.ts';
 import { areAllAccepted, type TriageOptions, triage } from '../findings/triage.ts';
 import { expectsFailure, type Loaded } from '../load/load.ts';
 import { abortedOutcome } from './aborted.ts';
@@ -299,10 +300,11 @@ async function examined(
     areTolerated: areAllAccepted(loaded.scenario, findings),
     isInterrupted:
       figures.stopped === 'interrupt' || (figures.stopped === 'budget' && hasTimings(loaded.scenario)),
+    stale: staleEntries(loaded, sweep.outcomes, findings, plan.baseline),
     routes: listed && testedRoutes(loaded.scenario, listed, sweep.outcomes),
   };
   const judged =
-    (facts.areTolerated || facts.isInterrupted || facts.routes !== undefined) &&
+    (facts.areTolerated || facts.isInterrupted || facts.stale || facts.routes) &&
     judgeSweep(
       sweep.explored ? { ...loaded, scenario: asExplored(loaded.scenario) } : loaded,
       sweep.outcomes,

@@ -1,0 +1,71 @@
+/** Finds the entries of a baseline whose bugs are gone. If they stayed, they would accept those bugs when they come back. */
+import type { BaselineEntry, ReportedFinding } from '../../../reports/result.ts';
+import type { Outcome, Scenario } from '../../engine/index.ts';
+import type { SweepFacts } from '../../engine/search/sweep-result.ts';
+import { near } from '../../sandbox/modules/module-error.ts';
+import { planRequests, stepsOf } from '../../web/http/requests/plan.ts';
+import { selects } from '../../web/http/requests/routes.ts';
+import { type RaceCoverage, raceCoveragesOf } from '../../web/races/results.ts';
+import { isLimited } from '../../web/races/sweep.ts';
+import type { Baseline } from './baseline.ts';
+import type { FindingSubject } from './subject.ts';
+
+/** The entries that should have shown in a sweep, whatever its seeds are, and have not. */
+export function staleEntries(
+  subject: FindingSubject & { readonly name: string },
+  outcomes: readonly Outcome[],
+  findings: readonly ReportedFinding[],
+  baseline: Baseline | undefined,
+): SweepFacts['stale'] {
+  if (baseline === undefined || !hasTriedEverything(subject.scenario, outcomes)) return undefined;
+  const occurred = findings.map(({ accepted, renamed }) => accepted ?? renamed?.entry);
+  const stale = baseline.entries.filter(
+    (entry) =>
+      !occurred.includes(entry) &&
+      baseline.isExpectedIn(entry, subject, subject.name) &&
+      wasLookedFor(entry, subject.scenario, raceCoveragesOf(outcomes)),
+  );
+  return stale.length === 0
+    ? undefined
+    : { findings: stale.map(({ finding }) => finding), baseline: near(baseline.path) };
+}
+
+/** Whether all of the agenda has run and been decided, on engines that let transactions overlap. */
+function hasTriedEverything(scenario: Scenario, outcomes: readonly Outcome[]): boolean {
+  const coverages = raceCoveragesOf(outcomes);
+  const omissions = outcomes.flatMap(({ methodResults }) => methodResults?.notCompared ?? []);
+  return (
+    new Set(coverages.map(({ part }) => part)).size === coverages[0]?.parts &&
+    !isLimited(scenario) &&
+    scenario.workload.rounds === undefined &&
+    scenario.expect.verdict === 'passed' &&
+    Object.values(scenario.machines).every((spec) => spec.kind !== 'service' || spec.engine !== 'embedded') &&
+    coverages.every(({ hidden }) => hidden === undefined) &&
+    omissions.every(({ reason }) => reason !== 'unconfirmed')
+  );
+}
+
+/**
+ * For each kind of bug that only the agenda finds: whether a part has tried a request in the way that shows it. Other kinds, such as
+ * crashes and hangs, may take a lucky seed.
+ */
+const searches: Readonly<Record<string, (coverage: RaceCoverage, f: string) => boolean>> = {
+  'race condition': ({ collided }, f) => collided.flat().includes(f),
+  deadlock: ({ collided }, f) => collided.flat().includes(f),
+  'partial write': ({ struck }, f) => struck[f]?.some(({ by }) => by === 'kill') === true,
+  'unsafe retry': ({ struck }, f) => f in struck,
+  'cache stampede': ({ caches }, f) => f in caches,
+};
+
+function wasLookedFor(
+  { kind = '', routes = [] }: BaselineEntry,
+  { workload }: Scenario,
+  coverages: readonly RaceCoverage[],
+): boolean {
+  const hasTried = Object.hasOwn(searches, kind) ? searches[kind] : undefined;
+  if (hasTried === undefined || routes.length === 0 || workload.type !== 'http') return false;
+  const steps = stepsOf(planRequests(workload.settings ?? {}));
+  return routes.every((route) =>
+    steps.some((step) => selects(route, step) && coverages.some((coverage) => hasTried(coverage, step.name))),
+  );
+}
