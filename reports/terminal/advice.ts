@@ -79,6 +79,10 @@ export function adviceFor(result: Result): string[] {
     return [
       `Add it to the client. If only some operations need it, you can leave those out instead; see skerry list ${scenario.workload.type}.`,
     ];
+  if (first?.reasons[0]?.type === 'long-event')
+    return [
+      'Give it less data, or raise the limit, as in --budget event=30s. If it never ends on real Node either, it is an endless loop.',
+    ];
   if (result.stopped === 'interrupt' || result.sweep.reasons.some(({ type }) => type === 'aborted-seeds'))
     return [];
   const { atLeast } = scenario;

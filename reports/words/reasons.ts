@@ -27,6 +27,11 @@ export function reasonText(reason: RunReason | SweepReason): string {
     }
     case 'aborted':
       return abortedText(reason);
+    case 'long-event': {
+      const { limitMs, host, request = 'a program', where } = reason;
+      const place = `${host === undefined ? '' : ` on ${host}`}${where === undefined ? '' : ` (${locationText(where)})`}`;
+      return `${request}${place} was still at work when it reached skerry's limit of ${duration(limitMs)} of processor time for one event`;
+    }
     case 'stopped':
       return `the run was stopped at ${moment(reason.atUs)}`;
     case 'check':

@@ -1,13 +1,24 @@
-const slots = { event: 0, machine: 1, slice: 2, arrayBufferBytes: 3, job: 4, isSlow: 5 } as const;
+const slots = {
+  event: 0,
+  machine: 1,
+  slice: 2,
+  arrayBufferBytes: 3,
+  job: 4,
+  isSlow: 5,
+  progress: 6,
+  query: 7,
+} as const;
 const slotCount = Object.keys(slots).length;
-const activityLengthMax = 120;
+const textLengthMax = 120;
+/** Where each text begins. */
+const texts = { activity: slotCount, request: slotCount + textLengthMax } as const;
 
 /**
  * Where a simulation is at the moment. In shared memory, a watchdog in another thread can read it while the simulation is stuck in
  * an endless loop.
  */
 export class Heartbeat {
-  static readonly bytes = (slotCount + activityLengthMax) * Float64Array.BYTES_PER_ELEMENT;
+  static readonly bytes = (slotCount + 2 * textLengthMax) * Float64Array.BYTES_PER_ELEMENT;
   readonly #values: Float64Array;
 
   /** @param memory `Heartbeat.bytes` long; threads that pass the same `SharedArrayBuffer` see the same heartbeat */
@@ -67,11 +78,38 @@ export class Heartbeat {
 
   /** What a job that consists of many runs is trying, for a line of progress. Empty for other jobs. */
   get activity(): string {
-    return String.fromCharCode(...this.#values.subarray(slotCount).filter((code) => code > 0));
+    return this.#textAt(texts.activity);
   }
 
   set activity(text: string) {
-    for (let at = 0; at < activityLengthMax; at += 1) this.#values[slotCount + at] = text.charCodeAt(at) || 0;
+    this.#setText(texts.activity, text);
+  }
+
+  /** Grows whenever a program changes something outside its memory, or asks for something that it has not asked for in this event. */
+  get progress(): number {
+    return this.#values[slots.progress]!;
+  }
+
+  set progress(count: number) {
+    this.#values[slots.progress] = count;
+  }
+
+  /** The number of the query that a database is carrying out in this thread, or 0. */
+  get query(): number {
+    return this.#values[slots.query]!;
+  }
+
+  set query(number: number) {
+    this.#values[slots.query] = number;
+  }
+
+  /** On whose behalf the last progress was made. Empty if that is not known. */
+  get request(): string {
+    return this.#textAt(texts.request);
+  }
+
+  set request(text: string) {
+    this.#setText(texts.request, text);
   }
 
   /** The index of the job that the thread performs; -1 before the first one of a batch. */
@@ -81,5 +119,15 @@ export class Heartbeat {
 
   set job(index: number) {
     this.#values[slots.job] = index;
+  }
+
+  #textAt(from: number): string {
+    return String.fromCharCode(
+      ...this.#values.subarray(from, from + textLengthMax).filter((code) => code > 0),
+    );
+  }
+
+  #setText(from: number, text: string): void {
+    for (let at = 0; at < textLengthMax; at += 1) this.#values[from + at] = text.charCodeAt(at) || 0;
   }
 }

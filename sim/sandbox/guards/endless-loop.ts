@@ -14,17 +14,27 @@ export function whereItLoops(stack = ''): SourceLocation | undefined {
   return whereIn(frames.filter(({ file }) => !isInPackage(file))) ?? whereIn(frames);
 }
 
+/** An event that was stopped while it was still getting somewhere, so that it need not be endless. */
+export interface Overrun {
+  /** The processor time that it was allowed. */
+  readonly limitMs: number;
+  /** The request that it served. Empty if that is not known. */
+  readonly request: string;
+}
+
 /** Code in this thread was stopped. The stack is that of the loop. */
 export class LoopError extends Error {
   override readonly name = 'LoopError';
   readonly event: number;
   readonly machine: number;
   readonly isInProgram: boolean;
-  constructor(stack: string, { event, machine, isInSlice }: Heartbeat) {
+  readonly overrun: Overrun | undefined;
+  constructor(stack: string, { event, machine, isInSlice }: Heartbeat, overrun?: Overrun) {
     super('it did not end');
     this.stack = stack;
     this.event = event;
     this.machine = machine;
     this.isInProgram = isInSlice;
+    this.overrun = overrun;
   }
 }

@@ -92,9 +92,12 @@ let measuredMs = Number.NEGATIVE_INFINITY;
 
 /** Tells the watchdog that the current event is no endless loop just because it takes seconds. */
 export function expectSlowEvent(): void {
-  const heartbeat = slices.at(-1)?.heartbeat;
+  const heartbeat = currentHeartbeat();
   if (heartbeat !== undefined) heartbeat.isSlow = true;
 }
+
+/** The heartbeat of the events that are running. */
+export const currentHeartbeat = (): Heartbeat | undefined => slices.at(-1)?.heartbeat;
 
 function openSlice(onUnhandled: OnUnhandled, heartbeat?: Heartbeat): Slice {
   if (slices.length === 0) giveBack = takeOver();

@@ -128,7 +128,7 @@ function inMessage(task: () => void): void {
   port2.postMessage(0);
 }
 
-function interrupt(place: string): void {
+function interrupt(place: string, overrunMs: number | undefined): void {
   // Interrupts queue up during a native call, and may arrive after the thread has moved on.
   if (place !== placeOf(heartbeat)) {
     looks = 0;
@@ -139,7 +139,10 @@ function interrupt(place: string): void {
   if (whereItLoops(stack) === undefined && looks < looksMax) return;
   looks = 0;
   heartbeat.job = ++beats;
-  const error = new LoopError(stack, heartbeat);
+  const overrun = overrunMs === undefined ? undefined : { limitMs: overrunMs, request: heartbeat.request };
+  // The `finally` of a query is skipped, too.
+  heartbeat.query = 0;
+  const error = new LoopError(stack, heartbeat, overrun);
   setRunning(undefined);
   if (failSlice !== undefined) unguarded(() => failSlice!(error));
   else for (const fail of failures) setImmediate(fail, error);

@@ -14,12 +14,28 @@ export interface ThreadSighting {
   /** The processor time of the whole process. */
   readonly processorMs: number;
   readonly realMs: number;
+  readonly progress: number;
+  readonly query: number;
 }
 
 export function sight(heartbeat: Heartbeat): ThreadSighting {
   const { user, system } = process.cpuUsage();
-  return { place: placeOf(heartbeat), processorMs: (user + system) / 1000, realMs: performance.now() };
+  const { progress, query } = heartbeat;
+  return {
+    place: placeOf(heartbeat),
+    processorMs: (user + system) / 1000,
+    realMs: performance.now(),
+    progress,
+    query,
+  };
 }
+
+/**
+ * Whether an event that has used up its time might still end: in the second half of that time, it has made progress, or has waited for a
+ * single query.
+ */
+export const mightEnd = (halfway: ThreadSighting, now: ThreadSighting): boolean =>
+  now.progress !== halfway.progress || (now.query !== 0 && now.query === halfway.query);
 
 /**
  * How long a thread has worked between two sightings. Real time alone would blame a machine that is slow or was suspended, and

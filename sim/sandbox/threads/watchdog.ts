@@ -5,7 +5,7 @@
 import { Session } from 'node:inspector';
 import { workerData } from 'node:worker_threads';
 import { Heartbeat } from '../../engine/kernel/heartbeat.ts';
-import { limitMsOf, sight, watchdogMsDefault, workedMs } from './hang.ts';
+import { limitMsOf, mightEnd, sight, watchdogMsDefault, workedMs } from './hang.ts';
 import type { WatchdogSetup } from './job.ts';
 
 const observationsMs = 250;
@@ -14,6 +14,8 @@ const interruptsMs = 10;
 const { memory, threadId, callee } = workerData as WatchdogSetup;
 const heartbeat = new Heartbeat(memory);
 let seen = sight(heartbeat);
+/** The last sighting in the first half of the parent's time. */
+let halfway = seen;
 let session: Session | undefined;
 /** Set while the parent hangs, as soon as it can be reached. */
 let interrupt: (() => void) | undefined;
@@ -25,15 +27,24 @@ function observe(): void {
     session?.disconnect();
     [session, interrupt] = [undefined, undefined];
   }
-  if (workedMs(seen, now) > limitMsOf(heartbeat, watchdogMsDefault)) session ??= connect();
+  const [spentMs, limitMs] = [workedMs(seen, now), limitMsOf(heartbeat, watchdogMsDefault)];
+  if (2 * spentMs <= limitMs) halfway = now;
+  if (spentMs > limitMs) session ??= connect(mightEnd(halfway, now) ? limitMs : undefined);
   interrupt?.();
   setTimeout(observe, session === undefined ? observationsMs : interruptsMs);
 }
 
-/** Some test runners use worker threads. The inspector reaches those through the main thread. */
-function connect(): Session {
+/**
+ * Some test runners use worker threads. The inspector reaches those through the main thread.
+ * @param overrunMs the limit, if the event might have ended without it
+ */
+function connect(overrunMs: number | undefined): Session {
   const main = new Session();
-  const call = { id: 1, method: 'Runtime.evaluate', params: { expression: `${callee}('${seen.place}')` } };
+  const call = {
+    id: 1,
+    method: 'Runtime.evaluate',
+    params: { expression: `${callee}('${seen.place}', ${overrunMs})` },
+  };
   main.connectToMainThread();
   if (threadId === 0) interrupt = () => main.post(call.method, call.params);
   else {

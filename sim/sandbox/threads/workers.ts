@@ -17,8 +17,8 @@ import { fileURLToPath } from 'node:url';
 import { Worker } from 'node:worker_threads';
 import { Heartbeat } from '../../engine/kernel/heartbeat.ts';
 import { runsFromSource } from '../../platform/installation.ts';
-import { looksMax, whereItLoops } from '../guards/endless-loop.ts';
-import { limitMsOf, sight, type ThreadSighting, watchdogMsDefault, workedMs } from './hang.ts';
+import { looksMax, type Overrun, whereItLoops } from '../guards/endless-loop.ts';
+import { limitMsOf, mightEnd, sight, type ThreadSighting, watchdogMsDefault, workedMs } from './hang.ts';
 import { type ErrorData, errorAsData, type ToPool, type ToWorker, type WorkerSetup } from './job.ts';
 import { stackOf } from './thread-stack.ts';
 
@@ -59,6 +59,8 @@ export interface AbortedJob {
   readonly machine: number;
   /** Whether the simulated program was running. */
   readonly isInProgram: boolean;
+  /** Set if it hung, but might have ended. */
+  readonly overrun?: Overrun | undefined;
 }
 
 /** The pool itself failed, not a simulated program. */
@@ -105,10 +107,20 @@ interface Member {
     readonly residentBytes: number;
     /** What the worker was doing when it had used up much memory in this event. */
     readonly stack?: string;
+    /** The last sighting in the first half of its time. */
+    readonly halfway?: ThreadSighting;
   };
 }
 
-const nowhere: Member['seen'] = { place: '', processorMs: 0, realMs: 0, event: 0, residentBytes: 0 };
+const nowhere: Member['seen'] = {
+  place: '',
+  processorMs: 0,
+  realMs: 0,
+  progress: 0,
+  query: 0,
+  event: 0,
+  residentBytes: 0,
+};
 
 /**
  * Threads that load a module once and are reused for further batches. A batch that fails terminates them, and one that is
@@ -390,19 +402,27 @@ class Run<Job, Result> {
         const isGrowing = isInSlice && residentBytes > seen.residentBytes + growthBytes;
         if (isGrowing && seen.stack === undefined) member.seen = { ...seen, ...whereIs(member) };
         const spentMs = workedMs(seen, now, busy.length);
-        if (spentMs < limitMsOf(member.heartbeat, watchdogMs * this.#timeoutPart)) continue;
-        this.#timeoutPart = Math.max(timeoutPartMin, this.#timeoutPart / 2);
-        this.#replace(member, job, 'hang', {
-          name: 'Error',
-          message: 'it did not end',
-          ...whereIs(member, looksMax),
-        });
+        const limitMs = limitMsOf(member.heartbeat, watchdogMs * this.#timeoutPart);
+        if (2 * spentMs <= limitMs) member.seen = { ...member.seen, halfway: now };
+        if (spentMs < limitMs) continue;
+        const overrun = mightEnd(seen.halfway ?? seen, now)
+          ? { limitMs, request: member.heartbeat.request }
+          : undefined;
+        if (overrun === undefined) this.#timeoutPart = Math.max(timeoutPartMin, this.#timeoutPart / 2);
+        const error = { name: 'Error', message: 'it did not end', ...whereIs(member, looksMax) };
+        this.#replace(member, job, 'hang', error, overrun);
       }
     }
   }
 
   /** Replaces a worker that can do no more work, and reports its current job. */
-  #replace(member: Member, job: number, cause: AbortedJob['cause'], error: ErrorData): void {
+  #replace(
+    member: Member,
+    job: number,
+    cause: AbortedJob['cause'],
+    error: ErrorData,
+    overrun?: Overrun,
+  ): void {
     this.#threads.terminate(member);
     this.#returned.push(...member.jobs.filter((index) => index !== job));
     if (this.#hasEnded) return;
@@ -410,7 +430,9 @@ class Run<Job, Result> {
       this.#feed(this.#threads.start(this.#batch.shared));
     }
     if (member.jobs.includes(job))
-      this.#report(job, () => this.#batch.onAborted(job, describeAbort(member, cause, error)));
+      this.#report(job, () =>
+        this.#batch.onAborted(job, { ...describeAbort(member, cause, error), ...(overrun && { overrun }) }),
+      );
   }
 }
 

@@ -10,17 +10,19 @@ import { runsProcesses } from '../../engine/scenario/machines/spec.ts';
 import { systemOf } from '../../engine/scenario/machines/system.ts';
 import { parseSeed } from '../../engine/search/seed.ts';
 import { locationText } from '../../engine/source-location.ts';
-import { whereItLoops } from '../../sandbox/guards/endless-loop.ts';
+import { type Overrun, whereItLoops } from '../../sandbox/guards/endless-loop.ts';
 import { framesOf, isNodeFrame, whereIn } from '../../sandbox/guards/nondeterminism.ts';
 import type { AbortedJob } from '../../sandbox/threads/workers.ts';
 import type { Loaded } from '../load/load.ts';
 
 /**
  * A program that hangs, uses up the memory or ends its thread has failed. Anything else is inconclusive: the run
- * could not be prepared or judged. So is a lack of memory with ordinary programs, since all their processes share one limit with skerry.
+ * could not be prepared or judged. So is a lack of memory with ordinary programs, since all their processes share one limit with skerry,
+ * and an event that was stopped although it might have ended.
  */
 export function abortedOutcome(seed: string, abort: AbortedJob, loaded: Loaded): Outcome {
-  const isOwnLimit = abort.cause === 'memory' && runsProcesses(loaded.scenario.machines);
+  const isOwnLimit =
+    abort.overrun !== undefined || (abort.cause === 'memory' && runsProcesses(loaded.scenario.machines));
   const isToBlame = abort.isInProgram && !isOwnLimit && abort.error.name !== missingMethodError;
   const violation = isToBlame ? buildViolation(abort, hostIn(loaded, seed, abort.machine)) : undefined;
   return {
@@ -29,7 +31,11 @@ export function abortedOutcome(seed: string, abort: AbortedJob, loaded: Loaded):
     violations: violation === undefined ? [] : [violation],
     reasons:
       violation === undefined
-        ? [reasonOf(abort, loaded.module !== undefined || loaded.isInMemory === true)]
+        ? [
+            abort.overrun
+              ? overrunReason(abort.overrun, abort.error.stack, hostIn(loaded, seed, abort.machine))
+              : reasonOf(abort, loaded.module !== undefined || loaded.isInMemory === true),
+          ]
         : [],
     fingerprint: '0'.repeat(16),
     isAborted: true,
@@ -73,6 +79,21 @@ function buildViolation({ cause, event, error }: AbortedJob, host: HostId | unde
       return { check: 'no-uncaught-error', message, about };
     }
   }
+}
+
+export function overrunReason(
+  { limitMs, request }: Overrun,
+  stack: string | undefined,
+  host?: HostId,
+): RunReason {
+  const where = whereItLoops(stack);
+  return {
+    type: 'long-event',
+    limitMs,
+    ...(host && { host }),
+    ...(request && { request }),
+    ...(where && { where }),
+  };
 }
 
 function reasonOf({ cause, error }: AbortedJob, isOwnProgram: boolean): RunReason {

@@ -9,6 +9,7 @@ import {
   type Violation,
 } from '../../engine/index.ts';
 import { dueSeeds, endsSweep } from '../../engine/search/batches.ts';
+import { methodOf } from '../../engine/search/method.ts';
 import { seedsForEvidence, seedsOf, seedsToFailure } from '../../engine/search/seeds.ts';
 import { hasTimings, timingSeeds } from '../../engine/search/timings.ts';
 import { errorAsData } from '../../sandbox/threads/job.ts';
@@ -275,7 +276,11 @@ async function sweepScenario(
       : outcomes.length + (next === undefined ? 0 : next.runs - next.done);
   const stopping = estimate > outcomes.length && plan.bail !== false ? { ...options, bail: true } : options;
   const hasBailed = outcomes.some((outcome) => endsSweep(scenario, stopping, outcome));
-  const stopped = hasBailed ? 'bail' : signal?.aborted ? 'interrupt' : 'budget';
+  // If one part of an agenda cannot run, the others are not tried.
+  const hasGivenUp =
+    result.verdict === 'inconclusive' &&
+    outcomes.some(({ seed, verdict }) => verdict === 'inconclusive' && methodOf(loaded).isShare(seed));
+  const stopped = hasBailed || hasGivenUp ? 'bail' : signal?.aborted ? 'interrupt' : 'budget';
   return {
     loaded,
     sweep: result,

@@ -46,6 +46,14 @@ export type RunReason =
       readonly where?: SourceLocation;
       readonly stack?: string;
     }
+  /** One event has used up its processor time while it was still getting somewhere. `where` is the line at which it was stopped. */
+  | {
+      readonly type: 'long-event';
+      readonly limitMs: number;
+      readonly host?: string;
+      readonly request?: string;
+      readonly where?: SourceLocation;
+    }
   /** The workload has called a method that the protocol's client lacks. */
   | { readonly type: 'missing-method'; readonly text: string }
   /** The run was stopped on request (`RunOptions.untilUs`). */

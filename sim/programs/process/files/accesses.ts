@@ -25,9 +25,10 @@ export class FileAccesses implements StepObserver {
   taken({ operation, call }: DiskStep, failure: unknown, result: PendingResult, origin?: AccessOrigin): void {
     const { tasks } = this.#loop;
     if (tasks.isUnobserved || operation === 'sync' || !this.#host.isRunning) return;
-    if (!tasks.areFollowed && this.#host.run.sqlite.all.length === 0) return;
     const { syscall, path = call.openPath?.(), dest } = call;
     if (!path || path.startsWith('/dev/')) return;
+    tasks.noteProgress(operation === 'read' || failure ? `${syscall} ${path}` : undefined);
+    if (!tasks.areFollowed && this.#host.run.sqlite.all.length === 0) return;
     const paths = [path, dest ?? []].flat().map((given) => posix.resolve(this.#cwd(), given));
     if (!failure) followFile(this.#host, syscall, paths);
     if (!tasks.areFollowed) return;

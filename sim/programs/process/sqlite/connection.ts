@@ -4,7 +4,7 @@ import type { Untyped } from '../../../sandbox/modules/node-internals.ts';
 import type { SocketProcess } from '../net/system.ts';
 import type { OpenConnection, PrivateDatabase } from './database.ts';
 import { type NativeConnection, override } from './native.ts';
-import { type Execution, SqliteReporter } from './reporter.ts';
+import { type Execution, questionOf, SqliteReporter } from './reporter.ts';
 import { refuseInSqlite, refuseRealFiles, type SqlStatement, splitSql } from './sql.ts';
 
 interface ConnectionOptions {
@@ -126,12 +126,16 @@ export class SqliteConnection implements OpenConnection {
       unsupported('iterate() for this statement in SQLite', 'use all()');
     this.#enter();
     this.#database.store.executing(execution.statement);
+    const { tasks } = this.system.loop;
+    tasks.noteProgress(questionOf(execution));
     let result: Untyped;
     try {
-      result = call();
+      result = tasks.duringQuery(call);
     } catch (error) {
       this.#fail(execution, error as Error);
     }
+    if (execution.method === 'run' && /^(insert|update|delete|replace) /.test(outline) && result.changes > 0)
+      tasks.noteProgress(undefined);
     this.#takeBusyTimeout(execution.statement);
     if (outline.includes('database_list')) result = this.#withoutRealPath(result);
     if (!outline.startsWith('select')) this.system.host.run.sqlite.version += 1;

@@ -144,6 +144,10 @@ export class SqliteReporter {
   }
 }
 
+/** Is equal for executions of one statement with the same parameters. */
+export const questionOf = ({ statement, parameters }: Execution): string =>
+  `${statement.text} ${parameters.map(valueText)}`;
+
 function rowsText({ method }: Execution, result: Untyped): string | undefined {
   if (method !== 'get' && method !== 'all') return undefined;
   const rows: unknown[] = method === 'all' ? result : result === undefined ? [] : [result];

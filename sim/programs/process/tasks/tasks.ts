@@ -5,6 +5,8 @@
 
 import type { AccessOrigin } from '../../../engine/world/programs/accesses.ts';
 import type { SharedRunState } from '../../../engine/world/programs/run-state.ts';
+import { EventProgress } from '../../../sandbox/guards/progress.ts';
+import { currentHeartbeat } from '../../../sandbox/guards/pump.ts';
 import { afterSlice } from '../../../sandbox/guards/running.ts';
 import { callersHere, causesHook, origins } from './causes.ts';
 
@@ -13,6 +15,8 @@ export class Tasks {
   /** Whether skerry itself is using the disk, for example to load a module. That is not an access of any task. */
   isUnobserved = false;
   readonly #run: SharedRunState;
+  readonly #progress = new EventProgress();
+  #queries = 0;
   /** Before Node 24, the async context slows down every promise. So it is kept only once it is needed, and only during slices. */
   #state: 'unused' | 'active' | 'suspended' = 'unused';
 
@@ -27,6 +31,24 @@ export class Tasks {
       return useDisk();
     } finally {
       this.isUnobserved = false;
+    }
+  }
+
+  /** For the watchdog; see `EventProgress.note`. */
+  noteProgress(question: string | undefined): void {
+    const [heartbeat, { task }] = [currentHeartbeat(), this.current];
+    if (heartbeat) this.#progress.note(heartbeat, task === this.background.task ? '' : task.name, question);
+  }
+
+  /** Tells the watchdog that the program only waits for a database in this thread. */
+  duringQuery<T>(query: () => T): T {
+    const heartbeat = currentHeartbeat();
+    if (heartbeat === undefined) return query();
+    heartbeat.query = ++this.#queries;
+    try {
+      return query();
+    } finally {
+      heartbeat.query = 0;
     }
   }
 

@@ -11,6 +11,7 @@ import type { TraceEvent, TraceEventOf } from '../../../engine/world/events.ts';
 import { LoopError, whereItLoops } from '../../../sandbox/guards/endless-loop.ts';
 import { runGuarded } from '../../../sandbox/harness/guarded.ts';
 import { bodyText, parsed } from '../../../web/http/messages.ts';
+import { overrunReason } from '../aborted.ts';
 import { planTry } from './plan.ts';
 import { type Attempt, Sending } from './sending.ts';
 
@@ -88,6 +89,7 @@ export async function tryRequests(file: string, requests: readonly string[]): Pr
 /** What has cut the run short, other than a failed set-up or something that is not simulated. */
 function endOf(ending: Outcome | LoopError): TryReport['end'] {
   if (ending instanceof LoopError) {
+    if (ending.overrun) return { reason: overrunReason(ending.overrun, ending.stack) };
     const where = whereItLoops(ending.stack ?? '');
     return {
       message: `a program is stuck in an infinite loop${where ? ` (at ${locationText(where)})` : ''}`,
