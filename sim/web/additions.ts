@@ -82,7 +82,8 @@ declare module '../engine/search/sweep-result.ts' {
     readonly routes?: TestedRoutes;
   }
   interface SweepFacts {
-    readonly routes?: TestedRoutes | undefined;
+    /** The routes that write, and that the scenario should request, but does not. */
+    readonly untestedRoutes?: readonly string[];
   }
   interface SweepReasonsBySource {
     readonly web: WebReason;

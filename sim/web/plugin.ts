@@ -6,18 +6,14 @@ import { requestAnalysis } from './judging/analysis.ts';
 import { replicaOf } from './races/experiment.ts';
 import { raceMethodOf } from './races/method.ts';
 import { raceNotation } from './races/notation.ts';
-import { hiddenByFindings } from './races/unproven.ts';
-import { untestedRoutes } from './routes/untested.ts';
+import { untestedIn } from './races/unproven.ts';
 
 export const webPlugin: Plugin = {
   name: 'web',
   notation: raceNotation,
   analysis: requestAnalysis,
   methodOf: raceMethodOf,
-  untested: (scenario, outcomes, { routes }) => [
-    ...untestedRoutes(scenario, outcomes, routes),
-    ...hiddenByFindings(outcomes),
-  ],
+  untested: untestedIn,
   // A read that goes to one replica is what shows a stale one.
   mustSucceed: (operation) => replicaOf(operation) !== undefined,
   // A hang or a leak only shows after a long wait, and a few requests explain it anyway.

@@ -15,7 +15,7 @@ export interface SearchPlugin extends ScenarioPlugin {
   /** Its method for a scenario, or undefined if it leaves that scenario to random runs. */
   methodOf?(scenario: Scenario): SearchMethod | undefined;
   /** What a sweep should have tested, but has not. Unlike `SearchMethod.unproven`, no setting of `atLeast` waives it. */
-  untested?(scenario: Scenario, outcomes: readonly Outcome[], facts: SweepFacts): SweepReason[];
+  untested?(outcomes: readonly Outcome[], facts: SweepFacts): SweepReason[];
   /** Whether a regression test needs this operation of its script to succeed, although it neither overlaps nor is interrupted. */
   mustSucceed?(operation: ScriptedOperation): boolean;
   /** Whether each run with this violation takes long to reach its verdict, so that shrinking should only try the cheap reductions. */

@@ -62,7 +62,7 @@ export function judgeSweep(
   const inconclusive = isDecided
     ? aborted
     : [
-        ...searched.catalogue.plugins.flatMap((plugin) => plugin.untested?.(scenario, outcomes, facts) ?? []),
+        ...searched.catalogue.plugins.flatMap((plugin) => plugin.untested?.(outcomes, facts) ?? []),
         ...withLikelyCause(inconclusiveReasons(searched, outcomes, medians, sometimes), outcomes, cutShort),
         ...(stale === undefined ? [] : [{ type: 'stale-baseline' as const, ...stale }]),
       ];

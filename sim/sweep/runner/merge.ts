@@ -24,6 +24,7 @@ import { seedsOf } from '../../engine/search/seeds.ts';
 import { hasTimings } from '../../engine/search/timings.ts';
 import { fileTrouble, UsageError } from '../../platform/usage-error.ts';
 import { testedRoutes, withRoutes } from '../../web/routes/table.ts';
+import { untestedRoutes } from '../../web/routes/untested.ts';
 import type { Baseline } from '../findings/baseline.ts';
 import { identify, isSameFinding } from '../findings/identity.ts';
 import { staleEntries } from '../findings/stale.ts';
@@ -171,13 +172,14 @@ class MergedSweep {
         ...identify({ file, scenario }, finding, baseline),
       })),
     ).sort(byImportance);
+    const tested = routes && testedRoutes(scenario, routes.listed, outcomes);
     const facts = {
       areTolerated: areAllAccepted(scenario, findings),
       isInterrupted: hasTimings(scenario)
         ? stopped !== undefined
         : stopped === 'interrupt' && outcomes.length < seedsAsked,
       stale: staleEntries({ name, file, scenario }, outcomes, findings, baseline),
-      routes: routes && testedRoutes(scenario, routes.listed, outcomes),
+      untestedRoutes: untestedRoutes(scenario, outcomes, tested),
     };
     const sweep = {
       scenario: name,
@@ -188,7 +190,7 @@ class MergedSweep {
       ...(coverages.length > 0 && { coverage: combinedCoverage(coverages) }),
     };
     return {
-      sweep: withRoutes(sweep, facts.routes),
+      sweep: withRoutes(sweep, tested),
       scenario,
       wallMs: sweeps.reduce((sum, { wallMs }) => sum + wallMs, 0),
       seedsAsked,

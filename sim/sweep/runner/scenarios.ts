@@ -15,6 +15,7 @@ import { hasTimings, timingSeeds } from '../../engine/search/timings.ts';
 import { errorAsData } from '../../sandbox/threads/job.ts';
 import { hasRoutes, testedRoutes, withRoutes } from '../../web/routes/table.ts';
 import type { ListedRoutes } from '../../web/routes/tested-routes.ts';
+import { untestedRoutes } from '../../web/routes/untested.ts';
 import { firstUntolerated, isUnexpected, looksTolerated } from '../findings/identity.ts';
 import { staleEntries } from '../findings/stale.ts';
 import { areAllAccepted, type TriageOptions, triage } from '../findings/triage.ts';
@@ -300,16 +301,17 @@ async function examined(
   listed: ListedRoutes | undefined,
 ): Promise<Result> {
   const findings = await triage(loaded, sweep.outcomes, examinerOf(loaded, plan), plan);
+  const routes = listed && testedRoutes(loaded.scenario, listed, sweep.outcomes);
   const facts = {
     isPart: figures.origin?.asked[0]?.shard !== undefined,
     areTolerated: areAllAccepted(loaded.scenario, findings),
     isInterrupted:
       figures.stopped === 'interrupt' || (figures.stopped === 'budget' && hasTimings(loaded.scenario)),
     stale: staleEntries(loaded, sweep.outcomes, findings, plan.baseline),
-    routes: listed && testedRoutes(loaded.scenario, listed, sweep.outcomes),
+    untestedRoutes: untestedRoutes(loaded.scenario, sweep.outcomes, routes),
   };
   const judged =
-    (facts.areTolerated || facts.isInterrupted || facts.stale || facts.routes) &&
+    (facts.areTolerated || facts.isInterrupted || facts.stale || facts.untestedRoutes.length > 0) &&
     judgeSweep(
       sweep.explored ? { ...loaded, scenario: asExplored(loaded.scenario) } : loaded,
       sweep.outcomes,
@@ -319,7 +321,7 @@ async function examined(
   const isMissing = plan.isRecorded && findings.length === 0 && first !== undefined && !plan.signal?.aborted;
   const outcomes = isMissing ? [await runFully(loaded, first.seed, plan), ...others] : sweep.outcomes;
   return {
-    sweep: withRoutes({ ...sweep, ...judged, outcomes }, facts.routes),
+    sweep: withRoutes({ ...sweep, ...judged, outcomes }, routes),
     scenario: loaded.scenario,
     ...figures,
     findings,

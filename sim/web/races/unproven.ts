@@ -3,7 +3,7 @@
 import { distinctBy } from '../../check/collections.ts';
 import type { Outcome } from '../../engine/run/outcome.ts';
 import type { Scenario } from '../../engine/scenario/scenario.ts';
-import type { SweepReason } from '../../engine/search/sweep-result.ts';
+import type { SweepFacts, SweepReason } from '../../engine/search/sweep-result.ts';
 import type { LostPremise } from './premise.ts';
 import { lostPremise } from './premise.ts';
 import { type HiddenExperiments, raceCoveragesOf } from './results.ts';
@@ -35,10 +35,16 @@ export function unprovenByExperiments(scenario: Scenario, outcomes: readonly Out
   return (scenario.regression === undefined ? neverCollided : unconfirmed)(scenario, outcomes);
 }
 
-/** In a sweep that has not failed, any finding that has hidden experiments is an accepted one. */
-export function hiddenByFindings(outcomes: readonly Outcome[]): SweepReason[] {
+/** Routes without requests, and experiments that a finding has hidden. In a sweep that has not failed, that finding is an accepted one. */
+export function untestedIn(
+  outcomes: readonly Outcome[],
+  { untestedRoutes: routes = [] }: SweepFacts,
+): SweepReason[] {
   const hidden = distinctBy(raceCoveragesOf(outcomes).flatMap((coverage) => coverage.hidden ?? []));
-  return hidden.length === 0 ? [] : [{ type: 'hidden-by-finding', hidden }];
+  return [
+    ...(routes.length === 0 ? [] : [{ type: 'untested-routes' as const, routes }]),
+    ...(hidden.length === 0 ? [] : [{ type: 'hidden-by-finding' as const, hidden }]),
+  ];
 }
 
 /** A service that only has reads needs no collision, if their cache was tried. */

@@ -8,6 +8,7 @@ import { unexecutedIn } from '../../../sim/sweep/pages/unexecuted.ts';
 import { webPlugin } from '../../../sim/web/plugin.ts';
 import { testedRoutes, withRoutes } from '../../../sim/web/routes/table.ts';
 import type { ServedRoute } from '../../../sim/web/routes/tested-routes.ts';
+import { untestedRoutes } from '../../../sim/web/routes/untested.ts';
 
 const routeOf = (title: string): ServedRoute => {
   const [, method = '', path = '', operation, sameAs] = /^(\S+) (\S+)(?: \((\w+)\))?(?: = (.*))?$/.exec(
@@ -141,7 +142,8 @@ describe('a pass', () => {
   const judged = (titles: readonly string[], settings = {}, sweep = passed) => {
     const scenario = scenarioWith({ requests: { a: 'PUT /a' }, ...settings });
     const routes = testedRoutes(scenario, { api: titles.map(routeOf) }, sweep.outcomes);
-    const reasons = [...webPlugin.untested!(scenario, sweep.outcomes, { routes }), ...sweep.reasons];
+    const facts = { untestedRoutes: untestedRoutes(scenario, sweep.outcomes, routes) };
+    const reasons = [...webPlugin.untested!(sweep.outcomes, facts), ...sweep.reasons];
     const verdict = reasons.length > 0 ? 'inconclusive' : 'passed';
     return { scenario, sweep: withRoutes({ ...sweep, reasons, verdict }, routes) };
   };
