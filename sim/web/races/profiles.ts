@@ -122,15 +122,22 @@ export class Profiler {
     );
   }
 
-  /** Learns from the reads so far what is done for every request, and takes that out of the first situation of each profile. */
-  learnRoutine(): void {
-    this.#routine = new Routine(this.reads);
+  /**
+   * Learns from the reads so far what is done for every request, and takes that out of the first situation of each profile.
+   * @param areWritesKnown whether the writes have been tried, so that they can tell which reads are writes in disguise
+   */
+  learnRoutine(areWritesKnown = true): void {
+    const { reads } = this;
+    const all = [...this.profiles.values()].map((profile) => this.#observations.get(profile)!);
+    const writes = all.filter((seen) => !reads.includes(seen));
+    this.#routine = areWritesKnown ? Routine.given(reads, writes) : new Routine(reads);
     for (const [f, profile] of this.profiles) {
       const [{ walk, changed }] = profile.situations as [Situation];
       const situation = this.#situationOf(walk, this.#observations.get(profile)!, profile.isLate)!;
       profile.situations[0] = situation;
       if (changed.length > 0 && situation.changed.length === 0)
         profile.hasEffect = profile.shownBy.length > 0 || this.lab.remedies.has(f);
+      else if (situation.call.isRead && situation.changed.length > changed.length) profile.hasEffect = true;
     }
   }
 

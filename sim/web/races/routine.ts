@@ -4,7 +4,7 @@
  */
 import { distinctBy } from '../../check/collections.ts';
 import type { Change } from '../../engine/world/programs/changes.ts';
-import { changedBy, isSql } from '../../engine/world/programs/footprints.ts';
+import { changedBy, isSql, readBy } from '../../engine/world/programs/footprints.ts';
 import { callsOf, type Observed } from './experiment.ts';
 import { fieldsIn } from './noise.ts';
 import { changedPart, parsed } from './result.ts';
@@ -58,10 +58,31 @@ export class Routine {
   /**
    * @param reads one observation of each
    * @param readsMin how many of them must make a change. A single one may be a write in disguise
+   * @param own the patterns of places where no change is routine
    */
-  constructor(reads: readonly Observed[] = [], readsMin = 2) {
-    this.#traces = reads.map(tracesOf).filter(({ length }) => length > 0);
+  constructor(reads: readonly Observed[] = [], readsMin = 2, own: readonly string[] = []) {
+    this.#traces = reads
+      .map((seen) => tracesOf(seen).filter(({ pattern }) => !own.includes(pattern)))
+      .filter(({ length }) => length > 0);
     this.#readsMin = readsMin;
+  }
+
+  /**
+   * Several reads may be writes in disguise, as `GET /up` and `GET /down` are. That shows if no write makes their change, and another
+   * read only looks at it.
+   */
+  static given(reads: readonly Observed[], writes: readonly Observed[]): Routine {
+    const ofReads = new Routine(reads);
+    const shared = writes.flatMap(tracesOf).filter((trace) => ofReads.#covers(trace));
+    const lookedAt = reads.flatMap((seen) => {
+      const places = readBy(callsOf(seen).flatMap(({ footprint }) => footprint));
+      const changed = tracesOf(seen).map(({ pattern }) => pattern);
+      return places.filter((place) => !changed.includes(place) && !changed.includes(patternOf(place)));
+    });
+    const own = lookedAt
+      .flatMap((place) => [place, patternOf(place)])
+      .filter((place) => shared.every(({ pattern }) => pattern !== place));
+    return new Routine(reads, 2, own);
   }
 
   /** For leftovers, the only read of a service is evidence enough. */

@@ -50,7 +50,7 @@ export class RequestSurvey {
         .filter(({ isRead }) => isRead)
         .filter(isReady))
         await this.#introduce(read, 1);
-      if (profiles.size > count) this.#profiler.learnRoutine();
+      if (profiles.size > count) this.#profiler.learnRoutine(false);
     };
     await introduceReads(() => true);
     for (let count = -1; count !== profiles.size; ) {

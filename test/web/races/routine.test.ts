@@ -49,3 +49,13 @@ test('renewing a key is routine if reads do it', () => {
   const renewing = (id: number) => seen([call(200, 0, { footprint: footprintOf(`w cache/session:${id}`) })]);
   expect(new Routine([renewing(1), renewing(1)]).placesIn(renewing(2))).toEqual(['cache/session:2']);
 });
+
+test('a change that two reads make is their own work if a third only looks at it, and no write makes it', () => {
+  const vote = changing(user({ coins: 1 }));
+  const { place } = vote.changes[0]!;
+  const score = seen([call(200, 0, { footprint: footprintOf(`r ${place}`) })]);
+  const routineGiven = (...given: Parameters<typeof Routine.given>) => Routine.given(...given).placesIn(vote);
+  expect(routineGiven([vote, vote, score], [changing()])).toEqual([]);
+  expect(routineGiven([vote, vote, score], [vote])).toEqual([place]);
+  expect(routineGiven([vote, vote], [changing()])).toEqual([place]);
+});
