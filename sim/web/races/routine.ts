@@ -58,11 +58,11 @@ export class Routine {
   /**
    * @param reads one observation of each
    * @param readsMin how many of them must make a change. A single one may be a write in disguise
-   * @param own the patterns of places where no change is routine
+   * @param excluded the patterns of places where no change is routine
    */
-  constructor(reads: readonly Observed[] = [], readsMin = 2, own: readonly string[] = []) {
+  constructor(reads: readonly Observed[] = [], readsMin = 2, excluded: readonly string[] = []) {
     this.#traces = reads
-      .map((seen) => tracesOf(seen).filter(({ pattern }) => !own.includes(pattern)))
+      .map((seen) => tracesOf(seen).filter(({ pattern }) => !excluded.includes(pattern)))
       .filter(({ length }) => length > 0);
     this.#readsMin = readsMin;
   }
@@ -79,10 +79,10 @@ export class Routine {
       const changed = tracesOf(seen).map(({ pattern }) => pattern);
       return places.filter((place) => !changed.includes(place) && !changed.includes(patternOf(place)));
     });
-    const own = lookedAt
+    const excluded = lookedAt
       .flatMap((place) => [place, patternOf(place)])
       .filter((place) => shared.every(({ pattern }) => pattern !== place));
-    return new Routine(reads, 2, own);
+    return new Routine(reads, 2, excluded);
   }
 
   /** For leftovers, the only read of a service is evidence enough. */

@@ -11,7 +11,7 @@ import { RouteFinder } from './finder.ts';
 import { programsOf } from './programs.ts';
 import { isWrite, type ServiceRoute, titleOf } from './route.ts';
 import { testedRoutes } from './table.ts';
-import type { ListedRoutes, ServedRoute } from './tested-routes.ts';
+import type { ListedRoutes, RouteRow, ServedRoute } from './tested-routes.ts';
 import { findWritingReads, type Get } from './writing-reads.ts';
 
 /** How long a program gets for each question. It may not answer at all to a path that it does not know. */
@@ -49,16 +49,20 @@ export function routeListing(
       }
       for (const [program, origin] of triesReads ? programsOf(plan, machines) : []) {
         const listed = routes[program] ?? [];
+        const { untested, requested } = readsOf(scenario, routes, program);
+        if (untested.length === 0) continue;
         const get: Get = async (path) => {
-          const { log } = world.programs.accesses;
-          const from = log.length;
+          const { log, endings } = world.programs.accesses;
+          const [from, earlier] = [log.length, [...endings.values()]];
           await sender('GET', origin + path, undefined);
           await clients.sleep(settleUs);
+          if ([...endings.values()].some((ending) => !earlier.includes(ending))) return undefined;
           return log.slice(from).filter(({ task }) => task.name === `GET ${path}`);
         };
-        await findWritingReads(readsToTry(scenario, routes, program), get, (writing) => {
+        // The requested ones help to tell what is written for every request.
+        await findWritingReads([...untested, ...requested], get, (writing) => {
           routes[program] = listed.map((route) =>
-            writing.includes(route) ? { ...route, isWrite: true } : route,
+            writing.includes(route) && untested.includes(route) ? { ...route, isWrite: true } : route,
           );
         });
       }
@@ -66,14 +70,16 @@ export function routeListing(
   };
 }
 
-/** None if the scenario requests them all. Otherwise, those that it does request help to tell what is written for every request. */
-function readsToTry(scenario: Scenario, listed: ListedRoutes, program: string): ServedRoute[] {
+/** The `GET` routes of a program, by what the scenario does about them. */
+function readsOf(scenario: Scenario, listed: ListedRoutes, program: string) {
   const rows = testedRoutes(scenario, listed, []).rows.filter((row) => (row.program ?? program) === program);
-  const standingOf = (route: ServedRoute) => rows.find(({ title }) => title === titleOf(route))!.standing;
-  const reads = (listed[program] ?? []).filter(
-    (route) => route.method === 'GET' && ['requested', 'untested'].includes(standingOf(route)),
-  );
-  return reads.some((route) => standingOf(route) === 'untested') ? reads : [];
+  const thatAre = (standing: RouteRow['standing']) =>
+    (listed[program] ?? []).filter(
+      (route) =>
+        route.method === 'GET' &&
+        rows.some((row) => row.title === titleOf(route) && row.standing === standing),
+    );
+  return { untested: thatAre('untested'), requested: thatAre('requested') };
 }
 
 function served(route: ServiceRoute): ServedRoute {

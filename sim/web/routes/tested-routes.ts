@@ -7,7 +7,7 @@ export interface ServedRoute {
   readonly path: string;
   /** Tells apart the operations that share a path, as those of GraphQL do. */
   readonly operation?: string;
-  /** Whether its method says so, or it was seen to write. */
+  /** Whether its method says so, or a request to it has written something or could not be tried. */
   readonly isWrite: boolean;
   /** The title of another route that has the same handler. */
   readonly sameAs?: string;

@@ -4,8 +4,8 @@ import { writtenBy } from '../../engine/world/programs/footprints.ts';
 import { patternOf } from '../races/routine.ts';
 import type { ServedRoute } from './tested-routes.ts';
 
-/** Sends a `GET` request, and resolves with its accesses. */
-export type Get = (path: string) => Promise<readonly Access[]>;
+/** Sends a `GET` request, and resolves with its accesses, or with undefined if the program has crashed. */
+export type Get = (path: string) => Promise<readonly Access[] | undefined>;
 
 /** So many routes, and more than half of all, must write to a place before that counts as the work of middleware. */
 const routineRoutesMin = 3;
@@ -13,26 +13,32 @@ const routineRoutesMin = 3;
 /**
  * A statement that asks for a change counts even if it finds no row, since the parameters of the request are made up. What is written
  * for every request, such as the counter of a rate limit, does not count.
- * @param onProgress gets those that write after each request, since the next one may end the run
+ * @param onProgress gets those that write or have not been tried, before each request, since that may be the end of the program
  */
 export async function findWritingReads(
   routes: readonly ServedRoute[],
   get: Get,
   onProgress: (writing: ServedRoute[]) => void,
 ): Promise<void> {
-  const placesFor = async (path: string) => writtenBy(await get(path)).map(patternOf);
+  const placesFor = async (path: string) => {
+    const accesses = await get(path);
+    return accesses && writtenBy(accesses).map(patternOf);
+  };
   const written = new Map<ServedRoute, string[]>();
   const writing = (byAnyRequest: readonly string[] = []) => {
     const isRoutine = (place: string) => {
       const { length } = [...written.values()].filter((places) => places.includes(place));
       return byAnyRequest.includes(place) || (length >= routineRoutesMin && 2 * length > routes.length);
     };
-    return [...written].flatMap(([route, places]) => (places.every(isRoutine) ? [] : route));
+    return routes.filter((route) => !written.get(route)?.every(isRoutine));
   };
   for (const route of routes) {
-    written.set(route, await placesFor(route.path.replace(/\{[^}]*\}/g, '1')));
     onProgress(writing());
+    const places = await placesFor(route.path.replace(/\{[^}]*\}/g, '1'));
+    if (places === undefined) return;
+    written.set(route, places);
   }
+  onProgress(writing());
   // This comes last, since a request for an unknown path may crash the program.
   if (writing().length > 0) onProgress(writing(await placesFor('/no-such-route')));
 }

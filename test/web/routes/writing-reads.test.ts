@@ -10,9 +10,8 @@ async function writingAmong(written: Record<string, string[]>, always: string[] 
     path: path.replace('1', '{id}'),
     isWrite: false,
   }));
-  const get = async (path: string) => [
-    { writes: [...always, ...(written[path] ?? [])] } as unknown as Access,
-  ];
+  const get = async (path: string) =>
+    path === '/crash' ? undefined : [{ writes: [...always, ...(written[path] ?? [])] } as unknown as Access];
   let paths: string[] = [];
   await findWritingReads(routes, get, (writing) => {
     paths = writing.map(({ path }) => path);
@@ -35,4 +34,8 @@ test('nor does what most routes write', async () => {
   const session = ['db/session'];
   const written = { '/a': session, '/b': session, '/c': [...session, 'db/c'], '/health': [] };
   expect(await writingAmong(written)).toEqual(['/c']);
+});
+
+test('the routes that a crash has kept from being tried may write', async () => {
+  expect(await writingAmong({ '/a': [], '/crash': [], '/b': [] })).toEqual(['/crash', '/b']);
 });
