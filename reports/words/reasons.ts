@@ -1,11 +1,12 @@
 /** Why a verdict is inconclusive or unexpected, in words. */
 
+import { groupBy } from '../../sim/check/collections.ts';
 import type { RunReason, SweepReason, UndeliveredMessage } from '../../sim/engine/index.ts';
 import { lacksMethod } from '../../sim/engine/run/judging/reason.ts';
 import { locationText } from '../../sim/engine/source-location.ts';
 import { counted, duration, grouped, moment, percent, virtual } from '../numbers.ts';
 import { idleFieldsText } from './covered.ts';
-import { untestedText } from './routes.ts';
+import { abridged, untestedText } from './routes.ts';
 
 export function reasonText(reason: RunReason | SweepReason): string {
   switch (reason.type) {
@@ -27,6 +28,11 @@ export function reasonText(reason: RunReason | SweepReason): string {
     }
     case 'aborted':
       return abortedText(reason);
+    case 'long-event': {
+      const { limitMs, host, request = 'a program', where } = reason;
+      const place = `${host === undefined ? '' : ` on ${host}`}${where === undefined ? '' : ` (${locationText(where)})`}`;
+      return `${request}${place} was still at work when it reached skerry's limit of ${duration(limitMs)} of processor time for one event`;
+    }
     case 'stopped':
       return `the run was stopped at ${moment(reason.atUs)}`;
     case 'check':
@@ -51,6 +57,19 @@ export function reasonText(reason: RunReason | SweepReason): string {
       return `no write has changed anything, so no read could be stale: ${idleFieldsText(reason.idleFields)}`;
     case 'untested-routes':
       return untestedText(reason.routes);
+    case 'hidden-by-finding':
+      return [...groupBy(reason.hidden, ({ by }) => by)]
+        .map(
+          ([by, all]) =>
+            `the accepted finding "${by}" kept experiments with ${abridged(all.map(({ of }) => of))} from being tried`,
+        )
+        .join('; ');
+    case 'ended-at-finding':
+      return `${grouped(reason.ended)} of ${counted(reason.seeds, 'seed')} ended at an accepted finding (${abridged(reason.findings, 3)})`;
+    case 'stale-baseline': {
+      const names = reason.findings.map((name) => `"${name}"`).join(', ');
+      return `${names} ${reason.findings.length === 1 ? 'is accepted, but no longer occurs' : 'are accepted, but no longer occur'} in any experiment`;
+    }
     case 'never-collided':
       return 'no two requests that change something ever overlapped, so no race condition could occur';
     case 'missing-shards': {

@@ -81,6 +81,10 @@ declare module '../engine/search/sweep-result.ts' {
     /** With `model: self`: what was done about each route that the programs have. */
     readonly routes?: TestedRoutes;
   }
+  interface SweepFacts {
+    /** The routes that write, and that the scenario should request, but does not. */
+    readonly untestedRoutes?: readonly string[];
+  }
   interface SweepReasonsBySource {
     readonly web: WebReason;
   }

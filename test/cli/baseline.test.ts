@@ -91,13 +91,18 @@ test('a renamed route needs one command, and a renamed program none', async () =
   write('skerry-baseline.yaml', baseline);
 });
 
-test('an accepted finding that no longer occurs is pointed out', async () => {
+test('an accepted finding that no longer occurs keeps a whole sweep from passing', async () => {
   writeService(['/draft', '/coupon']);
-  const { code, out } = await skerry('run', '.', '--seeds', '1');
-  expect({ code, absent: out.match(/POST \S+(?=.* no longer occurs)/g) }).toEqual({
-    code: 0,
-    absent: ['POST /seat'],
-  });
+  const stale = {
+    code: 2,
+    report: {
+      sweeps: [{ reasons: [{ type: 'stale-baseline', findings: [expect.stringContaining('POST /seat')] }] }],
+    },
+  };
+  expect(await run('--reporter', 'json:out.json')).toMatchObject(stale);
+  expect(await reported('merge', 'out.json')).toMatchObject(stale);
+  const { code, out } = await skerry('run', '.', '--route', 'POST /seat');
+  expect([code, out.match(/POST \S+(?=.* no longer occurs)/g)]).toEqual([0, ['POST /seat']]);
 });
 
 test('a warning only fails if the scenario says so', async () => {
@@ -135,6 +140,46 @@ test('an accepted crash that keeps a request from ever succeeding makes the swee
   await skerry('keep', 'out.json', '--accept', 'nobody wants one');
   expect(await run()).toMatchObject({
     code: 2,
-    report: { sweeps: [{ reasons: [{ type: 'never-succeeded', f: 'gift' }] }] },
+    report: {
+      sweeps: [
+        {
+          reasons: [
+            { type: 'hidden-by-finding', hidden: [{ of: 'gift', isBlocked: true }] },
+            { type: 'never-succeeded', f: 'gift' },
+          ],
+        },
+      ],
+    },
   });
+});
+
+test('an accepted crash does not hide the other schedules of its requests', async () => {
+  write('skerry-baseline.yaml', '');
+  write('skerry.yaml', read('skerry.yaml').replace(/requests: \{.*?\}/, 'requests: { add: POST /add }'));
+  write(
+    'api.mjs',
+    `import { promises, readFileSync, writeFileSync } from 'node:fs';
+import { createServer } from 'node:http';
+let starting = 0;
+writeFileSync('/tmp/count', '0');
+createServer(async (_, response) => {
+  if (starting++ > 0) throw new Error('too early');
+  await promises.readFile('/tmp/count');
+  starting -= 1;
+  const count = Number(readFileSync('/tmp/count'));
+  await promises.readFile('/tmp/count');
+  writeFileSync('/tmp/count', String(count + 1));
+  response.end();
+}).listen(80);`,
+  );
+  const first = await run('--no-shrink', '--reporter', 'json:out.json');
+  expect(first.report.groups.map(({ title }) => /\/add/.test(title) && /race/.test(title))).toEqual([false]);
+  await skerry('keep', 'out.json', '--accept', 'it is rare');
+  const merged = await reported('merge', 'out.json');
+  expect([merged.code, merged.report.sweeps[0]!.reasons[0]]).toMatchObject([
+    2,
+    { type: 'hidden-by-finding', hidden: [{ of: 'add × add', isBlocked: false }] },
+  ]);
+  const { code, report } = await run('--no-shrink');
+  expect([code, ...report.groups.map(({ state }) => state)]).toEqual([1, 'new', 'accepted']);
 });

@@ -46,6 +46,24 @@ export interface Sweep {
   readonly metrics: Readonly<Record<string, Percentiles>>;
 }
 
+/** What a verdict depends on besides the outcomes. A plug-in adds its own facts by declaration merging. */
+export interface SweepFacts {
+  /** Whether other machines run the rest of the seeds: what all of them together must show is then not required. */
+  readonly isPart?: boolean | undefined;
+  /** Whether all findings are accepted or warnings, so that no run counts as failed. */
+  readonly areTolerated?: boolean;
+  readonly isInterrupted?: boolean;
+  readonly stale?: StaleEntries | undefined;
+}
+
+/** Accepted findings that a sweep would have shown if their bugs were still there. */
+interface StaleEntries {
+  /** The names of their causes. */
+  readonly findings: readonly string[];
+  /** The path of the file that accepts them. */
+  readonly baseline: string;
+}
+
 /** Values are rounded to three digits if there are more than 1,000 seeds. */
 export interface Percentiles {
   /** The number of runs that have a value. */
@@ -129,6 +147,15 @@ type EngineReason =
       readonly median: number;
       readonly required: number;
     }
+  /** Most runs have ended at accepted findings, which explains the reasons that follow. It has the names of their causes. */
+  | {
+      readonly type: 'ended-at-finding';
+      readonly findings: readonly string[];
+      readonly ended: number;
+      readonly seeds: number;
+    }
+  /** The baseline would accept bugs that are gone, if they came back. */
+  | ({ readonly type: 'stale-baseline' } & StaleEntries)
   /** A failure was recorded with an env file that is not here. */
   | { readonly type: 'missing-env-file'; readonly file: string }
   /** In no run was anything requested, sent or asserted. */

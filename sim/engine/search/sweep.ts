@@ -2,6 +2,7 @@
 
 import { distinctBy } from '../../check/collections.ts';
 import type { Violation } from '../../check/index.ts';
+import { causeOf } from '../run/judging/causes.ts';
 import { hasLostDatabase } from '../run/judging/reason.ts';
 import type { Outcome } from '../run/outcome.ts';
 import { hasShortRuns } from '../scenario/cluster.ts';
@@ -11,7 +12,7 @@ import { isOpen } from '../scenario/open.ts';
 import type { Searchable } from './method.ts';
 import { methodOf } from './method.ts';
 import { combinedAvailability, median, metricsOf } from './statistics.ts';
-import type { Medians, Sweep, SweepReason } from './sweep-result.ts';
+import type { Medians, Sweep, SweepFacts, SweepReason } from './sweep-result.ts';
 import { unproven } from './unproven.ts';
 
 /** So many seeds are enough to expect that everything rare has happened at least once. */
@@ -26,17 +27,11 @@ export const isWarning = (
 export const hasOnlyWarnings = (scenario: Scenario, { violations }: Outcome): boolean =>
   violations.every((violation) => isWarning(scenario, violation));
 
-interface SweepFacts {
-  /** Whether other machines run the rest of the seeds: what all of them together must show is then not required. */
-  readonly isPart?: boolean | undefined;
-  /** Whether all findings are accepted or warnings, so that no run counts as failed. */
-  readonly areTolerated?: boolean;
-  readonly isInterrupted?: boolean;
-}
-
 /**
  * A sweep has failed if any run has, with more than warnings. Otherwise it is inconclusive if:
  * - a run that could hide a violation was not judged, for example because it exceeded a limit;
+ * - a plug-in knows of something that it has left `untested`;
+ * - the baseline accepts a bug that it has shown to be gone;
  * - too few runs had anything to judge (`haveSeenTooLittle`), or the median run did less than the scenario requires (`busyRunsMin`);
  * - together they do not show that the system works (`unproven`);
  * - it asks for random faults, and no fault had an effect;
@@ -47,9 +42,10 @@ interface SweepFacts {
 export function judgeSweep(
   searched: Searchable,
   outcomes: readonly Outcome[],
-  { isPart = false, areTolerated = false, isInterrupted = false }: SweepFacts = {},
+  facts: SweepFacts = {},
 ): Pick<Sweep, 'verdict' | 'expected' | 'reasons' | 'medians' | 'availability' | 'sometimes' | 'metrics'> {
   const { scenario } = searched;
+  const { isPart = false, areTolerated = false, isInterrupted = false, stale } = facts;
   const method = methodOf(searched);
   const medians = mediansOf(outcomes);
   const availability = combinedAvailability(outcomes);
@@ -65,7 +61,11 @@ export function judgeSweep(
   const cutShort = ended.filter((outcome) => method.scriptFor(outcome) === undefined);
   const inconclusive = isDecided
     ? aborted
-    : despiteAccepted(inconclusiveReasons(searched, outcomes, medians, sometimes), outcomes, cutShort);
+    : [
+        ...searched.catalogue.plugins.flatMap((plugin) => plugin.untested?.(outcomes, facts) ?? []),
+        ...withLikelyCause(inconclusiveReasons(searched, outcomes, medians, sometimes), outcomes, cutShort),
+        ...(stale === undefined ? [] : [{ type: 'stale-baseline' as const, ...stale }]),
+      ];
   const verdict = failed.length > 0 ? 'failed' : inconclusive.length > 0 ? 'inconclusive' : 'passed';
   const isStillMissing = isPart && verdict === 'passed';
   const unexpected = isStillMissing ? [] : unexpectedReasons(scenario, failed, verdict);
@@ -82,24 +82,35 @@ export function judgeSweep(
 }
 
 /** Whether a sweep is inconclusive only because something has not happened yet, so that further seeds may decide it. */
-export function lacksEvidence(searched: Searchable, outcomes: readonly Outcome[]): boolean {
-  const { verdict, reasons } = judgeSweep(searched, outcomes);
+export function lacksEvidence(
+  searched: Searchable,
+  outcomes: readonly Outcome[],
+  facts: SweepFacts = {},
+): boolean {
+  const { verdict, reasons } = judgeSweep(searched, outcomes, facts);
   const mayBeChance = ({ type }: SweepReason) =>
     type === 'inconclusive-seeds'
       ? outcomes.every((outcome) => isUneventful(outcome) || hasSeenTooLittle(outcome))
-      : ['too-few', 'never-true', 'idle-nemesis', 'never-succeeded', 'never-read'].includes(type);
+      : [
+          'too-few',
+          'never-true',
+          'idle-nemesis',
+          'never-succeeded',
+          'never-read',
+          'ended-at-finding',
+        ].includes(type);
   return verdict === 'inconclusive' && reasons.every(mayBeChance);
 }
 
-/** Runs that end at an accepted finding have no chance to show much. */
-function despiteAccepted(
+/** Runs that end at an accepted finding have no chance to show much. If most did, that is why the sweep has shown too little. */
+function withLikelyCause(
   reasons: SweepReason[],
   outcomes: readonly Outcome[],
   cutShort: readonly Outcome[],
 ): SweepReason[] {
-  return 2 * cutShort.length <= outcomes.length
-    ? reasons
-    : reasons.filter(({ type }) => type === 'inconclusive-seeds');
+  if (reasons.length === 0 || 2 * cutShort.length <= outcomes.length) return reasons;
+  const findings = distinctBy(cutShort.map(({ violations }) => causeOf(violations[0]!).name));
+  return [{ type: 'ended-at-finding', findings, ended: cutShort.length, seeds: outcomes.length }, ...reasons];
 }
 
 function abortedReasons(outcomes: readonly Outcome[]): SweepReason[] {

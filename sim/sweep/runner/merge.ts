@@ -23,9 +23,11 @@ import { combinedCoverage } from '../../engine/search/coverage.ts';
 import { seedsOf } from '../../engine/search/seeds.ts';
 import { hasTimings } from '../../engine/search/timings.ts';
 import { fileTrouble, UsageError } from '../../platform/usage-error.ts';
-import { withRoutes } from '../../web/routes/table.ts';
+import { testedRoutes, withRoutes } from '../../web/routes/table.ts';
+import { untestedRoutes } from '../../web/routes/untested.ts';
 import type { Baseline } from '../findings/baseline.ts';
 import { identify, isSameFinding } from '../findings/identity.ts';
+import { staleEntries } from '../findings/stale.ts';
 import { areAllAccepted, withRenames, withSeedsOf } from '../findings/triage.ts';
 import { readReport } from './report-file.ts';
 import { SpillFile } from './spill-file.ts';
@@ -170,11 +172,14 @@ class MergedSweep {
         ...identify({ file, scenario }, finding, baseline),
       })),
     ).sort(byImportance);
+    const tested = routes && testedRoutes(scenario, routes.listed, outcomes);
     const facts = {
       areTolerated: areAllAccepted(scenario, findings),
       isInterrupted: hasTimings(scenario)
         ? stopped !== undefined
         : stopped === 'interrupt' && outcomes.length < seedsAsked,
+      stale: staleEntries({ name, file, scenario }, outcomes, findings, baseline),
+      untestedRoutes: untestedRoutes(scenario, outcomes, tested),
     };
     const sweep = {
       scenario: name,
@@ -184,7 +189,7 @@ class MergedSweep {
       ...(coverages.length > 0 && { coverage: combinedCoverage(coverages) }),
     };
     return {
-      sweep: routes === undefined ? sweep : withRoutes(sweep, scenario, routes.listed),
+      sweep: withRoutes(sweep, tested),
       scenario,
       wallMs: sweeps.reduce((sum, { wallMs }) => sum + wallMs, 0),
       seedsAsked,

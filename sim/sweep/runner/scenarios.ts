@@ -9,12 +9,15 @@ import {
   type Violation,
 } from '../../engine/index.ts';
 import { dueSeeds, endsSweep } from '../../engine/search/batches.ts';
+import { methodOf } from '../../engine/search/method.ts';
 import { seedsForEvidence, seedsOf, seedsToFailure } from '../../engine/search/seeds.ts';
 import { hasTimings, timingSeeds } from '../../engine/search/timings.ts';
 import { errorAsData } from '../../sandbox/threads/job.ts';
-import { hasRoutes, withRoutes } from '../../web/routes/table.ts';
+import { hasRoutes, testedRoutes, withRoutes } from '../../web/routes/table.ts';
 import type { ListedRoutes } from '../../web/routes/tested-routes.ts';
+import { untestedRoutes } from '../../web/routes/untested.ts';
 import { firstUntolerated, isUnexpected, looksTolerated } from '../findings/identity.ts';
+import { staleEntries } from '../findings/stale.ts';
 import { areAllAccepted, type TriageOptions, triage } from '../findings/triage.ts';
 import { expectsFailure, type Loaded } from '../load/load.ts';
 import { abortedOutcome } from './aborted.ts';
@@ -195,6 +198,7 @@ async function sweepScenario(
   const { budgetMs, changesMax, signal, listener, deadline } = plan;
   const startMs = performance.now();
   const isTolerated = (outcome: Outcome) => looksTolerated(loaded, outcome, plan.baseline);
+  const mayAccept = plan.isThorough === true || Boolean(plan.baseline?.entries.length);
   let parts = 0;
   let [done, estimate] = [0, 0];
   const options = {
@@ -212,9 +216,9 @@ async function sweepScenario(
         : asked.seeds.kind === 'one'
           ? undefined
           : { seeds: seedsOf(asked.seeds, scenario), shard: asked.shard },
-    // An accepted finding must not end a part.
-    stopsAtDamage:
-      scenario.expect.verdict === 'failed' || (plan.bail === true && !plan.baseline?.entries.length),
+    // An accepted finding must end neither a part, nor the experiments with its requests.
+    stopsAtDamage: scenario.expect.verdict === 'failed' || (plan.bail === true && !mayAccept),
+    isExhaustive: scenario.expect.verdict === 'passed' && mayAccept,
     onActivity: progress?.show,
     triesTimings: asked === undefined ? hasDefaultSeeds || seeds.length > 1 : asked.seeds.kind !== 'one',
     ...(deadline && { signal: AbortSignal.any([deadline.endOfSweeps, signal ?? deadline.endOfSweeps]) }),
@@ -273,7 +277,11 @@ async function sweepScenario(
       : outcomes.length + (next === undefined ? 0 : next.runs - next.done);
   const stopping = estimate > outcomes.length && plan.bail !== false ? { ...options, bail: true } : options;
   const hasBailed = outcomes.some((outcome) => endsSweep(scenario, stopping, outcome));
-  const stopped = hasBailed ? 'bail' : signal?.aborted ? 'interrupt' : 'budget';
+  // If one part of an agenda cannot run, the others are not tried.
+  const hasGivenUp =
+    result.verdict === 'inconclusive' &&
+    outcomes.some(({ seed, verdict }) => verdict === 'inconclusive' && methodOf(loaded).isShare(seed));
+  const stopped = hasBailed || hasGivenUp ? 'bail' : signal?.aborted ? 'interrupt' : 'budget';
   return {
     loaded,
     sweep: result,
@@ -290,17 +298,20 @@ async function sweepScenario(
 async function examined(
   { loaded, sweep, ...figures }: Swept,
   plan: Plan,
-  routes: ListedRoutes | undefined,
+  listed: ListedRoutes | undefined,
 ): Promise<Result> {
   const findings = await triage(loaded, sweep.outcomes, examinerOf(loaded, plan), plan);
+  const routes = listed && testedRoutes(loaded.scenario, listed, sweep.outcomes);
   const facts = {
     isPart: figures.origin?.asked[0]?.shard !== undefined,
     areTolerated: areAllAccepted(loaded.scenario, findings),
     isInterrupted:
       figures.stopped === 'interrupt' || (figures.stopped === 'budget' && hasTimings(loaded.scenario)),
+    stale: staleEntries(loaded, sweep.outcomes, findings, plan.baseline),
+    untestedRoutes: untestedRoutes(loaded.scenario, sweep.outcomes, routes),
   };
   const judged =
-    (facts.areTolerated || facts.isInterrupted) &&
+    (facts.areTolerated || facts.isInterrupted || facts.stale || facts.untestedRoutes.length > 0) &&
     judgeSweep(
       sweep.explored ? { ...loaded, scenario: asExplored(loaded.scenario) } : loaded,
       sweep.outcomes,
@@ -309,9 +320,8 @@ async function examined(
   const [first, ...others] = sweep.outcomes;
   const isMissing = plan.isRecorded && findings.length === 0 && first !== undefined && !plan.signal?.aborted;
   const outcomes = isMissing ? [await runFully(loaded, first.seed, plan), ...others] : sweep.outcomes;
-  const whole = { ...sweep, ...judged, outcomes };
   return {
-    sweep: routes === undefined ? whole : withRoutes(whole, loaded.scenario, routes, facts.isPart),
+    sweep: withRoutes({ ...sweep, ...judged, outcomes }, routes),
     scenario: loaded.scenario,
     ...figures,
     findings,
