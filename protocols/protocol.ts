@@ -72,7 +72,7 @@ export interface Assumptions {
   readonly steadyClocks?: boolean;
   /** Assumes that no clock runs faster or slower than real time by more than this, such as `'500ppm'`. */
   readonly maxDrift?: string;
-  /** Assumes that two wall clocks never differ by more than this, such as `'250ms'`. They then neither drift nor stop. */
+  /** Assumes that two wall clocks never differ by more than this, such as `'250ms'`. Drift then only affects monotonic clocks and timers. */
   readonly maxSkew?: string;
   /** Assumes that no fault lasts longer than this, such as `'30s'`, and so that all servers recover. Faults may follow each other. */
   readonly maxOutage?: string;

@@ -1,5 +1,6 @@
 /** What a scenario assumes, and what it could assume to rule out a failure. */
 import type { Assumptions, Finding, Scenario } from '../../sim/engine/index.ts';
+import { isOpen } from '../../sim/engine/scenario/open.ts';
 import { duration } from '../numbers.ts';
 
 const needs: Readonly<Partial<Record<keyof Assumptions, string>>> = {
@@ -16,34 +17,46 @@ export const exclusionTexts = ({ excludedBy = {} }: Pick<Finding, 'excludedBy'>)
   (Object.entries(excludedBy) as [keyof Assumptions, string | boolean][]).map(([key, value]) => {
     const cure =
       value === true ? 'if you can rule that out, write' : 'if you can count on a bound, state it, as in';
-    return `this needs ${needs[key]}; ${cure} assumes: { ${key}: ${value} }`;
+    return `this run needs ${needs[key]}; ${cure} assumes: { ${key}: ${value} }`;
   });
 
 /** What has limited the faults. Assumptions that the scenario breaks on purpose are left out. */
-export function assumedText({ core, nemesis, faults, assumes = {} }: Scenario): string {
+export function assumedText(scenario: Scenario): string {
+  const { core, nemesis, faults, workload, assumes = {} } = scenario;
   const kinds = [...(nemesis?.faults ?? []), ...faults.map(({ fault }) => fault)].map(({ kind }) => kind);
   if (kinds.length === 0) return '';
-  const hasTimedClocks = faults.some(({ fault }) => fault.kind === 'clock');
-  const clock = hasTimedClocks ? undefined : nemesis?.faults.find(({ kind }) => kind === 'clock');
-  const { driftPpmMax, skewUsMax } = assumes;
-  const mayDrift = clock?.variants?.includes('drift') ?? true;
+  // Timed faults and stated targets are not limited by any assumption.
+  const isAllRandom = faults.length === 0;
+  const { outageUsMax, keepsMajority } = nemesis ?? {};
   return [
     core === 'all' && 'all servers recover from their faults',
-    nemesis?.keepsMajority && 'a majority of the servers stays up',
-    nemesis?.keepsClients && 'clients do not crash',
-    assumes.sequentialClients && 'a client makes one call at a time',
-    !mayDrift && 'clocks do not drift',
-    mayDrift &&
-      driftPpmMax !== undefined &&
-      clock?.driftPpmMax === driftPpmMax &&
-      `clocks drift by at most ${driftPpmMax} ppm`,
-    skewUsMax !== undefined &&
-      2 * (clock?.offsetUsMax ?? Infinity) <= skewUsMax + 1 &&
-      `clocks differ by at most ${duration(skewUsMax / 1000)}`,
-    nemesis?.outageUsMax !== undefined &&
-      `no fault lasts longer than ${duration(nemesis.outageUsMax / 1000)}`,
+    isAllRandom && keepsMajority && 'a majority of the servers stays up',
+    isAllRandom && assumes.clientsStayUp && isOpen(scenario, 'nemesis.targets') && 'clients do not crash',
+    assumes.sequentialClients &&
+      Number(workload.options.concurrency ?? 1) === 1 &&
+      'a client makes one call at a time',
+    ...assumedOfClocks(scenario),
+    isAllRandom && outageUsMax !== undefined && `no fault lasts longer than ${duration(outageUsMax / 1000)}`,
     assumes.synchrony && kinds.every((kind) => kind === 'kill') && 'the only faults are crashes',
   ]
     .filter(Boolean)
     .join('; ');
+}
+
+function assumedOfClocks({ nemesis, faults, clocks, assumes = {} }: Scenario): string[] {
+  const limits = nemesis?.faults.find(({ kind }) => kind === 'clock');
+  if (limits === undefined || faults.some(({ fault }) => fault.kind === 'clock')) return [];
+  const has = (variant: string) => limits.variants?.includes(variant) ?? true;
+  const driftPpm = (clocks.driftPpm ?? 0) + (has('drift') ? (limits.driftPpmMax ?? Infinity) : 0);
+  const errorUs =
+    clocks.skewUs + (has('freeze') ? Infinity : has('offset') ? (limits.offsetUsMax ?? Infinity) : 0);
+  const { driftPpmMax = 0, skewUsMax } = assumes;
+  return [
+    ...(driftPpm > driftPpmMax
+      ? []
+      : [driftPpm === 0 ? 'clocks do not drift' : `clocks drift by at most ${driftPpmMax} ppm`]),
+    ...(skewUsMax !== undefined && errorUs <= Math.ceil(skewUsMax / 2)
+      ? [`wall clocks differ by at most ${duration(skewUsMax / 1000)}`]
+      : []),
+  ];
 }

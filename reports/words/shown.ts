@@ -30,11 +30,16 @@ export function shownLines({ scenario, sweep }: Result): string[] {
   return Object.entries(lines).flatMap(([label, text]) => (text === '' ? [] : `${label}: ${text}`));
 }
 
-const largest = (outcomes: readonly Outcome[], field: 'recoveredUs' | 'callsInFlight' | 'skewUs'): number =>
-  outcomes.reduce((most, outcome) => Math.max(most, outcome[field] ?? 0), 0);
+const largest = (
+  outcomes: readonly Outcome[],
+  field: 'recoveredUs' | 'callsInFlight' | 'skewUs' | 'driftPpm',
+): number => outcomes.reduce((most, outcome) => Math.max(most, outcome[field] ?? 0), 0);
 
 /** A seed only passes if each of its checks had something to judge, or was skipped. Coverage points that were never true are left out. */
-function checkedText({ checks, invariants = {} }: Scenario, { outcomes, sometimes }: Sweep): string {
+function checkedText(
+  { checks, omittedChecks, invariants = {} }: Scenario,
+  { outcomes, sometimes }: Sweep,
+): string {
   const all = [...checks.map(({ name }) => name), ...Object.keys(invariants)].filter(
     (name) => sometimes[name] !== 0,
   );
@@ -51,6 +56,7 @@ function checkedText({ checks, invariants = {} }: Scenario, { outcomes, sometime
   return [
     names.length === 0 ? 'only uncaught errors and assertions' : names.join(', '),
     skipped.length > 0 && `${listed(skipped)} had nothing to judge`,
+    omittedChecks && `not ${listed(omittedChecks, 'or')}, for which servers must expose their state`,
     unjudged > 0 && `too little happened in ${counted(unjudged, 'seed')}`,
   ]
     .filter(Boolean)
@@ -83,11 +89,13 @@ function clusterText(outcomes: readonly Outcome[]): string {
     (left, right) => left - right,
   );
   if (sizes.length === 0) return '';
-  const [calls, skewUs] = [largest(outcomes, 'callsInFlight'), largest(outcomes, 'skewUs')];
+  const calls = largest(outcomes, 'callsInFlight');
+  const [skewUs, driftPpm] = [largest(outcomes, 'skewUs'), largest(outcomes, 'driftPpm')];
   return [
     sizes.length === 1 ? counted(sizes[0]!, 'server') : `${listed(sizes.map(String), 'or')} servers`,
     calls > 0 && `up to ${calls} calls in flight per client`,
     skewUs > 0 && `clocks off by up to ${duration(skewUs / 1000)}`,
+    driftPpm > 0 && `a lasting drift of up to ${driftPpm / 10_000}%`,
   ]
     .filter(Boolean)
     .join('; ');
@@ -103,7 +111,11 @@ function absentText(
   const struck = (side: 'clientFaults' | 'serverFaults', kind: string) =>
     outcomes.some((outcome) => outcome[side]?.includes(kind as FaultKind));
   const kinds = Object.entries(ofMachines);
-  const ofClients = kinds.flatMap(([kind, text]) => (struck('clientFaults', kind) ? [] : text));
+  // A standing error is on all clocks.
+  const isSkewed = (kind: string) => kind === 'clock' && largest(outcomes, 'skewUs') > 0;
+  const ofClients = kinds.flatMap(([kind, text]) =>
+    struck('clientFaults', kind) || isSkewed(kind) ? [] : text,
+  );
   const ofServers = kinds.flatMap(([kind, text]) =>
     struck('clientFaults', kind) && !struck('serverFaults', kind) ? text : [],
   );

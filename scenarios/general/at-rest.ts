@@ -8,7 +8,6 @@ import {
   passed,
   shownByOperations,
 } from '../../sim/check/index.ts';
-import { showUs } from '../../sim/check/plain.ts';
 import type { Check, FinishedRun, Workload } from '../../sim/engine/index.ts';
 
 /** What is wrong with the last reads, and the operations that show it. */
@@ -57,7 +56,7 @@ export const atRest = ({ name, about, settleMs, fits, keysOf, leftoverIn }: Defi
     const waitedUs = Math.min(...[...reads.values()].map(({ callUs = 0 }) => callUs)) - run.finalReadsUs!;
     if (waitedUs < Number(settle) * 1000)
       return inconclusive('the final reads ended before the system had come to rest');
-    const message = `${leftover.message}, although the system had been left alone for ${showUs(waitedUs)}`;
+    const message = `${leftover.message}, although the system had been left alone for ${Math.floor(waitedUs / 1_000_000)} s; if it may take longer, raise the option settle of this check`;
     return failed({ check: name, message, ...shownByOperations(leftover.operations) });
   },
 });

@@ -55,7 +55,7 @@ export const fieldChecks: readonly Check[] = [
     options: {
       fields,
       settle: duration(
-        5000,
+        100_000,
         'How long the machines may take after the recovery phase, without new operations.',
         { min: 0 },
       ),

@@ -11,7 +11,9 @@ import type { Check } from '../../sim/engine/index.ts';
 import { atRest } from './at-rest.ts';
 import { settleOption, withQuietReads } from './quiet-reads.ts';
 
-const end = ({ return: position }: Operation): number => position ?? Number.POSITIVE_INFINITY;
+/** A write whose outcome is unknown may take effect long after its client has given up. */
+const end = ({ type, return: position }: Operation): number =>
+  type === 'ok' ? position! : Number.POSITIVE_INFINITY;
 
 /** Whether a write ended before a read began, and began after the end of every write that the read may have returned. */
 const isMissedBy = (read: Operation, returned: readonly Operation[]) => (write: Operation) =>

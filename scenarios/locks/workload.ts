@@ -81,6 +81,7 @@ export const lock = createWorkload({
   },
   operations: ['acquire', 'write', 'renew', 'release', 'unlock', 'use', 'info'],
   checks: ['mutual-exclusion', 'fencing-tokens', 'lock-usable', 'lock-freed', 'progress'],
+  serverChecks: ['lock-freed'],
   // Waiting for a lock that others keep taking is no stall. The built-in services give up after 5 s.
   checkOptions: { progress: { within: 6000 } },
   // A client checks its lock before it writes, and skips the write if it knows that the lock is lost. Then it works for a
@@ -221,9 +222,12 @@ export const lock = createWorkload({
 /** Waits until shortly before or after a lease ends, or until long after that. A lock without a lease is not kept. */
 async function outstayLease({ clock, random }: Host<never>, lock: Lock | undefined): Promise<void> {
   const remainingMs = lock?.remaining() ?? 0;
-  const percents = [90, 99, 101, 110, 150, 220];
-  if (Number.isFinite(remainingMs))
-    await clock.sleep((remainingMs * percents[random.below(percents.length, 'overstay')]!) / 100);
+  if (!Number.isFinite(remainingMs)) return;
+  const percents = [-10, 0, 1, 10, 50, 120];
+  const beyondMs = (remainingMs * percents[random.below(percents.length, 'overstay')]!) / 100;
+  // In a turn at the last moment, the client exposes that it still holds the lock. If its clock is slow, that is later than it had said.
+  await clock.sleep(Math.max(0, remainingMs + Math.min(beyondMs, -1)));
+  if (beyondMs > 0) await clock.sleep(beyondMs);
 }
 
 /** A random time with this mean. */

@@ -50,7 +50,7 @@ test('the cluster comes with the calls in flight and the skew', () => {
 test.each([
   ['', 'clocks do not drift'],
   ['assumes: { steadyClocks: false, maxDrift: 500ppm }', 'clocks drift by at most 500 ppm'],
-  ['assumes: { maxSkew: 250ms }', 'clocks differ by at most 250ms'],
+  ['assumes: { maxSkew: 250ms }', 'wall clocks differ by at most 250ms'],
   ['assumes: { maxOutage: 30s }', 'no fault lasts longer than 30s'],
   ['assumes: { clientsStayUp: true }', 'clients do not crash'],
   ['assumes: { sequentialClients: true }', 'a client makes one call at a time'],
@@ -62,6 +62,7 @@ test.each([
 test.each([
   'nemesis: { faults: [{ kind: clock, variants: [drift] }] }',
   'nemesis: { faults: [kill], targets: [one-client], budget: { down: none } }\nassumes: { clientsStayUp: true }',
+  'clocks: { skew: 1s, drift: 5000ppm }\nassumes: { maxSkew: 5ms }',
   'nemesis: { lasts: 1m, faults: [pause] }\nassumes: { maxOutage: 30s }',
 ])('an assumption that the scenario breaks is left out: %j', (lines) => {
   expect(lineOf('assumed', lines)).toBe('all servers recover from their faults');

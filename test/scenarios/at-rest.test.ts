@@ -95,6 +95,7 @@ describe('fresh-at-rest', () => {
     ['the last read is fresh', [put(1), put(2), get(1, 11_000_000), get(2)], 'passed'],
     ['it is stale', [put(1), put(2), get(1)], 'failed'],
     ['the later write may not have happened', [put(1), put(2, 'info'), get(1)], 'passed'],
+    ['the earlier write may have happened later', [put(1, 'info'), put(2), get(1)], 'passed'],
     ['the entry may still expire', [put(1), put(2), get(1, 11_000_000)], 'inconclusive'],
   ])('%s', (_, steps, verdict) => {
     expect(verdictOf(freshAtRest, {}, steps)).toBe(verdict);

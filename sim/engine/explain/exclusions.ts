@@ -44,13 +44,16 @@ export function exclusionsFor(scenario: Scenario, shrunk: Scenario): Assumptions
   return writeAssumptions({
     ...(choosesTargets && killedBy(faults).some(isClient) && { clientsStayUp: true }),
     ...(isOpen(scenario, 'workload.concurrency') && hasOverlaps && { sequentialClients: true }),
-    ...(choosesTargets && losesMajority(shrunk) && { majorityUp: true }),
+    ...(choosesTargets && nemesis.down === 'minority' && losesMajority(shrunk) && { majorityUp: true }),
     ...(driftPpm > 0 &&
-      limits?.driftPpmMax === undefined && {
+      (limits?.driftPpmMax ?? assumes.driftPpmMax) === undefined &&
+      !assumes.steadyClocks && {
         driftPpmMax: Math.min(usual.driftPpm, Math.ceil(driftPpm / 10)),
       }),
     ...(skewUs > 0 &&
-      limits?.offsetUsMax === undefined && { skewUsMax: Math.min(usual.skewUs, Math.ceil(skewUs / 10)) }),
+      (limits?.offsetUsMax ?? assumes.skewUsMax) === undefined && {
+        skewUsMax: Math.min(usual.skewUs, Math.ceil(skewUs / 10)),
+      }),
     ...(isOpen(scenario, 'nemesis.lasts') &&
       outageUs >= outageUsMin &&
       assumes.outageUsMax === undefined && { outageUsMax: rounded(outageUs / 4) }),

@@ -297,13 +297,13 @@ function createMachines(
 const sitesByMachines = new WeakMap<Machines, HandlerSites>();
 
 function worldSpec(scenario: Scenario, { messageReader }: Catalogue): WorldSpec {
-  const { machines, network, clocks, date, disk, ties, buggify, limits } = scenario;
+  const { machines, network, clocks, date, disk, ties, buggify, limits, assumes } = scenario;
   const handlerSites = sitesByMachines.get(machines) ?? new HandlerSites();
   sitesByMachines.set(machines, handlerSites);
   const hasReplicas = isClusterOfPrograms(scenario);
   const spec = {
     network,
-    clocks,
+    clocks: assumes?.skewUsMax === undefined ? clocks : { ...clocks, isWallSteady: true },
     date,
     disk,
     ties,

@@ -81,6 +81,8 @@ export interface Measurements {
   readonly callsInFlight?: number;
   /** The bound on the standing error of the wall clocks, in microseconds. Absent if it is 0. */
   readonly skewUs?: number;
+  /** The bound on the standing drift of the clocks, in parts per million. Absent if it is 0. */
+  readonly driftPpm?: number;
   /** The number of servers, without spare ones. */
   readonly servers?: number;
   /**

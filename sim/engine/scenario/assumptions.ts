@@ -1,7 +1,9 @@
 /** The section `assumes`: what a system may count on, and how that limits the nemesis. */
 import { z } from 'zod';
 import type { Assumptions } from '../../../protocols/protocol.ts';
-import type { NemesisKind, NemesisSpec } from '../world/spec.ts';
+import { medianUs } from '../world/distribution.ts';
+import { clock } from '../world/faults/clock.ts';
+import type { Distribution, NemesisKind, NemesisSpec } from '../world/spec.ts';
 import { whenValid } from './notation/issues.ts';
 import type { DataMap } from './notation/source.ts';
 import { formatDuration, formatPpm } from './notation/units.ts';
@@ -27,7 +29,9 @@ export const assumes = map({
     .describe('No clock runs faster or slower than real time by more than this.'),
   maxSkew: positiveDuration
     .optional()
-    .describe('Two wall clocks never differ by more than this. They then neither drift nor stop.'),
+    .describe(
+      'Two wall clocks never differ by more than this. Drift then only affects monotonic clocks and timers.',
+    ),
   maxOutage: positiveDuration
     .optional()
     .describe('No fault lasts longer than this, so all servers recover. Faults may follow each other.'),
@@ -64,23 +68,35 @@ export const writeAssumptions = ({
  * @param written the section `nemesis` of the file, whose keys take precedence
  */
 export function respecting(assumed: AssumedSpec, nemesis: NemesisSpec, written: DataMap): NemesisSpec {
-  const { synchrony, majorityUp, clientsStayUp, outageUsMax } = assumed;
+  const { synchrony, majorityUp, outageUsMax } = assumed;
   const kinds = nemesis.faults.filter(({ kind }) => !synchrony || 'faults' in written || kind === 'kill');
+  const lasts = 'lasts' in written ? nemesis.lasts : within(nemesis.lasts, outageUsMax);
   return {
     ...nemesis,
-    faults: kinds.map((kind) => (isUnlimitedClock(kind) ? { ...kind, ...clockLimitsOf(assumed) } : kind)),
+    faults: kinds.map((kind) => (kind.kind === 'clock' ? limitedClock(kind, assumed) : kind)),
+    lasts,
     ...(majorityUp && nemesis.down === 'minority' && { keepsMajority: true }),
-    ...(clientsStayUp && !('targets' in written) && { keepsClients: true }),
-    ...(outageUsMax !== undefined && !('lasts' in written) && { outageUsMax }),
+    // A file whose typical fault is longer breaks the assumption on purpose.
+    ...(outageUsMax !== undefined && medianUs(lasts) <= outageUsMax && { outageUsMax }),
   };
 }
 
-const isUnlimitedClock = ({ kind, variants, offsetUsMax, driftPpmMax }: NemesisKind): boolean =>
-  kind === 'clock' && (variants ?? offsetUsMax ?? driftPpmMax) === undefined;
+const within = (lasts: Distribution, usMax = Infinity): Distribution =>
+  lasts.dist === 'uniform'
+    ? { ...lasts, minUs: Math.min(lasts.minUs, usMax), maxUs: Math.min(lasts.maxUs, usMax) }
+    : lasts;
 
-function clockLimitsOf({ steadyClocks, driftPpmMax, skewUsMax }: AssumedSpec): Partial<NemesisKind> {
-  // One clock may be ahead while another is behind. A clock that drifts or stops would exceed any bound in the end.
-  if (skewUsMax !== undefined) return { variants: ['offset'], offsetUsMax: Math.ceil(skewUsMax / 2) };
-  if (steadyClocks || driftPpmMax === 0) return { variants: ['offset', 'freeze'] };
-  return driftPpmMax === undefined ? {} : { driftPpmMax };
+/** Fills in the variants and limits that the kind does not have of its own. */
+function limitedClock(kind: NemesisKind, { steadyClocks, driftPpmMax, skewUsMax }: AssumedSpec): NemesisKind {
+  const isSteady = (steadyClocks === true || driftPpmMax === 0) && kind.driftPpmMax === undefined;
+  // A clock that has stopped falls behind without a bound.
+  const excluded = [...(isSteady ? ['drift'] : []), ...(skewUsMax === undefined ? [] : ['freeze'])];
+  const variants = kind.variants ?? clock.variants!.filter((variant) => !excluded.includes(variant));
+  return {
+    ...(excluded.length > 0 && { variants }),
+    // One clock may be ahead while another is behind.
+    ...(skewUsMax !== undefined && variants.includes('offset') && { offsetUsMax: Math.ceil(skewUsMax / 2) }),
+    ...(Boolean(driftPpmMax) && variants.includes('drift') && { driftPpmMax }),
+    ...kind,
+  };
 }

@@ -95,6 +95,8 @@ export function drawableSettings(scenario: Scenario, catalogue: Catalogue): stri
     Object.keys(table).filter((name) => alternativesOf(table[name]!).length > 0);
   const hasOneLatency = network.links.length === 0 && network.between === undefined;
   const allowsPackets = (variant: string) => allowsFault(scenario.nemesis!, 'packet', variant);
+  const allowsClocks = (variant: string) =>
+    allowsFault(scenario.nemesis!, 'clock', variant) && !scenario.without?.includes('clock');
   const { preserving, operations, options: workloadOptions } = workloadOf(workload, catalogue);
   const mayBeSlow = !assumes?.synchrony;
   const hasClients = workload.clients > 0 && operations?.length !== 0;
@@ -122,8 +124,8 @@ export function drawableSettings(scenario: Scenario, catalogue: Catalogue): stri
     ...swarmPaths,
     // Only strategies give values to the rest.
     'nemesis.targets',
-    ...(allowsFault(scenario.nemesis!, 'clock', 'offset') ? ['clocks.skew'] : []),
-    ...(allowsFault(scenario.nemesis!, 'clock', 'drift') ? ['clocks.drift'] : []),
+    ...(allowsClocks('offset') ? ['clocks.skew'] : []),
+    ...(allowsClocks('drift') ? ['clocks.drift'] : []),
     ...('concurrency' in workloadOptions && mayOverlap ? ['workload.concurrency'] : []),
     ...names(
       'workload',

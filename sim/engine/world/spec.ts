@@ -97,6 +97,8 @@ export interface ClockSpec {
   readonly driftPpm?: number;
   /** Half the width of `clock.interval()`. It is wider while the wall clock is further off. Default: 7 ms. */
   readonly uncertaintyUs?: number;
+  /** Whether drift only affects the monotonic clocks. It follows from an assumed bound on skew. Default: false. */
+  readonly isWallSteady?: boolean;
   /** Corrects the wall clocks. By default nothing does. */
   readonly service?: TimeServiceSpec;
 }
@@ -384,8 +386,8 @@ export interface NemesisSpec {
   readonly down: 'minority' | 'none';
   /** Whether `minority` also holds after the recovery phase, which rules out a restart of all servers. Default: false. */
   readonly keepsMajority?: boolean;
-  /** Whether kills spare clients, even if they are among the targets. Default: false. */
-  readonly keepsClients?: boolean;
+  /** What a strategy may do to clients although they are not among the targets. Only a seed sets this. */
+  readonly clients?: 'may crash' | 'stay up';
   /** No fault lasts longer than this, whatever `lasts` a seed draws. */
   readonly outageUsMax?: number;
   /** What faults may do to synced data. Default: `recoverable`. */

@@ -173,9 +173,13 @@ export class World implements WorldContext, NetworkContext {
     return new World(spec, machines, choices, observer, membership);
   }
 
-  #setClock({ id, clock }: Machine, { skewUs, driftPpm = 0, uncertaintyUs, service }: ClockSpec): void {
+  #setClock(
+    { id, clock }: Machine,
+    { skewUs, driftPpm = 0, uncertaintyUs, service, isWallSteady = false }: ClockSpec,
+  ): void {
     const around = (limit: number, label: string) =>
       this.choices.stream(`${id} clock ${label}`).around(limit);
+    clock.isWallSteady = isWallSteady;
     clock.offsetUs = around(skewUs, 'skew');
     clock.uncertaintyUs = uncertaintyUs ?? uncertaintyUsDefault;
     if (driftPpm > 0) clock.drift(0, around(driftPpm, 'drift'));

@@ -363,8 +363,7 @@ class SimulatedTestWorld implements TestWorld {
           throw programmingErrorIn(error) === undefined || isRefused(error) ? error : new Error();
         }
       };
-      const answer = await client.session.operate(invocation, run);
-      return answer;
+      return client.session.operate(invocation, run);
     });
     if (thrown !== undefined) throw thrown.error;
     return reply!;

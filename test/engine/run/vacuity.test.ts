@@ -188,8 +188,11 @@ function harmless(check: Check, errors: unknown[]): Check {
 
 describe('what could never happen is rejected', () => {
   test.each([
-    ['nodes: 2\nnemesis: { faults: [kill, packet] }', '7:21 no-effect'],
-    ['nodes: 1\nnemesis: { faults: [{ kind: partition, variants: [isolate] }] }', '7:21 no-effect'],
+    ['nodes: 2\nnemesis: { faults: [kill, packet], budget: { down: minority } }', '7:21 no-effect'],
+    [
+      'nodes: 1\nnemesis: { faults: [{ kind: partition, variants: [isolate] }], budget: { down: minority } }',
+      '7:21 no-effect',
+    ],
     ['nemesis: { faults: [kill], storage: [keep, wipe] }', '6:44 no-effect'],
     ['faults: [{ at: 1s, damage: none, disk: { targets: one, corrupt: 5% } }]', '6:28 no-effect'],
     ['checks: [{ progress: { within: 12s } }]', '6:32 out-of-range'],

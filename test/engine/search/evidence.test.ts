@@ -108,9 +108,9 @@ describe('short runs', () => {
     expect(additions.filter((name) => drawn.includes(name))).toEqual([]);
   });
 
-  test('take turns with six strategies, and most often with bare majorities', async () => {
-    const names = seedsBetween(1, 13, (await load({})).scenario).map((seed) => seed.split('+')[1]);
-    expect(new Set(names).size).toBe(6);
+  test('take turns with ten strategies, and most often with bare majorities', async () => {
+    const names = seedsBetween(1, 19, (await load({})).scenario).map((seed) => seed.split('+')[1]);
+    expect(new Set(names).size).toBe(10);
     expect(names.filter((name) => name === 'majorities')).toHaveLength(5);
   });
 });

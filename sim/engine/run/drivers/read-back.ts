@@ -32,6 +32,8 @@ const cutOffUsMax = 3_000_000;
 const rejoinUs = 200_000;
 /** The pause before a read is repeated. It doubles each time. */
 const retryUsMin = 25_000;
+/** The pause before all reads are repeated because the system is not at rest yet. It triples each time. */
+const restUsMin = 100_000;
 
 /** The largest minorities. Seven replicas would have 35, so from that size on only neighbours are cut off together. */
 function minoritiesOf(replicas: readonly string[]): string[][] {
@@ -115,7 +117,7 @@ export class ReadBack {
     const read = () => reader.readBack(reads);
     const readUntilAtRest = async () => {
       await read();
-      for (let pauseUs = retryUsMin; this.#isUndecided(); pauseUs *= 2) {
+      for (let pauseUs = restUsMin; this.#isUndecided(); pauseUs *= 3) {
         this.#deadlineUs += pauseUs;
         await sleep(pauseUs);
         await read();

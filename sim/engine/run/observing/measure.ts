@@ -58,17 +58,18 @@ export function measure(run: Run, operation: string | undefined): Measurements {
   const measured = history.filter(({ f }) => operation === undefined || f === operation);
   const availability = measureRunAvailability(measured, faults.started, world.nowUs);
   const { sent, delivered, duplicated } = world.network.counters;
-  const { hasEndedEarly, phaseUs } = run.recovery;
+  const { recoveredUs } = run.recovery;
   const { callsInFlight } = run.recorder;
-  const { skewUs } = run.scenario.clocks;
+  const { skewUs, driftPpm = 0 } = run.scenario.clocks;
   const damage = world.disks.ledger.totals();
   const halts = world.machines.reduce((sum, machine) => sum + machine.halts, 0);
   return {
     faults: faults.counts(),
     ...extentOfFaults(run),
-    ...(hasEndedEarly && phaseUs && { recoveredUs: phaseUs.to - phaseUs.from }),
+    ...(recoveredUs !== undefined && { recoveredUs }),
     ...(callsInFlight > 1 && { callsInFlight }),
     ...(skewUs > 0 && { skewUs }),
+    ...(driftPpm > 0 && { driftPpm }),
     servers: Object.values(run.scenario.nodes).reduce((sum, count) => sum + count, 0),
     drawn: Object.assign(
       Object.fromEntries(run.settings.map(({ path, value }) => [path, value])),

@@ -5,8 +5,9 @@
 import type { History } from '../../../check/index.ts';
 import { finishedRun, type Run } from '../build.ts';
 
-/** The pause before the first check for recovery. Each later pause is 50% longer than the one before. */
+/** The pause before the first check for recovery. Each later pause is 50% longer than the one before, up to a limit. */
 const firstPauseUs = 40_000;
+const pauseUsMax = 1_000_000;
 
 /**
  * To be called when the recovery phase begins.
@@ -23,7 +24,12 @@ export function endWhenRecovered(run: Run, afterUs = firstPauseUs): void {
         !checks.judgesRecovery ||
         (isServedSince(fromUs, recorder.history()) &&
           checks.isLive({ ...finishedRun(run), recoveryUs: phaseUs, hasRecovered: true }));
-      if (!hasRecovered) return lookAfter(Math.round(1.5 * pauseUs));
+      if (!hasRecovered) return lookAfter(Math.min(pauseUsMax, Math.round(1.5 * pauseUs)));
+      // Slow clients may have asked for nothing at first.
+      const askedUs =
+        recorder.history().find(({ returnUs }) => (returnUs ?? fromUs) >= fromUs)?.callUs ?? world.nowUs;
+      if (afterUs === firstPauseUs || world.nowUs > fromUs + afterUs)
+        recovery.recoveredUs = world.nowUs - Math.max(fromUs, askedUs);
       recovery.endEarly();
       phases.endRecoveryNow();
     });

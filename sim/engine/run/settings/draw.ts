@@ -3,13 +3,16 @@
  * With the latter, most seeds get a short run in which much happens: few machines and keys, messages that take a good part of a timeout,
  * and a fault every few operations. Such runs are cheap, and most bugs need no more. All times are multiples of the protocol's own.
  *
+ * A protocol of a user may have long timeouts that no run has shown. If waiting for them is cheap, some runs are *slow*: their pace is that of
+ * such a timeout.
+ *
  * If all settings were drawn independently, hardly any seed would have all that a bug of concurrency needs. So some runs are *contended*: a few
  * clients keep using one key on the smallest cluster.
  */
 import type { OptionTable } from '../../../../protocols/options.ts';
 import type { Choices, Odds } from '../../kernel/choices.ts';
 import { alternativesOf, countsOf } from '../../scenario/alternatives.ts';
-import type { Catalogue } from '../../scenario/catalogue/catalogue.ts';
+import { type Catalogue, isBuiltIn } from '../../scenario/catalogue/catalogue.ts';
 import type { Workload } from '../../scenario/catalogue/content.ts';
 import { isClusterOfPrograms } from '../../scenario/cluster.ts';
 import { type System, systemOf } from '../../scenario/machines/system.ts';
@@ -23,7 +26,8 @@ import { medianUs } from '../../world/distribution.ts';
 import { allowsFault } from '../../world/faults/permissions.ts';
 import type { Distribution } from '../../world/spec.ts';
 import { type ChosenSetting, createSetting } from './chosen.ts';
-import { type Timescales, weightedTimeouts } from './timescales.ts';
+import { commonTimeoutsUs, mayBeSlow, rateOf, stopAfter, timeoutUsMax } from './slow.ts';
+import { knownTimeouts, type Timescales, weightedTimeouts } from './timescales.ts';
 
 interface DrawOptions {
   readonly catalogue: Catalogue;
@@ -47,12 +51,18 @@ interface Pace {
   /** How long a typical message takes, and a typical operation. */
   readonly latencyUs: number;
   readonly operationUs: number;
+  readonly isSlow: boolean;
 }
 
 /** One seed in so many keeps the default of all times, which makes a long, quiet run. For programs, it costs as much as fifty short ones. */
 const longSeeds = { protocols: 32, programs: 256 };
 /** One seed in so many has the largest cluster, whatever else it draws. Some mistakes with quorums only show if two servers may fail. */
 const largeSeeds = 10;
+/** One seed in so many is slow, if a timeout lasts no more than so many of the system's shortest timers. */
+const slowSeeds = 3;
+const timersPerTimeoutMax = 60;
+/** The longest fault of a slow run, in timeouts. */
+const slowFaultMax = 4;
 /** About the most operations and faults of a run whose length the scenario has fixed. */
 const operationsMax = 1000;
 const faultsMax = 100;
@@ -154,8 +164,8 @@ class Draws {
   }
 
   /** A client that keeps waiting for a server which is cut off would miss most of a short run. */
-  #drawPatience({ timeoutUs, operationUs }: Pace): void {
-    if (!isClusterOfPrograms(this.#scenario)) return;
+  #drawPatience({ timeoutUs, operationUs, isSlow }: Pace): void {
+    if (!isClusterOfPrograms(this.#scenario) || isSlow) return;
     const us = rounded(Math.max(timeoutUs, 4 * operationUs) * this.#pick('workload.timeout', [4, 2, 2]));
     const changes = { workload: { options: { timeout: us / 1000 } } };
     this.#setTemporarily('workload.timeout', formatDuration(us), changes);
@@ -216,21 +226,41 @@ class Draws {
 
   #usualPace(): Pace {
     const latencyUs = medianUs(this.#scenario.network.latency);
-    return { timeoutUs: 200_000, patienceUs: 100_000, latencyUs, operationUs: 10 * latencyUs };
+    return { timeoutUs: 200_000, patienceUs: 100_000, latencyUs, operationUs: 10 * latencyUs, isSlow: false };
   }
 
   #drawPace(timescales: Timescales): Pace {
     const usualUs = Math.max(1, medianUs(this.#scenario.network.latency));
-    const timeoutUs = this.#pick('timeout', weightedTimeouts(timescales, this.#scenario));
-    const patienceUs = Math.min(timeoutUs, timescales.callTimeoutsUs[0] ?? timeoutUs);
-    const latencyUs = this.#isOpen('network.latency') ? this.#drawLatency(timeoutUs, patienceUs) : usualUs;
+    const shortUs = this.#pick('timeout', weightedTimeouts(timescales, this.#scenario));
+    const slowUs = this.#drawSlowTimeout(timescales, shortUs);
+    const timeoutUs = slowUs ?? shortUs;
+    const patienceUs = Math.min(shortUs, timescales.callTimeoutsUs[0] ?? shortUs);
+    const latencyUs = this.#isOpen('network.latency') ? this.#drawLatency(shortUs, patienceUs) : usualUs;
     // About half of the time of an operation was spent on the network.
     const operationUs = Math.max(
       operationUsMin,
       latencyUs,
       (timescales.operationUs * (1 + latencyUs / usualUs)) / 2,
     );
-    return { timeoutUs, patienceUs, latencyUs, operationUs };
+    return { timeoutUs, patienceUs, latencyUs, operationUs, isSlow: slowUs !== undefined };
+  }
+
+  /** Undefined unless the run is slow. */
+  #drawSlowTimeout(timescales: Timescales, shortUs: number): number | undefined {
+    const scenario = this.#scenario;
+    if (
+      !mayBeSlow(scenario) ||
+      !this.#isOpen('workload.rate') ||
+      isBuiltIn(scenario, this.#options.catalogue)
+    )
+      return undefined;
+    const usMax = Math.min(timeoutUsMax, timersPerTimeoutMax * (timescales.timersUs[0] ?? Infinity));
+    const [known, common] = [knownTimeouts(timescales), commonTimeoutsUs].map((all) =>
+      all.filter((us) => us > 4 * shortUs && us <= usMax),
+    );
+    const lists = [known!, common!].filter(({ length }) => length > 0);
+    if (lists.length === 0 || this.#below('slow', slowSeeds) < slowSeeds - 1) return undefined;
+    return this.#pick('slow timeout', this.#pick('slow timeouts', lists));
   }
 
   /** Returns the typical latency. */
@@ -248,41 +278,47 @@ class Draws {
   }
 
   /** Returns the typical time between two faults. */
-  #drawDensity({ timeoutUs, operationUs }: Pace): number {
-    const unitUs = this.#isContended ? Math.min(timeoutUs, 4 * operationUs) : timeoutUs;
+  #drawDensity({ timeoutUs, operationUs, isSlow }: Pace): number {
+    const unitUs = this.#isContended && !isSlow ? Math.min(timeoutUs, 4 * operationUs) : timeoutUs;
     const leastUs = this.#isOpen('duration') ? 0 : this.#scenario.durationUs / faultsMax;
     const meanUs = rounded(
       Math.max(leastUs, unitUs * this.#pick('nemesis.every', [2, 1, 1, 0.5, 0.5, 0.25])),
     );
-    const every = { dist: 'exponential', meanUs } as const;
+    // Without a bound of its own, a distribution ends at ten seconds.
+    const bound = isSlow && { maxUs: slowFaultMax * timeoutUs };
+    const every = { dist: 'exponential', meanUs, ...bound } as const;
     this.#set('nemesis.every', writeDistribution(every), { nemesis: { every } });
     const gapUs = this.#isOpen('nemesis.every') ? meanUs : medianUs(this.#scenario.nemesis!.every);
     const lasts = {
       dist: 'exponential',
       meanUs: rounded(gapUs * this.#pick('nemesis.lasts', [1, 0.5, 1, 2])),
+      ...bound,
     } as const;
     this.#set('nemesis.lasts', writeDistribution(lasts), { nemesis: { lasts } });
     return gapUs;
   }
 
-  #drawRate({ operationUs }: Pace, gapUs: number, clients: number): void {
-    const perUs = this.#isContended
-      ? (clients * this.#pick('workload.rate', [0.5, 1, 2])) / operationUs
-      : this.#pick('workload.rate', [2, 4, 8, 8, 16]) / Math.max(1, gapUs);
+  #drawRate({ operationUs, isSlow }: Pace, gapUs: number, clients: number): void {
+    const perUs =
+      this.#isContended && !isSlow
+        ? (clients * this.#pick('workload.rate', [0.5, 1, 2])) / operationUs
+        : this.#pick('workload.rate', [2, 4, 8, 8, 16]) / Math.max(1, gapUs);
     const perUsMax = this.#isOpen('duration') ? 1 : operationsMax / this.#scenario.durationUs;
-    const rate = Math.max(1, rounded(1_000_000 * Math.min(perUs, perUsMax)));
+    const rate = isSlow ? rateOf(perUs) : Math.max(1, rounded(1_000_000 * Math.min(perUs, perUsMax)));
     this.#setTemporarily('workload.rate', rate, { workload: { rate } });
   }
 
   /** Counting events instead of time gives all runs a similar cost, whether they are busy or wait for timeouts. */
-  #drawLength({ timeoutUs }: Pace, { startEvents, operationEvents }: Timescales): void {
+  #drawLength({ timeoutUs, isSlow }: Pace, { startEvents, operationEvents }: Timescales): void {
     // Starting its programs costs a third of a short run, so fewer and longer ones get more done.
     const factor = isClusterOfPrograms(this.#scenario) ? 2 : 1;
     const shortRunEvents = rounded(
       startEvents + factor * operationEvents * this.#pick('duration', [32, 32, 64, 64, 128]),
     );
     const { isTimed } = this.#workload;
-    const durationUs = Math.max(this.#scenario.durationUs, isTimed ? 0 : 16 * timeoutUs);
+    const durationUs = Math.max(this.#scenario.durationUs, isTimed && !isSlow ? 0 : 16 * timeoutUs);
+    if (isSlow && this.#isOpen('workload.stopAfter'))
+      this.#settings.push(stopAfter(this.#scenario, durationUs));
     this.#set('duration', `${shortRunEvents} events`, { durationUs, shortRunEvents });
   }
 

@@ -2,8 +2,7 @@
  * How long a system gets to recover if its scenario does not say. A guess at its timeouts must not decide a verdict, so the time is
  * generous. That costs little, because the recovery phase ends as soon as clients are served again.
  */
-import type { Catalogue } from '../../scenario/catalogue/catalogue.ts';
-import { soleProtocol } from '../../scenario/machines/spec.ts';
+import { type Catalogue, isBuiltIn } from '../../scenario/catalogue/catalogue.ts';
 import { rounded } from '../../scenario/notation/units.ts';
 import { isOpen } from '../../scenario/open.ts';
 import type { CheckSpec, Scenario } from '../../scenario/scenario.ts';
@@ -13,6 +12,8 @@ import { knownTimeouts, type Timescales, weightedTimeouts } from './timescales.t
 const unknownTimeoutUs = 70_000_000;
 /** Longer timers are more likely to be chores, such as a daily compaction, than something that clients wait for. */
 const timeoutUsMax = 300_000_000;
+/** What nobody waits for may take longer, such as the expiry of a cached value. */
+const expiryUsMax = 7_200_000_000;
 
 /**
  * Raises the default bounds of `progress`, and of the checks that wait for the system to settle. Does nothing if the scenario gives
@@ -30,13 +31,15 @@ export function withTimeToRecover(
   const ms = Math.round(patienceUs(drawn, given, timescales, isBuiltIn(given, catalogue)) / 1000);
   const boundOf = ({ name, options }: CheckSpec): string | undefined => {
     if (name === 'progress') return Number(options.grace) > 0 ? 'grace' : 'within';
-    const settle = catalogue.checks.get(name)!.options?.settle;
-    return settle !== undefined && options.settle === settle.default ? 'settle' : undefined;
+    const check = catalogue.checks.get(name)!;
+    const waits = check.needsQuiet || ('judge' in check && check.readsAgain);
+    return waits && options.settle === check.options?.settle?.default ? 'settle' : undefined;
   };
   const checks = drawn.checks.map((check) => {
     const bound = boundOf(check);
-    const isTooShort = bound !== undefined && Number(check.options[bound]) < ms;
-    return isTooShort ? { ...check, options: { ...check.options, [bound]: ms } } : check;
+    const wantedMs = bound === 'settle' ? Math.max(ms, (2 * longestUs(timescales, expiryUsMax)) / 1000) : ms;
+    const isTooShort = bound !== undefined && Number(check.options[bound]) < wantedMs;
+    return isTooShort ? { ...check, options: { ...check.options, [bound]: wantedMs } } : check;
   });
   const factor = withinMs(checks) / withinMs(drawn.checks);
   return { ...drawn, checks, ...(factor > 1 && { recoveryUs: rounded(factor * drawn.recoveryUs) }) };
@@ -45,10 +48,8 @@ export function withTimeToRecover(
 const withinMs = (checks: readonly CheckSpec[]): number =>
   Number(checks.find(({ name }) => name === 'progress')?.options.within ?? 1);
 
-function isBuiltIn({ machines }: Scenario, { protocols, builtInProtocols }: Catalogue): boolean {
-  const protocol = protocols.get(soleProtocol(machines)?.protocol ?? '');
-  return protocol !== undefined && builtInProtocols.has(protocol);
-}
+const longestUs = (timescales: Timescales, usMax: number): number =>
+  knownTimeouts(timescales).findLast((us) => us <= usMax) ?? 0;
 
 /** @param isKnown whether all timeouts are known, so that the system can be held to a tighter bound */
 function patienceUs(drawn: Scenario, given: Scenario, timescales: Timescales, isKnown: boolean): number {
@@ -58,6 +59,10 @@ function patienceUs(drawn: Scenario, given: Scenario, timescales: Timescales, is
   const { lasts } = drawn.nemesis!;
   const outageUs = lasts === given.nemesis!.lasts || !('maxUs' in lasts) ? 0 : (lasts.maxUs ?? 0);
   if (isKnown && outageUs === 0) return usualUs;
-  const longestUs = Math.max(0, ...knownTimeouts(timescales).filter((us) => us <= timeoutUsMax));
-  return Math.max(usualUs, 3 * longestUs, 2 * outageUs, isKnown ? 0 : unknownTimeoutUs);
+  return Math.max(
+    usualUs,
+    3 * longestUs(timescales, timeoutUsMax),
+    2 * outageUs,
+    isKnown ? 0 : unknownTimeoutUs,
+  );
 }

@@ -8,7 +8,7 @@ import type { Protocol, Role } from '../../../../protocols/protocol.ts';
 import type { Model } from '../../../check/index.ts';
 import type { MessageReader } from '../../world/sockets/bytes.ts';
 import type { MachineKind } from '../machines/kind.ts';
-import { type MachineSpec, protocolsOf } from '../machines/spec.ts';
+import { type MachineSpec, type Machines, protocolsOf, soleProtocol } from '../machines/spec.ts';
 import { splitModulePath } from '../module-path.ts';
 import { hintFor, listed } from '../nearest.ts';
 import { unknownName } from '../notation/issues.ts';
@@ -93,6 +93,15 @@ export const workloadKeysOf = (catalogue: Catalogue): string[] => [
   ...workloadKeys,
   ...Object.keys(pluginKeys(catalogue, 'selfModelKeys')),
 ];
+
+/** Whether the machines are one protocol that comes with skerry. Its timeouts are known, and so is the state that it exposes. */
+export function isBuiltIn(
+  { machines = {} }: { readonly machines?: Machines | undefined },
+  { protocols, builtInProtocols }: Catalogue,
+): boolean {
+  const protocol = protocols.get(soleProtocol(machines)?.protocol ?? '');
+  return protocol !== undefined && builtInProtocols.has(protocol);
+}
 
 /** An entry by its name, or a hint at similar names. */
 export function lookUp<T>(

@@ -46,6 +46,8 @@ export interface Workload<Client = unknown> {
   readonly operations?: readonly string[];
   /** The names of the checks that apply if a scenario lists none. */
   readonly checks: readonly string[];
+  /** Those of `checks` that read state which only built-in servers are known to expose. They apply to other protocols only on request. */
+  readonly serverChecks?: readonly string[];
   /**
    * Default options for checks, keyed by check name. They apply when a scenario does not list the check, or lists it without
    * options.

@@ -6,12 +6,12 @@ import { z } from 'zod';
 import type { OptionValues } from '../../../../protocols/options.ts';
 import type { Protocol } from '../../../../protocols/protocol.ts';
 import { faultInjectors } from '../../world/faults/injectors.ts';
-import { type Catalogue, lookUp, workloadKeysOf } from '../catalogue/catalogue.ts';
+import { type Catalogue, isBuiltIn, lookUp, workloadKeysOf } from '../catalogue/catalogue.ts';
 import type { Check, Workload } from '../catalogue/content.ts';
 import { pluginKeys, valuesFor } from '../catalogue/plugin.ts';
 import { hostsOf, isStart } from '../hosts.ts';
 import { invariantIssues } from '../invariants.ts';
-import { type MachineSpec, runsProcesses, unnamed } from '../machines/spec.ts';
+import { type MachineSpec, runsProcesses, soleProtocol, unnamed } from '../machines/spec.ts';
 import { type System, systemOf } from '../machines/system.ts';
 import { isModulePath } from '../module-path.ts';
 import { listed, nearest } from '../nearest.ts';
@@ -71,7 +71,12 @@ class Resolver {
     this.#checkMembers(system);
     this.#checkScript(workload?.info);
     this.#checkDamage();
-    if (nodes !== undefined && isMap(written.nemesis) && 'faults' in written.nemesis)
+    if (
+      nodes !== undefined &&
+      isMap(written.nemesis) &&
+      'faults' in written.nemesis &&
+      !this.#sections.assumes?.majorityUp
+    )
       this.#checkBudget(nodes);
     this.#checkSeeds();
     this.#checkReadBack();
@@ -84,7 +89,9 @@ class Resolver {
       const hosts = hostsOf(system, { nodes, spares, clients: workload.spec.clients });
       this.issues.push(...hostIssues(hosts, this.#sections, written));
     }
-    return this.#scenario({ nodes, options, workload: workload?.spec, checks });
+    const scenario = this.#scenario({ nodes, options, workload: workload?.spec, checks });
+    const omittedChecks = this.#omittedChecks(workload?.info);
+    return scenario && omittedChecks.length > 0 ? { ...scenario, omittedChecks } : scenario;
   }
 
   /** Undefined if a section is invalid. */
@@ -335,7 +342,10 @@ class Resolver {
     const written = this.#sections.checks;
     const info = workload?.info;
     if (written === undefined) {
-      const specs = info?.checks.flatMap((name) => this.#check({ name, options: {} }, 0, info.checkOptions));
+      const omitted = this.#omittedChecks(info);
+      const specs = info?.checks
+        .filter((name) => !omitted.includes(name))
+        .flatMap((name) => this.#check({ name, options: {} }, 0, info.checkOptions));
       return specs?.filter(
         ({ name, options }) => this.#excess(this.#catalogue.checks.get(name)!, options) === undefined,
       );
@@ -348,6 +358,13 @@ class Resolver {
       this.#reject(['checks', index], { code: 'duplicate', name, message, ...(hint && { hint }) });
     }
     return written.flatMap((check, index) => this.#check(check, index, info?.checkOptions, info));
+  }
+
+  /** The default checks of a workload that do not suit the protocol of a user. */
+  #omittedChecks({ serverChecks = [] }: Partial<Workload> = {}): readonly string[] {
+    const { checks, machines = {} } = this.#sections;
+    const isOwn = soleProtocol(machines) !== undefined && !isBuiltIn({ machines }, this.#catalogue);
+    return checks === undefined && isOwn ? serverChecks : [];
   }
 
   /** Rejects a model that no check uses, since it would suggest a guarantee that nothing tests. */

@@ -185,7 +185,10 @@ const workload = z
     clients: whole(1, 1_000)
       .prefault(5)
       .describe('The number of clients. A protocol without client libraries gets none by default.'),
-    rate: whole(1, 1_000_000)
+    rate: z
+      .number()
+      .min(0.001)
+      .max(1_000_000)
       .prefault(50)
       .describe('The total number of operations per second, across all clients.'),
     keys: whole(1, 1_000_000).prefault(5).describe('The number of different keys.'),

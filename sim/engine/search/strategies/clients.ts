@@ -8,13 +8,8 @@ import { isOpen } from '../../scenario/open.ts';
 import type { Nemesis } from '../../world/faults/nemesis.ts';
 import type { Machine } from '../../world/machines/machine.ts';
 import { isWornOut, someOf, startThinned } from './aim.ts';
-import {
-  type ClientFaultKind,
-  includingClients,
-  overstaying,
-  planClientFault,
-  workloadOption,
-} from './client-faults.ts';
+import { includingClients, overstaying, workloadOption } from './client-faults.ts';
+import { planStop, type StoppingKind } from './stops.ts';
 
 export const clients: Strategy = {
   name: 'clients',
@@ -39,13 +34,13 @@ export const clients: Strategy = {
 
 function strikeBusyClients({ world, faults }: Stage, nemesis: Nemesis): void {
   const random = world.choices.stream('clients');
-  const kinds = someOf<ClientFaultKind>(['kill', 'kill', 'pause', 'partition'], random);
+  const kinds = someOf<StoppingKind>(['kill', 'kill', 'pause', 'partition'], random);
   // In half of the runs, a crashed client is back at once, while its old messages are still under way.
   const restartsAtOnce = random.below(2) === 0;
   const odds = [1, random.pick([6, 16, 40])] as const;
   const strike = (client: Machine, effects: number) => {
     if (!client.up || faults.down.has(client)) return;
-    const planned = planClientFault(client, random.pick(kinds), nemesis, world);
+    const planned = planStop(client, random.pick(kinds), nemesis, world);
     if (planned === undefined) return;
     const { fault } = planned;
     if (fault.kind !== 'kill') return world.at(world.nowUs + 1, () => nemesis.begin(planned));

@@ -4,39 +4,41 @@
  *
  * A timeout that is only compared with a clock cannot be measured. So half of the seeds try lengths that are common in production.
  */
-import type { Choices } from '../../kernel/choices.ts';
+import type { Choices, RandomStream } from '../../kernel/choices.ts';
 import { createSetting } from '../../run/settings/chosen.ts';
+import { commonTimeoutsUs, mayBeSlow, rateOf, stopAfter, timeoutUsMax } from '../../run/settings/slow.ts';
 import { knownTimeouts, type Timescales } from '../../run/settings/timescales.ts';
-import type { Stage, Strategy } from '../../run/strategy.ts';
+import type { Strategy } from '../../run/strategy.ts';
 import { formatDuration, rounded } from '../../scenario/notation/units.ts';
 import { writeDistribution } from '../../scenario/notation/write-values.ts';
-import { isOpen } from '../../scenario/open.ts';
 import type { Scenario } from '../../scenario/scenario.ts';
 import { medianUs } from '../../world/distribution.ts';
-import type { Nemesis, PlannedFault } from '../../world/faults/nemesis.ts';
+import type { Nemesis } from '../../world/faults/nemesis.ts';
 import type { Machine } from '../../world/machines/machine.ts';
-import { startThinned } from './aim.ts';
-import { type ClientFaultKind, includingClients, overstaying, planClientFault } from './client-faults.ts';
+import type { World } from '../../world/world.ts';
+import { restartInstantly, startThinned } from './aim.ts';
+import { includingClients, overstaying } from './client-faults.ts';
+import { hasStandingErrors, standingErrors } from './clocks.ts';
+import { planStop, type StoppingKind } from './stops.ts';
 
-const second = 1_000_000;
-/** The longest of them are the rarest, because they cost most. */
-const commonTimeoutsUs = [5, 10, 10, 10, 30, 30, 30, 60, 60, 300].map((seconds) => seconds * second);
 /** An outage lasts up to this many times the timeout that it is meant to outlast. Then a lease can run out twice. */
 const factorMax = 2.5;
-/** The length of a run, in the longest outages. */
-const outagesPerRun = 2;
-/** Clients perform about so many operations during a timeout, or one a second if that is more. */
-const operationsPerTimeout = 16;
+/** The length of a run in the longest outages, unless its events run out. */
+const outagesPerRun = 5;
+/** Clients perform about so many operations during a timeout. With few, nothing touches a key before it expires. */
+const operationsPerTimeout = [4, 16, 16, 48];
 /** A run ends after about so many events, even if its outage is not over. A system with frequent heartbeats needs the larger numbers. */
 const eventsChoices = [...Array<number>(12).fill(1500), 6000, 6000, 6000, 40_000];
-/** A longer option or timer probably stands for "never". */
-const timeoutUsMax = 3600 * second;
+/** The workload `lock` checks its lock, and then works for about this long before it writes. */
+const holderWorkUs = 10_000;
+/** Long enough for a server to boot. */
+const beforeReturnUs = 100_000;
 
 export const outages: Strategy = {
   name: 'outages',
   about: 'A machine is down, paused or cut off for longer than the longest timeout or lease.',
   appliesTo: (subject) =>
-    ['duration', 'recovery', 'nemesis.lasts'].every((path) => isOpen(subject, path)) &&
+    mayBeSlow(subject) &&
     // The strategy `leases` does the same for that workload.
     subject.workload?.type !== 'mutex',
   contention: [1, 2],
@@ -50,29 +52,30 @@ export const outages: Strategy = {
       meanUs: Math.min(timeoutUs, medianUs(scenario.nemesis!.lasts)),
       maxUs,
     } as const;
-    const every = { dist: 'exponential', meanUs: rounded(timeoutUs / 4) } as const;
-    const rate = Math.min(scenario.workload.rate, Math.ceil((operationsPerTimeout * second) / timeoutUs));
+    const every = { dist: 'exponential', meanUs: rounded(timeoutUs / 4), maxUs } as const;
+    const rate = Math.min(
+      scenario.workload.rate,
+      rateOf(choices.stream('draw outage rate').pick(operationsPerTimeout) / timeoutUs),
+    );
     const shortRunEvents = timescales.startEvents + choices.stream('draw outage events').pick(eventsChoices);
-    const stopAfterUs = Math.max(durationUs + second, 1000 * Number(given.workload.options.stopAfter ?? 0));
     return [
       createSetting('duration', `up to ${formatDuration(durationUs)}`, { durationUs, shortRunEvents }),
       createSetting('nemesis.lasts', writeDistribution(lasts), { nemesis: { lasts } }),
       createSetting('nemesis.every', writeDistribution(every), { nemesis: { every } }),
       createSetting('workload.rate', rate, { workload: { rate }, temporary: { 'workload.rate': true } }),
-      createSetting('workload.stopAfter', formatDuration(stopAfterUs), {
-        workload: { options: { stopAfter: stopAfterUs / 1000 } },
-      }),
+      stopAfter(given, durationUs),
+      ...(choices.below(2, 'draw standing clock errors') === 0 ? standingErrors(given, choices) : []),
       ...includingClients(scenario),
       ...overstaying(choices),
     ];
   },
-  install(stage) {
-    const { nemesis, world, settings } = stage;
+  install({ nemesis, world, settings }) {
     if (nemesis === undefined) return;
     const lasts = settings.find(({ path }) => path === 'nemesis.lasts')?.changes.nemesis?.lasts;
     if (lasts?.dist !== 'exponential' || lasts.maxUs === undefined) return nemesis.start();
-    keepStriking(stage, nemesis, lasts.maxUs / factorMax);
-    startThinned(nemesis, world, world.choices.stream('outages with other faults').pick([0, 1, 4]));
+    new Outages(world, nemesis, lasts.maxUs / factorMax).start();
+    const quarters = world.choices.stream('outages with other faults').pick([0, 0, 2, 4]);
+    startThinned(nemesis, world, quarters, hasStandingErrors(settings) ? 'clock' : undefined);
   },
 };
 
@@ -87,40 +90,133 @@ function drawTimeoutUs({ nemesis }: Scenario, timescales: Timescales, choices: C
 }
 
 /** One outage follows the other, with a pause in which the system works. */
-function keepStriking({ world }: Stage, nemesis: Nemesis, timeoutUs: number): void {
-  const random = world.choices.stream('outages');
-  const { permissions } = nemesis;
-  const kinds = (['partition', 'partition', 'pause', 'kill'] as const).filter((kind) =>
-    permissions.allows(kind),
-  );
-  const mayStrikeClients = world.clientMachines.some((client) => permissions.mayStrike(client));
-  let hasLeases = false;
-  /** Waits for a client to get a lock, or to begin or end an operation. */
-  let onBusy: ((client: Machine) => void) | undefined;
-  world.observers.subscribe({
-    lease(client) {
-      hasLeases = true;
-      onBusy?.(world.machines[client]!);
-    },
-    operation: (client) => hasLeases || onBusy?.(world.machines[client]!),
-  });
-  const begin = (planned: PlannedFault | undefined) => {
-    const lastsUs = planned ? Math.round(timeoutUs * random.pick([1.1, 1.3, 1.6, factorMax])) : 0;
-    if (planned !== undefined) nemesis.begin({ ...planned, lastsUs });
-    strikeAfter(lastsUs);
-  };
-  const strike = (kind: ClientFaultKind) => {
-    if (!mayStrikeClients || !random.chance([hasLeases ? 2 : 1, 4]))
-      return begin(nemesis.plan(nemesis.draftOf(kind)!));
-    onBusy = (client) => {
-      onBusy = undefined;
-      const afterUs = 1 + random.below(random.pick([1, 30_000]));
-      world.at(world.nowUs + afterUs, () => begin(planClientFault(client, kind, nemesis, world)));
+class Outages {
+  readonly #world: World;
+  readonly #nemesis: Nemesis;
+  readonly #timeoutUs: number;
+  readonly #random: RandomStream;
+  readonly #kinds: readonly StoppingKind[];
+  #hasLeases = false;
+  #restarts = 0;
+
+  constructor(world: World, nemesis: Nemesis, timeoutUs: number) {
+    this.#world = world;
+    this.#nemesis = nemesis;
+    this.#timeoutUs = timeoutUs;
+    this.#random = world.choices.stream('outages');
+    this.#kinds = (['partition', 'pause', 'kill'] as const).filter((kind) =>
+      nemesis.permissions.allows(kind),
+    );
+  }
+
+  start(): void {
+    this.#world.observers.subscribe({
+      lease: () => {
+        this.#hasLeases = true;
+      },
+    });
+    if (this.#kinds.length === 0) return;
+    this.#strikeAfter(0);
+    if (this.#random.below(2) === 0) this.#keepInterrupting();
+  }
+
+  #strikeAfter(us: number): void {
+    const [world, random] = [this.#world, this.#random];
+    const atUs = world.nowUs + us + Math.ceil((this.#timeoutUs * (10 + random.below(50))) / 100);
+    if (atUs >= this.#nemesis.untilUs) return;
+    const strike = (machine: Machine | undefined, kind: StoppingKind) => {
+      const lastsUs = Math.round(this.#timeoutUs * random.pick([1.1, 1.1, 1.3, 1.6, factorMax]));
+      if (!this.#stop(machine, kind, lastsUs)) return this.#strikeAfter(0);
+      world.at(world.nowUs + Math.max(0, lastsUs - beforeReturnUs), () => this.#beforeReturn(machine));
+      this.#strikeAfter(lastsUs);
     };
-  };
-  const strikeAfter = (us: number) => {
-    const atUs = world.nowUs + us + Math.ceil((timeoutUs * (10 + random.below(50))) / 100);
-    if (atUs < nemesis.untilUs) world.at(atUs, () => strike(random.pick(kinds)));
-  };
-  if (kinds.length > 0) strikeAfter(0);
+    world.at(atUs, () => {
+      const kind = random.pick(this.#kinds);
+      if (!this.#hasLeases || random.below(2) === 0) this.#awaitMessage((machine) => strike(machine, kind));
+      // Only a holder that is paused goes on as if nothing had happened.
+      else
+        this.#awaitHolder((machine) =>
+          strike(machine, this.#kinds.includes('pause') && random.below(2) === 0 ? 'pause' : kind),
+        );
+    });
+  }
+
+  /** Stops machines for a part of the timeout, so that they count it from a later moment than the others do. */
+  #keepInterrupting(): void {
+    const random = this.#random;
+    this.#awaitMessage((machine) => {
+      const lastsUs = Math.ceil(this.#timeoutUs * random.pick([0.05, 0.2, 0.5]));
+      this.#stop(machine, random.pick(this.#kinds), lastsUs);
+      const nextUs = this.#world.nowUs + 2 * lastsUs;
+      if (nextUs < this.#nemesis.untilUs) this.#world.at(nextUs, () => this.#keepInterrupting());
+    });
+  }
+
+  /** Waits until a client has got a lock, and works under it. */
+  #awaitHolder(strike: (holder: Machine | undefined) => void): void {
+    const world = this.#world;
+    const unsubscribe = world.observers.subscribe({
+      lease: (client) => {
+        unsubscribe();
+        world.at(world.nowUs + 1 + this.#random.below(holderWorkUs), () => strike(this.#strikable([client])));
+      },
+    });
+  }
+
+  /** Waits for one of the first messages of an operation, to strike its sender or receiver. At a random time, slow clients would be idle. */
+  #awaitMessage(strike: (machine: Machine | undefined) => void): void {
+    const world = this.#world;
+    let [hasBegun, isOver] = [false, false];
+    let messagesLeft = this.#random.below(this.#random.pick([2, 6, 12]));
+    const finish = (machines: readonly number[]) => {
+      if (isOver) return;
+      isOver = true;
+      unsubscribe();
+      world.at(world.nowUs + 1, () => strike(this.#strikable(this.#random.shuffled(machines))));
+    };
+    const unsubscribe = world.observers.subscribe({
+      operation(_, stage) {
+        hasBegun ||= stage === 'invoke';
+      },
+      departure({ from, to }) {
+        if (hasBegun && messagesLeft-- <= 0) finish([from, to]);
+      },
+    });
+    // A system may have no clients, or send nothing for them.
+    world.at(world.nowUs + Math.ceil(this.#timeoutUs), () => finish([]));
+  }
+
+  #strikable(indices: readonly number[]): Machine | undefined {
+    const machines = indices.map((index) => this.#world.machines[index]!);
+    return machines.find((machine) => this.#nemesis.permissions.mayStrike(machine));
+  }
+
+  /**
+   * Returns false if the nemesis may not do that.
+   * @param machine by default, the nemesis chooses
+   */
+  #stop(machine: Machine | undefined, kind: StoppingKind, lastsUs: number): boolean {
+    const nemesis = this.#nemesis;
+    const planned = machine
+      ? planStop(machine, kind, nemesis, this.#world)
+      : nemesis.plan(nemesis.draftOf(kind)!);
+    if (planned !== undefined) nemesis.begin({ ...planned, lastsUs });
+    return planned !== undefined;
+  }
+
+  /** Makes the machine that comes back matter: the others forget what they have not stored, or one of them stops in its place. */
+  #beforeReturn(returning: Machine | undefined): void {
+    const [world, random] = [this.#world, this.#random];
+    const others = world.serverMachines.filter((machine) => machine !== returning);
+    const choice = others.length === 0 ? 'nothing' : random.pick(['nothing', 'restarts', 'stop'] as const);
+    if (choice === 'stop') {
+      const stop = () =>
+        this.#stop(random.pick(others), random.pick(this.#kinds), Math.ceil(this.#timeoutUs / 3));
+      world.at(world.nowUs + beforeReturnUs + 1, stop);
+    }
+    for (const [place, other] of (choice === 'restarts' ? others : []).entries()) {
+      const label = `outage restart ${++this.#restarts}`;
+      world.at(world.nowUs + 1000 * place, () => restartInstantly(other, label, this.#nemesis, world));
+    }
+  }
 }

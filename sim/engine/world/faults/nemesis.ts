@@ -128,10 +128,7 @@ export class Nemesis {
 
   drawFault({ label, kind }: FaultDraft): Fault {
     const random = this.#world.choices.stream(`${label} how`);
-    const { targets, keepsClients } = this.spec;
-    const allowed =
-      keepsClients && kind.kind === 'kill' ? targets.filter((some) => some !== 'one-client') : targets;
-    return injectorOf(kind.kind).draw(random, random.pick(allowed), this.spec, kind);
+    return injectorOf(kind.kind).draw(random, random.pick(this.spec.targets), this.spec, kind);
   }
 
   /** Starts a fault within the limits of the scenario. Does nothing after the safety phase. */

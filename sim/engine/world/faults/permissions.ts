@@ -46,6 +46,7 @@ export class Permissions {
   /** Whether a fault may be aimed at this machine, whatever its state is. */
   mayStrike(machine: Machine): boolean {
     const { serverMachines, clientMachines } = this.#world;
+    if (this.#spec.clients !== undefined && clientMachines.includes(machine)) return true;
     return this.#spec.targets.some((targets) => {
       if (typeof targets !== 'string') return targets.includes(machine.id);
       if (targets === 'one-client') return clientMachines.includes(machine);
@@ -55,7 +56,7 @@ export class Permissions {
 
   /** Like `mayStrike`, for a kill. */
   mayKill(machine: Machine): boolean {
-    const isSpared = this.#spec.keepsClients === true && this.#world.clientMachines.includes(machine);
+    const isSpared = this.#spec.clients === 'stay up' && this.#world.clientMachines.includes(machine);
     return this.allows('kill') && this.mayStrike(machine) && !isSpared;
   }
 
@@ -77,6 +78,9 @@ export class Permissions {
 
   /** The most servers that may be down at once; undefined if there is no limit. */
   get downMax(): number | undefined {
-    return this.#spec.down === 'minority' ? Math.floor((this.#world.servers.length - 1) / 2) : undefined;
+    const { length } = this.#world.servers;
+    if (this.#spec.down === 'minority') return Math.floor((length - 1) / 2);
+    // Any limit keeps a fault from striking a server that is down already, which would prolong its outage.
+    return this.#spec.outageUsMax === undefined ? undefined : length;
   }
 }

@@ -33,6 +33,8 @@ export class MachineClock {
   uncertaintyUs = 0;
   /** How many faults make the interval clock ignore the error of the wall clock. */
   brokenBounds = 0;
+  /** Whether the wall clock ignores the drift of the monotonic clock, as if it were corrected all the time. */
+  isWallSteady = false;
 
   #driftPpm = 0;
   #slewPpm = 0;
@@ -99,7 +101,7 @@ export class MachineClock {
   /** Lets the monotonic clock skip ahead. The wall clock does not follow. */
   skip(byUs: number): void {
     this.#driftedUs += byUs;
-    this.#slewedUs -= byUs;
+    if (!this.isWallSteady) this.#slewedUs -= byUs;
     this.#hasDrifted = true;
   }
 
@@ -125,7 +127,8 @@ export class MachineClock {
   #wallUs(nowUs: number): number {
     if (this.#frozenUs !== undefined) return this.#frozenUs;
     const slewedUs = this.#slewPpm === 0 ? 0 : gainUs(nowUs - this.#sinceUs, this.#slewPpm);
-    return this.#startUs + this.elapsedUs(nowUs) + this.offsetUs + this.#slewedUs + slewedUs;
+    const elapsedUs = this.isWallSteady ? nowUs : this.elapsedUs(nowUs);
+    return this.#startUs + elapsedUs + this.offsetUs + this.#slewedUs + slewedUs;
   }
 
   #driftUs(nowUs: number): number {

@@ -3,6 +3,7 @@ import { describe, expect, test } from 'vitest';
 import type { Protocol } from '../../../../protocols/protocol.ts';
 import { raft } from '../../../../protocols/raft/main.ts';
 import { exclusionTexts } from '../../../../reports/words/assumptions.ts';
+import { exclusionsFor } from '../../../../sim/engine/explain/exclusions.ts';
 import { isClient, type Outcome, readScenario, writeScenario } from '../../../../sim/engine/index.ts';
 import { listStrategies } from '../../../../sim/engine/search/seeds.ts';
 import * as own from './protocols.ts';
@@ -136,6 +137,11 @@ describe('by default', () => {
     expect(await boundOf(raft)).toBeLessThan(20_000);
   });
 
+  test('a check whose option settle says which reads to ignore keeps its value', async () => {
+    const [outcome] = await subject({ ...raft }, 'checks: [writes-kept]').runs('events', 1);
+    expect(outcome!.record!.checks[0]!.options.settle).toBe(2000);
+  });
+
   test('a majority of the servers crashes at once', async () => {
     const outcomes = await subject(raft, 'nodes: 3').runs('crashes', 3);
     expect(targetsOf(outcomes, 'kill').some(({ length }) => length > 1)).toBe(true);
@@ -185,6 +191,28 @@ describe('assumes', () => {
     expect(kinds).not.toContain('kill');
   });
 
+  test('faults that only suit servers never strike clients', async () => {
+    const outcomes = await subject(raft, only('restart, disk')).runs('clients', 3);
+    expect(outcomes.flatMap(({ clientFaults = [] }) => clientFaults)).toEqual([]);
+  });
+
+  test('without: [clock] also leaves out standing errors', async () => {
+    const lines = `${kv}\n${only('clock, pause')}\nwithout: [clock]`;
+    expect(await subject(own.lastWriteWins, lines).finding('clocks', 12)).toBeUndefined();
+  });
+
+  test.each([
+    ['clientsStayUp', { kill: ['c1'] }],
+    ['majorityUp', { kill: ['n1', 'n3'] }],
+    ['maxOutage', { pause: ['n1'], for: '8s' }],
+    [undefined, { kill: ['n1'] }],
+  ])('%s would rule out %j', (name, fault) => {
+    const script = subject(raft, `nodes: 3\nfaults: [${JSON.stringify({ at: '1s', for: '1s', ...fault })}]`);
+    expect(Object.keys(exclusionsFor(subject(raft, '').scenario, script.scenario))).toEqual(
+      name ? [name] : [],
+    );
+  });
+
   test('sequentialClients makes the bug that needs several calls in flight go away', async () => {
     const lines = `${only('clock')}\nassumes: { sequentialClients: true }`;
     expect(await subject(own.oneRequestPerClient, lines).finding('clients', 20)).toBeUndefined();
@@ -200,7 +228,36 @@ describe('assumes', () => {
     const skewed = outcomes.filter(({ skewUs }) => skewUs !== undefined);
     expect(new Set(skewed.map(({ skewUs }) => skewUs))).toEqual(new Set([10_000]));
     expect(clockFaults(skewed)).toEqual([]);
-    expect(outcomes.filter(({ drawn }) => drawn!['clocks.drift'])).toEqual([]);
+  });
+
+  test('maxSkew leaves the drift of monotonic clocks, but keeps it from wall clocks', async () => {
+    const lines = (check: string) =>
+      `${lock(check, 'clock')}\nassumes: { maxSkew: 2ms, maxDrift: 200000ppm }`;
+    expect(
+      (await subject(own.lockWithoutMargin, lines('mutual-exclusion')).finding('clocks', 60))?.shrunk,
+    ).toBeDefined();
+    const steady = `${kv}\n${only('clock')}\nassumes: { maxSkew: 2us }`;
+    expect(await subject(own.lastWriteWins, steady).finding('clocks', 12)).toBeUndefined();
+  });
+
+  test('a limit that the scenario gives for one way of going wrong leaves the assumptions about the others', () => {
+    const { scenario } = subject(
+      raft,
+      `${only('{ kind: clock, drift: 500ppm }')}\nassumes: { maxSkew: 2ms, steadyClocks: true }`,
+    );
+    expect(scenario.nemesis!.faults).toEqual([
+      { kind: 'clock', weight: 1, variants: ['offset', 'drift'], offsetUsMax: 1000, driftPpmMax: 500 },
+    ]);
+  });
+
+  test.each([
+    'assumes: { maxOutage: 100ms }\nnemesis: { swarm: false }',
+    'assumes: { maxSkew: 5ms, maxDrift: 10ppm }\nnemesis: { every: 1s }',
+    'assumes: { majorityUp: true }\nnodes: 2',
+  ])('%j is the same after it was written to a file', (lines) => {
+    const { scenario, catalogue } = subject(raft, lines);
+    const read = readScenario(writeScenario(scenario, catalogue), { file: 'own.yaml', catalogue });
+    expect(read).toEqual({ ok: true, scenario });
   });
 
   test('maxDrift also bounds a kind that the scenario lists', async () => {
@@ -243,8 +300,8 @@ describe('assumes', () => {
 
   test('a finding names the line to write', () => {
     expect(exclusionTexts({ excludedBy: { clientsStayUp: true, maxDrift: '100ppm' } })).toEqual([
-      'this needs a client to crash; if you can rule that out, write assumes: { clientsStayUp: true }',
-      'this needs a clock that runs fast or slow; if you can count on a bound, state it, as in assumes: { maxDrift: 100ppm }',
+      'this run needs a client to crash; if you can rule that out, write assumes: { clientsStayUp: true }',
+      'this run needs a clock that runs fast or slow; if you can count on a bound, state it, as in assumes: { maxDrift: 100ppm }',
     ]);
   });
 });

@@ -1,0 +1,30 @@
+/**
+ * What runs at the pace of long timeouts and leases have in common. Their clients are slowed down to match, which keeps them as cheap as
+ * any other run.
+ */
+import { formatDuration, rounded } from '../../scenario/notation/units.ts';
+import { isOpen } from '../../scenario/open.ts';
+import type { Scenario } from '../../scenario/scenario.ts';
+import { type ChosenSetting, createSetting } from './chosen.ts';
+
+const second = 1_000_000;
+
+/** A timeout that is only compared with a clock cannot be measured. These are common in production, and listed as often as they are tried. */
+export const commonTimeoutsUs = [5, 10, 10, 10, 30, 30, 30, 60, 60, 300].map((seconds) => seconds * second);
+/** A longer option or timer probably stands for "never". */
+export const timeoutUsMax = 3600 * second;
+
+/** Whether the scenario leaves it to its seeds how long faults, runs and the recovery take. */
+export const mayBeSlow = (scenario: Pick<Scenario, 'varied'>): boolean =>
+  ['duration', 'recovery', 'nemesis.lasts'].every((path) => isOpen(scenario, path));
+
+/** Operations per second, to two digits. */
+export const rateOf = (perUs: number): number => Math.max(1, rounded(1000 * second * perUs)) / 1000;
+
+/** Keeps the clients of a workload with the option `stopAfter` going until the safety phase is over. */
+export function stopAfter({ workload }: Scenario, durationUs: number): ChosenSetting {
+  const us = Math.max(durationUs + second, 1000 * Number(workload.options.stopAfter ?? 0));
+  return createSetting('workload.stopAfter', formatDuration(us), {
+    workload: { options: { stopAfter: us / 1000 } },
+  });
+}
