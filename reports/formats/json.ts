@@ -154,6 +154,10 @@ function jsonResult(scenario: string, outcome: Outcome, expected: boolean): Json
       'clientFaults',
       'serverFaults',
       'servers',
+      'callsInFlight',
+      'skewUs',
+      'driftPpm',
+      'recoveredUs',
       'drawn',
       'damage',
       'halts',
@@ -172,6 +176,7 @@ function jsonResult(scenario: string, outcome: Outcome, expected: boolean): Json
       'undelivered',
       'handled',
       'sometimes',
+      'skippedChecks',
       'isAborted',
     ),
   };

@@ -75,7 +75,7 @@ export interface Measurements {
   readonly clientFaults?: readonly FaultKind[];
   /** The kinds of those faults that have struck a server. Absent if there are none. */
   readonly serverFaults?: readonly FaultKind[];
-  /** How long after the faults the system was seen to have recovered, in virtual microseconds. Absent if the run did not look for that. */
+  /** How long the system took to serve clients again after the faults, in virtual microseconds. Absent unless that has ended the recovery phase. */
   readonly recoveredUs?: number;
   /** The most calls that one client had in flight. Absent if none had more than one. */
   readonly callsInFlight?: number;

@@ -34,6 +34,7 @@ const shared: ReadonlySet<string> = new Set<Field>([
   'undelivered',
   'clientFaults',
   'serverFaults',
+  'skippedChecks',
 ]);
 const sharedMax = 10_000;
 

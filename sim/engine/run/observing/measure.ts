@@ -1,6 +1,6 @@
 /** Counts what has happened in a run. */
 
-import { overlap } from '../../../check/index.ts';
+import { type History, overlap } from '../../../check/index.ts';
 import { isClient } from '../../scenario/hosts.ts';
 import { runsProcesses } from '../../scenario/machines/spec.ts';
 import type { FaultKind } from '../../world/spec.ts';
@@ -58,7 +58,8 @@ export function measure(run: Run, operation: string | undefined): Measurements {
   const measured = history.filter(({ f }) => operation === undefined || f === operation);
   const availability = measureRunAvailability(measured, faults.started, world.nowUs);
   const { sent, delivered, duplicated } = world.network.counters;
-  const { recoveredUs } = run.recovery;
+  const { hasEndedEarly, phaseUs } = run.recovery;
+  const recoveredUs = hasEndedEarly && phaseUs ? timeToRecoverUs(history, phaseUs.from) : undefined;
   const { callsInFlight } = run.recorder;
   const { skewUs, driftPpm = 0 } = run.scenario.clocks;
   const damage = world.disks.ledger.totals();
@@ -94,6 +95,15 @@ export function measure(run: Run, operation: string | undefined): Measurements {
     },
     ...(availability && { availability }),
   };
+}
+
+/** The time until the last operation that was still disturbed has ended, or until the first success. Time in which nobody asked does not count. */
+function timeToRecoverUs(history: History, fromUs: number): number {
+  const since = history.filter(({ returnUs }) => (returnUs ?? -1) >= fromUs);
+  const askedUs = Math.max(fromUs, since[0]?.callUs ?? 0);
+  const late = since.filter(({ type, callUs = 0 }) => type === 'info' || callUs < fromUs);
+  const served = since.find(({ type }) => type === 'ok') ?? [];
+  return late.concat(served).reduce((most, { returnUs }) => Math.max(most, returnUs! - askedUs), 0);
 }
 
 /**

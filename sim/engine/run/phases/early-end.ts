@@ -25,11 +25,6 @@ export function endWhenRecovered(run: Run, afterUs = firstPauseUs): void {
         (isServedSince(fromUs, recorder.history()) &&
           checks.isLive({ ...finishedRun(run), recoveryUs: phaseUs, hasRecovered: true }));
       if (!hasRecovered) return lookAfter(Math.min(pauseUsMax, Math.round(1.5 * pauseUs)));
-      // Slow clients may have asked for nothing at first.
-      const askedUs =
-        recorder.history().find(({ returnUs }) => (returnUs ?? fromUs) >= fromUs)?.callUs ?? world.nowUs;
-      if (afterUs === firstPauseUs || world.nowUs > fromUs + afterUs)
-        recovery.recoveredUs = world.nowUs - Math.max(fromUs, askedUs);
       recovery.endEarly();
       phases.endRecoveryNow();
     });

@@ -17,8 +17,6 @@ export class Recovery {
   settledUs = 0;
   /** Whether the phase was cut short, because the system had recovered. */
   hasEndedEarly = false;
-  /** How long that took, at most. Undefined unless the run has looked for it from the start of the phase, or has looked in vain before. */
-  recoveredUs: number | undefined;
   /** What was chosen, for reports. */
   readonly drawn: Record<string, string> = {};
   /** What links, disks and clients do now. Temporary settings end when the phase begins. */

@@ -21,9 +21,9 @@ export const mayBeSlow = (scenario: Pick<Scenario, 'varied'>): boolean =>
 /** Operations per second, to two digits. */
 export const rateOf = (perUs: number): number => Math.max(1, rounded(1000 * second * perUs)) / 1000;
 
-/** Keeps the clients of a workload with the option `stopAfter` going until the safety phase is over. */
-export function stopAfter({ workload }: Scenario, durationUs: number): ChosenSetting {
-  const us = Math.max(durationUs + second, 1000 * Number(workload.options.stopAfter ?? 0));
+/** Moves the option `stopAfter` of a workload by as much as the safety phase has become longer. */
+export function stopAfter({ workload, durationUs: usualUs }: Scenario, durationUs: number): ChosenSetting {
+  const us = 1000 * Number(workload.options.stopAfter ?? 0) + Math.max(0, durationUs - usualUs);
   return createSetting('workload.stopAfter', formatDuration(us), {
     workload: { options: { stopAfter: us / 1000 } },
   });

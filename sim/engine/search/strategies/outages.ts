@@ -36,7 +36,7 @@ const beforeReturnUs = 100_000;
 
 export const outages: Strategy = {
   name: 'outages',
-  about: 'A machine is down, paused or cut off for longer than the longest timeout or lease.',
+  about: 'A machine stops in the middle of an operation, for longer than the longest timeout or lease.',
   appliesTo: (subject) =>
     mayBeSlow(subject) &&
     // The strategy `leases` does the same for that workload.

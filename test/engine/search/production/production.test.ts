@@ -142,6 +142,34 @@ describe('by default', () => {
     expect(outcome!.record!.checks[0]!.options.settle).toBe(2000);
   });
 
+  test('a quiet protocol also runs at the pace of long timeouts, with clients to match', async () => {
+    const ratesOf = async (protocol: Protocol, lines: string) =>
+      (await subject(protocol, lines).runs('events', 9)).map(({ drawn }) => Number(drawn!['workload.rate']));
+    const rates = await ratesOf(own.leasedCache, `${kv}\n${only('pause')}\noptions: { bug: false }`);
+    expect(Math.min(...rates)).toBeLessThan(1);
+    expect(Math.max(...rates)).toBeGreaterThan(5);
+  });
+
+  test('the time of the recovery is that until clients are served, however long the phase lasts', async () => {
+    const [outcome] = await subject(
+      own.lastWriteWins,
+      `${kv}\n${only('pause')}\noptions: { bug: false }\nduration: 1s`,
+    ).runs('events', 1);
+    expect(outcome!.virtualUs).toBeLessThan(10_000_000);
+    expect(outcome!.recoveredUs).toBeLessThan(1_000_000);
+  });
+
+  test('checks that need the state of our own servers are left out for the protocol of a user', () => {
+    const { checks, omittedChecks } = subject(own.lockByWallClock, '').scenario;
+    expect(checks.map(({ name }) => name)).toEqual([
+      'mutual-exclusion',
+      'fencing-tokens',
+      'lock-usable',
+      'progress',
+    ]);
+    expect(omittedChecks).toEqual(['lock-freed']);
+  });
+
   test('a majority of the servers crashes at once', async () => {
     const outcomes = await subject(raft, 'nodes: 3').runs('crashes', 3);
     expect(targetsOf(outcomes, 'kill').some(({ length }) => length > 1)).toBe(true);
