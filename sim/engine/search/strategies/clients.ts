@@ -7,8 +7,9 @@ import { runsClientCode } from '../../scenario/cluster.ts';
 import { isOpen } from '../../scenario/open.ts';
 import type { Nemesis } from '../../world/faults/nemesis.ts';
 import type { Machine } from '../../world/machines/machine.ts';
-import { isWornOut, someOf, startThinned } from './aim.ts';
+import { isWornOut, someOf } from './aim.ts';
 import { includingClients, overstaying, workloadOption } from './client-faults.ts';
+import { startServerFaults } from './server-faults.ts';
 import { planStop, type StoppingKind } from './stops.ts';
 
 export const clients: Strategy = {
@@ -25,10 +26,10 @@ export const clients: Strategy = {
     ...overstaying(choices),
   ],
   install(stage) {
-    const { nemesis, world } = stage;
+    const { nemesis } = stage;
     if (nemesis === undefined) return;
     strikeBusyClients(stage, nemesis);
-    startThinned(nemesis, world, world.choices.stream('clients with other faults').pick([1, 2, 4]));
+    startServerFaults(stage, nemesis);
   },
 };
 

@@ -1,17 +1,19 @@
 /**
  * Makes the clocks of all machines wrong, including those of clients. In half of the seeds they are wrong from start to end, as real
- * clocks are. In the others, they keep jumping. A run never has both, because together they could exceed an assumed bound.
+ * clocks are. In the others, they keep jumping. If there is a bound on their errors, no run has both, because together they could exceed it.
  */
 import type { Choices } from '../../kernel/choices.ts';
 import { type ChosenSetting, createSetting } from '../../run/settings/chosen.ts';
-import type { Strategy } from '../../run/strategy.ts';
+import type { Stage, Strategy } from '../../run/strategy.ts';
 import { formatDuration, formatPpm } from '../../scenario/notation/units.ts';
 import { isOpen } from '../../scenario/open.ts';
 import type { Scenario } from '../../scenario/scenario.ts';
 import { upTo } from '../../world/faults/clock.ts';
+import type { Nemesis } from '../../world/faults/nemesis.ts';
 import { allowsFault } from '../../world/faults/permissions.ts';
 import { startFavouring, startThinned } from './aim.ts';
 import { includingClients, overstaying } from './client-faults.ts';
+import { startServerFaults } from './server-faults.ts';
 
 /** From clocks that NTP looks after to ones that nobody does. */
 const skewUsChoices = [50_000, 500_000, 5_000_000, 60_000_000];
@@ -35,10 +37,10 @@ export const clocks: Strategy = {
       ...(isStanding ? standingErrors(given, choices) : []),
     ];
   },
-  install({ nemesis, world, settings }) {
+  install(stage) {
+    const { nemesis, world, settings } = stage;
     if (nemesis === undefined) return;
-    if (hasStandingErrors(settings))
-      return startThinned(nemesis, world, world.choices.stream('clocks').pick([1, 4]), 'clock');
+    if (hasStandingErrors(settings)) return startWithStandingErrors(stage, nemesis);
     const groups = [world.serverMachines, world.clientMachines]
       .map((machines) => machines.filter((machine) => nemesis.permissions.mayStrike(machine)))
       .filter(({ length }) => length > 0);
@@ -60,7 +62,13 @@ export const clocks: Strategy = {
   },
 };
 
-/** A run with such errors must have no clock faults. */
+function startWithStandingErrors(stage: Stage, nemesis: Nemesis): void {
+  const { offsetUsMax, driftPpmMax } = nemesis.spec.faults.find(({ kind }) => kind === 'clock')!;
+  if ((offsetUsMax ?? driftPpmMax) === undefined) startServerFaults(stage, nemesis);
+  else startThinned(nemesis, stage.world, 4, 'clock');
+}
+
+/** If so, a clock fault could exceed a limit of the nemesis. */
 export const hasStandingErrors = (settings: readonly ChosenSetting[]): boolean =>
   settings.some(({ path }) => path === 'clocks.skew' || path === 'clocks.drift');
 
