@@ -63,8 +63,6 @@ export interface Run extends AnalysedRun {
   readonly assertions: Assertions;
   readonly invariants: DataInvariants;
   readonly recording: Recording | undefined;
-  /** The length of the recovery phase before `withTimeToRecover`. */
-  readonly usualRecoveryUs: number;
 }
 
 /** Every machine is about to boot, and no fault is scheduled yet. */
@@ -138,7 +136,7 @@ export function buildRun(given: Scenario, seed: Seed, catalogue: Catalogue, opti
     faults,
     nemesis,
     phases: new Phases(world, nemesis, scenario),
-    recovery: new Recovery(world, faults, scenario),
+    recovery: new Recovery(world, faults, scenario, given.recoveryUs),
     recorder,
     locks: scenario.workload.type === 'mutex' ? new LockRecorder(scenario, world, faults) : undefined,
     verdictOf,
@@ -154,7 +152,6 @@ export function buildRun(given: Scenario, seed: Seed, catalogue: Catalogue, opti
     invariants: new DataInvariants(scenario, catalogue, world),
     assertions: new Assertions(world, end),
     recording,
-    usualRecoveryUs: given.recoveryUs,
     followsRequests,
     ...context,
   };

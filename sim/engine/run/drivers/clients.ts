@@ -96,7 +96,10 @@ export class Clients {
       servers,
       clients,
       get thinkUs() {
-        return Math.round((1_000_000 * clients) / recovery.settings.workload.rate);
+        return Math.max(
+          recovery.thinkUsMin,
+          Math.round((1_000_000 * clients) / recovery.settings.workload.rate),
+        );
       },
       get options() {
         return recovery.settings.workload.options;

@@ -7,6 +7,7 @@ import type { Faults } from '../../world/faults/faults.ts';
 import type { Permissions } from '../../world/faults/permissions.ts';
 import type { Machine } from '../../world/machines/machine.ts';
 import type { World } from '../../world/world.ts';
+import { lastPartFactor } from '../settings/patience.ts';
 
 export class Recovery {
   /** Undefined until it is chosen, at the end of the safety phase. */
@@ -17,6 +18,7 @@ export class Recovery {
   settledUs = 0;
   /** Whether the phase was cut short, because the system had recovered. */
   hasEndedEarly = false;
+  readonly usualUs: number;
   /** What was chosen, for reports. */
   readonly drawn: Record<string, string> = {};
   /** What links, disks and clients do now. Temporary settings end when the phase begins. */
@@ -25,11 +27,30 @@ export class Recovery {
   readonly #faults: Faults;
   readonly #scenario: Scenario;
 
-  constructor(world: World, faults: Faults, scenario: Scenario) {
+  /** @param usualUs the length of the phase before `withTimeToRecover` */
+  constructor(world: World, faults: Faults, scenario: Scenario, usualUs: number) {
+    this.usualUs = usualUs;
     this.#world = world;
     this.#faults = faults;
     this.#scenario = scenario;
     this.settings = scenario;
+  }
+
+  /** Whether the phase is longer than usual, because the system may have long timeouts. */
+  get isPatient(): boolean {
+    return this.#scenario.recoveryUs > this.usualUs;
+  }
+
+  /**
+   * The least mean time between two operations of a client. While a patient phase waits for a system that is stuck, clients only ask now
+   * and then, or the wait would cost more than the rest of the run. In its last part they are as busy as ever, so that checks have evidence.
+   */
+  get thinkUsMin(): number {
+    const { phaseUs, usualUs } = this;
+    const { nowUs } = this.#world;
+    if (phaseUs === undefined || !this.isPatient || nowUs < phaseUs.from + usualUs) return 0;
+    const untilLastPartUs = phaseUs.to - lastPartFactor * usualUs - nowUs;
+    return Math.floor(Math.min((nowUs - phaseUs.from) / 8, untilLastPartUs / 2));
   }
 
   /** In half of the runs, kills the servers outside the core, if the nemesis may. The core must recover without their help. */

@@ -74,5 +74,5 @@ function beginRecovery(run: Run): void {
     for (const machine of run.world.serverMachines) run.checks.observe(machine, run.world);
   run.recovery.begin(run.phases.recoveryEndUs - run.world.nowUs);
   if (run.scenario.shortRunEvents !== undefined) endWhenRecovered(run);
-  else if (run.scenario.recoveryUs > run.usualRecoveryUs) endWhenRecovered(run, run.usualRecoveryUs);
+  else if (run.recovery.isPatient) endWhenRecovered(run, run.recovery.usualUs);
 }

@@ -15,6 +15,9 @@ const timeoutUsMax = 300_000_000;
 /** What nobody waits for may take longer, such as the expiry of a cached value. */
 const expiryUsMax = 7_200_000_000;
 
+/** After the bound of `progress`, clients keep trying for up to this many usual recovery phases. */
+export const lastPartFactor = 4;
+
 /**
  * Raises the default bounds of `progress`, and of the checks that wait for the system to settle. Does nothing if the scenario gives
  * `recovery` or options of `progress`.
@@ -42,7 +45,10 @@ export function withTimeToRecover(
     return isTooShort ? { ...check, options: { ...check.options, [bound]: wantedMs } } : check;
   });
   const factor = withinMs(checks) / withinMs(drawn.checks);
-  return { ...drawn, checks, ...(factor > 1 && { recoveryUs: rounded(factor * drawn.recoveryUs) }) };
+  const recoveryUs = rounded(
+    Math.min(factor * drawn.recoveryUs, 1000 * ms + lastPartFactor * drawn.recoveryUs),
+  );
+  return { ...drawn, checks, ...(factor > 1 && { recoveryUs }) };
 }
 
 const withinMs = (checks: readonly CheckSpec[]): number =>

@@ -28,7 +28,7 @@ const outagesPerRun = 5;
 /** Clients perform about so many operations during a timeout. With few, nothing touches a key before it expires. */
 const operationsPerTimeout = [4, 16, 16, 48];
 /** A run ends after about so many events, even if its outage is not over. A system with frequent heartbeats needs the larger numbers. */
-const eventsChoices = [...Array<number>(12).fill(1500), 6000, 6000, 6000, 40_000];
+const eventsChoices = [...Array<number>(24).fill(1500), ...Array<number>(5).fill(6000), 40_000];
 /** The workload `lock` checks its lock, and then works for about this long before it writes. */
 const holderWorkUs = 10_000;
 /** Long enough for a server to boot. */
