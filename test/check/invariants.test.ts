@@ -136,12 +136,12 @@ c1: [put x 1]   [put x 2 !]  [put x 3 !] [put x 4 !] [put x 5 !] [put x 6 !]
   test('refusals only count if their operations began after the faults', () => {
     const refused = (callUs: number) =>
       Array.from({ length: 5 }, (_, at): Operation => {
-        const times = { call: at, return: 5 + at, callUs, returnUs: 12_000 };
+        const times = { call: at, return: 5 + at, callUs, returnUs: callUs + 2000 };
         return { process: at, f: 'get', type: 'fail', ...times };
       });
     const verdictOf = (callUs: number) =>
       progress({ withinUs: 20_000 }).judge(refused(callUs), { from: 10_000, to: 90_000 }).verdict;
-    expect([verdictOf(9000), verdictOf(11_000)]).toEqual(['inconclusive', 'failed']);
+    expect([9000, 11_000, 80_000].map(verdictOf)).toEqual(['inconclusive', 'failed', 'failed']);
   });
   test('a few refusals prove nothing', () => {
     expect(

@@ -59,11 +59,6 @@ function judge(history: History, recoveryUs: RecoveryUs, withinUs: number): Verd
     if (violations.length === violationsMax) break;
   }
   if (violations.length > 0) return failed(...violations);
-  if (due.length === 0) {
-    return inconclusive(
-      'no operation was due in the recovery phase, so nothing shows whether there is progress',
-    );
-  }
   const noneOf = (operations: readonly Operation[], what: string, whose = ''): Verdict => {
     const message =
       `none of the ${counted(operations.length, what)}${whose} in the recovery phase, which began at ` +
@@ -72,10 +67,16 @@ function judge(history: History, recoveryUs: RecoveryUs, withinUs: number): Verd
     return failed({ check: name, message, about, atUs: recoveryUs.to });
   };
   const succeeded = during.filter(({ type }) => type === 'ok').length;
+  // An earlier operation may have used up its attempts during the faults.
+  const tried = during.filter(({ callUs, returnUs }) => callUs! >= recoveryUs.from && returnUs !== null);
+  const isOverdue = recoveryUs.to - recoveryUs.from > withinUs;
+  if (succeeded === 0 && isOverdue && tried.length >= refusalsMin) return noneOf(tried, 'operation');
+  if (due.length === 0) {
+    return inconclusive(
+      'no operation was due in the recovery phase, so nothing shows whether there is progress',
+    );
+  }
   if (succeeded === 0) {
-    // An earlier operation may have used up its attempts during the faults.
-    if (due.filter(({ callUs }) => callUs! >= recoveryUs.from).length >= refusalsMin)
-      return noneOf(due, 'operation');
     return inconclusive(
       `none of ${counted(due.length, 'operation')} in the recovery phase succeeded, but that is too few to judge`,
     );

@@ -81,7 +81,7 @@ export function buildFinding(
 
 /** Whether a counterexample shows a setting anyway, through its faults and their times. */
 const isShownAnyway = (setting: ChosenSetting): boolean =>
-  isAboutPhases(setting) || setting.path.startsWith('nemesis.');
+  isAboutPhases(setting) || setting.path.startsWith('nemesis.') || setting.path === 'workload.stopAfter';
 
 export function withoutRecord({ record: _, ...outcome }: Outcome): Outcome {
   return outcome;

@@ -34,10 +34,10 @@ import { Phases } from './phases/phases.ts';
 import { Recovery } from './phases/recovery.ts';
 import type { AnalysedRun, RunAnalysis } from './plugin.ts';
 import { analysesOf } from './plugin.ts';
-import { type ChosenSetting, withSettings } from './settings/chosen.ts';
+import { type ChosenSetting, replacing, withSettings } from './settings/chosen.ts';
 import { drawSettings } from './settings/draw.ts';
 import { drawIncident } from './settings/incidents.ts';
-import { withTimeToRecover } from './settings/patience.ts';
+import { laterStop, withTimeToRecover } from './settings/patience.ts';
 import type { Timescales } from './settings/timescales.ts';
 import type { Seed } from './strategy.ts';
 
@@ -69,12 +69,13 @@ export interface Run extends AnalysedRun {
 export function buildRun(given: Scenario, seed: Seed, catalogue: Catalogue, options: BuildOptions): Run {
   const { record, replay, driver = driverOf(given), watchTrace } = options;
   const choices = createChoices(seed, { record: record === 'full', ...(replay && { replay }) });
-  const settings = settingsOf(given, seed, catalogue, options, choices);
+  const chosen = settingsOf(given, seed, catalogue, options, choices);
   const system = systemOf(given, catalogue);
-  const drawn = withSettings(given, settings);
-  const scenario = options.timescales
-    ? withTimeToRecover(drawn, given, options.timescales, catalogue)
-    : drawn;
+  const drawn = withSettings(given, chosen);
+  const patient = options.timescales ? withTimeToRecover(drawn, given, options.timescales, catalogue) : drawn;
+  const later = laterStop(patient, given, catalogue);
+  const settings = replacing(chosen, later);
+  const scenario = withSettings(patient, later);
 
   const checks = new CheckRunner(scenario, catalogue);
   const recorder = createRecorder(() => world);
@@ -182,7 +183,7 @@ export function settingsOf(
     const wanted = seed.strategy
       .settings({ given: scenario, scenario: withSettings(scenario, settings), choices, timescales })
       .filter(({ path }) => isOpen(scenario, path));
-    return [...settings.filter(({ path }) => wanted.every((other) => other.path !== path)), ...wanted];
+    return replacing(settings, wanted);
   }
   if (scenario.nemesis?.incidents === undefined || !allowsIncidents || !drawsSettings(seed, options))
     return settings;

@@ -24,6 +24,15 @@ export const withSettings = (
   settings: readonly ChosenSetting[],
 ): Scenario => settings.reduce<Scenario>((changed, { changes }) => merged(changed, changes), scenario);
 
+/** Adds settings, which take the place of those with the same paths. */
+export const replacing = (
+  settings: readonly ChosenSetting[],
+  others: readonly ChosenSetting[],
+): ChosenSetting[] => [
+  ...settings.filter(({ path }) => others.every((other) => other.path !== path)),
+  ...others,
+];
+
 /** Whether a shrunk scenario still has this setting. */
 export const hasSetting = (scenario: Scenario, setting: ChosenSetting): boolean =>
   !isAboutPhases(setting) && fieldsOf(changesTo(withSettings(scenario, [setting]), scenario)).length === 0;

@@ -6,6 +6,8 @@ import { type Catalogue, isBuiltIn } from '../../scenario/catalogue/catalogue.ts
 import { rounded } from '../../scenario/notation/units.ts';
 import { isOpen } from '../../scenario/open.ts';
 import type { CheckSpec, Scenario } from '../../scenario/scenario.ts';
+import type { ChosenSetting } from './chosen.ts';
+import { stopAfter } from './slow.ts';
 import { knownTimeouts, type Timescales, weightedTimeouts } from './timescales.ts';
 
 /** A timeout that is only a constant in the code cannot be measured. Few of those are longer than a minute. */
@@ -45,10 +47,21 @@ export function withTimeToRecover(
     return isTooShort ? { ...check, options: { ...check.options, [bound]: wantedMs } } : check;
   });
   const factor = withinMs(checks) / withinMs(drawn.checks);
-  const recoveryUs = rounded(
-    Math.min(factor * drawn.recoveryUs, 1000 * ms + lastPartFactor * drawn.recoveryUs),
+  const recoveryUs = Math.min(
+    rounded(factor * drawn.recoveryUs),
+    1000 * ms + lastPartFactor * drawn.recoveryUs,
   );
   return { ...drawn, checks, ...(factor > 1 && { recoveryUs }) };
+}
+
+/**
+ * Keeps the clients of a workload with the option `stopAfter` going for as long as a system of a user may take to recover.
+ * @param patient the result of `withTimeToRecover`
+ */
+export function laterStop(patient: Scenario, given: Scenario, catalogue: Catalogue): ChosenSetting[] {
+  const addedUs = patient.recoveryUs - given.recoveryUs;
+  if (addedUs === 0 || !isOpen(given, 'workload.stopAfter') || isBuiltIn(given, catalogue)) return [];
+  return [stopAfter(given, patient.durationUs + addedUs)];
 }
 
 const withinMs = (checks: readonly CheckSpec[]): number =>
@@ -63,7 +76,8 @@ function patienceUs(drawn: Scenario, given: Scenario, timescales: Timescales, is
   const usualUs = 3 * Math.max(...callTimeoutsUs, ...leasesUs, ...weightedTimeouts(timescales, given));
   // A client that doubles its pauses may sleep for as long again as an outage has lasted.
   const { lasts } = drawn.nemesis!;
-  const outageUs = lasts === given.nemesis!.lasts || !('maxUs' in lasts) ? 0 : (lasts.maxUs ?? 0);
+  const isDrawn = isOpen(given, 'nemesis.lasts') && lasts !== given.nemesis!.lasts;
+  const outageUs = isDrawn && 'maxUs' in lasts ? (lasts.maxUs ?? 0) : 0;
   if (isKnown && outageUs === 0) return usualUs;
   return Math.max(
     usualUs,

@@ -21,7 +21,7 @@ export const mayBeSlow = (scenario: Pick<Scenario, 'varied'>): boolean =>
 /** Operations per second, to two digits. */
 export const rateOf = (perUs: number): number => Math.max(1, rounded(1000 * second * perUs)) / 1000;
 
-/** Moves the option `stopAfter` of a workload by as much as the safety phase has become longer. */
+/** Moves the option `stopAfter` of a workload by as much as `durationUs` exceeds the safety phase of the scenario. */
 export function stopAfter({ workload, durationUs: usualUs }: Scenario, durationUs: number): ChosenSetting {
   const us = 1000 * Number(workload.options.stopAfter ?? 0) + Math.max(0, durationUs - usualUs);
   return createSetting('workload.stopAfter', formatDuration(us), {

@@ -106,6 +106,14 @@ describe('a saga that its client runs', () => {
     expect((await subject(own.sagaInClient, lines).finding('clients', 20))?.check).toBe('all-or-nothing');
   });
 
+  test('is asked for more until it has had its time to recover', async () => {
+    const [outcome] = await subject(
+      own.sagaInClient,
+      `${lines}\noptions: { bug: false }\nduration: 10s`,
+    ).runs('events', 1);
+    expect(outcome!.record!.history.findLast(({ f }) => f === 'book')!.callUs).toBeGreaterThan(12_000_000);
+  });
+
   test('is completed if a server runs it', async () => {
     const outcomes = await subject(own.sagaInClient, `${lines}\noptions: { bug: false }`).runs('clients', 12);
     expect(verdictsOf(outcomes)).toEqual(new Set(['passed']));
