@@ -83,7 +83,10 @@ const makesProgress: Check = {
   about: 'Once faults are over, operations are answered within a bound, and do not keep failing.',
   kind: 'eventually',
   options: {
-    within: duration(3000, 'The maximum time allowed for recovery, and for each response.'),
+    within: duration(
+      3000,
+      'The maximum time allowed for recovery, and for each response. Unless you give it, runs with random faults raise it to suit the timeouts of the system, and to at least 70 s for a protocol of your own.',
+    ),
     grace,
   },
   judge(run, options) {

@@ -4,6 +4,7 @@ import { notFair } from '../../protocols/locks/lock.ts';
 import { type Lock, type LockOptions, lockClients } from '../../protocols/locks/main.ts';
 import { duration, flag, integer } from '../../protocols/options.ts';
 import type { Reply } from '../../sim/engine/index.ts';
+import { isImplemented } from '../../sim/engine/run/drivers/missing-methods.ts';
 import { createWorkload, percentage } from '../general/workload.ts';
 
 /** The state that a client exposes: its locks, and its work under them. */
@@ -56,7 +57,10 @@ export const lock = createWorkload({
     hold: duration(40, 'Mean time between two operations under a lock.', { min: 0 }),
     work: duration(20, 'Mean time between checking the lock and writing.', { min: 0 }),
     writes: integer(2, 'Writes under each lock.', { min: 0 }),
-    overstay: percentage(0, 'locks that their holders keep until about the end of the lease, or beyond it.'),
+    overstay: percentage(
+      0,
+      'locks that their holders keep until about the end of the lease, or beyond it. Half of them are renewed first.',
+    ),
     autoRenew: flag(false, 'Locks are renewed until they are released.'),
     ttlMax: duration(
       0,
@@ -203,11 +207,14 @@ export const lock = createWorkload({
         if (options.force) await perform({ f: 'unlock', key });
         continue;
       }
-      if (options.overstay > 0 && !isRecovering() && host.random.below(100, 'overstay') < options.overstay)
-        await outstayLease(
-          host,
-          locks.held().find((lock) => lock.key === key),
-        );
+      if (options.overstay > 0 && !isRecovering() && host.random.below(100, 'overstay') < options.overstay) {
+        const held = () => locks.held().find((lock) => lock.key === key);
+        if (isImplemented(locks.renew) && host.random.chance([1, 2], 'overstay')) {
+          await host.clock.sleep((leaseMs(held()) * host.random.below(110, 'overstay')) / 100);
+          await perform({ f: 'renew', key });
+        }
+        await outstayLease(host, leaseMs(held()));
+      }
       if (options.asking) await perform({ f: 'info', key });
       for (let write = 0; write < options.writes; write += 1) {
         if (options.ttlMax > 0) await perform({ f: 'renew', key });
@@ -219,10 +226,14 @@ export const lock = createWorkload({
   },
 });
 
-/** Waits until shortly before or after a lease ends, or until long after that. A lock without a lease is not kept. */
-async function outstayLease({ clock, random }: Host<never>, lock: Lock | undefined): Promise<void> {
-  const remainingMs = lock?.remaining() ?? 0;
-  if (!Number.isFinite(remainingMs)) return;
+/** A lock without a lease counts as one that has ended, because nobody can outstay it. */
+function leaseMs(lock: Lock | undefined): number {
+  const ms = lock?.remaining() ?? 0;
+  return Number.isFinite(ms) ? ms : 0;
+}
+
+/** Waits until shortly before or after a lease ends, or until long after that. */
+async function outstayLease({ clock, random }: Host<never>, remainingMs: number): Promise<void> {
   const percents = [-10, 0, 1, 10, 50, 120];
   const beyondMs = (remainingMs * percents[random.below(percents.length, 'overstay')]!) / 100;
   // In a turn at the last moment, the client exposes that it still holds the lock. If its clock is slow, that is later than it had said.

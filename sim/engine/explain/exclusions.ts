@@ -5,8 +5,9 @@ import { isClient } from '../scenario/hosts.ts';
 import { rounded } from '../scenario/notation/units.ts';
 import { isOpen } from '../scenario/open.ts';
 import type { Scenario } from '../scenario/scenario.ts';
-import type { Fault, TimedFault } from '../world/spec.ts';
+import type { Fault, FaultKind, TimedFault } from '../world/spec.ts';
 
+const outageKinds: readonly FaultKind[] = ['kill', 'pause', 'partition'];
 /** Every system should survive a shorter fault. */
 const outageUsMin = 5_000_000;
 /** The bounds to suggest, unless the failure needs less than ten times as much: good quartz, and NTP over the internet. */
@@ -35,7 +36,9 @@ export function exclusionsFor(scenario: Scenario, shrunk: Scenario): Assumptions
   );
   const outageUs = Math.max(
     0,
-    ...shrunk.faults.map(({ atUs = 0, forUs = Infinity }) => Math.min(forUs, shrunk.durationUs - atUs)),
+    ...shrunk.faults
+      .filter(({ fault }) => outageKinds.includes(fault.kind))
+      .map(({ atUs = 0, forUs = Infinity }) => Math.min(forUs, shrunk.durationUs - atUs)),
   );
   const choosesTargets = isOpen(scenario, 'nemesis.targets');
   const hasOverlaps =

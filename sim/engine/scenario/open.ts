@@ -129,7 +129,7 @@ export function drawableSettings(scenario: Scenario, catalogue: Catalogue): stri
     ...('concurrency' in workloadOptions && mayOverlap ? ['workload.concurrency'] : []),
     ...names(
       'workload',
-      ['overstay', 'stopAfter'].filter((name) => name in workloadOptions),
+      ['overstay', 'autoRenew', 'stopAfter'].filter((name) => name in workloadOptions),
     ),
   ];
 }

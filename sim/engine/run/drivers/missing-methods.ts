@@ -19,16 +19,21 @@ export function withStandIns<Client>(
     let parent = whole;
     for (const key of keys) parent = (parent[key] ?? added(parent, key, {})) as Parent;
     if (typeof parent[method] === 'function') continue;
-    added(parent, method, () => {
+    const standIn = () => {
       const message = `the workload "${name}" calls the method ${path}, which the protocol's ${needs.name} client does not have`;
       const error = Object.assign(new Error(message), { name: missingMethodError });
       // The workload or the protocol might catch what is only thrown.
       world.observers.failure ??= { error };
       throw error;
-    });
+    };
+    added(parent, method, Object.assign(standIn, { isStandIn: true }));
   }
   return calls.length > 0 ? (whole as Client) : client;
 }
+
+/** Whether a client has a method of its own, for a workload that can do without it. */
+export const isImplemented = (method: object | undefined): boolean =>
+  method !== undefined && !('isStandIn' in method);
 
 type Parent = Record<string, unknown>;
 

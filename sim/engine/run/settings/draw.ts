@@ -56,6 +56,10 @@ interface Pace {
 
 /** One seed in so many keeps the default of all times, which makes a long, quiet run. For programs, it costs as much as fifty short ones. */
 const longSeeds = { protocols: 32, programs: 256 };
+/** One long run in so many has as many operations as so many events allow, if those are thousands. */
+const volumeSeeds = 6;
+const volumeEvents = 40_000;
+const operationEventsMin = 4;
 /** One seed in so many has the largest cluster, whatever else it draws. Some mistakes with quorums only show if two servers may fail. */
 const largeSeeds = 10;
 /** One seed in so many is slow, if a timeout lasts no more than so many of the system's shortest timers. */
@@ -110,6 +114,7 @@ class Draws {
     this.#drawCore();
     const seeds = longSeeds[isClusterOfPrograms(this.#scenario) ? 'programs' : 'protocols'];
     const isShort = timescales !== undefined && this.#below('length', seeds) > 0;
+    if (timescales !== undefined && !isShort) this.#drawVolume(timescales);
     const pace = isShort ? this.#drawPace(timescales) : this.#usualPace();
     if (isShort) {
       this.#drawRate(pace, this.#drawDensity(pace), clients);
@@ -222,6 +227,22 @@ class Draws {
       nemesis!.targets.some((target) => target === 'one' || target === 'minority');
     if (mayKill && this.#below('core', 2) === 1) this.#set('core', 'majority', { killsOutsideCore: true });
     else this.#set('core', 'all', { core: 'all' });
+  }
+
+  /** The limits of a user's protocol may be constants, such as ranges of a thousand ids, which only many operations reach. */
+  #drawVolume({ operationEvents }: Timescales): void {
+    const { durationUs, workload } = this.#scenario;
+    const rate = rounded(
+      volumeEvents / Math.max(operationEventsMin, operationEvents) / (durationUs / 1_000_000),
+    );
+    if (
+      rate < 4 * workload.rate ||
+      !this.#isOpen('duration') ||
+      isBuiltIn(this.#scenario, this.#options.catalogue)
+    )
+      return;
+    if (this.#below('volume', volumeSeeds) === volumeSeeds - 1)
+      this.#setTemporarily('workload.rate', rate, { workload: { rate } });
   }
 
   #usualPace(): Pace {

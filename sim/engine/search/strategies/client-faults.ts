@@ -15,7 +15,7 @@ export function includingClients(scenario: Scenario): ChosenSetting[] {
 /** Gives an option of the workload one of these values, or leaves it alone in the case of `undefined`. */
 export function workloadOption(
   name: string,
-  values: readonly (number | undefined)[],
+  values: readonly (number | boolean | undefined)[],
   choices: Choices,
 ): ChosenSetting[] {
   const path = `workload.${name}`;
@@ -25,6 +25,8 @@ export function workloadOption(
     : [createSetting(path, value, { workload: { options: { [name]: value } } })];
 }
 
-/** Lets the holders of locks outstay their leases, in some seeds. */
-export const overstaying = (choices: Choices): ChosenSetting[] =>
-  workloadOption('overstay', [undefined, 25, 60], choices);
+/** Lets the holders of locks outstay their leases in some seeds, with or without having them renewed automatically. */
+export const overstaying = (choices: Choices): ChosenSetting[] => [
+  ...workloadOption('overstay', [undefined, 25, 60], choices),
+  ...workloadOption('autoRenew', [undefined, undefined, true], choices),
+];

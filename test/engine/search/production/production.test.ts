@@ -5,6 +5,8 @@ import { raft } from '../../../../protocols/raft/main.ts';
 import { exclusionTexts } from '../../../../reports/words/assumptions.ts';
 import { exclusionsFor } from '../../../../sim/engine/explain/exclusions.ts';
 import { isClient, type Outcome, readScenario, writeScenario } from '../../../../sim/engine/index.ts';
+import { settingsOf } from '../../../../sim/engine/run/build.ts';
+import { parseSeed } from '../../../../sim/engine/search/seed.ts';
 import { listStrategies } from '../../../../sim/engine/search/seeds.ts';
 import * as own from './protocols.ts';
 import { parsed, subject } from './runs.ts';
@@ -63,6 +65,12 @@ const cases: Readonly<Record<string, Case>> = {
     strategy: 'clocks',
     check: 'mutual-exclusion',
     excludedBy: 'maxDrift',
+  },
+  'a renewal that never reaches the server': {
+    protocol: own.lockRenewedLocally,
+    lines: lock('mutual-exclusion', 'pause'),
+    strategy: 'clients',
+    check: 'mutual-exclusion',
   },
   'a resource that ignores fencing tokens': {
     protocol: own.lockWithoutFencing,
@@ -176,6 +184,29 @@ describe('by default', () => {
       'progress',
     ]);
     expect(omittedChecks).toEqual(['lock-freed']);
+  });
+
+  test('a few runs have enough operations to reach a limit of a thousand', async () => {
+    const { scenario, catalogue, runs } = subject(own.overlappingRanges, only('pause'));
+    const timescales = {
+      timersUs: [],
+      callTimeoutsUs: [500_000],
+      leasesUs: [],
+      optionsUs: [],
+      operationUs: 2000,
+      startEvents: 10,
+      operationEvents: 4,
+    };
+    const isBusy = (seed: number) => {
+      const paths = settingsOf(scenario, parseSeed(`${seed}+events`), catalogue, { timescales }).map(
+        ({ path }) => path,
+      );
+      return paths.includes('workload.rate') && !paths.includes('duration');
+    };
+    const busy = Array.from({ length: 1000 }, (_, at) => at + 1).filter(isBusy);
+    expect(busy.length).toBeLessThan(15);
+    const [outcome] = await runs('events', 1, busy[0]);
+    expect(outcome!.violations[0]?.check).toBe('unique-ids');
   });
 
   test('a majority of the servers crashes at once', async () => {

@@ -212,7 +212,7 @@ export const cacheWithoutTtl = protocolOf(
 );
 
 /** A lock whose lease lasts half a minute. */
-function lockWith(mistake: 'wall clock' | 'no margin' | 'no fencing') {
+function lockWith(mistake: 'wall clock' | 'no margin' | 'no fencing' | 'local renewal') {
   const ttlMs = 30_000;
   return protocolOf(
     {
@@ -259,6 +259,13 @@ function lockWith(mistake: 'wall clock' | 'no margin' | 'no fencing') {
           held = [];
           return host.call('n1', 'release', { key, owner }, call);
         },
+        ...(mistake === 'local renewal' && {
+          renew(lock: Untyped) {
+            const untilMs = host.clock.elapsed() + ttlMs;
+            if (hasBug) lock.remaining = () => Math.max(0, untilMs - host.clock.elapsed());
+            return Promise.resolve(hasBug);
+          },
+        }),
         held: () => held.filter((lock) => lock.remaining() > 0),
       };
       return {
@@ -272,3 +279,22 @@ function lockWith(mistake: 'wall clock' | 'no margin' | 'no fencing') {
 export const lockByWallClock = lockWith('wall clock');
 export const lockWithoutMargin = lockWith('no margin');
 export const lockWithoutFencing = lockWith('no fencing');
+export const lockRenewedLocally = lockWith('local renewal');
+
+/** Hands out ids from ranges of a thousand, and begins each range with the last id of the one before. */
+export const overlappingRanges = protocolOf(
+  {
+    n: [
+      1,
+      (host, hasBug) => {
+        let count = 0;
+        host.on('generate', () => {
+          count += 1;
+          return hasBug ? count - Math.floor(count / 1000) : count;
+        });
+      },
+    ],
+  },
+  'ids',
+  (host) => ({ generate: () => host.call('n1', 'generate', {}, call) }),
+);

@@ -32,10 +32,10 @@ export function subject(protocol: Protocol, lines: string) {
     simulate(other, seed, catalogue, pump, { record, timescalesCache, ...(replay && { replay }) });
 
   /** The recorded runs of the first seeds of a strategy, up to one that fails. */
-  async function runs(strategy: string, count: number): Promise<Outcome[]> {
+  async function runs(strategy: string, count: number, first = 1): Promise<Outcome[]> {
     const outcomes: Outcome[] = [];
     while (outcomes.length < count && outcomes.at(-1)?.verdict !== 'failed')
-      outcomes.push(await trial(scenario, `${outcomes.length + 1}+${strategy}`, 'full'));
+      outcomes.push(await trial(scenario, `${outcomes.length + first}+${strategy}`, 'full'));
     return outcomes;
   }
 
