@@ -56,10 +56,8 @@ interface Pace {
 
 /** One seed in so many keeps the default of all times, which makes a long, quiet run. For programs, it costs as much as fifty short ones. */
 const longSeeds = { protocols: 32, programs: 256 };
-/** One long run in so many has as many operations as so many events allow, if those are thousands. */
-const volumeSeeds = 6;
-const volumeEvents = 40_000;
-const operationEventsMin = 4;
+/** One long run in so many `seeds` is a busy one, if its events are enough for `operationsMin`. */
+const volume = { seeds: 6, rate: 500, durationUs: 120_000_000, shortRunEvents: 30_000, operationsMin: 2000 };
 /** One seed in so many has the largest cluster, whatever else it draws. Some mistakes with quorums only show if two servers may fail. */
 const largeSeeds = 10;
 /** One seed in so many is slow, if a timeout lasts no more than so many of the system's shortest timers. */
@@ -231,18 +229,13 @@ class Draws {
 
   /** The limits of a user's protocol may be constants, such as ranges of a thousand ids, which only many operations reach. */
   #drawVolume({ operationEvents }: Timescales): void {
-    const { durationUs, workload } = this.#scenario;
-    const rate = rounded(
-      volumeEvents / Math.max(operationEventsMin, operationEvents) / (durationUs / 1_000_000),
-    );
-    if (
-      rate < 4 * workload.rate ||
-      !this.#isOpen('duration') ||
-      isBuiltIn(this.#scenario, this.#options.catalogue)
-    )
-      return;
-    if (this.#below('volume', volumeSeeds) === volumeSeeds - 1)
-      this.#setTemporarily('workload.rate', rate, { workload: { rate } });
+    const isCheap = operationEvents * volume.operationsMin <= volume.shortRunEvents;
+    const isFree = this.#isOpen('duration') && this.#isOpen('workload.rate') && !this.#workload.isTimed;
+    if (!isCheap || !isFree || isBuiltIn(this.#scenario, this.#options.catalogue)) return;
+    if (this.#below('volume', volume.seeds) < volume.seeds - 1) return;
+    const { rate, durationUs, shortRunEvents } = volume;
+    this.#setTemporarily('workload.rate', rate, { workload: { rate } });
+    this.#set('duration', `${shortRunEvents} events`, { durationUs, shortRunEvents });
   }
 
   #usualPace(): Pace {

@@ -146,7 +146,8 @@ function constantFor(distribution: Distribution): Distribution | undefined {
 /** Faults that are shorter or affect fewer machines. */
 const faults: Reduction = function* (scenario) {
   for (const [index, line] of scenario.faults.entries()) {
-    for (const milder of milderThan(line)) yield replaced(scenario, index, milder);
+    for (const milder of milderThan(line))
+      if ((milder.atUs ?? 0) < scenario.durationUs) yield replaced(scenario, index, milder);
   }
 };
 
@@ -154,6 +155,13 @@ function* milderThan(line: TimedFault): Iterable<TimedFault> {
   const { fault, forUs } = line;
   if (forUs !== undefined && forUs > 20_000) {
     for (const part of [10, 2]) yield { ...line, forUs: Math.max(10_000, rounded(forUs / part)) };
+  }
+  // A long outage may only matter for what happens towards its end.
+  if (forUs !== undefined && forUs > 2 * second && line.atUs !== undefined) {
+    for (const part of [10, 2]) {
+      const shorterUs = rounded(forUs / part);
+      yield { ...line, atUs: line.atUs + forUs - shorterUs, forUs: shorterUs };
+    }
   }
   for (const smaller of withOneHostLess(fault)) yield { ...line, fault: smaller };
   if (fault.kind === 'kill' && fault.storage !== 'keep')

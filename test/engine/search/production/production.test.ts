@@ -197,12 +197,10 @@ describe('by default', () => {
       startEvents: 10,
       operationEvents: 4,
     };
-    const isBusy = (seed: number) => {
-      const paths = settingsOf(scenario, parseSeed(`${seed}+events`), catalogue, { timescales }).map(
-        ({ path }) => path,
+    const isBusy = (seed: number) =>
+      settingsOf(scenario, parseSeed(`${seed}+events`), catalogue, { timescales }).some(
+        ({ changes }) => changes.shortRunEvents === 30_000,
       );
-      return paths.includes('workload.rate') && !paths.includes('duration');
-    };
     const busy = Array.from({ length: 1000 }, (_, at) => at + 1).filter(isBusy);
     expect(busy.length).toBeLessThan(15);
     const [outcome] = await runs('events', 1, busy[0]);
