@@ -5,6 +5,7 @@
 import type { Ratio } from '../../../../protocols/host.ts';
 import type { Strategy } from '../../run/strategy.ts';
 import { isClusterOfPrograms } from '../../scenario/cluster.ts';
+import { medianUs } from '../../world/distribution.ts';
 import { allowsFault } from '../../world/faults/permissions.ts';
 import { startFavouring } from './aim.ts';
 
@@ -26,10 +27,21 @@ export const resets: Strategy = {
   install({ nemesis, world, scenario }) {
     if (nemesis === undefined) return;
     if (!resets.appliesTo(scenario)) return nemesis.start();
-    startFavouring(nemesis, world, 'packet', (planned, random) => {
+    const random = world.choices.stream('resets');
+    const reset = (odds: Ratio, lastsUs: number) => {
+      const planned = nemesis.plan(nemesis.draftOf('packet')!);
       const { fault } = planned;
-      if (fault.kind !== 'packet') return;
-      nemesis.begin({ ...planned, fault: { ...fault, loss: [0, 1], reset: random.pick(oddsChoices) } });
+      if (fault.kind === 'packet')
+        nemesis.begin({ ...planned, fault: { ...fault, loss: [0, 1], reset: odds }, lastsUs });
+    };
+    startFavouring(nemesis, world, 'packet', ({ lastsUs }) => reset(random.pick(oddsChoices), lastsUs));
+    // At a random time, most connections are idle. These resets meet the messages of an operation.
+    const odds = [1, random.pick([4, 8, 16])] as const;
+    const spanUs = 1 + 4 * medianUs(scenario.network.latency);
+    world.observers.subscribe({
+      operation(_, stage) {
+        if (stage === 'invoke' && random.chance(odds)) world.at(world.nowUs + 1, () => reset([1, 1], spanUs));
+      },
     });
   },
 };
