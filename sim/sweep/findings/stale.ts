@@ -7,17 +7,21 @@ import { planRequests, stepsOf } from '../../web/http/requests/plan.ts';
 import { selects } from '../../web/http/requests/routes.ts';
 import { type RaceCoverage, raceCoveragesOf } from '../../web/races/results.ts';
 import { isLimited } from '../../web/races/sweep.ts';
+import { choosesEngine } from '../load/engine-override.ts';
 import type { Baseline } from './baseline.ts';
 import type { FindingSubject } from './subject.ts';
 
 /** The entries that should have shown in a sweep, whatever its seeds are, and have not. */
 export function staleEntries(
-  subject: FindingSubject & { readonly name: string },
+  subject: FindingSubject & { readonly name: string; readonly set?: readonly string[] | undefined },
   outcomes: readonly Outcome[],
   findings: readonly ReportedFinding[],
   baseline: Baseline | undefined,
 ): SweepFacts['stale'] {
-  if (baseline === undefined || !hasTriedEverything(subject.scenario, outcomes)) return undefined;
+  // An override may have removed the cause of a bug for this sweep only.
+  const isOverridden = !(subject.set ?? []).every(choosesEngine);
+  if (baseline === undefined || isOverridden || !hasTriedEverything(subject.scenario, outcomes))
+    return undefined;
   const occurred = findings.map(({ accepted, renamed }) => accepted ?? renamed?.entry);
   const stale = baseline.entries.filter(
     (entry) =>

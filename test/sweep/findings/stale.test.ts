@@ -24,6 +24,7 @@ function staleIn({
   workload = {},
   machines = {},
   findings = [] as object[],
+  set = [] as string[],
 }) {
   const scenario = {
     machines,
@@ -35,7 +36,7 @@ function staleIn({
     methodResults: { raceCoverage: { part, ...tried }, notCompared },
   }));
   return staleEntries(
-    { name: 'shop', file: resolve('skerry.yaml'), scenario },
+    { name: 'shop', file: resolve('skerry.yaml'), scenario, set },
     outcomes as unknown as Outcome[],
     findings as ReportedFinding[],
     new Baseline(resolve('skerry-baseline.yaml'), [entry]),
@@ -61,6 +62,7 @@ test.each([
   ['it belongs to another scenario', { entry: { ...race, scenario: 'package.json', name: 'other' } }],
   ['transactions could not overlap', { machines: { db: { kind: 'service', engine: 'embedded' } } }],
   ['another finding has hidden experiments', { coverage: { hidden: [{ of: 'book × pay' }] } }],
+  ['the scenario was changed with --set', { set: ['machines.api.count=1'] }],
   ['a suspect was not confirmed', { notCompared: [{ reason: 'unconfirmed' }] }],
 ])('it is not if %s', (_, change) => {
   expect(staleIn(change)).toBeUndefined();
