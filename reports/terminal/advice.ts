@@ -1,7 +1,7 @@
 /** Advice for scenarios that proved nothing, or did not fail as expected. */
 
 import type { Outcome, SweepReason, UndeliveredMessage } from '../../sim/engine/index.ts';
-import { lacksMethod } from '../../sim/engine/run/judging/reason.ts';
+import { lacksMethod } from '../../sim/engine/index.ts';
 import type { Result } from '../result.ts';
 import { varyingAdvice } from '../words/covered.ts';
 import { initCommand, untestedAdvice } from '../words/routes.ts';

@@ -1,6 +1,6 @@
 /** What a scenario assumes, and what it could assume to rule out a failure. */
 import type { Assumptions, Finding, Scenario } from '../../sim/engine/index.ts';
-import { isOpen } from '../../sim/engine/scenario/open.ts';
+import { isOpen } from '../../sim/engine/index.ts';
 import { duration } from '../numbers.ts';
 
 const needs: Readonly<Partial<Record<keyof Assumptions, string>>> = {

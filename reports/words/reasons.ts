@@ -2,7 +2,7 @@
 
 import { groupBy } from '../../sim/check/collections.ts';
 import type { RunReason, SweepReason, UndeliveredMessage } from '../../sim/engine/index.ts';
-import { lacksMethod } from '../../sim/engine/run/judging/reason.ts';
+import { lacksMethod } from '../../sim/engine/index.ts';
 import { locationText } from '../../sim/engine/source-location.ts';
 import { counted, duration, grouped, moment, percent, virtual } from '../numbers.ts';
 import { idleFieldsText } from './covered.ts';

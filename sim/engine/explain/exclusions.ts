@@ -1,6 +1,5 @@
 /** The assumptions that would rule out the faults which a failure needs. Whether they are fair is for the owner of the system to say. */
-import type { Assumptions } from '../../../protocols/protocol.ts';
-import { writeAssumptions } from '../scenario/assumptions.ts';
+import { type Assumptions, writeAssumptions } from '../scenario/assumptions.ts';
 import { isClient } from '../scenario/hosts.ts';
 import { rounded } from '../scenario/notation/units.ts';
 import { isOpen } from '../scenario/open.ts';

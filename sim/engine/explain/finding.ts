@@ -1,9 +1,9 @@
 /** A failed run with everything that it takes to explain it: what every reporter, test runner and command starts from. */
 
-import type { Assumptions } from '../../../protocols/protocol.ts';
 import type { Moment } from '../run/observing/probe.ts';
 import type { Outcome } from '../run/outcome.ts';
 import { type ChosenSetting, hasSetting, isAboutPhases } from '../run/settings/chosen.ts';
+import type { Assumptions } from '../scenario/assumptions.ts';
 import type { Catalogue } from '../scenario/catalogue/catalogue.ts';
 import { isClusterOfPrograms } from '../scenario/cluster.ts';
 import type { Scenario } from '../scenario/index.ts';

@@ -9,6 +9,8 @@ import type { DataMap } from './notation/source.ts';
 import { formatDuration, formatPpm } from './notation/units.ts';
 import { map, positiveDuration, rateOfClocks } from './notation/values.ts';
 
+export type { Assumptions };
+
 /** `Assumptions` with their bounds as numbers. */
 export interface AssumedSpec extends Omit<Assumptions, 'maxDrift' | 'maxSkew' | 'maxOutage'> {
   readonly driftPpmMax?: number;

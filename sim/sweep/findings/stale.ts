@@ -7,7 +7,6 @@ import { planRequests, stepsOf } from '../../web/http/requests/plan.ts';
 import { selects } from '../../web/http/requests/routes.ts';
 import { type RaceCoverage, raceCoveragesOf } from '../../web/races/results.ts';
 import { isLimited } from '../../web/races/sweep.ts';
-import { choosesEngine } from '../load/engine-override.ts';
 import type { Baseline } from './baseline.ts';
 import type { FindingSubject } from './subject.ts';
 
@@ -19,7 +18,7 @@ export function staleEntries(
   baseline: Baseline | undefined,
 ): SweepFacts['stale'] {
   // An override may have removed the cause of a bug for this sweep only.
-  const isOverridden = !(subject.set ?? []).every(choosesEngine);
+  const isOverridden = Boolean(subject.set?.length);
   if (baseline === undefined || isOverridden || !hasTriedEverything(subject.scenario, outcomes))
     return undefined;
   const occurred = findings.map(({ accepted, renamed }) => accepted ?? renamed?.entry);

@@ -43,7 +43,7 @@ export const crashes: Strategy = {
             nemesis.begin({
               ...planned,
               fault: kill,
-              lastsUs: 1 + random.below(1 + Math.floor(lastsUs / 2)),
+              lastsUs: 1 + random.below(Math.min(2 ** 32, 1 + Math.floor(lastsUs / 2))),
             }),
           );
         },

@@ -145,7 +145,7 @@ export class MessageFaults {
   }
 
   get #longestUs(): number {
-    return this.#timeouts.all.at(-1) ?? this.#nemesis.typicalGapUs;
+    return this.#timeouts.all.at(-1) ?? Math.min(2 ** 32, this.#nemesis.typicalGapUs);
   }
 
   #holdAcross(span: FaultSpan, held: Held): void {
@@ -194,7 +194,7 @@ export class MessageFaults {
           (packet.carrier !== undefined && world.network.stackOf(index).open.size > 0);
         if (!isBack || !(isSender || listens)) return;
         unsubscribe();
-        release(isSender ? random.below(this.#nemesis.typicalGapUs) : 0);
+        release(isSender ? random.below(Math.min(2 ** 32, this.#nemesis.typicalGapUs)) : 0);
       },
     });
     world.at(world.nowUs + this.#longestUs, unsubscribe);

@@ -370,3 +370,8 @@ describe('assumes', () => {
     ]);
   });
 });
+
+test('a client may think for hours', async () => {
+  const lines = `${only('clock')}\nworkload: { rate: 0.001, clients: 8, concurrency: 4 }`;
+  expect(verdictsOf(await subject(own.overlappingRanges, lines).runs('events', 1))).not.toContain('failed');
+});
