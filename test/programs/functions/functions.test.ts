@@ -123,7 +123,7 @@ describe('replicas', () => {
 
   test('get short runs with drawn settings, and every strategy that the nemesis allows', async () => {
     const { outcomes } = await sweep(
-      replicas({}, { nemesis: {}, checks: ['requests-answered'], readBack: 'none' }),
+      replicas({}, { nemesis: {}, checks: ['requests-answered'], readBack: 'none', recovery: '5s' }),
       { seeds: 6 },
     );
     expect(outcomes.slice(0, 6).map(({ seed }) => seed)).toEqual([
@@ -149,7 +149,9 @@ describe('replicas', () => {
     ['tcp', 'tcp/replicate'],
     ['http', 'tcp/POST /peer replicate'],
   ])('have single messages hit over %s', async (TRANSPORT, message) => {
-    const { failure } = await sweep(replicas({ TRANSPORT, BUG: 'stale-reads' }), { seed: '4+messages' });
+    // With `recovery`, no run is slow.
+    const scenario = replicas({ TRANSPORT, BUG: 'stale-reads' }, { recovery: '5s' });
+    const { failure } = await sweep(scenario, { seed: '4+messages' });
     const faults = failure!.run!.outcome.record!.faults.map(({ fault }) => fault);
     expect(faults).toContainEqual(expect.objectContaining({ kind: 'packet', once: true, message }));
   });

@@ -171,7 +171,8 @@ vary: { workload.keys: [7] }`;
 
   test('times that are scaled to the timeouts of the protocol', async () => {
     const lengthUs = async (timeoutMs: number) => {
-      const { outcomes } = await runsOf('', { timeoutMs }, 24, 'full');
+      // With `recovery`, no run is slow.
+      const { outcomes } = await runsOf('recovery: 30s', { timeoutMs }, 24, 'full');
       return median(outcomes.map(({ record }) => record!.phases.durationUs));
     };
     expect(await lengthUs(3000)).toBeGreaterThan(8 * (await lengthUs(50)));
