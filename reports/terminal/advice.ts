@@ -1,7 +1,6 @@
 /** Advice for scenarios that proved nothing, or did not fail as expected. */
 
 import type { Outcome, SweepReason, UndeliveredMessage } from '../../sim/engine/index.ts';
-import { lacksMethod } from '../../sim/engine/index.ts';
 import type { Result } from '../result.ts';
 import { varyingAdvice } from '../words/covered.ts';
 import { initCommand, untestedAdvice } from '../words/routes.ts';
@@ -77,7 +76,7 @@ function undeliveredAdvice({ why }: UndeliveredMessage, { outcomes }: Result['sw
 export function adviceFor(result: Result): string[] {
   const { sweep, scenario } = result;
   const [first] = sweep.reasons.flatMap((reason) => ('first' in reason ? reason.first : []));
-  if (lacksMethod(first?.reasons ?? []))
+  if (first?.reasons[0]?.type === 'missing-method')
     return [
       `Add it to the client. If only some operations need it, you can leave those out instead; see skerry list ${scenario.workload.type}.`,
     ];

@@ -1,6 +1,5 @@
 /** What a scenario assumes, and what it could assume to rule out a failure. */
 import type { Assumptions, Finding, Scenario } from '../../sim/engine/index.ts';
-import { isOpen } from '../../sim/engine/index.ts';
 import { duration } from '../numbers.ts';
 
 const needs: Readonly<Partial<Record<keyof Assumptions, string>>> = {
@@ -27,11 +26,14 @@ export function assumedText(scenario: Scenario): string {
   if (kinds.length === 0) return '';
   // Timed faults and stated targets are not limited by any assumption.
   const isAllRandom = faults.length === 0;
+  const choosesTargets = scenario.varied?.some(
+    ({ path, isRequested }) => path === 'nemesis.targets' && !isRequested,
+  );
   const { outageUsMax, keepsMajority } = nemesis ?? {};
   return [
     core === 'all' && 'all servers recover from their faults',
     isAllRandom && keepsMajority && 'a majority of the servers stays up',
-    isAllRandom && assumes.clientsStayUp && isOpen(scenario, 'nemesis.targets') && 'clients do not crash',
+    isAllRandom && assumes.clientsStayUp && choosesTargets && 'clients do not crash',
     assumes.sequentialClients &&
       Number(workload.options.concurrency ?? 1) === 1 &&
       'a client makes one call at a time',

@@ -2,7 +2,6 @@
 
 import { groupBy } from '../../sim/check/collections.ts';
 import type { RunReason, SweepReason, UndeliveredMessage } from '../../sim/engine/index.ts';
-import { lacksMethod } from '../../sim/engine/index.ts';
 import { locationText } from '../../sim/engine/source-location.ts';
 import { counted, duration, grouped, moment, percent, virtual } from '../numbers.ts';
 import { idleFieldsText } from './covered.ts';
@@ -82,7 +81,7 @@ export function reasonText(reason: RunReason | SweepReason): string {
     case 'inconclusive-seeds': {
       const { inconclusive, seeds, first } = reason;
       // Every seed would end in the same way.
-      if (lacksMethod(first.reasons)) return reasonsText(first.reasons);
+      if (first.reasons[0]?.type === 'missing-method') return reasonsText(first.reasons);
       const what = reason.type === 'aborted-seeds' ? 'were aborted' : 'are inconclusive';
       return `${inconclusive} of ${seeds} seeds ${what}; seed ${first.seed}: ${reasonsText(first.reasons)}`;
     }

@@ -4,7 +4,7 @@ import { notFair } from '../../protocols/locks/lock.ts';
 import { type Lock, type LockOptions, lockClients } from '../../protocols/locks/main.ts';
 import { duration, flag, integer } from '../../protocols/options.ts';
 import type { Reply } from '../../sim/engine/index.ts';
-import { isImplemented } from '../../sim/engine/index.ts';
+import { isImplemented } from '../../sim/engine/scenario/catalogue/implemented.ts';
 import { createWorkload, percentage } from '../general/workload.ts';
 
 /** The state that a client exposes: its locks, and its work under them. */

@@ -11,9 +11,7 @@ export {
 } from './explain/counterexample.ts';
 export * from './explain/finding.ts';
 export { Choices } from './kernel/choices.ts';
-export { isImplemented } from './run/drivers/missing-methods.ts';
 export type { RunReason } from './run/judging/reason.ts';
-export { lacksMethod } from './run/judging/reason.ts';
 export type { Probe } from './run/observing/probe.ts';
 export * from './run/outcome.ts';
 export * from './scenario/catalogue/catalogue.ts';
@@ -23,7 +21,6 @@ export type { Invocation, Reply, Session } from './scenario/catalogue/session.ts
 export * from './scenario/hosts.ts';
 export * from './scenario/index.ts';
 export type { Interruption } from './scenario/interruption.ts';
-export { isOpen } from './scenario/open.ts';
 export { asRegression } from './scenario/regression.ts';
 export * from './search/comparison.ts';
 export type { Coverage, FileCoverage } from './search/coverage.ts';

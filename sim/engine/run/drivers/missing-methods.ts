@@ -31,10 +31,6 @@ export function withStandIns<Client>(
   return calls.length > 0 ? (whole as Client) : client;
 }
 
-/** Whether a client has a method of its own, for a workload that can do without it. */
-export const isImplemented = (method: object | undefined): boolean =>
-  method !== undefined && !('isStandIn' in method);
-
 type Parent = Record<string, unknown>;
 
 /** A frozen client stays as it is, and calling the method then throws a `TypeError`. */
