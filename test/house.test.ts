@@ -235,7 +235,7 @@ const layers: readonly Layer[] = [
       'sim/web/evidence.ts',
       'sim/programs/functions',
       'sim/engine/world/machines/clock.ts',
-      ...['catalogue', 'grace', 'key-writes', 'think', 'with-options'].map(
+      ...['catalogue', 'grace', 'implemented', 'key-writes', 'think', 'with-options'].map(
         (name) => `sim/engine/scenario/catalogue/${name}.ts`,
       ),
     ],
