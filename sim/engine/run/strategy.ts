@@ -32,7 +32,7 @@ export interface Strategy {
 }
 
 /** What a strategy knows when it chooses settings. */
-export interface DrawnSeed {
+interface DrawnSeed {
   /** As it was parsed, so it tells which settings are open. */
   readonly given: Scenario;
   /** With the settings that the seed has drawn. */
