@@ -1,7 +1,9 @@
 /** The first screen: the guarantee, what happened instead, the counterexample, and how to repeat it. */
+
 import { conflictingLines, requestTable } from '../requests/table.ts';
 import { spoken } from '../style.ts';
 import { violationText } from '../terminal/counterexample.ts';
+import { exclusionTexts } from '../words/assumptions.ts';
 import { headlineOf } from '../words/crashes.ts';
 import { faultName } from '../words/faults.ts';
 import { packageRelativeText } from '../words/locations.ts';
@@ -135,9 +137,10 @@ function Verdict({ run, hosts }: { readonly run: PageRun; readonly hosts: readon
 }
 
 /** Faults without which the check passes. */
-function Needs({ run: { shrunk }, onTry }: Pick<Parameters<typeof CounterexampleView>[0], 'run' | 'onTry'>) {
-  const faults = shrunk?.necessity ?? [];
-  if (!faults.some(({ isNeeded }) => isNeeded)) return null;
+function Needs({ run, onTry }: Pick<Parameters<typeof CounterexampleView>[0], 'run' | 'onTry'>) {
+  const faults = run.shrunk?.necessity ?? [];
+  const exclusions = exclusionTexts(run);
+  if (!faults.some(({ isNeeded }) => isNeeded) && exclusions.length === 0) return null;
   return (
     <section aria-label="Necessary faults">
       <h2>Necessary faults</h2>
@@ -155,6 +158,11 @@ function Needs({ run: { shrunk }, onTry }: Pick<Parameters<typeof Counterexample
           ) : undefined,
         )}
       </ul>
+      {exclusions.map((text) => (
+        <p key={text} class="faint">
+          {capitalized(text)}
+        </p>
+      ))}
     </section>
   );
 }

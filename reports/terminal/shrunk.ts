@@ -63,14 +63,7 @@ function necessityLines({ necessity, scenario }: Shrunk, style: Style): string[]
       indented('at the end, servers were cut off in turn to read what the others had stored', style),
     ];
   if (scenario.readBack !== 'restart' && scenario.readBack !== 'power-failure') return lines;
-  const excuse = 'if the protocol is not meant to survive that, write assumes: { majorityUp: true }';
-  // A single server has no majority that could keep its data.
-  const hasMajority = Object.values(scenario.nodes).some((count) => count > 2);
-  return [
-    ...lines,
-    indented('without the restart of all servers at the end, the check passes', style),
-    ...(hasMajority ? [indented(excuse, style, style.palette.faint)] : []),
-  ];
+  return [...lines, indented('without the restart of all servers at the end, the check passes', style)];
 }
 
 /**

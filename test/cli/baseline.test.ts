@@ -101,6 +101,8 @@ test('an accepted finding that no longer occurs keeps a whole sweep from passing
   };
   expect(await run('--reporter', 'json:out.json')).toMatchObject(stale);
   expect(await reported('merge', 'out.json')).toMatchObject(stale);
+  expect(await run('--set', 'warnings=fail', '--reporter', 'json:set.json')).toMatchObject({ code: 0 });
+  expect(await reported('merge', 'set.json')).toMatchObject({ code: 0 });
   const { code, out } = await skerry('run', '.', '--route', 'POST /seat');
   expect([code, out.match(/POST \S+(?=.* no longer occurs)/g)]).toEqual([0, ['POST /seat']]);
 });
@@ -180,6 +182,38 @@ createServer(async (_, response) => {
     2,
     { type: 'hidden-by-finding', hidden: [{ of: 'add × add', isBlocked: false }] },
   ]);
+  const { code, report } = await run('--no-shrink');
+  expect([code, ...report.groups.map(({ state }) => state)]).toEqual([1, 'new', 'accepted']);
+});
+
+test('an accepted crash does not stand for another crash of the same request', async () => {
+  write('skerry-baseline.yaml', '');
+  write(
+    'api.mjs',
+    `import { promises, writeFileSync } from 'node:fs';
+import { createServer } from 'node:http';
+let [starting, ending] = [0, 0];
+writeFileSync('/tmp/count', '0');
+function start() {
+  if (starting++ > 0) throw new Error('too early');
+  if (ending > 0) end();
+}
+function end() {
+  throw new RangeError('too late');
+}
+createServer(async (_, response) => {
+  start();
+  await promises.readFile('/tmp/count');
+  [starting, ending] = [0, 1];
+  await promises.readFile('/tmp/count');
+  writeFileSync('/tmp/count', '1');
+  ending = 0;
+  response.end();
+}).listen(80);`,
+  );
+  const first = await run('--no-shrink', '--bail', '--reporter', 'json:out.json');
+  expect(first.report.groups).toHaveLength(1);
+  await skerry('keep', 'out.json', '--accept', 'it is rare');
   const { code, report } = await run('--no-shrink');
   expect([code, ...report.groups.map(({ state }) => state)]).toEqual([1, 'new', 'accepted']);
 });

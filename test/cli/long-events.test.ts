@@ -4,9 +4,9 @@ import { expect, test } from 'vitest';
 import { releaseTest } from '../release.ts';
 import { workplace } from './skerry.ts';
 
-const { write, reported } = workplace();
+const { write, reported, skerry } = workplace();
 
-function sweepWith(loop: string) {
+function writeService(loop: string) {
   write(
     'api.cjs',
     `const fs = require('node:fs');
@@ -18,6 +18,10 @@ require('node:http').createServer(() => {
     'skerry.yaml',
     "{ schema: 1, name: long, machines: { api: ./api.cjs }, workload: { model: self, target: 'http://api', requests: { total: POST /totals } } }",
   );
+}
+
+function sweepWith(loop: string) {
+  writeService(loop);
   return reported('run', '--bail', '--no-shrink', '--budget', 'event=1s');
 }
 
@@ -51,3 +55,9 @@ if (isBuiltin('node:sqlite')) {
     expectEndlessLoop(`${prepare} while (echo.get(1));`),
   );
 }
+
+test('skerry try names the limit, too', async () => {
+  writeService("for (let row = 0; ; row += 1) fs.existsSync('/tmp/' + row);");
+  const { out } = await skerry('try', 'POST /totals');
+  expect(out.replaceAll(/\s+/g, ' ')).toMatch(/POST \/totals .*reached skerry's limit of 5s/);
+});

@@ -1,6 +1,6 @@
 /** The assumptions that would rule out the faults which a failure needs. Whether they are fair is for the owner of the system to say. */
 import { type Assumptions, writeAssumptions } from '../scenario/assumptions.ts';
-import { isClient } from '../scenario/hosts.ts';
+import { isClient, serverCount } from '../scenario/hosts.ts';
 import { rounded } from '../scenario/notation/units.ts';
 import { isOpen } from '../scenario/open.ts';
 import type { Scenario } from '../scenario/scenario.ts';
@@ -46,7 +46,9 @@ export function exclusionsFor(scenario: Scenario, shrunk: Scenario): Assumptions
   return writeAssumptions({
     ...(choosesTargets && killedBy(faults).some(isClient) && { clientsStayUp: true }),
     ...(isOpen(scenario, 'workload.concurrency') && hasOverlaps && { sequentialClients: true }),
-    ...(choosesTargets && nemesis.down === 'minority' && losesMajority(shrunk) && { majorityUp: true }),
+    ...(nemesis.down === 'minority' &&
+      ((choosesTargets && losesMajority(shrunk)) ||
+        (scenario.readBack === undefined && endsWithRestart(shrunk))) && { majorityUp: true }),
     ...(driftPpm > 0 &&
       (limits?.driftPpmMax ?? assumes.driftPpmMax) === undefined &&
       !assumes.steadyClocks && {
@@ -67,9 +69,13 @@ const killedBy = (faults: readonly Fault[]): string[] =>
     fault.kind === 'kill' && typeof fault.targets !== 'string' ? fault.targets : [],
   );
 
+/** Whether the script restarts all servers at its end, and they are enough for a majority to have kept the data. */
+const endsWithRestart = ({ readBack, nodes }: Scenario): boolean =>
+  (readBack === 'restart' || readBack === 'power-failure') && Object.values(nodes).some((count) => count > 2);
+
 /** Whether half or more of at least three servers are down at some moment. */
 function losesMajority({ faults, nodes }: Scenario): boolean {
-  const servers = Object.values(nodes).reduce((sum, count) => sum + count, 0);
+  const servers = serverCount({ nodes });
   const isInForce = ({ atUs = 0, forUs = Infinity }: TimedFault, nowUs: number) =>
     atUs <= nowUs && nowUs < atUs + forUs;
   const downAt = (nowUs: number) =>

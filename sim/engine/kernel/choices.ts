@@ -59,6 +59,9 @@ export function combineHashes(left: number, right: number): number {
   return lowbias((Math.imul(left, 31) + right + golden) | 0);
 }
 
+/** Cuts the limit of a draw to the largest one possible. In microseconds, that is a little over an hour. */
+export const drawable = (limit: number): number => Math.min(limit, 2 ** 32);
+
 /** Scales 32 random bits to a whole number from 0 to `limit - 1`. */
 export function scale(raw: number, limit: number): number {
   // The product is at least `limit` below limit · 2^32. Its rounding error is far smaller, so this never returns

@@ -69,6 +69,10 @@ const namesIn = (role: Role, count: number): HostId[] =>
 const namesOf = ({ prefix, firstNumber = 1 }: Role, count: number, after: number): HostId[] =>
   numbered(prefix, count, after + firstNumber - 1);
 
+/** The servers of all roles, without spare ones. */
+export const serverCount = ({ nodes = {} }: Pick<HostCounts, 'nodes'>): number =>
+  Object.values(nodes).reduce((sum, count) => sum + count, 0);
+
 export const clientIds = (count: number): HostId[] => numbered(clientPrefix, count);
 
 /** `n1`, `n2`, `n3` … */

@@ -10,17 +10,17 @@ import { isLimited } from '../../web/races/sweep.ts';
 import type { Baseline } from './baseline.ts';
 import type { FindingSubject } from './subject.ts';
 
-/** The entries that should have shown in a sweep, whatever its seeds are, and have not. */
+/**
+ * The entries that should have shown in a sweep, whatever its seeds are, and have not. Not for a sweep with overrides, which may have
+ * removed the cause of a bug for that sweep only.
+ */
 export function staleEntries(
-  subject: FindingSubject & { readonly name: string; readonly set?: readonly string[] | undefined },
+  subject: FindingSubject & { readonly name: string },
   outcomes: readonly Outcome[],
   findings: readonly ReportedFinding[],
   baseline: Baseline | undefined,
 ): SweepFacts['stale'] {
-  // An override may have removed the cause of a bug for this sweep only.
-  const isOverridden = Boolean(subject.set?.length);
-  if (baseline === undefined || isOverridden || !hasTriedEverything(subject.scenario, outcomes))
-    return undefined;
+  if (baseline === undefined || !hasTriedEverything(subject.scenario, outcomes)) return undefined;
   const occurred = findings.map(({ accepted, renamed }) => accepted ?? renamed?.entry);
   const stale = baseline.entries.filter(
     (entry) =>

@@ -66,7 +66,7 @@ function buildViolation({ cause, event, error }: AbortedJob, host: HostId | unde
   const about = host === undefined ? {} : { hosts: [host] };
   switch (cause) {
     case 'hang': {
-      const message = `${moment} never ended: the code is stuck in an endless loop, with or without await${place}`;
+      const message = `${moment} used up its processor time without getting anywhere, as an endless loop does, with or without await${place}; if a computation needs that long, raise the limit with --budget event=30s`;
       return { check: 'no-livelock', message, about };
     }
     case 'memory': {

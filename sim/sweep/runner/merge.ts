@@ -178,7 +178,9 @@ class MergedSweep {
       isInterrupted: hasTimings(scenario)
         ? stopped !== undefined
         : stopped === 'interrupt' && outcomes.length < seedsAsked,
-      stale: staleEntries({ name, file, scenario }, outcomes, findings, baseline),
+      stale: origin.isOverridden
+        ? undefined
+        : staleEntries({ name, file, scenario }, outcomes, findings, baseline),
       untestedRoutes: untestedRoutes(scenario, outcomes, tested),
     };
     const sweep = {

@@ -290,10 +290,17 @@ async function sweepScenario(
     wallMs: performance.now() - startMs,
     ...(asked &&
       changesMax === undefined && {
-        origin: { hash, program: { hash: programHash, modules }, asked: [asked] },
+        origin: {
+          hash,
+          program: { hash: programHash, modules },
+          ...(isOverridden(loaded) && { isOverridden: true as const }),
+          asked: [asked],
+        },
       }),
   };
 }
+
+const isOverridden = ({ set = [] }: Loaded): boolean => set.length > 0;
 
 async function examined(
   { loaded, sweep, ...figures }: Swept,
@@ -307,7 +314,7 @@ async function examined(
     areTolerated: areAllAccepted(loaded.scenario, findings),
     isInterrupted:
       figures.stopped === 'interrupt' || (figures.stopped === 'budget' && hasTimings(loaded.scenario)),
-    stale: staleEntries(loaded, sweep.outcomes, findings, plan.baseline),
+    stale: isOverridden(loaded) ? undefined : staleEntries(loaded, sweep.outcomes, findings, plan.baseline),
     untestedRoutes: untestedRoutes(loaded.scenario, sweep.outcomes, routes),
   };
   const judged =

@@ -24,7 +24,6 @@ function staleIn({
   workload = {},
   machines = {},
   findings = [] as object[],
-  set = [] as string[],
 }) {
   const scenario = {
     machines,
@@ -36,7 +35,7 @@ function staleIn({
     methodResults: { raceCoverage: { part, ...tried }, notCompared },
   }));
   return staleEntries(
-    { name: 'shop', file: resolve('skerry.yaml'), scenario, set },
+    { name: 'shop', file: resolve('skerry.yaml'), scenario },
     outcomes as unknown as Outcome[],
     findings as ReportedFinding[],
     new Baseline(resolve('skerry-baseline.yaml'), [entry]),
@@ -62,7 +61,6 @@ test.each([
   ['it belongs to another scenario', { entry: { ...race, scenario: 'package.json', name: 'other' } }],
   ['transactions could not overlap', { machines: { db: { kind: 'service', engine: 'embedded' } } }],
   ['another finding has hidden experiments', { coverage: { hidden: [{ of: 'book × pay' }] } }],
-  ['the scenario was changed with --set', { set: ['machines.api.count=1'] }],
   ['a suspect was not confirmed', { notCompared: [{ reason: 'unconfirmed' }] }],
 ])('it is not if %s', (_, change) => {
   expect(staleIn(change)).toBeUndefined();

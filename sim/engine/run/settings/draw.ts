@@ -4,7 +4,7 @@
  * and a fault every few operations. Such runs are cheap, and most bugs need no more. All times are multiples of the protocol's own.
  *
  * A protocol of a user may have long timeouts that no run has shown. If waiting for them is cheap, some runs are *slow*: their pace is that of
- * such a timeout.
+ * such a timeout. Neither they nor runs with thousands of operations are spent on built-in protocols, whose timeouts and limits are options.
  *
  * If all settings were drawn independently, hardly any seed would have all that a bug of concurrency needs. So some runs are *contended*: a few
  * clients keep using one key on the smallest cluster.

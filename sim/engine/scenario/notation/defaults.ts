@@ -5,6 +5,7 @@ import type { Catalogue } from '../catalogue/catalogue.ts';
 import { notationsOf } from '../catalogue/plugin.ts';
 import { callsFunctions, isCluster } from '../cluster.ts';
 import { nemesis as nemesisSection } from '../faults/nemesis.ts';
+import { serverCount } from '../hosts.ts';
 import { entriesOf, isMaelstromNode, type Machines, shortForm, soleProtocol } from '../machines/spec.ts';
 import { nothingRequired } from '../regression.ts';
 import type { Scenario, WorkloadSpec } from '../scenario.ts';
@@ -85,9 +86,8 @@ function withAssumptions(sections: Sections, written: DataMap, needsAll = false)
 
 /** With one or two servers, keeping a majority up would rule out most faults. So drop that rule unless the file says otherwise. */
 export function withoutMajority(scenario: Scenario): Scenario {
-  const { nemesis, nodes } = scenario;
-  const servers = Object.values(nodes).reduce((sum, count) => sum + count, 0);
-  if (nemesis === undefined || servers > 2 || nemesis.keepsMajority) return scenario;
+  const { nemesis } = scenario;
+  if (nemesis === undefined || serverCount(scenario) > 2 || nemesis.keepsMajority) return scenario;
   return { ...scenario, nemesis: { ...nemesis, down: 'none' } };
 }
 

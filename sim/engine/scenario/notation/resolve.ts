@@ -9,7 +9,7 @@ import { faultInjectors } from '../../world/faults/injectors.ts';
 import { type Catalogue, isBuiltIn, lookUp, workloadKeysOf } from '../catalogue/catalogue.ts';
 import type { Check, Workload } from '../catalogue/content.ts';
 import { pluginKeys, valuesFor } from '../catalogue/plugin.ts';
-import { hostsOf, isStart } from '../hosts.ts';
+import { hostsOf, isStart, serverCount } from '../hosts.ts';
 import { invariantIssues } from '../invariants.ts';
 import { type MachineSpec, runsProcesses, soleProtocol, unnamed } from '../machines/spec.ts';
 import { type System, systemOf } from '../machines/system.ts';
@@ -573,7 +573,7 @@ class Resolver {
   /** Rejects kinds of faults that the budget would never allow. */
   #checkBudget(nodes: Scenario['nodes']): void {
     const { nemesis } = this.#sections;
-    const servers = Object.values(nodes).reduce((sum, count) => sum + count, 0);
+    const servers = serverCount({ nodes });
     if (!nemesis?.keepsMajority || servers > 2) return;
     const clients = /^(one-client|c\d+)$/;
     if (nemesis.targets.some((targets) => [targets].flat().some((target) => clients.test(target)))) return;

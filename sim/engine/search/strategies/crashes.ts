@@ -2,8 +2,11 @@
  * Crashes several servers at the same moment, as a power failure or a bad release does. The other strategies keep a majority of all
  * servers up, so they would never take down a coordinator together with a participant, or every machine of a small role.
  */
+
+import { drawable } from '../../kernel/choices.ts';
 import { createSetting } from '../../run/settings/chosen.ts';
 import type { Strategy } from '../../run/strategy.ts';
+import { serverCount } from '../../scenario/hosts.ts';
 import { isOpen } from '../../scenario/open.ts';
 import { allowsFault } from '../../world/faults/permissions.ts';
 import { someOf, startFavouring } from './aim.ts';
@@ -17,7 +20,7 @@ export const crashes: Strategy = {
     allowsFault(nemesis, 'kill') &&
     !nemesis.keepsMajority &&
     isOpen({ varied }, 'nemesis.targets') &&
-    Object.values(nodes).reduce((sum, count) => sum + count, 0) > 1,
+    serverCount({ nodes }) > 1,
   settings({ given }) {
     const targets = ['one', 'minority', 'majority', 'all'] as const;
     const setting = createSetting('nemesis.targets', targets, { nemesis: { targets, down: 'none' } });
@@ -43,7 +46,7 @@ export const crashes: Strategy = {
             nemesis.begin({
               ...planned,
               fault: kill,
-              lastsUs: 1 + random.below(Math.min(2 ** 32, 1 + Math.floor(lastsUs / 2))),
+              lastsUs: 1 + random.below(drawable(1 + Math.floor(lastsUs / 2))),
             }),
           );
         },

@@ -1,5 +1,7 @@
 /** Loses single messages, or holds them back until something has happened. The strategies choose which. */
+
 import type { RandomStream } from '../../kernel/choices.ts';
+import { drawable } from '../../kernel/choices.ts';
 import type { Stage } from '../../run/strategy.ts';
 import type { Nemesis } from '../../world/faults/nemesis.ts';
 import type { Machine } from '../../world/machines/machine.ts';
@@ -145,7 +147,7 @@ export class MessageFaults {
   }
 
   get #longestUs(): number {
-    return this.#timeouts.all.at(-1) ?? Math.min(2 ** 32, this.#nemesis.typicalGapUs);
+    return this.#timeouts.all.at(-1) ?? drawable(this.#nemesis.typicalGapUs);
   }
 
   #holdAcross(span: FaultSpan, held: Held): void {
@@ -194,7 +196,7 @@ export class MessageFaults {
           (packet.carrier !== undefined && world.network.stackOf(index).open.size > 0);
         if (!isBack || !(isSender || listens)) return;
         unsubscribe();
-        release(isSender ? random.below(Math.min(2 ** 32, this.#nemesis.typicalGapUs)) : 0);
+        release(isSender ? random.below(drawable(this.#nemesis.typicalGapUs)) : 0);
       },
     });
     world.at(world.nowUs + this.#longestUs, unsubscribe);

@@ -1,11 +1,14 @@
 /** With no setting, whatever happens in production happens in some seeds, unless the scenario or its assumptions rule it out. */
+
 import { describe, expect, test } from 'vitest';
 import type { Protocol } from '../../../../protocols/protocol.ts';
 import { raft } from '../../../../protocols/raft/main.ts';
 import { exclusionTexts } from '../../../../reports/words/assumptions.ts';
 import { exclusionsFor } from '../../../../sim/engine/explain/exclusions.ts';
 import { isClient, type Outcome, readScenario, writeScenario } from '../../../../sim/engine/index.ts';
+import { Choices } from '../../../../sim/engine/kernel/choices.ts';
 import { settingsOf } from '../../../../sim/engine/run/build.ts';
+import { drawSettings } from '../../../../sim/engine/run/settings/draw.ts';
 import { parseSeed } from '../../../../sim/engine/search/seed.ts';
 import { listStrategies } from '../../../../sim/engine/search/seeds.ts';
 import * as own from './protocols.ts';
@@ -207,6 +210,35 @@ describe('by default', () => {
     expect(outcome!.violations[0]?.check).toBe('unique-ids');
   });
 
+  test('even seeds that want contention, and so a small cluster, sometimes get the largest one', () => {
+    const { scenario, catalogue } = subject(raft, '');
+    const sizes = Array.from(
+      { length: 60 },
+      (_, seed) =>
+        drawSettings(scenario, new Choices(`${seed}`), {
+          catalogue,
+          timescales: undefined,
+          contention: [1, 1],
+        }).find(({ path }) => path.startsWith('nodes.'))?.value,
+    );
+    expect(sizes).toContain('5');
+  });
+
+  test('the other servers restart just before a long outage ends', async () => {
+    const outcomes = await subject(own.leasedCache, `${kv}\n${only('kill, pause')}\nchecks: [progress]`).runs(
+      'outages',
+      6,
+    );
+    expect(faultsOf(outcomes).some(({ label }) => label?.startsWith('outage restart'))).toBe(true);
+  });
+
+  test('clients ask only now and then while they wait for a system that is stuck', async () => {
+    const lines = `${only('pause')}\nduration: 1s\nworkload: { clients: 1, rate: 20 }\nchecks: [progress]`;
+    const [outcome] = await subject(own.refusingForever, lines).runs('events', 1);
+    expect(outcome!.violations[0]?.check).toBe('progress');
+    expect(outcome!.operations.invoked).toBeLessThan((10 * outcome!.virtualUs) / 1_000_000);
+  });
+
   test('a majority of the servers crashes at once', async () => {
     const outcomes = await subject(raft, 'nodes: 3').runs('crashes', 3);
     expect(targetsOf(outcomes, 'kill').some(({ length }) => length > 1)).toBe(true);
@@ -278,6 +310,15 @@ describe('assumes', () => {
     );
   });
 
+  test.each([
+    ['', ['majorityUp']],
+    ['readBack: restart', []],
+    ['nemesis: { budget: { down: none } }', []],
+  ])('with %j, the restart of all servers at the end is ruled out by %j', (lines, names) => {
+    const script = subject(raft, 'nodes: 3\nfaults: []\nreadBack: restart');
+    expect(Object.keys(exclusionsFor(subject(raft, lines).scenario, script.scenario))).toEqual(names);
+  });
+
   test('sequentialClients makes the bug that needs several calls in flight go away', async () => {
     const lines = `${only('clock')}\nassumes: { sequentialClients: true }`;
     expect(await subject(own.oneRequestPerClient, lines).finding('clients', 20)).toBeUndefined();
@@ -301,8 +342,11 @@ describe('assumes', () => {
     expect(
       (await subject(own.lockWithoutMargin, lines('mutual-exclusion')).finding('clocks', 60))?.shrunk,
     ).toBeDefined();
-    const steady = `${kv}\n${only('clock')}\nassumes: { maxSkew: 2us }`;
-    expect(await subject(own.lastWriteWins, steady).finding('clocks', 12)).toBeUndefined();
+    const drifting = `${kv}\nfaults: []\nduration: 5s\nclocks: { drift: 200000ppm }`;
+    const verdictsWith = async (line: string) =>
+      verdictsOf(await subject(own.lastWriteWins, `${drifting}\n${line}`).runs('events', 2));
+    expect(await verdictsWith('')).toContain('failed');
+    expect(await verdictsWith('assumes: { maxSkew: 2us }')).toEqual(new Set(['passed']));
   });
 
   test('a limit that the scenario gives for one way of going wrong leaves the assumptions about the others', () => {

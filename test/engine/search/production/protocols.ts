@@ -298,3 +298,21 @@ export const overlappingRanges = protocolOf(
   'ids',
   (host) => ({ generate: () => host.call('n1', 'generate', {}, call) }),
 );
+
+/** Hands out one id, and refuses all further requests. */
+export const refusingForever = protocolOf(
+  {
+    n: [
+      1,
+      (host) => {
+        let count = 0;
+        host.on('generate', () => {
+          if (count++ > 0) throw new Refused('no ids are left');
+          return count;
+        });
+      },
+    ],
+  },
+  'ids',
+  (host) => ({ generate: () => host.call('n1', 'generate', {}, call) }),
+);
