@@ -7,18 +7,7 @@
  * @module skerry/assert
  */
 
-/** What a simulation does with the calls of this module. For an assertion, `kind` says how often the condition must be true. */
-type Monitor = (
-  ...call:
-    | [kind: 'always' | 'sometimes', isTrue: boolean, name: string]
-    | [kind: 'expose', view: () => object]
-    | [kind: 'log', event: string, detail: object | undefined]
-) => void;
-
-/** Under this name, a simulation adds its monitor to the global object while programs run. */
-const monitorKey = Symbol.for('skerry.assert');
-const check: Monitor = (...args) =>
-  (globalThis as { [monitorKey]?: Monitor | undefined })[monitorKey]?.(...args);
+import { tellMonitor } from './building-blocks/monitor.ts';
 
 /**
  * Asserts that a condition is true every time this line runs. If it is ever false, the run fails the `assertions` check.
@@ -31,7 +20,7 @@ const check: Monitor = (...args) =>
  *   always(account.balance >= 0, 'no account is overdrawn');
  * }
  */
-export const always = (condition: boolean, name: string): void => check('always', condition, name);
+export const always = (condition: boolean, name: string): void => tellMonitor('always', condition, name);
 
 /**
  * Asserts that a condition is true at least once across all runs. If it never is, the verdict is inconclusive, because the runs
@@ -45,7 +34,8 @@ export const always = (condition: boolean, name: string): void => check('always'
  *   return queue.splice(0);
  * }
  */
-export const sometimes = (condition: boolean, name: string): void => check('sometimes', condition, name);
+export const sometimes = (condition: boolean, name: string): void =>
+  tellMonitor('sometimes', condition, name);
 
 /**
  * Marks a line of code so that the report shows how many runs reached it.
@@ -57,7 +47,7 @@ export const sometimes = (condition: boolean, name: string): void => check('some
  *   if (log.at(-1) === undefined) reachable('a server recovers from an empty log');
  * }
  */
-export const reachable = (name: string): void => check('sometimes', true, name);
+export const reachable = (name: string): void => tellMonitor('sometimes', true, name);
 
 /**
  * Shows the state of this machine to checks such as `agrees` and `durable`, to `skerry replay --until` and to the cluster view. Faults
@@ -72,7 +62,7 @@ export const reachable = (name: string): void => check('sometimes', true, name);
  *   expose(() => ({ term: raft.term, role: raft.isLeader ? 'leader' : 'follower' }));
  * }
  */
-export const expose = (view: () => object): void => check('expose', view);
+export const expose = (view: () => object): void => tellMonitor('expose', view);
 
 /**
  * Records an event of this machine. Counterexamples show the events that led to a failure, and faults can wait for one.
@@ -82,4 +72,4 @@ export const expose = (view: () => object): void => check('expose', view);
  *
  * export const onElected = (term: number) => log('leader elected', { term });
  */
-export const log = (event: string, detail?: object): void => check('log', event, detail);
+export const log = (event: string, detail?: object): void => tellMonitor('log', event, detail);

@@ -10,6 +10,7 @@
  *
  * @module skerry/host
  */
+import type { Fact, FactTable } from './building-blocks/fact.ts';
 import type { Shape } from './building-blocks/shape.ts';
 
 export type { Message } from './building-blocks/message.ts';
@@ -197,6 +198,22 @@ export interface Host<W extends Wire = Wire> {
    * host.expose(() => ({ role, term, commitIndex }));
    */
   expose(view: () => object): void;
+
+  /**
+   * Tells the checks of a contract what this machine has done, or what state it is in. On a real machine, it does nothing.
+   *
+   * For a fact that keeps changing, pass a function. It is called after every event until the program ends, under the same rules as
+   * the view of `expose`, and may return `undefined` while there is nothing to report.
+   *
+   * A fact that does not have its type fails the run, like an uncaught error.
+   *
+   * @example
+   * host.report(sagaContract, { type: 'done', saga, step: 2 });
+   * host.report(cacheContract, () => ({ type: 'caches', entries }));
+   *
+   * @param contract One of those in `skerry/contracts`.
+   */
+  report<F extends Fact>(contract: FactTable<F>, fact: NoInfer<F> | (() => NoInfer<F> | undefined)): void;
 
   /**
    * Lets you make rare but legal behaviour common in tests, like FoundationDB's `BUGGIFY`. It occasionally returns `true` in

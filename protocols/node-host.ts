@@ -436,6 +436,7 @@ class NodeHost {
       expose: (view) => {
         if (this.#alive) this.#views.set(prefix, view);
       },
+      report() {},
       buggify: () => false,
       log: (event, detail) => {
         if (this.#alive) this.#options.onLog?.(prefix + event, detail);

@@ -30,6 +30,8 @@ interface Layer {
 
 /** What a protocol is to the simulator. */
 const interfaces = [
+  'protocols/building-blocks/fact.ts',
+  'protocols/building-blocks/monitor.ts',
   'protocols/clients.ts',
   'protocols/host.ts',
   'protocols/options.ts',
@@ -86,6 +88,7 @@ const layers: readonly Layer[] = [
   portable('sim/engine/world', [
     'sim/engine/kernel',
     'protocols/host.ts',
+    'protocols/building-blocks/fact.ts',
     'protocols/building-blocks/message.ts',
     '@msgpack/msgpack',
   ]),
@@ -125,6 +128,7 @@ const layers: readonly Layer[] = [
       'sim/sandbox/modules',
       'sim/programs/requests.ts',
       'protocols/assert.ts',
+      'protocols/building-blocks/monitor.ts',
       'protocols/host.ts',
       'protocols/options.ts',
       'protocols/building-blocks/system.ts',

@@ -167,7 +167,7 @@ async function bundlePage() {
  * users' modules import.
  */
 async function bundleSimulator() {
-  const { assert, host, check, ...others } = libraryEntries();
+  const { assert, contracts, host, check, ...others } = libraryEntries();
   const protocols = Object.entries(others).filter(([name]) => name.startsWith('protocols/'));
   const families = readdirSync('scenarios').filter((name) => existsSync(`scenarios/${name}/index.ts`));
   const outdir = 'dist/page/library';
@@ -182,6 +182,7 @@ async function bundleSimulator() {
       web: 'sim/web/plugin.ts',
       main: 'reports/page/simulator/skerry.ts',
       assert,
+      contracts,
       host,
       check,
       ...Object.fromEntries(protocols),

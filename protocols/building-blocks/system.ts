@@ -156,6 +156,9 @@ export class PartHost<W extends Wire> implements Host<W> {
     this.#local.expose(view);
   }
 
+  /** Each part has a mount of its own on the network, which keeps its facts apart from those of the others. */
+  readonly report: Host['report'] = (contract, fact) => this.#network.report(contract, fact);
+
   buggify(label: string): boolean {
     return this.#local.buggify(label);
   }

@@ -73,6 +73,7 @@ export function compressing<W extends Wire>(host: Host<W>, kinds: readonly (keyo
     onStop: (task) => host.onStop(task),
     mount: (name) => host.mount(name),
     expose: (view) => host.expose(view),
+    report: (contract, fact) => host.report(contract, fact),
     buggify: (label) => host.buggify(label),
     log: (event, detail) => host.log(event, detail),
   };

@@ -29,9 +29,9 @@
  * @module skerry/protocols/transactions
  */
 
-export { type BankClient, bankClients } from './bank/client.ts';
+export { type BankClient, bankClients } from '../contracts/commit.ts';
+export { type BookingClient, bookingClients } from '../contracts/saga.ts';
 export { threePhaseCommit, tryConfirmCancel, twoPhaseCommit } from './bank/index.ts';
-export { type BookingClient, bookingClients } from './booking/client.ts';
 export { saga } from './booking/index.ts';
 export { type TransactionClient, transactionClients } from './commitment/client.ts';
 export type { Requests } from './commitment/messages.ts';

@@ -177,6 +177,7 @@ function jsonResult(scenario: string, outcome: Outcome, expected: boolean): Json
       'handled',
       'sometimes',
       'skippedChecks',
+      'reportedFacts',
       'isAborted',
     ),
   };

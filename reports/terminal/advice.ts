@@ -3,6 +3,7 @@
 import type { Outcome, SweepReason, UndeliveredMessage } from '../../sim/engine/index.ts';
 import type { Result } from '../result.ts';
 import { varyingAdvice } from '../words/covered.ts';
+import { missingFactsAdvice } from '../words/facts.ts';
 import { initCommand, untestedAdvice } from '../words/routes.ts';
 
 /** With this many seeds, more seeds will not help. */
@@ -80,6 +81,7 @@ export function adviceFor(result: Result): string[] {
     return [
       `Add it to the client. If only some operations need it, you can leave those out instead; see skerry list ${scenario.workload.type}.`,
     ];
+  if (first?.reasons.some(({ type }) => type === 'missing-facts')) return missingFactsAdvice(first.reasons);
   if (first?.reasons[0]?.type === 'long-event')
     return [
       'Give it less data, or raise the limit, as in --budget event=30s. If it never ends on real Node either, it is an endless loop.',

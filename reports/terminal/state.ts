@@ -144,6 +144,10 @@ export function lifeText(event: TraceEvent): string | undefined {
   switch (event.type) {
     case 'log':
       return printedText(event) ?? event.name + fieldsText(event.fields);
+    case 'fact': {
+      const { type, ...fields } = event.fact;
+      return `reports ${type}${fieldsText(fields)}`;
+    }
     case 'statement':
       return [`${sessionText(event)}: ${statementText(event)}`, ...effectTexts(event)].join('; ');
     case 'expiry':

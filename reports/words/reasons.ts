@@ -5,6 +5,7 @@ import type { RunReason, SweepReason, UndeliveredMessage } from '../../sim/engin
 import { locationText } from '../../sim/engine/source-location.ts';
 import { counted, duration, grouped, moment, percent, virtual } from '../numbers.ts';
 import { idleFieldsText } from './covered.ts';
+import { missingFactsText } from './facts.ts';
 import { abridged, untestedText } from './routes.ts';
 
 export function reasonText(reason: RunReason | SweepReason): string {
@@ -36,6 +37,8 @@ export function reasonText(reason: RunReason | SweepReason): string {
       return `the run was stopped at ${moment(reason.atUs)}`;
     case 'check':
       return `${reason.check}: ${reason.text}${reason.where === undefined ? '' : ` (${reason.where})`}`;
+    case 'missing-facts':
+      return missingFactsText(reason);
     case 'set-up': {
       const { message, hint } = reason.failure;
       return `the set-up failed: ${message}${hint === undefined ? '' : ` (${hint})`}`;
@@ -81,7 +84,8 @@ export function reasonText(reason: RunReason | SweepReason): string {
     case 'inconclusive-seeds': {
       const { inconclusive, seeds, first } = reason;
       // Every seed would end in the same way.
-      if (first.reasons[0]?.type === 'missing-method') return reasonsText(first.reasons);
+      if (first.reasons.some(({ type }) => type === 'missing-method' || type === 'missing-facts'))
+        return reasonsText(first.reasons);
       const what = reason.type === 'aborted-seeds' ? 'were aborted' : 'are inconclusive';
       return `${inconclusive} of ${seeds} seeds ${what}; seed ${first.seed}: ${reasonsText(first.reasons)}`;
     }

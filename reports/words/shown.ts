@@ -1,9 +1,11 @@
 /** What a passing sweep has shown, and what it has not: its checks, faults and clusters, and what was assumed or never happened. */
+
 import { distinctBy } from '../../sim/check/collections.ts';
 import type { FaultKind, Outcome, Scenario, Sweep } from '../../sim/engine/index.ts';
 import { counted, duration, grouped } from '../numbers.ts';
 import type { Result } from '../result.ts';
 import { assumedText } from './assumptions.ts';
+import { offerText } from './facts.ts';
 import { listed } from './faults.ts';
 
 /** What happens in production, whether or not a scenario asks for it. */
@@ -15,13 +17,14 @@ interface FaultTotals {
   readonly longestUs: number;
 }
 
-/** Up to five lines, each of which begins with a label. */
+/** Up to six lines, each of which begins with a label. */
 export function shownLines({ scenario, sweep }: Result): string[] {
   const { outcomes } = sweep;
   const faults = faultsIn(outcomes);
   const tried = distinctBy([...faults.keys(), ...(scenario.nemesis?.faults ?? []).map(({ kind }) => kind)]);
   const lines = {
     checked: checkedText(scenario, sweep),
+    'on offer': offerText(sweep),
     faults: faultsText(faults, tried),
     cluster: clusterText(outcomes),
     assumed: assumedText(scenario),
@@ -37,11 +40,11 @@ const largest = (
 
 /** A seed only passes if each of its checks had something to judge, or was skipped. Coverage points that were never true are left out. */
 function checkedText(
-  { checks, omittedChecks, invariants = {} }: Scenario,
-  { outcomes, sometimes }: Sweep,
+  { checks, invariants = {} }: Scenario,
+  { outcomes, sometimes, unusedChecks = [] }: Sweep,
 ): string {
   const all = [...checks.map(({ name }) => name), ...Object.keys(invariants)].filter(
-    (name) => sometimes[name] !== 0,
+    (name) => sometimes[name] !== 0 && !unusedChecks.some(({ check }) => check === name),
   );
   const skipped = all.filter((name) => outcomes.every(({ skippedChecks }) => skippedChecks?.includes(name)));
   const recoveredUs = largest(outcomes, 'recoveredUs');
@@ -56,7 +59,6 @@ function checkedText(
   return [
     names.length === 0 ? 'only uncaught errors and assertions' : names.join(', '),
     skipped.length > 0 && `${listed(skipped)} had nothing to judge`,
-    omittedChecks && `not ${listed(omittedChecks, 'or')}, for which servers must expose their state`,
     unjudged > 0 && `too little happened in ${counted(unjudged, 'seed')}`,
   ]
     .filter(Boolean)

@@ -37,16 +37,7 @@ type ClientContext<Client, Table extends OptionTable> = Omit<
 interface Definition<Client, Table extends OptionTable, Name extends string>
   extends Pick<
     Workload<Client>,
-    | 'name'
-    | 'about'
-    | 'needs'
-    | 'calls'
-    | 'model'
-    | 'checks'
-    | 'serverChecks'
-    | 'checkOptions'
-    | 'isTimed'
-    | 'preserving'
+    'name' | 'about' | 'needs' | 'calls' | 'model' | 'checks' | 'checkOptions' | 'isTimed' | 'preserving'
   > {
   readonly options: Table;
   readonly operations: readonly Name[];

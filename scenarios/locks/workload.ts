@@ -85,7 +85,6 @@ export const lock = createWorkload({
   },
   operations: ['acquire', 'write', 'renew', 'release', 'unlock', 'use', 'info'],
   checks: ['mutual-exclusion', 'fencing-tokens', 'lock-usable', 'lock-freed', 'progress'],
-  serverChecks: ['lock-freed'],
   // Waiting for a lock that others keep taking is no stall. The built-in services give up after 5 s.
   checkOptions: { progress: { within: 6000 } },
   // A client checks its lock before it writes, and skips the write if it knows that the lock is lost. Then it works for a

@@ -55,7 +55,6 @@ export const book = createWorkload({
   operations: ['book', 'booked'],
   ledger,
   checks: ['saga-order', 'sagas-end', 'promises-kept', 'all-or-nothing', 'progress'],
-  serverChecks: ['saga-order', 'sagas-end'],
   async readBack({ ask }, { client }) {
     for (const key of client.services) await ask({ f: 'booked', key });
   },

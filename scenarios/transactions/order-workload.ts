@@ -45,7 +45,6 @@ export const order = createWorkload({
     'promises-kept',
     'progress',
   ],
-  serverChecks: ['saga-order', 'orders-whole', 'no-double-order', 'stock-and-money-conserved'],
   readBack: asking('orders'),
   handlers: ({ client: shop, operate }) => ({
     place: ({ f, value }) => {

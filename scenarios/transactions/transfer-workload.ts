@@ -47,7 +47,6 @@ export const transfer = createWorkload({
   ledger,
   // Without in-doubt: participants may block for as long as faults last, so only a scenario can give it a bound.
   checks: ['atomic-commitment', 'money-conserved', 'promises-kept', 'all-or-nothing', 'progress'],
-  serverChecks: ['atomic-commitment', 'money-conserved'],
   async readBack({ ask }, { client }) {
     for (const key of client.accounts) await ask({ f: 'gained', key });
   },

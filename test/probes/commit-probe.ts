@@ -116,6 +116,7 @@ export function dyingAfter(
     onStop: (task) => host.onStop(task),
     mount: (name) => host.mount(name),
     expose: (view) => host.expose(view),
+    report: (contract, fact) => host.report(contract, fact),
     buggify: (label) => host.buggify(label),
     log: (event, detail) => host.log(event, detail),
   };

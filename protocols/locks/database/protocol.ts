@@ -1,7 +1,7 @@
 import { answerOf, retryPauseMs } from '../../building-blocks/calls.ts';
+import type { BankClient } from '../../contracts/commit.ts';
 import { type Host, type HostId, isRefused, Refused } from '../../host.ts';
 import type { Protocol } from '../../protocol.ts';
-import type { BankClient } from '../../transactions/bank/client.ts';
 import { nodePrefix } from '../options.ts';
 import { type DatabaseOptions, databaseOptions } from './options.ts';
 import { type DeadlockRules, soundRules } from './row-locks.ts';

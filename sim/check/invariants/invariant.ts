@@ -94,6 +94,8 @@ interface Ending {
   readonly plannedEndUs: number;
   /** When the faults were over, including the retransmissions that they caused. */
   readonly faultsEndUs?: number | undefined;
+  /** The operations of all clients so far. */
+  readonly history?: History;
 }
 
 /** Holds at the end of the recovery phase, when the system is quiet. */

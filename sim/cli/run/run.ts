@@ -1,7 +1,6 @@
 /** `skerry run`: scenarios, each with many seeds. */
 
 import { counted, type Result, reporters, statusOf } from '../../../reports/index.ts';
-import { lacksMethod } from '../../engine/run/judging/reason.ts';
 import { UsageError, unwritable } from '../../platform/usage-error.ts';
 import { loadBaseline } from '../../sweep/load/baseline.ts';
 import type { Shrinking } from '../../sweep/runner/examine.ts';
@@ -243,7 +242,7 @@ async function openJournal(
 /** The codes for errors that ended runs; prints the first one that is a bug in skerry. */
 function codesOfErrors({ sweep }: Result, { terminal }: CommandContext): ExitCode[] {
   const all = sweep.outcomes.flatMap(({ reasons }) => reasons);
-  if (lacksMethod(all)) return [exitCodes.usage];
+  if (all.some(({ type }) => type === 'missing-method')) return [exitCodes.usage];
   const errors = all.flatMap((reason) =>
     reason.type === 'aborted' && reason.cause === 'error' ? [reason] : [],
   );

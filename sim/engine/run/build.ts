@@ -117,7 +117,7 @@ export function buildRun(given: Scenario, seed: Seed, catalogue: Catalogue, opti
   world.programs.accesses.isFollowing = world.observers.isTraced || followsRequests;
   world.programs.absences.trustsTasks = followsRequests;
   world.programs.exported.areCalled = callsFunctions(scenario);
-  checks.watchMessages(world);
+  checks.watch(world);
   const faults = new Faults(world, new Set(scenario.without));
   // V8 creates a function in the old generation if it is assigned to a property right away, and there it would keep the whole run alive.
   const disturbedUntilUs = () => (faults.areHeld ? 0 : scenario.durationUs);

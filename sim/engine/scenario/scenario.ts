@@ -59,8 +59,6 @@ export interface Scenario {
   /** The settings that each seed draws anew. This object has the values of the file, or their defaults. */
   readonly varied?: readonly VariedSetting[];
   readonly checks: readonly CheckSpec[];
-  /** The default checks of the workload that do not apply; see `Workload.serverChecks`. Only reports use this. */
-  readonly omittedChecks?: readonly string[];
   /** What must hold for the data of databases, by name. */
   readonly invariants?: Readonly<Record<string, InvariantSpec>>;
   /** Seeds that run first, before any others. */

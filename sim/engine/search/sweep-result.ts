@@ -6,6 +6,7 @@ import type { GapInRun, Outcome } from '../run/outcome.ts';
 import type { UndeliveredMessage } from '../world/machines/undelivered.ts';
 import type { FaultKind } from '../world/spec.ts';
 import type { Coverage } from './coverage.ts';
+import type { UnusedCheck } from './offers.ts';
 
 /** How far an exhaustive exploration got. */
 export interface Explored {
@@ -37,6 +38,8 @@ export interface Sweep {
   readonly coverage?: Coverage;
   /** The availability that clients experienced across all runs. Absent if they made no calls. */
   readonly availability?: SweepAvailability;
+  /** The default checks that were left out, because the facts that they need were not reported. */
+  readonly unusedChecks?: readonly UnusedCheck[];
   /** The number of runs in which each coverage point was true, by name. */
   readonly sometimes: Readonly<Record<string, number>>;
   /**

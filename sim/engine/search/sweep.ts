@@ -11,6 +11,7 @@ import { isMaelstromNode, protocolsOf } from '../scenario/machines/spec.ts';
 import { isOpen } from '../scenario/open.ts';
 import type { Searchable } from './method.ts';
 import { methodOf } from './method.ts';
+import { unusedChecks } from './offers.ts';
 import { combinedAvailability, median, metricsOf } from './statistics.ts';
 import type { Medians, Sweep, SweepFacts, SweepReason } from './sweep-result.ts';
 import { unproven } from './unproven.ts';
@@ -43,13 +44,17 @@ export function judgeSweep(
   searched: Searchable,
   outcomes: readonly Outcome[],
   facts: SweepFacts = {},
-): Pick<Sweep, 'verdict' | 'expected' | 'reasons' | 'medians' | 'availability' | 'sometimes' | 'metrics'> {
+): Pick<
+  Sweep,
+  'verdict' | 'expected' | 'reasons' | 'medians' | 'availability' | 'sometimes' | 'metrics' | 'unusedChecks'
+> {
   const { scenario } = searched;
   const { isPart = false, areTolerated = false, isInterrupted = false, stale } = facts;
   const method = methodOf(searched);
   const medians = mediansOf(outcomes);
   const availability = combinedAvailability(outcomes);
   const sometimes = countSometimes(outcomes);
+  const unused = unusedChecks(searched, outcomes);
   const ended = outcomes.filter(
     (outcome) => outcome.verdict === 'failed' && !hasOnlyWarnings(scenario, outcome),
   );
@@ -78,6 +83,7 @@ export function judgeSweep(
     ...(availability && { availability }),
     sometimes,
     metrics: metricsOf(outcomes),
+    ...(unused.length > 0 && { unusedChecks: unused }),
   };
 }
 
@@ -194,12 +200,15 @@ export const mayHideViolation = ({ reasons }: Outcome): boolean =>
   reasons.some((reason) =>
     reason.type === 'check'
       ? reason.budget !== undefined || reason.isUnreadable || reason.path !== undefined
-      : !['idle-fault', 'no-operations', 'set-up'].includes(reason.type),
+      : reason.type === 'missing-facts'
+        ? reason.isCertain
+        : !['idle-fault', 'no-operations', 'set-up'].includes(reason.type),
   );
 
 /** Whether a run is inconclusive only because a check had too little to judge. */
 const hasSeenTooLittle = (outcome: Outcome): boolean =>
-  outcome.reasons.every(({ type }) => type === 'check') && !mayHideViolation(outcome);
+  outcome.reasons.every(({ type }) => type === 'check' || type === 'missing-facts') &&
+  !mayHideViolation(outcome);
 
 const isUneventful = ({ reasons }: Outcome): boolean =>
   reasons.every(({ type }) => type === 'idle-fault' || type === 'no-operations');

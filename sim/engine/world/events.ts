@@ -132,6 +132,11 @@ interface HostEvents {
   readonly resume: { readonly events: number };
   /** The program called `host.log(name, fields)`. The name starts with the names of its mounts. */
   readonly log: { readonly name: string; readonly fields: Readonly<Record<string, unknown>> };
+  /** The program has reported a fact, or one that it reports as a function has changed. Long fields are summarised. */
+  readonly fact: {
+    readonly contract: string;
+    readonly fact: { readonly type: string } & Readonly<Record<string, unknown>>;
+  };
   /** The machine has carried out a statement, a file operation or a call. */
   readonly statement: StatementFacts;
   /** Redis has removed a key because its time was up, or because memory was short. The embedded Redis does not tell. */

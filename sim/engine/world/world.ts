@@ -87,6 +87,7 @@ export class World implements WorldContext, NetworkContext {
   readonly freezer = new MessageFreezer();
   readonly handlerSites: HandlerSites;
   readonly undelivered = new Undelivered();
+  readonly checkedContracts = new Set<string>();
   readonly names: readonly HostId[];
   readonly servers: readonly HostId[];
   /** The machines by index. Wherever a number refers to a machine, it is an index into this list. */

@@ -141,6 +141,7 @@ class ClientNode {
       onStop: (task) => void this.#stopTasks.push(task),
       mount: <V extends Wire>(name: string) => this.#inLoop(host.mount(name)) as unknown as Host<V>,
       expose: (view) => host.expose(view),
+      report: (contract, fact) => host.report(contract, fact),
       buggify: (label) => host.buggify(label),
       log: (event, detail) => host.log(event, detail),
     };

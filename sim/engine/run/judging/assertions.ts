@@ -1,16 +1,9 @@
 /** The violations that programs report themselves: through `skerry/assert`, or by throwing. */
+import { type MonitorCall, monitorKey } from '../../../../protocols/building-blocks/monitor.ts';
 import type { Cause, Violation } from '../../../check/index.ts';
 import type { Pump } from '../../kernel/loop.ts';
 import { parseStack } from '../../source-location.ts';
 import type { World } from '../../world/world.ts';
-
-const monitorKey = Symbol.for('skerry.assert');
-
-/** What `skerry/assert` passes to its monitor. */
-type Call =
-  | [kind: 'always' | 'sometimes', isTrue: boolean, name: string]
-  | [kind: 'expose', view: () => object]
-  | [kind: 'log', event: string, detail: object | undefined];
 
 export class Assertions {
   /** Whether each `sometimes` was true, by name. */
@@ -42,7 +35,7 @@ export class Assertions {
     });
   }
 
-  readonly #check = (...call: Call): void => {
+  readonly #check = (...call: MonitorCall): void => {
     const host = this.#world.runningHost();
     // The code of a killed program may keep running for a moment. Ignore its assertions.
     if (host === undefined) return;
@@ -50,7 +43,8 @@ export class Assertions {
     if (incarnation === undefined) return;
     if (call[0] === 'expose') incarnation.exposeProgram(call[1]);
     if (call[0] === 'log') incarnation.log(call[1], call[2]);
-    if (call[0] === 'expose' || call[0] === 'log') return;
+    if (call[0] === 'report') incarnation.reports.add(call[1], call[2], '');
+    if (call[0] === 'expose' || call[0] === 'log' || call[0] === 'report') return;
     const [kind, isTrue, name] = call;
     this.hasAsserted = true;
     if (kind === 'sometimes') {

@@ -2,6 +2,7 @@
 
 import type { OptionValues } from '../../../../protocols/options.ts';
 import {
+  type CoveragePoint,
   type FinalInvariant,
   failed,
   HistoryError,
@@ -14,15 +15,27 @@ import {
 } from '../../../check/index.ts';
 import { type Catalogue, entryOf } from '../../scenario/catalogue/catalogue.ts';
 import type { Check, FinishedRun } from '../../scenario/catalogue/content.ts';
+import { type Lack, lackOf } from '../../scenario/catalogue/facts.ts';
 import type { Scenario } from '../../scenario/index.ts';
+import { actingAs } from '../../world/machines/actor.ts';
 import type { Machine } from '../../world/machines/machine.ts';
 import type { World } from '../../world/world.ts';
-import type { UndecidedCheck } from './reason.ts';
+import { type FactSource, FactWatch } from './fact-watch.ts';
+import type { MissingFacts, UndecidedCheck } from './reason.ts';
+
+interface Watched<Fold> {
+  readonly name: string;
+  readonly fold: Fold;
+  /** Undefined if the check observes exposed state. */
+  readonly source: FactSource | undefined;
+}
+
+/** What a check observes of a turn, if anything. */
+const seenBy = ({ source }: Watched<unknown>, exposed: Observation): Observation | undefined =>
+  source === undefined ? exposed : source.observation;
 
 /** An `always` invariant during a run. */
-interface WatchedInvariant extends Pick<Invariant, 'reads'> {
-  readonly name: string;
-  readonly fold: ReturnType<Invariant['start']>;
+interface WatchedInvariant extends Pick<Invariant, 'reads'>, Watched<ReturnType<Invariant['start']>> {
   /** Whether it has seen a state that it judges. */
   hasJudged: boolean;
   /** Whether it has read `state` on an observation, even if the machine exposed none. */
@@ -41,12 +54,12 @@ export class CheckRunner {
   /** What was violated so far. */
   readonly violations: Violation[] = [];
   #always: WatchedInvariant[] = [];
-  readonly #sometimes: {
-    readonly name: string;
-    readonly fold: { observe(observation: Observation): boolean };
-    isTrue: boolean;
-  }[] = [];
-  readonly #finally = new Map<string, ReturnType<FinalInvariant['start']>>();
+  readonly #sometimes: (Watched<ReturnType<CoveragePoint['start']>> & { isTrue: boolean })[] = [];
+  readonly #finally = new Map<string, Watched<ReturnType<FinalInvariant['start']>>>();
+  readonly #facts = new FactWatch();
+  /** The optional checks that have found nothing to judge. */
+  readonly #idle = new Set<string>();
+  #world: World | undefined;
   /** The verdicts that `conclude` has reached, by the name of the check. */
   readonly #concluded = new Map<string, Verdict>();
   /** Reused for all observations. Invariants may not keep it. */
@@ -83,18 +96,21 @@ export class CheckRunner {
     this.#catalogue = catalogue;
     for (const { name, options } of scenario.checks) {
       const check = this.#check(name);
+      const source = check.facts && this.#facts.sourceOf(check.facts.reader);
       if (check.kind === 'always') {
         const { reads } = check;
         this.#always.push({
           name,
           fold: check.start(options),
+          source,
           ...(reads && { reads }),
           hasJudged: false,
           readsState: false,
         });
-      } else if (check.kind === 'finally') this.#finally.set(name, check.start(options));
+      } else if (check.kind === 'finally')
+        this.#finally.set(name, { name, fold: check.start(options), source });
       else if (check.kind === 'sometimes') {
-        this.#sometimes.push({ name, fold: check.start(options), isTrue: false });
+        this.#sometimes.push({ name, fold: check.start(options), source, isTrue: false });
       }
     }
   }
@@ -102,10 +118,14 @@ export class CheckRunner {
   /** Shows a machine to the invariants after its turn. Returns whether one was violated. */
   observe(machine: Machine, world: World): boolean {
     if (this.#always.length + this.#sometimes.length + this.#finally.size === 0) return false;
-    const observation = this.#observationOf(machine, world);
-    const { state } = observation;
+    const exposed = this.#observationOf(machine, world);
+    this.#facts.read(machine, exposed);
     const before = this.violations.length;
     for (const invariant of this.#always) {
+      const observation = seenBy(invariant, exposed);
+      if (observation === undefined) continue;
+      const { state } = observation;
+      invariant.hasJudged ||= invariant.source !== undefined && invariant.reads === undefined;
       const isKnown = invariant.hasJudged || invariant.reads !== undefined;
       const violation = isKnown ? invariant.fold.observe(observation) : this.#probed(invariant);
       if (violation !== undefined) this.violations.push(withSubject(violation));
@@ -114,11 +134,15 @@ export class CheckRunner {
       }
     }
     for (const point of this.#sometimes) {
-      if (point.isTrue || !point.fold.observe(observation)) continue;
+      const observation = seenBy(point, exposed);
+      if (point.isTrue || observation === undefined || !point.fold.observe(observation)) continue;
       point.isTrue = true;
       world.observers.reach(point.name);
     }
-    for (const fold of this.#finally.values()) fold.observe(observation);
+    for (const final of this.#finally.values()) {
+      const observation = seenBy(final, exposed);
+      if (observation !== undefined) final.fold.observe(observation);
+    }
     return this.violations.length > before;
   }
 
@@ -135,8 +159,10 @@ export class CheckRunner {
     return observation;
   }
 
-  /** Shows the messages of a world to the invariants that need them. */
-  watchMessages(world: World): void {
+  /** Asks a world for the facts and the messages that the checks need. */
+  watch(world: World): void {
+    this.#world = world;
+    for (const contract of this.#facts.contracts) world.checkedContracts.add(contract);
     const folds = this.#always.map(({ fold }) => fold).filter(({ sending }) => sending !== undefined);
     if (folds.length === 0) return;
     world.observers.subscribe({
@@ -185,7 +211,7 @@ export class CheckRunner {
 
   /** Whether there are checks for `settle`. */
   get needsQuiet(): boolean {
-    return this.#scenario.checks.some(({ name }) => this.#check(name).needsQuiet);
+    return this.#scenario.checks.some(({ name }) => this.#check(name).needsQuiet && !this.#lackOf(name));
   }
 
   /** Judges the checks that need quiet. Returns false while one fails that may still pass. */
@@ -205,10 +231,17 @@ export class CheckRunner {
   }
 
   /** Applies the checks that need the finished run, and adds their violations. Returns why checks could not decide. */
-  finish(run: FinishedRun): UndecidedCheck[] {
-    const reasons: UndecidedCheck[] = [];
+  finish(run: FinishedRun): (UndecidedCheck | MissingFacts)[] {
+    const reasons: (UndecidedCheck | MissingFacts)[] = [];
     for (const { name, options } of this.#scenario.checks) {
       const check = this.#check(name);
+      const lack = this.#lackOf(name);
+      if (lack !== undefined) {
+        const isCertain = hasDoneEverything(run);
+        if (options.optional ? lack.isPartial && isCertain : check.kind !== 'sometimes' || isCertain)
+          reasons.push({ type: 'missing-facts', check: name, facts: lack.facts, isCertain });
+        continue;
+      }
       if (check.kind === 'sometimes') continue;
       if (this.#isWaived(check)) continue;
       const verdict = this.#concluded.get(name) ?? this.#verdict(name, run, options);
@@ -261,6 +294,7 @@ export class CheckRunner {
       const check = this.#check(name);
       const kind = check.kind === 'history' && Number(grace) > 0 ? 'finally' : check.kind;
       if ((kind !== 'eventually' && kind !== 'finally') || this.#isWaived(check)) return [];
+      if (this.#lackOf(name) !== undefined) return [];
       if (check.needsQuiet) return [];
       return [{ name, kind, graceUs: Number(grace) * 1000 }];
     });
@@ -274,8 +308,32 @@ export class CheckRunner {
   /** The checks that judge nothing in this run, because they are waived or it lacks what they are about. */
   skipped(finished: () => FinishedRun): string[] {
     const isSkipped = (check: Check) =>
-      this.#isWaived(check) || ('judge' in check && check.hasSubject?.(finished()) === false);
+      this.#isWaived(check) ||
+      this.#idle.has(check.name) ||
+      this.#lackOf(check.name) !== undefined ||
+      ('judge' in check && check.hasSubject?.(finished()) === false);
     return this.#scenario.checks.map(({ name }) => name).filter((name) => isSkipped(this.#check(name)));
+  }
+
+  /** The ids of the kinds of facts that were reported to the checks. */
+  get reported(): string[] {
+    return [...this.#facts.reported];
+  }
+
+  #lackOf(name: string): Lack | undefined {
+    const { facts } = this.#check(name);
+    return facts && lackOf(facts, this.#facts.reported);
+  }
+
+  /** Nobody has asked for an optional check, so it cannot keep a run from passing just because it has seen too little. */
+  #excusingIdleness(name: string, verdict: Verdict): Verdict {
+    const isIdle =
+      verdict.verdict === 'inconclusive' && !verdict.isUnreadable && verdict.budget === undefined;
+    this.#idle.delete(name);
+    if (!isIdle || !this.#scenario.checks.find((check) => check.name === name)!.options.optional)
+      return verdict;
+    this.#idle.add(name);
+    return passed;
   }
 
   /** Whether each coverage point was true, by name. */
@@ -284,7 +342,8 @@ export class CheckRunner {
     // A regression test need not reach the coverage points of its invariants.
     if (this.#scenario.regression !== undefined) return points;
     for (const { name } of this.#scenario.checks) {
-      const fold = this.#finally.get(name) ?? this.#always.find((candidate) => candidate.name === name)?.fold;
+      const { fold } =
+        this.#finally.get(name) ?? this.#always.find((candidate) => candidate.name === name) ?? {};
       for (const [what, isTrue] of fold?.coverage?.() ?? []) points[`${name}: "${what}"`] = isTrue;
     }
     return points;
@@ -296,7 +355,7 @@ export class CheckRunner {
       const check = this.#check(name);
       return 'judge' in check && check.figures !== undefined ? [check.figures(finished())] : [];
     });
-    return Object.assign({}, ...[...this.#finally.values()].map((fold) => fold.figures?.()), ...judges);
+    return Object.assign({}, ...[...this.#finally.values()].map(({ fold }) => fold.figures?.()), ...judges);
   }
 
   #probed(invariant: WatchedInvariant): Violation | undefined {
@@ -320,23 +379,58 @@ export class CheckRunner {
     if (workload.script !== undefined && atLeast.operations === 0) return passed;
     const hasSeenNothing =
       invariant?.hasJudged === false && (invariant.readsState || invariant.reads !== undefined);
-    return hasSeenNothing ? inconclusive('no machine exposed the state that this check needs') : passed;
+    return this.#excusingIdleness(
+      name,
+      hasSeenNothing ? inconclusive(nothingSeenBy(this.#check(name))) : passed,
+    );
   }
 
   #final(
     name: string,
-    { recoveryUs, healed, faultTimeline, plannedEndUs, faultsEndUs }: FinishedRun,
+    { recoveryUs, healed, faultTimeline, plannedEndUs, faultsEndUs, history }: FinishedRun,
   ): Verdict {
+    // `finish` names the facts that are missing.
+    if (this.#lackOf(name) !== undefined) return passed;
     if (recoveryUs === undefined) return inconclusive('the run ended before its recovery phase');
     const nowUs = faultTimeline.endUs ?? recoveryUs.to;
-    return this.#finally
-      .get(name)!
-      .judge(healed, { nowUs, plannedEndUs: plannedEndUs ?? nowUs, faultsEndUs });
+    const { fold, source } = this.#finally.get(name)!;
+    if (source !== undefined) this.#readStandingFacts();
+    const ending = { nowUs, plannedEndUs: plannedEndUs ?? nowUs, faultsEndUs, history };
+    return this.#excusingIdleness(name, fold.judge(healed, ending));
+  }
+
+  /** A fact may change while its machine does nothing, as when an entry of a cache expires. */
+  #readStandingFacts(): void {
+    const world = this.#world!;
+    for (const machine of world.machines.filter(({ up }) => up)) {
+      this.#facts.read(
+        machine,
+        actingAs(world, undefined, () => this.#observationOf(machine, world)),
+      );
+      for (const { fold, source } of this.#finally.values())
+        if (source?.observation !== undefined) fold.observe(source.observation);
+    }
   }
 
   #check(name: string): Check {
     return entryOf('check', this.#catalogue.checks, name);
   }
+}
+
+function nothingSeenBy({ facts, protocols }: Check): string {
+  if (facts !== undefined) return 'the facts that were reported gave it nothing to judge';
+  const hint = protocols === undefined ? '' : `; it is made for ${protocols.join(', ')}`;
+  return `no machine exposed the state that this check needs${hint}`;
+}
+
+/** With fewer successful operations, it may be chance that a fact is missing. */
+const tellingOperationsMin = 10;
+
+/** Whether every kind of operation has succeeded, so that every fact which a check needs should have been reported. */
+function hasDoneEverything({ history, isScripted }: FinishedRun): boolean {
+  const successes = history.filter(({ type }) => type === 'ok');
+  const kinds = new Set(successes.map(({ f }) => f));
+  return !isScripted && successes.length >= tellingOperationsMin && history.every(({ f }) => kinds.has(f));
 }
 
 /** Whether a check requires something to happen in time. Such checks end with the recovery phase, since servers may restart afterwards. */

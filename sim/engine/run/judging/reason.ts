@@ -1,6 +1,8 @@
 /** Why a verdict is inconclusive, as data. `reports/words/reasons.ts` turns it into sentences. */
+
 import type { Budget } from '../../../check/verdict.ts';
 import type { SetUpFailure } from '../../scenario/catalogue/content.ts';
+import type { FactDescription } from '../../scenario/catalogue/facts.ts';
 import type { Path } from '../../scenario/problem.ts';
 import type { SourceLocation } from '../../source-location.ts';
 import type { IdleFault } from '../../world/faults/script.ts';
@@ -17,6 +19,15 @@ export interface UndecidedCheck {
   /** The entry of the scenario that is to blame, and its place as `file:line`. A sweep adds the place. */
   readonly path?: Path;
   readonly where?: string;
+}
+
+/** A check has not got the facts that it needs. */
+export interface MissingFacts {
+  readonly type: 'missing-facts';
+  readonly check: string;
+  readonly facts: readonly FactDescription[];
+  /** Whether so much has happened in the run that further seeds would not bring them either. */
+  readonly isCertain: boolean;
 }
 
 /** Why a run is inconclusive. */
@@ -59,6 +70,7 @@ export type RunReason =
   /** The run was stopped on request (`RunOptions.untilUs`). */
   | { readonly type: 'stopped'; readonly atUs: number }
   | UndecidedCheck
+  | MissingFacts
   /** The workload could not begin. */
   | { readonly type: 'set-up'; readonly failure: SetUpFailure }
   | { readonly type: 'no-operations' }
@@ -69,6 +81,8 @@ export type RunReason =
 export const hasLostDatabase = (reasons: readonly RunReason[]): boolean =>
   reasons.some(({ type }) => type === 'service');
 
-/** Whether the run has ended at a method that the client lacks, as every further seed would. */
-export const lacksMethod = (reasons: readonly RunReason[]): boolean =>
-  reasons.some(({ type }) => type === 'missing-method');
+/** Whether the system lacks a method or a fact, as it would with every further seed. */
+export const lacksPart = (reasons: readonly RunReason[]): boolean =>
+  reasons.some(
+    (reason) => reason.type === 'missing-method' || (reason.type === 'missing-facts' && reason.isCertain),
+  );

@@ -61,7 +61,7 @@ export function judge(run: Run, stop: Stop, { unsupported, nondeterminismSource 
   if (checks.violations.length > 0) return failed(checks.violations);
   // A regression test only asks whether its failure still happens. It is only inconclusive if a checker ran out of budget.
   if (run.scenario.regression !== undefined) {
-    return passedUnless(undecided.filter(({ budget }) => budget !== undefined));
+    return passedUnless(undecided.filter((reason) => reason.type === 'check' && reason.budget !== undefined));
   }
   const reasons = undecided.length > 0 ? undecided : vacuity(run);
   const [first] = reasons;

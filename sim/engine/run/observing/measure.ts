@@ -21,6 +21,7 @@ export function describeRun(
   const absences = world.programs.absences.list();
   const { readBack } = run.driving.report();
   const skippedChecks = run.checks.skipped(() => finishedRun(run));
+  const reportedFacts = run.checks.reported;
   return {
     fingerprint: world.fingerprint.hex(),
     events: world.loop.event + 1,
@@ -28,6 +29,7 @@ export function describeRun(
     exercised: exercisedIn(run),
     sometimes: Object.assign(run.checks.sometimes(), run.assertions.sometimes),
     ...(skippedChecks.length > 0 && { skippedChecks }),
+    ...(reportedFacts.length > 0 && { reportedFacts }),
     ...measurements,
     ...unhealthyIn(run),
     ...messagesWithoutHandler(run),

@@ -7,7 +7,7 @@ import type { Step } from '../driver.ts';
 import { endWhenRecovered } from './early-end.ts';
 import { Extension } from './extension.ts';
 
-/** How often copies that must converge are compared. */
+/** How often copies that must converge are compared, at first. */
 const quietStepUs = 50_000;
 /** The run waits for holders of lost locks in steps of a tenth of the time in which they must be told, and for so many of them. */
 const noticeStepsMax = 30;
@@ -48,7 +48,7 @@ function* stepsOf(run: Run, onRecovered: () => void): Generator<Step> {
     const quietFromUs = Math.max(world.nowUs, run.recovery.settledUs);
     while (checks.needsQuiet && !checks.settle(finishedRun(run), world.nowUs - quietFromUs)) {
       recorder.close();
-      yield waitUntil(world.nowUs + quietStepUs);
+      yield waitUntil(world.nowUs + Math.max(quietStepUs, Math.floor((world.nowUs - quietFromUs) / 16)));
     }
 
     // A client that has lost its lock may still be waiting to be told.

@@ -20,6 +20,7 @@ import type { Gate } from '../interruption.ts';
 import type { Machines } from '../machines/spec.ts';
 import type { Issue, Path } from '../problem.ts';
 import type { WorkloadSpec } from '../scenario.ts';
+import type { FactUse } from './facts.ts';
 import type { Invocation, Reply, Session } from './session.ts';
 
 /**
@@ -44,10 +45,8 @@ export interface Workload<Client = unknown> {
   readonly options: OptionTable;
   /** The function names that scripts are allowed to use. If you omit this list, scripts are not validated. */
   readonly operations?: readonly string[];
-  /** The names of the checks that apply if a scenario lists none. */
+  /** The names of the checks that apply if a scenario lists none. Those that need facts apply if the facts are reported. */
   readonly checks: readonly string[];
-  /** Those of `checks` that read state which only built-in servers are known to expose. They apply to other protocols only on request. */
-  readonly serverChecks?: readonly string[];
   /**
    * Default options for checks, keyed by check name. They apply when a scenario does not list the check, or lists it without
    * options.
@@ -203,6 +202,10 @@ interface CheckInfo {
   readonly everywhere?: boolean;
   /** Whether it judges rates or proportions, which are meaningless for a few operations. Shrinking then removes only faults. */
   readonly needsLoad?: boolean;
+  /** Set if it observes the facts of a contract, instead of exposed state. It then has the option `optional`. */
+  readonly facts?: FactUse;
+  /** Set if it reads what only these built-in protocols expose. */
+  readonly protocols?: readonly string[];
 }
 
 /** An invariant about exposed state that may take options. */

@@ -11,7 +11,7 @@ import type { Check, Workload } from '../catalogue/content.ts';
 import { pluginKeys, valuesFor } from '../catalogue/plugin.ts';
 import { hostsOf, isStart, serverCount } from '../hosts.ts';
 import { invariantIssues } from '../invariants.ts';
-import { type MachineSpec, runsProcesses, soleProtocol, unnamed } from '../machines/spec.ts';
+import { type MachineSpec, runsProcesses, unnamed } from '../machines/spec.ts';
 import { type System, systemOf } from '../machines/system.ts';
 import { isModulePath } from '../module-path.ts';
 import { listed, nearest } from '../nearest.ts';
@@ -89,9 +89,7 @@ class Resolver {
       const hosts = hostsOf(system, { nodes, spares, clients: workload.spec.clients });
       this.issues.push(...hostIssues(hosts, this.#sections, written));
     }
-    const scenario = this.#scenario({ nodes, options, workload: workload?.spec, checks });
-    const omittedChecks = this.#omittedChecks(workload?.info);
-    return scenario && omittedChecks.length > 0 ? { ...scenario, omittedChecks } : scenario;
+    return this.#scenario({ nodes, options, workload: workload?.spec, checks });
   }
 
   /** Undefined if a section is invalid. */
@@ -342,10 +340,7 @@ class Resolver {
     const written = this.#sections.checks;
     const info = workload?.info;
     if (written === undefined) {
-      const omitted = this.#omittedChecks(info);
-      const specs = info?.checks
-        .filter((name) => !omitted.includes(name))
-        .flatMap((name) => this.#check({ name, options: {} }, 0, info.checkOptions));
+      const specs = info?.checks.flatMap((name) => this.#defaultCheck(name, info));
       return specs?.filter(
         ({ name, options }) => this.#excess(this.#catalogue.checks.get(name)!, options) === undefined,
       );
@@ -360,11 +355,14 @@ class Resolver {
     return written.flatMap((check, index) => this.#check(check, index, info?.checkOptions, info));
   }
 
-  /** The default checks of a workload that do not suit the protocol of a user. */
-  #omittedChecks({ serverChecks = [] }: Partial<Workload> = {}): readonly string[] {
-    const { checks, machines = {} } = this.#sections;
-    const isOwn = soleProtocol(machines) !== undefined && !isBuiltIn({ machines }, this.#catalogue);
-    return checks === undefined && isOwn ? serverChecks : [];
+  /** A default check is left out if it is for other protocols, and may do without its facts. */
+  #defaultCheck(name: string, { checkOptions }: Workload): CheckSpec[] {
+    const { facts, protocols } = this.#catalogue.checks.get(name) ?? {};
+    if (protocols !== undefined && !isBuiltIn({ machines: this.#sections.machines }, this.#catalogue))
+      return [];
+    return this.#check({ name, options: {} }, 0, checkOptions).map((spec) =>
+      facts === undefined ? spec : { name, options: { ...spec.options, optional: true } },
+    );
   }
 
   /** Rejects a model that no check uses, since it would suggest a guarantee that nothing tests. */

@@ -56,6 +56,8 @@ export interface WorldContext extends HasActor {
   readonly freezer: MessageFreezer;
   readonly handlerSites: HandlerSites;
   readonly undelivered: Undelivered;
+  /** The names of the contracts whose facts a check reads. */
+  readonly checkedContracts: ReadonlySet<string>;
   /** Whether the order of events at one instant is random, rather than first in, first out. */
   readonly hasRandomTies: boolean;
   /** See `WorldSpec.hasReplicas`. */

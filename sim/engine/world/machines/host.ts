@@ -1,5 +1,6 @@
 /** The contract of `protocols/host.ts`, as the simulator implements it. */
 
+import type { Fact, FactTable } from '../../../../protocols/building-blocks/fact.ts';
 import { copyMessage, invalidReply } from '../../../../protocols/building-blocks/message.ts';
 import {
   type AnyProgram,
@@ -168,6 +169,10 @@ class SimulatedHost<W extends Wire> implements Host<W>, Omit<ProcessHost, keyof 
     const index = views.findIndex(({ prefix }) => prefix === this.#prefix);
     if (index < 0) views.push(exposed);
     else views[index] = exposed;
+  }
+
+  report(contract: FactTable, fact: Fact | (() => Fact | undefined)): void {
+    this.#incarnation.reports.add(contract, fact, this.#prefix);
   }
 
   buggify(label: string): boolean {

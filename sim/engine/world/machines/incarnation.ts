@@ -6,6 +6,7 @@ import type { ListeningPlace } from '../programs/process-host.ts';
 import type { Sockets } from '../sockets/api.ts';
 import type { Storage } from '../spec.ts';
 import type { MachineContext } from './context.ts';
+import { Reports } from './reports.ts';
 import type { ShutdownPolicy, Stopping } from './shutdown.ts';
 
 export type Handler = (request: never, from: HostId) => unknown;
@@ -53,6 +54,7 @@ export class Incarnation {
   shapes: (Shape<unknown> | undefined)[] | undefined = undefined;
   /** What the program and its mounts expose. */
   readonly views: { readonly prefix: string; readonly view: () => object }[] = [];
+  readonly reports: Reports = new Reports(this);
   readonly stopTasks: (() => void | Promise<void>)[] = [];
   /** Resolves when `end` is called. */
   readonly ended: Promise<void>;

@@ -5,6 +5,7 @@ import { dirname } from 'node:path';
 import stream from 'node:stream';
 import { inspect } from 'node:util';
 import { constants, createContext } from 'node:vm';
+import { monitorKey } from '../../../../protocols/building-blocks/monitor.ts';
 import type { ProcessHost } from '../../../engine/world/programs/process-host.ts';
 import { simulatedPaths } from '../../../platform/paths.ts';
 import { unsupported } from '../../../sandbox/guards/unsupported.ts';
@@ -43,8 +44,6 @@ export interface Simulated {
   /** Replaces the members of JavaScript's own objects that would show real time or randomness. */
   adapt(global: Global): void;
 }
-
-const monitorKey = Symbol.for('skerry.assert');
 
 export class Realm {
   readonly global = withOwnTemporal(createContext(constants.DONT_CONTEXTIFY) as Global);

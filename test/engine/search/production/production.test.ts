@@ -179,14 +179,13 @@ describe('by default', () => {
   });
 
   test('checks that need the state of our own servers are left out for the protocol of a user', () => {
-    const { checks, omittedChecks } = subject(own.lockByWallClock, '').scenario;
+    const { checks } = subject(own.lockByWallClock, '').scenario;
     expect(checks.map(({ name }) => name)).toEqual([
       'mutual-exclusion',
       'fencing-tokens',
       'lock-usable',
       'progress',
     ]);
-    expect(omittedChecks).toEqual(['lock-freed']);
   });
 
   test('a few runs have enough operations to reach a limit of a thousand', async () => {

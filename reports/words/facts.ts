@@ -1,0 +1,32 @@
+/** The facts that checks need and have not got. */
+import { distinctBy, groupBy } from '../../sim/check/collections.ts';
+import type { RunReason, Sweep } from '../../sim/engine/index.ts';
+import { listed } from './faults.ts';
+
+type MissingFacts = Extract<RunReason, { readonly type: 'missing-facts' }>;
+
+export const missingFactsText = ({ check, facts }: MissingFacts): string =>
+  `${check} needs the ${facts.length === 1 ? 'fact' : 'facts'} ${listed(facts.map(({ type }) => `'${type}'`))}, which no machine has reported`;
+
+/** For each fact: its type, who reports it, and a line to write. */
+export function missingFactsAdvice(reasons: readonly RunReason[]): string[] {
+  const facts = reasons.flatMap((reason) => (reason.type === 'missing-facts' ? reason.facts : []));
+  return distinctBy(facts, ({ signature }) => signature).flatMap(
+    ({ signature, about, exportName, example }) => [
+      `${signature}: ${about}`,
+      `  host.report(${exportName}, ${example});`,
+    ],
+  );
+}
+
+/** The checks that reports would bring. The facts are spelt out unless it is still open which contract suits the system. */
+export function offerText({ unusedChecks = [] }: Pick<Sweep, 'unusedChecks'>): string {
+  const offers = unusedChecks.filter(({ needs }) => needs.length > 0);
+  const contracts = groupBy(offers, ({ needs }) => needs[0]!.contract);
+  const texts = [...contracts].map(([contract, some]) => {
+    const facts = distinctBy(some.flatMap(({ needs }) => needs.map(({ signature }) => signature)));
+    const what = contracts.size === 1 ? listed(facts) : 'their facts';
+    return `${listed(some.map(({ check }) => check))}, if machines report ${what} (see skerry list ${contract})`;
+  });
+  return texts.join('; ');
+}

@@ -1,0 +1,47 @@
+/** Passes the facts that machines report to the readers of the checks that need them. */
+import type { Observation } from '../../../check/index.ts';
+import type { FactReader } from '../../scenario/catalogue/facts.ts';
+import type { Machine } from '../../world/machines/machine.ts';
+
+/** What one reader has made of the last turn. */
+export class FactSource {
+  /** Undefined until the reader has had a fact, so that a check costs nothing if nobody reports to it. Reused for all turns. */
+  observation: { -readonly [Field in keyof Observation]: Observation[Field] } | undefined;
+  readonly ids: ReadonlySet<string>;
+  readonly read: ReturnType<FactReader['start']>;
+
+  constructor(reader: FactReader) {
+    this.ids = new Set(reader.kinds.map(({ id }) => id));
+    this.read = reader.start();
+  }
+}
+
+export class FactWatch {
+  /** The ids of the kinds of facts that have been reported. */
+  readonly reported = new Set<string>();
+  readonly #sources = new Map<FactReader, FactSource>();
+
+  /** The names of the contracts that are read. */
+  get contracts(): string[] {
+    return [...this.#sources.keys()].flatMap(({ kinds }) => kinds.map(({ contract }) => contract));
+  }
+
+  sourceOf(reader: FactReader): FactSource {
+    if (!this.#sources.has(reader)) this.#sources.set(reader, new FactSource(reader));
+    return this.#sources.get(reader)!;
+  }
+
+  /** Updates the observations of all sources after a turn of a machine. */
+  read(machine: Machine, exposed: Observation): void {
+    if (this.#sources.size === 0) return;
+    const reports = machine.incarnation?.reports.take() ?? [];
+    for (const { kind } of reports) this.reported.add(kind.id);
+    if (this.reported.size === 0) return;
+    for (const source of this.#sources.values()) {
+      const own = reports.filter(({ kind }) => source.ids.has(kind.id));
+      if (source.observation === undefined && own.length === 0) continue;
+      source.observation = Object.assign(source.observation ?? {}, exposed);
+      source.observation.state = exposed.up ? source.read(own, exposed) : undefined;
+    }
+  }
+}

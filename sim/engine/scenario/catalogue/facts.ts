@@ -1,0 +1,54 @@
+/** How a check gets at the facts of a contract, and what it cannot do without. */
+import type { FactKind } from '../../../../protocols/building-blocks/fact.ts';
+import type { Observation } from '../../../check/index.ts';
+import type { Report } from '../../world/machines/reports.ts';
+
+/** Turns the facts of each turn into the state that checks observe. Checks that have the same reader share its work. */
+export interface FactReader<State = unknown> {
+  readonly kinds: readonly FactKind[];
+  /**
+   * Returns a function for one run. From the first fact on, that is called after every turn of every machine that is up, with the
+   * machine's exposed state.
+   */
+  start(): (reports: readonly Report[], observation: Observation) => State;
+}
+
+export interface FactUse {
+  readonly reader: FactReader;
+  /** Alternatives: the check needs all facts of any one list. */
+  readonly needs: readonly (readonly FactKind[])[];
+}
+
+/** A fact as messages describe it. */
+export type FactDescription = Pick<
+  FactKind,
+  'contract' | 'exportName' | 'type' | 'about' | 'signature' | 'example'
+>;
+
+/** What a check still needs. */
+export interface Lack {
+  readonly facts: readonly FactDescription[];
+  /** Whether some of what it needs was reported, so that somebody seems to want the check. */
+  readonly isPartial: boolean;
+}
+
+/**
+ * Undefined if a check has what it needs. Otherwise the rest of the alternative that was begun, or else of the first one.
+ * @param reported the ids of the kinds of facts that were reported
+ */
+export function lackOf({ needs }: FactUse, reported: ReadonlySet<string>): Lack | undefined {
+  const isThere = ({ id }: FactKind) => reported.has(id);
+  if (needs.some((kinds) => kinds.every(isThere))) return undefined;
+  const begun = needs.find((kinds) => kinds.some(isThere));
+  const facts = (begun ?? needs[0]!)
+    .filter((kind) => !isThere(kind))
+    .map(({ contract, exportName, type, about, signature, example }) => ({
+      contract,
+      exportName,
+      type,
+      about,
+      signature,
+      example,
+    }));
+  return { facts, isPartial: begun !== undefined };
+}
