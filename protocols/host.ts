@@ -10,7 +10,7 @@
  *
  * @module skerry/host
  */
-import type { Fact, FactTable } from './building-blocks/fact.ts';
+import type { Fact, FactTable, Reportable } from './building-blocks/fact.ts';
 import type { Shape } from './building-blocks/shape.ts';
 
 export type { Message } from './building-blocks/message.ts';
@@ -213,7 +213,7 @@ export interface Host<W extends Wire = Wire> {
    *
    * @param contract One of those in `skerry/contracts`.
    */
-  report<F extends Fact>(contract: FactTable<F>, fact: NoInfer<F> | (() => NoInfer<F> | undefined)): void;
+  report<const F extends Fact>(contract: FactTable<F>, fact: Reportable<F>): void;
 
   /**
    * Lets you make rare but legal behaviour common in tests, like FoundationDB's `BUGGIFY`. It occasionally returns `true` in

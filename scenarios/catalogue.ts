@@ -5,6 +5,7 @@ import { createCatalogue } from '../sim/engine/scenario/catalogue/catalogue.ts';
 import { webPlugin } from '../sim/web/plugin.ts';
 import * as caching from './caching/index.ts';
 import * as clocks from './clocks/index.ts';
+import * as contracts from './contracts/index.ts';
 import * as coordination from './coordination/index.ts';
 import * as discovery from './discovery/index.ts';
 import * as election from './election/index.ts';
@@ -28,6 +29,7 @@ import * as transactions from './transactions/index.ts';
 /** By the names of their folders. */
 export const families: Readonly<Record<string, Module>> = {
   general,
+  contracts,
   raft,
   pbft,
   replication,

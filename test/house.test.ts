@@ -118,7 +118,13 @@ const layers: readonly Layer[] = [
   portable('sim/programs/requests.ts', [], ['sim/engine/world', 'protocols/host.ts']),
   portable(
     'sim/programs/functions',
-    ['sim/check', 'sim/engine/run/judging/programming-errors.ts', 'sim/engine/scenario', ...interfaces],
+    [
+      'sim/check',
+      'sim/engine/run/judging/programming-errors.ts',
+      'sim/engine/scenario',
+      'protocols/contracts/lock.ts',
+      ...interfaces,
+    ],
     ['sim/engine/world'],
   ),
   onNode(

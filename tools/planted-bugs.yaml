@@ -247,7 +247,7 @@
   protocols: [transactions/two-phase-commit]
   edits:
     - file: protocols/transactions/commitment/participant.ts
-      replace: "await this.#abortAlone(transaction);\n      this.#ballots.show({ transaction, vote: 'no' });"
+      replace: "await this.#abortAlone(transaction);\n      this.#ballots.voted(transaction, 'no');"
       with: ""
 
 - name: saga-refused-step-not-cancelled

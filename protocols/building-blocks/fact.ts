@@ -35,6 +35,9 @@ export interface FactTable<F extends Fact = Fact> {
   readonly fact?: F;
 }
 
+/** A fact, or a function that returns its current value. */
+export type Reportable<F extends Fact = Fact> = F | (() => F | undefined);
+
 /** The type of a field: its name in TypeScript, and its validator. */
 export type Field = readonly [type: string, shape: shape.Shape<unknown>];
 

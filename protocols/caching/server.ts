@@ -1,7 +1,9 @@
 /** A cache: it holds entries in memory, grants leases for missing ones, and learns which keys have changed. */
+
 import { inBackground } from '../building-blocks/background.ts';
 import { answerOf } from '../building-blocks/calls.ts';
 import type { Value } from '../clients.ts';
+import { cacheContract } from '../contracts/cache.ts';
 import { type Host, type HostId, isRefused, Refused } from '../host.ts';
 import { ViewUpdater } from '../placement/directory.ts';
 import { ring } from '../placement/ring.ts';
@@ -82,6 +84,7 @@ class CacheServer {
     this.#entries = new Entries(options.size);
     this.#leases = new Leases(host.random.below(2 ** 32, 'first token'), rules.mayLoad);
     host.expose((): CacheServerView => this.#expose());
+    host.report(cacheContract, () => ({ type: 'caches', entries: this.#expose().cached }));
   }
 
   async run(): Promise<void> {

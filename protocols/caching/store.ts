@@ -6,6 +6,7 @@
 import { Journal } from '../building-blocks/journal.ts';
 import { decodeJson, encodeJson } from '../building-blocks/json.ts';
 import type { Value } from '../clients.ts';
+import { cacheContract } from '../contracts/cache.ts';
 import { type Host, Refused } from '../host.ts';
 import { type StoreWire, storeShapes, type Versioned, type Write, type Written } from './messages.ts';
 
@@ -79,13 +80,15 @@ export async function store(host: Host<StoreWire>): Promise<void> {
   const state = new StoreState();
   for (const bytes of records) state.apply(decodeJson<Entry>(bytes));
   let exposed: StoreView | null = null;
-  host.expose((): StoreView => {
+  const view = (): StoreView => {
     exposed ??= {
       version: state.changes.length,
       stored: [...state.values].map(([key, { value }]) => [key, value]),
     };
     return exposed;
-  });
+  };
+  host.expose(view);
+  host.report(cacheContract, () => ({ type: 'stores', entries: view().stored }));
 
   // Replies wait for the disk, even those to reads: what they return may not be durable yet.
   host.accept(storeShapes);

@@ -97,7 +97,7 @@ export const logContract: Contract<StoreClient, LogFact> = {
     },
     members: {
       about:
-        'A server whose cluster can change reports the voters that it uses, and the entry that names them.',
+        'A server whose cluster can change reports the voters that it uses and the entry that names them, as a function.',
       fields: { index: count, term: count, voters: strings },
       example: "index: 8, term: 3, voters: ['n1', 'n2', 'n4']",
     },

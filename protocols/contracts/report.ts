@@ -1,4 +1,4 @@
-import type { Fact, FactTable } from '../building-blocks/fact.ts';
+import type { Fact, FactTable, Reportable } from '../building-blocks/fact.ts';
 import { tellMonitor } from '../building-blocks/monitor.ts';
 
 /**
@@ -10,7 +10,5 @@ import { tellMonitor } from '../building-blocks/monitor.ts';
  * export const watch = (election: { isLeader: boolean }) =>
  *   report(lockContract, () => ({ type: 'holds', locks: election.isLeader ? [{ key: 'leader' }] : [] }));
  */
-export const report = <F extends Fact>(
-  contract: FactTable<F>,
-  fact: NoInfer<F> | (() => NoInfer<F> | undefined),
-): void => tellMonitor('report', contract, fact);
+export const report = <const F extends Fact>(contract: FactTable<F>, fact: Reportable<F>): void =>
+  tellMonitor('report', contract, fact);

@@ -1,6 +1,6 @@
 /** Sagas (Garcia-Molina & Salem, SIGMOD 1987, §2). */
 import { count, factTable, string } from '../building-blocks/fact.ts';
-import { count as index, list } from '../building-blocks/shape.ts';
+import { count as index, list, nullable } from '../building-blocks/shape.ts';
 import { clientKind } from '../clients.ts';
 import type { HostId } from '../host.ts';
 import { type Contract, clientsOf } from './contract.ts';
@@ -29,12 +29,15 @@ export const bookingClients = clientKind<BookingClient>('bookings');
  * the effects that it has recovered, because a crash may have come between storing an effect and reporting it.
  */
 export type SagaFact =
-  /** A saga is about to run. `stages` has a number for each step; those with equal numbers may run in any order. Default: 1, 2, 3 … */
+  /**
+   * A saga is about to run. `stages` has a number for each step: those with equal numbers may run in any order, and those with `null`
+   * have no effect to report. Default: 1, 2, 3 …
+   */
   | {
       readonly type: 'begun';
       readonly saga: string;
       readonly steps: number;
-      readonly stages?: readonly number[];
+      readonly stages?: readonly (number | null)[];
     }
   /** A step has taken effect. */
   | { readonly type: 'done'; readonly saga: string; readonly step: number }
@@ -54,7 +57,7 @@ export const sagaContract: Contract<BookingClient, SagaFact> = {
   ...factTable<SagaFact>('saga', 'sagaContract', {
     begun: {
       about: 'Whoever runs a saga reports it before the first step.',
-      fields: { saga: string, steps: count, 'stages?': ['number[]', list(index)] },
+      fields: { saga: string, steps: count, 'stages?': ['(number | null)[]', list(nullable(index))] },
       example: "saga: 's7', steps: 3",
     },
     done: {

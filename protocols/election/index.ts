@@ -2,11 +2,13 @@
  * Leader election by majority votes: that of Raft, without a log (Ongaro & Ousterhout, *In Search of an Understandable
  * Consensus Algorithm*, extended version, 2014, §5.2).
  */
+
 import { answerOf, callAnyServer, retryOptions } from '../building-blocks/calls.ts';
 import { DurableValue, writeJson } from '../building-blocks/durable-value.ts';
 import { majority } from '../building-blocks/quorum.ts';
 import { count, nothing, object } from '../building-blocks/shape.ts';
 import { clientKind } from '../clients.ts';
+import { logContract } from '../contracts/log.ts';
 import type { Host, HostId, Random } from '../host.ts';
 import { duration, type OptionsOf, type OptionTable } from '../options.ts';
 import type { Protocol } from '../protocol.ts';
@@ -84,6 +86,7 @@ async function electionServer(
   };
   /** Votes that become durable together are reported in any order. */
   const hasVoted = (term: number, candidate: HostId) => {
+    host.report(logContract, { type: 'voted', term, candidate });
     if (voted === null || term >= voted.term) voted = { term, candidate };
   };
   const waitForLeader = () => {
@@ -134,6 +137,14 @@ async function electionServer(
   };
 
   host.expose((): ElectionView => ({ role, term: ballot.latest.term, leader, voted }));
+  // There is no log, only the election of its leader.
+  host.report(logContract, () => ({
+    type: 'state',
+    term: ballot.latest.term,
+    isLeader: role === 'leader',
+    commitIndex: 0,
+    entries: [],
+  }));
   host.accept({ requestVote: object({ term: count }), heartbeat: object({ term: count }), leader: nothing });
   host.on('requestVote', async ({ term }, candidate) => {
     const entered = enter(term);

@@ -3,8 +3,10 @@
  * (Kleppmann, *How to do distributed locking*, 2016, "Making the lock safe with fencing"). Writes without a token are
  * accepted until the first one with a token.
  */
+
 import { AtomicFile } from '../building-blocks/atomic-file.ts';
 import { decodeJson, encodeJson } from '../building-blocks/json.ts';
+import { lockContract } from '../contracts/lock.ts';
 import { type Host, Refused } from '../host.ts';
 import { type LockWire, resourceWrite, type Write } from './messages.ts';
 
@@ -32,6 +34,11 @@ export function guardedResource(rules: { readonly admits: typeof admits }) {
     let refused = 0;
     host.expose((): ResourceView => ({ role: 'resource', accepted, refused }));
 
+    const report = ({ key, holder: owner, token }: Write) =>
+      host.report(lockContract, { type: 'accepted', key, owner, token });
+    // A crash may have come between storing a write and reporting it.
+    for (const write of accepted) report(write);
+
     host.accept({ write: resourceWrite });
     host.on('write', async (write) => {
       const { key, holder, token } = write;
@@ -45,6 +52,7 @@ export function guardedResource(rules: { readonly admits: typeof admits }) {
       const writes = [...last.values()];
       await file.write(encodeJson(writes));
       accepted = writes;
+      report(write);
       return null;
     });
   };

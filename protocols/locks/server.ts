@@ -1,7 +1,9 @@
 /** A single server that keeps locks, like a Redis server with a monotonic clock. */
+
 import { AtomicFile } from '../building-blocks/atomic-file.ts';
 import { decodeJson, encodeJson } from '../building-blocks/json.ts';
 import type { QuorumSizes } from '../building-blocks/quorum.ts';
+import { storeContract } from '../contracts/store.ts';
 import { type Clock, type Host, Refused } from '../host.ts';
 import { coalesced } from './coalesced.ts';
 import type { LockWire } from './messages.ts';
@@ -13,7 +15,6 @@ import { LockTable, type TableState } from './table.ts';
 /** What a server exposes. */
 export interface NodeView extends TableState {
   readonly role: 'node';
-  readonly quorums?: QuorumSizes;
 }
 
 const done = async () => {};
@@ -49,7 +50,8 @@ export function lockServer(
     });
     scheduleExpiry();
     const quorums = quorumsOf?.(host.peers.filter(isNode).length);
-    host.expose((): NodeView => ({ role: 'node', ...(quorums && { quorums }), ...table.state }));
+    if (quorums !== undefined) host.report(storeContract, { type: 'sizes', ...quorums });
+    host.expose((): NodeView => ({ role: 'node', ...table.state }));
     if (persistence === 'every-second') await saveEverySecond(clock, table, save);
   };
 }

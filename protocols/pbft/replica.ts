@@ -2,11 +2,13 @@
  * A replica of PBFT (Castro & Liskov, *Practical Byzantine Fault Tolerance*, OSDI 1999; *Practical Byzantine Fault Tolerance and
  * Proactive Recovery*, ACM TOCS 20(4), 2002, §4). Section numbers are those of the second paper.
  */
+
 import { inBackground } from '../building-blocks/background.ts';
 import { answerOf } from '../building-blocks/calls.ts';
 import { parseSnapshot, type Snapshot } from '../building-blocks/log/snapshot.ts';
 import type { Service } from '../building-blocks/log/state.ts';
 import { recovering } from '../building-blocks/recovering.ts';
+import { logContract } from '../contracts/log.ts';
 import { type Host, type HostId, Refused } from '../host.ts';
 import { Execution, requestText } from './execution.ts';
 import {
@@ -90,6 +92,10 @@ class Replica {
     this.#checkpoint = checkpoint;
     this.#resume();
     host.expose(() => this.#view);
+    host.report(logContract, () => {
+      const { log, state, last } = this.#execution;
+      return { type: 'applied', index: last, value: `${log.prefixHashAt(last)} ${state.hash}` };
+    });
     this.#tick();
   }
 

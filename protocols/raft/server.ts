@@ -1,4 +1,5 @@
 /** A Raft server: elections, and the work of a follower. What a leader does is in `leader.ts`; decisions are in `rules.ts`. */
+
 import { inBackground } from '../building-blocks/background.ts';
 import { answerOf } from '../building-blocks/calls.ts';
 import { DurableValue } from '../building-blocks/durable-value.ts';
@@ -14,7 +15,7 @@ import { IncomingSnapshot } from '../building-blocks/log/snapshot.ts';
 import { Staleness } from '../building-blocks/log/staleness.ts';
 import type { Service } from '../building-blocks/log/state.ts';
 import { recovering } from '../building-blocks/recovering.ts';
-import type { VoteView } from '../election/vote.ts';
+import { logContract } from '../contracts/log.ts';
 import type { Host, HostId, Program, ReplyOf, RequestOf } from '../host.ts';
 import { HeardTime } from './cluster-time.ts';
 import { noVote, type Vote, type Voter } from './election.ts';
@@ -69,7 +70,6 @@ class Server implements LeaderContext {
   role: RaftRole = 'follower';
   /** The leader of this term, as far as this server knows. */
   leaderId: HostId | null = null;
-  voted: VoteView | null = null;
   /** Until it tries to replace the leader. */
   countdown: Countdown | undefined;
   leader: Leader | null = null;
@@ -176,7 +176,7 @@ class Server implements LeaderContext {
     const [isElected] = await Promise.all([
       this.#poll(this.#voteRequest(term, false)),
       this.#vote.settled().then(() => {
-        if (isCandidate()) this.voted = { term, candidate: host.id };
+        if (isCandidate()) host.report(logContract, { type: 'voted', term, candidate: host.id });
       }),
     ]);
     if (!isElected || !isCandidate()) return;
@@ -239,7 +239,7 @@ class Server implements LeaderContext {
     }
     await this.#vote.settled();
     const isGranted = granted && this.#term === request.term;
-    if (isGranted) this.voted = { term, candidate: from };
+    if (isGranted) this.host.report(logContract, { type: 'voted', term, candidate: from });
     return { term: this.#term, granted: isGranted };
   }
 

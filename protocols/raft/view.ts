@@ -3,9 +3,9 @@
 import type { Configuration } from '../building-blocks/log/entry.ts';
 import type { Lag } from '../building-blocks/log/lag.ts';
 import type { Replica } from '../building-blocks/log/replica.ts';
+import { reportReplica } from '../building-blocks/log/report.ts';
 import type { Countdown } from '../building-blocks/log/silence.ts';
 import { type Live, type ReplicaView, replicaView, updateReplicaView } from '../building-blocks/log/view.ts';
-import type { VoteView } from '../election/vote.ts';
 import type { Host, HostId } from '../host.ts';
 import type { Vote } from './election.ts';
 import type { Leader } from './leader.ts';
@@ -20,8 +20,6 @@ export interface RaftView extends ReplicaView {
   readonly leader: HostId | null;
   /** The latest durable term and the server's durable vote in that term. */
   readonly durableVote: Vote;
-  /** The server's most recent vote since it booted, if any. */
-  readonly voted: VoteView | null;
   /** The latest configuration in the log, committed or not. */
   readonly configuration: Configuration;
   /** On a leader, the replication progress of the other servers. */
@@ -37,11 +35,10 @@ export interface RaftView extends ReplicaView {
 
 /** The server as the view sees it. */
 interface Seen {
-  readonly host: Pick<Host, 'expose'>;
+  readonly host: Pick<Host, 'expose' | 'report'>;
   readonly role: RaftRole;
   readonly durableVote: Vote;
   readonly leaderId: HostId | null;
-  readonly voted: VoteView | null;
   readonly leader: Pick<Leader, 'followers' | 'reads'> | null;
   readonly lags: RaftView['lags'];
   readonly statistics: Statistics;
@@ -57,20 +54,19 @@ export function exposeView(server: Seen): void {
     term: 0,
     durableVote: server.durableVote,
     leader: null,
-    voted: null,
     configuration: replica.configuration,
     followers: null,
     reads: null,
     lags: server.lags,
     statistics: server.statistics,
   });
+  reportReplica(server.host, replica, () => ({ ...server.durableVote, isLeader: server.role === 'leader' }));
   server.host.expose(() => {
     updateReplicaView(view, replica);
     view.role = server.role;
     view.durableVote = server.durableVote;
     view.term = view.durableVote.term;
     view.leader = server.leaderId;
-    view.voted = server.voted;
     view.configuration = replica.configuration;
     view.followers = server.leader?.followers ?? null;
     view.reads = server.leader?.reads ?? null;

@@ -18,11 +18,10 @@ export interface TransactionId extends Position {
 /** Before all transactions. */
 export const start: Position = { incarnation: 0, number: 0 };
 
-/** @param suffix empty, or anything that begins with a slash */
-export const formatId = ({ origin, incarnation, number }: TransactionId, suffix = ''): string =>
-  `${origin}-${incarnation}-${number}${suffix}`;
+export const formatId = ({ origin, incarnation, number }: TransactionId): string =>
+  `${origin}-${incarnation}-${number}`;
 
-const pattern = /^(.+)-(\d+)-(\d+)(?:\/.*)?$/;
+const pattern = /^(.+)-(\d+)-(\d+)$/;
 
 /** Null if the text is not a transaction id. */
 export function parseId(text: string): TransactionId | null {

@@ -5,12 +5,8 @@ import type { StoreView } from '../../protocols/caching/store.ts';
 import {
   alwaysOver,
   atMostOneInFlight,
-  type CacheView,
   type CoveragePoint,
-  cacheCoherent,
-  either,
   exposing,
-  type FinalInvariant,
   failed,
   type History,
   inconclusive,
@@ -33,19 +29,6 @@ const feedPositionOf = select(
   ({ feedPosition }) => feedPosition ?? undefined,
 );
 const followsFeed = (state: unknown): boolean => feedPositionOf(state) !== undefined;
-
-/** Null and a missing key are the same: caches store null, the store does not. */
-const known = (pairs: Iterable<readonly [key: string, value: unknown]>): [string, unknown][] =>
-  [...pairs].map(([key, value]) => [key, value ?? undefined]);
-
-const coherent: FinalInvariant = cacheCoherent(
-  'cache-coherent',
-  'By the end of the run, every cached value equals the stored one.',
-  either(
-    select(storeOf, ({ stored }): CacheView => ({ stored: known(stored) })),
-    select(cacheOf, ({ cached }): CacheView => ({ cached: known(cached) })),
-  ),
-);
 
 const singleFlight = atMostOneInFlight(
   'single-flight',
@@ -172,7 +155,6 @@ const coveragePoints: readonly CoveragePoint[] = [
 ];
 
 export const cachingChecks: readonly Check[] = [
-  coherent,
   singleFlight,
   feedDurable,
   feedApplied,

@@ -23,7 +23,7 @@ nemesis:
   storage: [keep, lose-unsynced, torn]
   budget: { down: none, damage: none }
 checks:
-  - cache-coherent
+  - cache-coherent: { settle: 0s }
   - feed-durable
   - feed-applied
   - single-flight

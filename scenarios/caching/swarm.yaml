@@ -42,7 +42,7 @@ vary:
   disk.sync: [{ dist: lognormal, median: 10ms, p99: 60ms }]
   workload.keys: [20]
 checks:
-  - cache-coherent
+  - cache-coherent: { settle: 0s }
   - feed-durable
   - feed-applied
   - read-your-writes

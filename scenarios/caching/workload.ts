@@ -33,7 +33,14 @@ export const cache = createWorkload({
     concurrency,
   },
   operations: ['get', 'put', 'delete', 'invalidate'],
-  checks: ['read-your-writes', 'monotonic-reads', 'fresh-at-rest', 'progress'],
+  checks: [
+    'read-your-writes',
+    'monotonic-reads',
+    'fresh-at-rest',
+    'fresh-as-promised',
+    'cache-coherent',
+    'progress',
+  ],
   readBack: readingKeys('get'),
   handlers: ({ client, operate, host, options: { ttlMax } }) => ({
     get: ({ f, key = '' }) => operate({ f, key }, async () => ({ value: await client.get(key) })),

@@ -25,7 +25,7 @@ nemesis:
 vary:
   options.size: [100]
 checks:
-  - cache-coherent
+  - cache-coherent: { settle: 0s }
   - feed-durable
   - feed-applied
   - monotonic-reads

@@ -24,7 +24,7 @@ nemesis:
   storage: [keep, lose-unsynced, torn]
   budget: { down: none, damage: none }
 checks:
-  - cache-coherent
+  - cache-coherent: { settle: 0s }
   - read-your-writes
   - monotonic-reads
   - cache-hit

@@ -1,5 +1,5 @@
 import type { ReplicaView } from '../../protocols/building-blocks/log/view.ts';
-import { always, type Invariant, shownByStates, wordsOf } from '../../sim/check/index.ts';
+import { always, type Invariant, shownByStates } from '../../sim/check/index.ts';
 import { type LogServer, leadership, logServer } from './log-servers.ts';
 
 /** Entries that a server must have. */
@@ -50,7 +50,7 @@ export function entriesStay(name: string, about: string, areCommitsFinal = true)
           for (const [id, { storedTo }] of view.stored) keep(stored, id, term, storedTo, log);
         }
         if (lost === undefined) return undefined;
-        const noun = wordsOf(leadership, view).term;
+        const noun = 'term' in view ? 'term' : 'epoch';
         const shows = { storedTo: lost.index, lastIndex: log.lastIndex };
         return {
           message: `${host} had stored the entries up to ${lost.index}, and has lost some of them in ${noun} ${term}`,

@@ -5,12 +5,9 @@ import { generalChecks } from './checks.ts';
 import { consistencyChecks } from './consistency.ts';
 import { fieldChecks } from './fields.ts';
 import { fewValues, kv } from './kv.ts';
-import { replicatedLogChecks } from './log-invariants.ts';
 import { logChecks } from './logs.ts';
-import { oneVote } from './one-vote.ts';
 import { freshAtRest, outdated, writesKept } from './outdated.ts';
 import { allOrNothing, promisesKept } from './promises.ts';
-import { quorumChecks } from './quorums.ts';
 import { replicaChecks } from './replicas.ts';
 
 export const workloads = [kv, fewValues];
@@ -23,10 +20,7 @@ export const checks = [
   allOrNothing,
   ...consistencyChecks,
   ...logChecks,
-  ...quorumChecks,
-  ...replicatedLogChecks,
   ...replicaChecks,
-  oneVote,
   outdated,
   writesKept,
   freshAtRest,

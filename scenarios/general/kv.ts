@@ -1,10 +1,12 @@
 /** Clients that read and write a few keys. */
+
 import { type KvClient, kvClients, type Value } from '../../protocols/clients.ts';
 import { duration, integer } from '../../protocols/options.ts';
 import type { Workload } from '../../sim/engine/index.ts';
 import {
   operateOnKeys,
   preservingWrites,
+  replicationChecks,
   writesOption,
 } from '../../sim/engine/scenario/catalogue/key-writes.ts';
 import {
@@ -43,7 +45,7 @@ export const kv = createWorkload({
   },
   preserving: preservingWrites,
   operations: ['get', 'put', 'cas', 'delete'],
-  checks: ['linearizable', 'progress'],
+  checks: ['linearizable', ...replicationChecks, 'progress'],
   readBack: readingKeys('get'),
   handlers: ({ client: store, operate }) => ({
     get: ({ f, key = '' }) => operate({ f, key }, async () => ({ value: await store.get(key) })),

@@ -1,4 +1,5 @@
 /** Invariants about all protocols that are built on the replicated log of `protocols/building-blocks/log`. */
+
 import type { Configuration } from '../../protocols/building-blocks/log/entry.ts';
 import type { ReplicaView } from '../../protocols/building-blocks/log/view.ts';
 import { duration } from '../../protocols/options.ts';
@@ -15,6 +16,7 @@ import {
 } from '../../sim/check/index.ts';
 import type { Check, OperatorView } from '../../sim/engine/index.ts';
 import { withOptions } from '../../sim/engine/scenario/catalogue/with-options.ts';
+import { entriesStay } from './entries-stay.ts';
 import { type LogServer, leadership, logServer } from './log-servers.ts';
 
 const snapshotInstalled: Check = sometimes(
@@ -134,13 +136,6 @@ const changesConfirmed: FinalInvariant = atTheEnd(
   },
 );
 
-export const replicaChecks: readonly Check[] = [
-  snapshotInstalled,
-  sameMembers,
-  membersChanged,
-  changesConfirmed,
-];
-
 interface Commit {
   readonly index: number;
   readonly hash: number;
@@ -152,7 +147,7 @@ interface Commit {
  * At the end of a run, every healed member has committed what the last leader had committed a while before, and nothing else,
  * and servers that have applied the same entries have the same state. A leader that is not healed may be slow to send its log.
  */
-export const followersCatchUp: Check = withOptions(
+const followersCatchUp: Check = withOptions(
   {
     within: duration(1000, 'The time that a server has to catch up.'),
   },
@@ -229,3 +224,15 @@ export const followersCatchUp: Check = withOptions(
       },
     ),
 );
+
+export const replicaChecks: readonly Check[] = [
+  entriesStay(
+    'entries-stay',
+    'A server never loses entries that it has committed, or acknowledged to the leader of its term.',
+  ),
+  followersCatchUp,
+  snapshotInstalled,
+  sameMembers,
+  membersChanged,
+  changesConfirmed,
+];

@@ -23,6 +23,6 @@ workload:
     - { client: c1, at: 2s, f: get, key: x }
 faults:
   - { when: { event: lease granted }, after: 50ms, for: 400ms, pause: { targets: [c1] } }
-checks: [cache-coherent]
+checks: [{ cache-coherent: { settle: 0s } }]
 seeds: [1]
 expect: { verdict: failed, by: cache-coherent, within: 1 }

@@ -22,7 +22,7 @@ nemesis:
 checks:
   - no-deadlock
   - deadlock-ended
-  - money-conserved
+  - money-conserved: { settle: 0s }
   - promises-kept
   - progress: { within: 3s }
 atLeast: { operations: 100, overlapping: 30%, faults: 3 }

@@ -6,14 +6,12 @@ import {
   type CoveragePoint,
   exposing,
   hasAny,
-  mutualExclusion,
   type Pending,
   pendingAtMost,
   select,
   shownByStates,
   sometimes,
   sometimesOver,
-  withRole,
 } from '../../sim/check/index.ts';
 import type { Check } from '../../sim/engine/index.ts';
 import { withOptions } from '../../sim/engine/scenario/catalogue/with-options.ts';
@@ -23,94 +21,6 @@ import { holderNamed, lockKept, lockTaken, lockUsable } from './kept-invariant.t
 import { changesStored } from './stored-invariant.ts';
 import { lockTable, tableOf } from './table-of.ts';
 import type { LockHolderView } from './workload.ts';
-
-type Write = ResourceView['accepted'][number];
-
-/** The locks that a client holds. */
-const heldLocks = select(withRole<LockHolderView>('client'), ({ held }) => held);
-
-/** The writes that the resource has accepted in the last turn. */
-const acceptedWrites = select(withRole<ResourceView>('resource'), ({ accepted }) => accepted);
-
-/**
- * A lease lasts as long as its holder said in its last exposed state. A client that is paused for longer does not hold the
- * lock any more, even if it still believes so when it continues: `fencing` checks what it does then.
- */
-export const leasesDoNotOverlap = mutualExclusion(
-  'mutual-exclusion',
-  'No two clients hold the same lock at the same time, unless they share it.',
-  (state, atUs) =>
-    heldLocks(state)?.map(({ key, isShared, limit, remainingMs }) => ({
-      resource: key,
-      isShared,
-      ...(limit > 0 && { limit }),
-      // The clients of the workload `mutex` know nothing of leases.
-      ...(remainingMs !== undefined && { untilUs: atUs + Math.floor(remainingMs * 1000) }),
-    })),
-);
-
-/**
- * The holders of a lock write to the resource one after another (Kleppmann, *How to do distributed locking*, 2016): tokens
- * never decrease, and no holder writes again after a later one, even if the lock has no tokens.
- */
-export const fencing = always(
-  'fencing',
-  'The resource accepts no write of a holder after it has accepted one of a later holder.',
-  acceptedWrites,
-  () => {
-    const lastOf = new Map<string, Write>();
-    const followed = new Map<string, Write>();
-    const problem = (write: Write): { message: string; other: Write } | undefined => {
-      const { key, holder, token } = write;
-      const last = lastOf.get(key);
-      lastOf.set(key, write);
-      if (last === undefined || (last.holder === holder && last.token === token)) return undefined;
-      if (last.token !== null && (token === null || token < last.token)) {
-        const message = `token ${token} of ${holder} for "${key}" after token ${last.token} of ${last.holder}`;
-        return { message, other: last };
-      }
-      const follower = followed.get(`${key} ${holder}`);
-      if (follower !== undefined) {
-        const message = `${holder} for "${key}" again, although ${follower.holder} had followed it`;
-        return { message, other: follower };
-      }
-      followed.set(`${key} ${last.holder}`, write);
-      return undefined;
-    };
-    return ({ host, state: writes, atUs }) => {
-      for (const write of writes) {
-        const found = problem(write);
-        if (found === undefined) continue;
-        const { message, other } = found;
-        return {
-          message: `${host} accepted ${message}`,
-          ...shownByStates([{ host, sinceUs: atUs, shows: { accepted: write, before: other } }], {
-            key: write.key,
-            ids: [other.holder, write.holder],
-          }),
-        };
-      }
-      return undefined;
-    };
-  },
-  hasAny,
-);
-
-const lockPassedOn = sometimesOver(
-  'lock-passed-on',
-  'Two holders of a lock write to the resource, one after the other.',
-  () => {
-    const lastOf = new Map<string, string>();
-    let hasHappened = false;
-    return ({ state }) => {
-      for (const { key, holder } of acceptedWrites(state) ?? []) {
-        hasHappened ||= lastOf.has(key) && lastOf.get(key) !== holder;
-        lastOf.set(key, holder);
-      }
-      return hasHappened;
-    };
-  },
-);
 
 /** Without this, locks might end only when their time is over, which makes everything slow and nothing wrong. */
 const lockReleased = sometimesOver(
@@ -137,24 +47,6 @@ const lockReleased = sometimesOver(
     };
   },
 );
-
-/** Without this, a run says nothing about shared locks. */
-const lockShared = sometimesOver('lock-shared', 'Two clients share a lock.', () => {
-  const sharedBy = new Map<string, readonly string[]>();
-  let hasHappened = false;
-  return ({ host, state }) => {
-    const shared = heldLocks(state)?.filter(({ isShared }) => isShared) ?? [];
-    sharedBy.delete(host);
-    const others = [...sharedBy.values()].flat();
-    hasHappened ||= shared.some(({ key }) => others.includes(key));
-    if (shared.length > 0)
-      sharedBy.set(
-        host,
-        shared.map(({ key }) => key),
-      );
-    return hasHappened;
-  };
-});
 
 /** Without this, a run says nothing about fencing. */
 const staleWriteRefused: CoveragePoint = sometimes(
@@ -198,34 +90,6 @@ export const noOvertaking = always(
       return undefined;
     },
   ({ locked }) => locked.length > 0,
-);
-
-/** Fencing depends on this. Only tokens that reached a client count, because a server may lose others in a crash and reissue them. */
-export const tokensUnique = always(
-  'tokens-unique',
-  'No fencing token is issued twice for one key.',
-  heldLocks,
-  () => {
-    const ownerOf = new Map<string, { owner: string; host: string; sinceUs: number }>();
-    return ({ host, state: locks, atUs }) => {
-      for (const { key, owner, token } of locks) {
-        if (token === null) continue;
-        const other = ownerOf.get(`${token} ${key}`);
-        if (other?.owner === owner) continue;
-        ownerOf.set(`${token} ${key}`, { owner, host, sinceUs: atUs });
-        if (other === undefined) continue;
-        const message = `token ${token} of "${key}" was given to ${other.owner}, and to ${owner} at ${host}`;
-        const states = [
-          { host: other.host, sinceUs: other.sinceUs, shows: { token, owner: other.owner } },
-          { host, sinceUs: atUs, shows: { token, owner } },
-        ];
-        const about = { key, ids: [String(token), other.owner, owner] };
-        return { message, ...shownByStates(states, about) };
-      }
-      return undefined;
-    };
-  },
-  (locks) => locks.some(({ token }) => token !== null),
 );
 
 /** Without this, a run says nothing about the queue. */
@@ -292,21 +156,16 @@ const lockFreed: Check = {
 };
 
 export const lockChecks: readonly Check[] = [
-  leasesDoNotOverlap,
   lockKept,
   lockUsable,
   holderNamed,
-  fencing,
   fencingTokens,
   noOvertaking,
-  tokensUnique,
   changesStored,
   workStops,
   lockFreed,
-  lockPassedOn,
   lockReleased,
   lockTaken,
-  lockShared,
   staleWriteRefused,
   lineFormed,
   lockRenewed,

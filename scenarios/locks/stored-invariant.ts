@@ -16,7 +16,7 @@ export const changesStored = always(
   () => {
     const storedBy = new Map<string, ReplicatedView['stored']>();
     return ({ host, state: view, atUs }) => {
-      const { role, epoch, stored, reported, quorums } = view;
+      const { role, epoch, stored, reported, nodes } = view;
       const violation = (message: string) => ({
         message,
         ...shownByStates([{ host, sinceUs: atUs, shows: { stored, reported } }], { epoch }),
@@ -26,8 +26,8 @@ export const changesStored = always(
       if (isAhead(before, stored)) return violation(`${host} no longer has ${formatPosition(before)}`);
       const lacking = (what: string, has: (other: ReplicatedView['stored']) => boolean) => {
         const copies = [...storedBy.values()].filter(has).length;
-        if (copies >= majority(quorums.replicas)) return undefined;
-        return violation(`${host} ${what}, which is on the disks of ${copies} of ${quorums.replicas} nodes`);
+        if (copies >= majority(nodes)) return undefined;
+        return violation(`${host} ${what}, which is on the disks of ${copies} of ${nodes} nodes`);
       };
       const early =
         role === 'primary' && lacking(`leads epoch ${epoch}`, ({ promised }) => promised >= epoch);

@@ -1,4 +1,5 @@
 /** Clients that lock a key, write to the resource that it protects, and release it. */
+import { lockContract } from '../../protocols/contracts/index.ts';
 import type { Host } from '../../protocols/host.ts';
 import { notFair } from '../../protocols/locks/lock.ts';
 import { type Lock, type LockOptions, lockClients } from '../../protocols/locks/main.ts';
@@ -84,7 +85,15 @@ export const lock = createWorkload({
     ),
   },
   operations: ['acquire', 'write', 'renew', 'release', 'unlock', 'use', 'info'],
-  checks: ['mutual-exclusion', 'fencing-tokens', 'lock-usable', 'lock-freed', 'progress'],
+  checks: [
+    'mutual-exclusion',
+    'fencing',
+    'fencing-tokens',
+    'tokens-unique',
+    'lock-usable',
+    'lock-freed',
+    'progress',
+  ],
   // Waiting for a lock that others keep taking is no stall. The built-in services give up after 5 s.
   checkOptions: { progress: { within: 6000 } },
   // A client checks its lock before it writes, and skips the write if it knows that the lock is lost. Then it works for a
@@ -112,13 +121,16 @@ export const lock = createWorkload({
     let stopped = 0;
     let answer: LockAnswer | null = null;
     let late: LockHolderView['late'] = null;
+    const held = () =>
+      locks.held().map((lock) => {
+        const { key, owner, token } = lock;
+        return { key, owner, token, isShared: lock.isShared, limit, remainingMs: lock.remaining() };
+      });
+    host.report(lockContract, () => ({ type: 'holds', locks: held() }));
     host.expose(
       (): LockHolderView => ({
         role: 'client',
-        held: locks.held().map((lock) => {
-          const { key, owner, token } = lock;
-          return { key, owner, token, isShared: lock.isShared, limit, remainingMs: lock.remaining() };
-        }),
+        held: held(),
         working: [...working].map(({ key, owner }) => ({ key, owner })),
         stopped,
         answer,
@@ -235,7 +247,7 @@ function leaseMs(lock: Lock | undefined): number {
 async function outstayLease({ clock, random }: Host<never>, remainingMs: number): Promise<void> {
   const percents = [-10, 0, 1, 10, 50, 120];
   const beyondMs = (remainingMs * percents[random.below(percents.length, 'overstay')]!) / 100;
-  // In a turn at the last moment, the client exposes that it still holds the lock. If its clock is slow, that is later than it had said.
+  // In a turn at the last moment, the client reports that it still holds the lock. If its clock is slow, that is later than it had said.
   await clock.sleep(Math.max(0, remainingMs + Math.min(beyondMs, -1)));
   if (beyondMs > 0) await clock.sleep(beyondMs);
 }

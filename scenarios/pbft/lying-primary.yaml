@@ -20,5 +20,5 @@ nemesis:
   lasts: { dist: exponential, mean: 200ms }
   targets: [one]
   budget: { down: none }
-checks: [same-requests, linearizable, view-changed]
+checks: [state-machine-safety, linearizable, view-changed]
 atLeast: { operations: 50, faults: 3 }

@@ -23,7 +23,7 @@ nemesis:
   budget: { down: none }
   swarm: true
 checks:
-  - same-requests
+  - state-machine-safety
   - linearizable
   - view-changed
   - requests-collected

@@ -22,6 +22,6 @@ faults:
 checks:
   - atomic-commitment
   - in-doubt: { within: 3s }
-  - money-conserved
+  - money-conserved: { settle: 0s }
 seeds: [1]
 expect: { verdict: failed, by: in-doubt }

@@ -23,6 +23,6 @@ workload:
     - { client: c3, at: 3s, f: get, key: a }
 faults:
   - { at: 1555ms, for: 500ms, pause: { targets: [c1] } }
-checks: [cache-coherent]
+checks: [{ cache-coherent: { settle: 0s } }]
 seeds: [1]
 expect: { verdict: failed, by: cache-coherent }

@@ -1,4 +1,4 @@
-/** What is particular to Raft. Its safety properties are in ../general/log-invariants.ts. */
+/** What is particular to Raft. Its safety properties are in ../contracts/log.ts. */
 import { always, shownByStates, sometimes } from '../../sim/check/index.ts';
 import type { Check } from '../../sim/engine/index.ts';
 import { raftServer } from '../general/log-servers.ts';

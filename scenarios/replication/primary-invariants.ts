@@ -1,4 +1,4 @@
-/** What is particular to a primary and its secondaries. The invariants of their log are in ../general/log-invariants.ts. */
+/** What is particular to a primary and its secondaries. The invariants of their log are in ../contracts/log.ts. */
 import { always, shownByStates, sometimes } from '../../sim/check/index.ts';
 import type { Check } from '../../sim/engine/index.ts';
 import { entriesStay } from '../general/entries-stay.ts';
@@ -18,9 +18,9 @@ const leaseRespected = always(
   () => {
     const latest = new Map<string, { promised: number; hearsPrimary: boolean; sinceUs: number }>();
     return ({ host, state: view, atUs }) => {
-      const { voted, leasedFrom, hearsPrimary } = view;
+      const { promised, leasedFrom, hearsPrimary } = view;
       const follows = view.follows ?? 0;
-      latest.set(host, { promised: voted?.term ?? 0, hearsPrimary, sinceUs: atUs });
+      latest.set(host, { promised, hearsPrimary, sinceUs: atUs });
       for (const id of leasedFrom ?? []) {
         const { sinceUs, ...shows } = latest.get(id)!;
         if (shows.hearsPrimary && shows.promised <= follows) continue;

@@ -23,7 +23,7 @@ nemesis:
   budget: { down: none }
 checks:
   - saga-order
-  - sagas-end
+  - sagas-end: { settle: 0s }
   - log-rewritten
   - promises-kept
   - progress: { within: 4s }

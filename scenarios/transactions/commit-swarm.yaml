@@ -34,7 +34,7 @@ checks:
   - atomic-commitment
   - votes-recalled
   - in-doubt: { from: 10s, within: 3s }
-  - money-conserved
+  - money-conserved: { settle: 0s }
   - log-bounded: { records: 300 }
   - log-rewritten
   - promises-kept

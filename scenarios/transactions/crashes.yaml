@@ -24,7 +24,7 @@ nemesis:
 checks:
   - atomic-commitment
   - in-doubt: { within: 5s }
-  - money-conserved
+  - money-conserved: { settle: 0s }
   - log-bounded: { records: 300 }
   - log-rewritten
   - promises-kept

@@ -17,7 +17,6 @@ import { knownBadCommits, knownBadOrders, knownBadSagas } from './known-bad.ts';
 import { orderChecks } from './order-invariants.ts';
 import { order } from './order-workload.ts';
 import { reservationChecks } from './reservation-invariants.ts';
-import { sagaChecks } from './saga-invariants.ts';
 import { shopChecks } from './shop-invariants.ts';
 import { transfer } from './transfer-workload.ts';
 
@@ -38,10 +37,4 @@ export const protocols = [
 
 export const workloads = [transfer, book, order];
 
-export const checks = [
-  ...commitmentChecks,
-  ...reservationChecks,
-  ...sagaChecks,
-  ...orderChecks,
-  ...shopChecks,
-];
+export const checks = [...commitmentChecks, ...reservationChecks, ...orderChecks, ...shopChecks];

@@ -17,7 +17,7 @@ import {
 } from '../../sim/check/index.ts';
 import type { Check } from '../../sim/engine/index.ts';
 import { orderIsolation } from './order-isolation.ts';
-import { ballotsOf, orderService } from './selectors.ts';
+import { committedInPart, orderService } from './selectors.ts';
 
 const orchestrator = exposing<OrchestratorView>('parked');
 
@@ -39,8 +39,7 @@ const whole = atTheEnd(
         if (holdings !== undefined) parts.set(holdings.service, holdings.held);
         const parked = orchestrator(state)?.parked;
         if (parked !== undefined) parkedAt.set(host, parked);
-        for (const { transaction, failure } of ballotsOf(state) ?? [])
-          if (failure !== undefined) inPart.add(transaction);
+        for (const transaction of committedInPart(state) ?? []) inPart.add(transaction);
       },
       judge: (lastUs) => wholeVerdict(parts, new Set([...[...parkedAt.values()].flat(), ...inPart]), lastUs),
     };

@@ -21,7 +21,7 @@ nemesis:
   budget: { down: none }
 checks:
   - atomic-commitment
-  - money-conserved
+  - money-conserved: { settle: 0s }
   - log-rewritten
   - promises-kept
   - progress: { within: 4s }

@@ -1,38 +1,40 @@
 /** Invariants about reservations that expire: Try-Confirm/Cancel. */
+import { commitContract } from '../../protocols/contracts/index.ts';
 import type { AccountsView } from '../../protocols/transactions/bank/accounts.ts';
-import type { CommitmentView } from '../../protocols/transactions/commitment/view.ts';
+import { getOrCreate } from '../../sim/check/collections.ts';
 import {
   always,
   atTheEnd,
   exposing,
   type FinalInvariant,
   failed,
+  hasAny,
   inconclusive,
   passed,
   select,
   sumConserved,
   type Violation,
-  withRole,
 } from '../../sim/check/index.ts';
 import type { Check } from '../../sim/engine/index.ts';
-import { ballotsOf, committer, moneyGained } from './selectors.ts';
+import { fromFacts, ofType } from '../contracts/reading.ts';
+import { committedInPart, committer, moneyGained, turnsOfCommitters } from './selectors.ts';
 
 const cancelledForGood = always(
   'cancelled-for-good',
   'No participant reserves anything for a transaction that it has cancelled.',
-  withRole<CommitmentView>('participant'),
+  turnsOfCommitters.state,
   () => {
     /** By machine, since its last restart: a crash may lose a cancellation, and the reservation then expires. */
     const cancelledAt = new Map<string, { incarnation: number; transactions: Set<string> }>();
-    return ({ host, incarnation, state }) => {
-      const { ballots, inDoubt = [] } = state;
+    return ({ host, incarnation, state: { facts, exposed } }) => {
+      const inDoubt = committer(exposed)?.inDoubt ?? [];
       let cancelled = cancelledAt.get(host);
       if (cancelled?.incarnation !== incarnation) {
         cancelled = { incarnation, transactions: new Set() };
         cancelledAt.set(host, cancelled);
       }
       const { transactions } = cancelled;
-      for (const { transaction, decision } of ballots) {
+      for (const { transaction, decision } of ofType(facts, 'decided')) {
         if (decision === 'abort') transactions.add(transaction);
       }
       const again = inDoubt.find((transaction) => transactions.has(transaction));
@@ -41,7 +43,7 @@ const cancelledForGood = always(
       return { message, about: { hosts: [host], ids: [again] } };
     };
   },
-  ({ inDoubt }) => inDoubt !== undefined,
+  ({ exposed }) => committer(exposed)?.inDoubt !== undefined,
 );
 
 interface Parts {
@@ -53,23 +55,24 @@ interface Parts {
 const whole: FinalInvariant = atTheEnd(
   'transactions-whole',
   'By the end of the run, every transaction is committed at all of its participants, at none, or reported as committed in part.',
-  committer,
+  turnsOfCommitters.state,
   () => {
     const transactions = new Map<string, Parts>();
+    const partsOf = (transaction: string) =>
+      getOrCreate(transactions, transaction, () => ({
+        participants: [],
+        committed: new Set<string>(),
+        isReported: false,
+      }));
 
     return {
-      observe({ host, state }) {
-        const { role, ballots } = state;
-        for (const { transaction, participants, decision, failure } of ballots) {
-          let parts = transactions.get(transaction);
-          if (parts === undefined) {
-            parts = { participants: [], committed: new Set(), isReported: false };
-            transactions.set(transaction, parts);
-          }
-          if (participants !== undefined && participants.length > 0) parts.participants = participants;
-          if (failure !== undefined) parts.isReported = true;
-          if (role === 'participant' && decision === 'commit') parts.committed.add(host);
-        }
+      observe({ host, state: { facts, exposed } }) {
+        for (const { transaction, participants } of ofType(facts, 'begun'))
+          partsOf(transaction).participants = participants;
+        for (const transaction of committedInPart(exposed) ?? []) partsOf(transaction).isReported = true;
+        for (const { transaction, decision } of ofType(facts, 'decided'))
+          if (decision === 'commit' && committer(exposed)?.role === 'participant')
+            partsOf(transaction).committed.add(host);
       },
       judge(lastUs) {
         const violations: Violation[] = [];
@@ -115,7 +118,7 @@ const confirmedOnce: FinalInvariant = {
     let isReported = false;
     return {
       observe(observation) {
-        isReported ||= (ballotsOf(observation.state) ?? []).some(({ failure }) => failure !== undefined);
+        isReported ||= hasAny(committedInPart(observation.state));
         sum.observe(observation);
       },
       judge: () => (isReported ? passed : sum.judge()),
@@ -123,4 +126,10 @@ const confirmedOnce: FinalInvariant = {
   },
 };
 
-export const reservationChecks: readonly Check[] = [cancelledForGood, whole, nothingReserved, confirmedOnce];
+export const reservationChecks: readonly Check[] = [
+  ...[cancelledForGood, whole].map((check) =>
+    fromFacts(check, turnsOfCommitters, [commitContract.facts.decided]),
+  ),
+  nothingReserved,
+  confirmedOnce,
+];

@@ -31,7 +31,7 @@ vary:
   workload.rate: [300]
 checks:
   - saga-order
-  - sagas-end
+  - sagas-end: { settle: 0s }
   - log-rewritten
   - promises-kept
   - progress: { within: 5s }

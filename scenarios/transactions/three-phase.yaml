@@ -21,7 +21,7 @@ nemesis:
 checks:
   - atomic-commitment
   - in-doubt: { within: 5s, onlySurvivors: true }
-  - money-conserved
+  - money-conserved: { settle: 0s }
   - log-rewritten
   - promises-kept
   - progress: { within: 4s }

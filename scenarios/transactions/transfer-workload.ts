@@ -46,7 +46,14 @@ export const transfer = createWorkload({
   operations: ['transfer', 'gained'],
   ledger,
   // Without in-doubt: participants may block for as long as faults last, so only a scenario can give it a bound.
-  checks: ['atomic-commitment', 'money-conserved', 'promises-kept', 'all-or-nothing', 'progress'],
+  checks: [
+    'atomic-commitment',
+    'transactions-end',
+    'money-conserved',
+    'promises-kept',
+    'all-or-nothing',
+    'progress',
+  ],
   async readBack({ ask }, { client }) {
     for (const key of client.accounts) await ask({ f: 'gained', key });
   },

@@ -1,4 +1,4 @@
 extends: pbft/lying-primary
 protocol: zoo/pbft-forgets-prepared
 seeds: [1]
-expect: { verdict: failed, by: same-requests }
+expect: { verdict: failed, by: state-machine-safety }

@@ -1,4 +1,4 @@
 extends: pbft/swarm
 protocol: zoo/pbft-trusts-one-copy
 seeds: [3+priorities]
-expect: { verdict: failed, by: same-requests, within: 500 }
+expect: { verdict: failed, by: state-machine-safety, within: 500 }

@@ -35,6 +35,7 @@ export {
 export type { Checker, CheckerOption } from './checker.ts';
 export { checkers } from './checkers.ts';
 export { siblingsKept } from './consistency/siblings.ts';
+export { boundedStaleness } from './consistency/staleness.ts';
 export { formatFinding } from './formats/findings.ts';
 export { readHistory } from './formats/read.ts';
 export { operationLine } from './formats/write.ts';
@@ -77,7 +78,6 @@ export {
   electionSafety,
   type Leadership,
   leaderReplaced,
-  wordsOf,
 } from './invariants/holders.ts';
 export {
   always,
@@ -95,11 +95,14 @@ export {
   sometimesOver,
   type Watcher,
 } from './invariants/invariant.ts';
+export { LogMirror, Prefixes } from './invariants/log-mirror.ts';
 export {
+  appliedAgree,
+  commitsAgree,
+  type LogView,
   leaderAppendOnly,
   logMatching,
   type ReplicatedLog,
-  stateMachineSafety,
 } from './invariants/logs.ts';
 export { needlessMove } from './invariants/placement.ts';
 export { progress } from './invariants/progress.ts';
@@ -110,8 +113,9 @@ export {
   quorumSizesMeet,
   quorumSizesProblem,
   successiveQuorumsMeet,
+  usedQuorumsMeet,
 } from './invariants/quorums.ts';
-export { type SagaEffect, type Sagas, sagaOrder, sagasEnd } from './invariants/saga.ts';
+export { type SagaEvents, sagaOrder, sagasEnd } from './invariants/saga.ts';
 export { either, exposing, type Selector, select, where, withRole } from './invariants/selector.ts';
 export { serving } from './invariants/serving.ts';
 export { deletedStaysDeleted, type TableEntry, tableNeverGoesBack } from './invariants/tables.ts';

@@ -16,6 +16,7 @@ export type { Probe } from './run/observing/probe.ts';
 export * from './run/outcome.ts';
 export * from './scenario/catalogue/catalogue.ts';
 export * from './scenario/catalogue/content.ts';
+export type { FactReader } from './scenario/catalogue/facts.ts';
 export type { Module } from './scenario/catalogue/module.ts';
 export type { Invocation, Reply, Session } from './scenario/catalogue/session.ts';
 export * from './scenario/hosts.ts';

@@ -412,7 +412,7 @@ describe('changes-stored', () => {
   const invariant = alwaysNamed(lockChecks, 'changes-stored');
   const at = (epoch: number, offset: number) => ({ epoch, offset });
   const node = (host: string, stored: object, reported: object | null = null) =>
-    [host, { epoch: 2, quorums: { replicas: 3 }, stored, reported }] as const;
+    [host, { epoch: 2, nodes: 3, stored, reported }] as const;
 
   test('a majority has the change or a later one, even if a node is down by now', () => {
     const primary = node('n1', at(2, 5), at(2, 5));

@@ -38,6 +38,11 @@ export class Log implements LogEnd {
     return this.#entries.at(-1)?.term ?? this.#baseTerm;
   }
 
+  /** The entries from `firstIndex` on. */
+  get entries(): readonly Entry[] {
+    return this.#entries;
+  }
+
   /** The configurations that entries of this log name, oldest first. */
   get configurations(): readonly Configuration[] {
     return this.#configurations;

@@ -1,6 +1,8 @@
 /** A database on one server. Transactions lock rows with `SELECT … FOR UPDATE`, and keep them until they end. */
+
 import { DurableValue, writeJson } from '../../building-blocks/durable-value.ts';
 import { nothing, number, object, record, text } from '../../building-blocks/shape.ts';
+import { commitContract } from '../../contracts/commit.ts';
 import { type Host, Refused } from '../../host.ts';
 import type { DatabaseOptions } from './options.ts';
 import { type DeadlockRules, RowLocks } from './row-locks.ts';
@@ -22,8 +24,6 @@ export interface DatabaseView {
   /** Transactions that wait, each with the one that holds the row it needs. */
   readonly waitingFor: ReadonlyMap<string, string>;
   readonly deadlocks: number;
-  /** The sum of all rows, which are 0 at the start. */
-  readonly gained: number;
 }
 
 type Rows = Readonly<Record<string, number>>;
@@ -81,7 +81,10 @@ export async function databaseServer(
       role: 'database',
       waitingFor: locks.waitingFor,
       deadlocks: locks.deadlocks,
-      gained: Object.values(rows.latest).reduce((sum, value) => sum + value, 0),
     }),
   );
+  host.report(commitContract, () => ({
+    type: 'gained',
+    amount: Object.values(rows.latest).reduce((sum, value) => sum + value, 0),
+  }));
 }

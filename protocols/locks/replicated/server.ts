@@ -7,7 +7,8 @@ import { AtomicFile } from '../../building-blocks/atomic-file.ts';
 import { inBackground } from '../../building-blocks/background.ts';
 import { answerOf } from '../../building-blocks/calls.ts';
 import { decodeJson, encodeJson } from '../../building-blocks/json.ts';
-import { majority, type QuorumSizes } from '../../building-blocks/quorum.ts';
+import { majority } from '../../building-blocks/quorum.ts';
+import { storeContract } from '../../contracts/store.ts';
 import { type Host, type HostId, isRefused, Refused, type ReplyOf, TimedOut } from '../../host.ts';
 import { coalesced } from '../coalesced.ts';
 import type { LockRequests } from '../messages.ts';
@@ -21,7 +22,8 @@ import { type Copy, type Relayed, type ReplicatedWire, replicatedShapes, type St
 /** What a server exposes: its locks only if it is the primary, as far as it knows. */
 export type ReplicatedView = {
   readonly epoch: number;
-  readonly quorums: QuorumSizes;
+  /** How many servers there are. */
+  readonly nodes: number;
   /** The last change on its disk, and the latest epoch there. */
   readonly stored: Position & { readonly promised: number };
   /** The last change that it has reported as done since the boot, if any. */
@@ -89,10 +91,11 @@ class ReplicatedServer {
     });
 
     const quorums = quorumsOf(rules.isAcknowledged, this.#others.length + 1);
+    host.report(storeContract, { type: 'sizes', ...quorums });
     host.expose((): ReplicatedView => {
       const view = {
         epoch: this.#state.promised,
-        quorums,
+        nodes: quorums.replicas,
         stored: { ...durable.position, promised: durable.promised },
         reported: this.#reported,
       };

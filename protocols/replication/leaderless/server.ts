@@ -1,5 +1,6 @@
 import type { QuorumSizes } from '../../building-blocks/quorum.ts';
 import { type Handlers, recovering } from '../../building-blocks/recovering.ts';
+import { storeContract } from '../../contracts/store.ts';
 import { type Host, type HostId, type Program, Refused, type RequestOf } from '../../host.ts';
 import type { Resolution } from '../conflicts/resolution.ts';
 import { digestOf, startAntiEntropy, storeAll, Trees } from './anti-entropy.ts';
@@ -116,6 +117,7 @@ async function open(
   const view = viewOf(node, trees, tombstones, coordinator, () => members.isReady());
   const members: Members = new Members(node, trees);
   host.expose(() => view);
+  host.report(storeContract, () => ({ type: 'sizes', ...view.quorums }));
   if (options.hintedHandoff || rules.isSloppy(options)) deliverHints(node);
   if (rules.comparesTrees(options)) startAntiEntropy(node, trees);
   tombstones.startForgetting();

@@ -1,4 +1,5 @@
 /** A server: failovers, and which role it plays. Decisions are in `rules.ts`. */
+
 import { inBackground } from '../../building-blocks/background.ts';
 import { DurableValue } from '../../building-blocks/durable-value.ts';
 import { mayCampaign } from '../../building-blocks/log/configuration.ts';
@@ -11,7 +12,7 @@ import { type Countdown, onSilence } from '../../building-blocks/log/silence.ts'
 import type { QuorumSizes } from '../../building-blocks/quorum.ts';
 import { recovering } from '../../building-blocks/recovering.ts';
 import type { Value } from '../../clients.ts';
-import type { VoteView } from '../../election/vote.ts';
+import { logContract } from '../../contracts/log.ts';
 import type { Host, HostId, Program, ReplyOf, RequestOf } from '../../host.ts';
 import { compressing } from '../compression.ts';
 import { type Candidate, takeOver } from './appointment.ts';
@@ -83,8 +84,8 @@ class Server implements Candidate, Post {
   primary: Primary | null = null;
   /** The current primary, as far as this server knows, and its epoch. */
   primaryId: HostId | null = null;
+  promised = 0;
   follows = 0;
-  voted: VoteView | null = null;
   /** Until it tries to replace the primary. */
   countdown: Countdown | undefined;
   /** The primaries of this epoch and of earlier ones have handed over. */
@@ -165,6 +166,11 @@ class Server implements Candidate, Post {
     };
   }
 
+  #notePromise(epoch: number, candidate: HostId): void {
+    this.promised = epoch;
+    this.host.report(logContract, { type: 'voted', term: epoch, candidate });
+  }
+
   quorumSizes(): QuorumSizes {
     const { length } = this.replica.configuration.voters;
     const { acknowledgements, promises, confirmations } = this.rules.quorums(this.options, length);
@@ -236,7 +242,7 @@ class Server implements Candidate, Post {
     // Taken, because no other server can name it: it becomes primary in this incarnation or never.
     this.#pledge.set({ epoch, coordinator: this.host.id, taken: true });
     await this.#pledge.settled();
-    this.voted = { term: epoch, candidate: this.host.id };
+    this.#notePromise(epoch, this.host.id);
   }
 
   onSuspect(epoch: number, ended = 0): ReplyOf<PrimarySecondaryWire, 'suspect'> {
@@ -254,7 +260,7 @@ class Server implements Candidate, Post {
     // The coordinator chooses by the end of the log, so that must survive a crash.
     await Promise.all([this.#pledge.settled(), this.replica.save()]);
     const granted = pledge !== null && this.epoch === epoch;
-    if (granted) this.voted = { term: epoch, candidate: from };
+    if (granted) this.#notePromise(epoch, from);
     return { granted, epoch: this.epoch, end: endOf(this.replica) };
   }
 

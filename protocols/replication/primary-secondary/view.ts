@@ -3,6 +3,7 @@
 import type { Configuration } from '../../building-blocks/log/entry.ts';
 import type { Lag } from '../../building-blocks/log/lag.ts';
 import type { Replica } from '../../building-blocks/log/replica.ts';
+import { reportReplica } from '../../building-blocks/log/report.ts';
 import type { Countdown } from '../../building-blocks/log/silence.ts';
 import {
   type Live,
@@ -11,7 +12,7 @@ import {
   updateReplicaView,
 } from '../../building-blocks/log/view.ts';
 import type { QuorumSizes } from '../../building-blocks/quorum.ts';
-import type { VoteView } from '../../election/vote.ts';
+import { storeContract } from '../../contracts/store.ts';
 import type { Host, HostId } from '../../host.ts';
 import type { Statistics } from './statistics.ts';
 
@@ -32,8 +33,8 @@ export interface PrimarySecondaryView extends ReplicaView {
   readonly primary: HostId | null;
   /** Whether the server would refuse a failover because a primary may still be running. */
   readonly hearsPrimary: boolean;
-  /** The coordinator that received the server's most recent promise since it booted. `term` holds the epoch. */
-  readonly voted: VoteView | null;
+  /** The epoch of the last promise that the server has given since it booted, or 0. */
+  readonly promised: number;
   /** The latest configuration in the log, committed or not. */
   readonly configuration: Configuration;
   readonly statistics: Statistics;
@@ -57,14 +58,14 @@ export interface PrimarySecondaryView extends ReplicaView {
 
 /** The server as the view sees it. */
 interface Seen {
-  readonly host: Pick<Host, 'expose' | 'peers'>;
+  readonly host: Pick<Host, 'expose' | 'report' | 'peers'>;
   readonly role: ServerRole;
   readonly incarnation: number;
   readonly durableEpoch: number;
   readonly follows: number;
   readonly primaryId: HostId | null;
   readonly hearsPrimary: boolean;
-  readonly voted: VoteView | null;
+  readonly promised: number;
   readonly replica: Replica;
   readonly countdown: Countdown | undefined;
   readonly statistics: Statistics;
@@ -88,7 +89,7 @@ export function exposeView(server: Seen): void {
     follows: null,
     primary: null,
     hearsPrimary: true,
-    voted: null,
+    promised: 0,
     statistics,
     lag: 0,
     secondaries: {},
@@ -97,6 +98,12 @@ export function exposeView(server: Seen): void {
     configuration: replica.configuration,
     quorums: server.quorumSizes(),
   };
+  // After a restart a secondary follows no primary, and its snapshot may be from any epoch that it has promised.
+  reportReplica(server.host, replica, () => ({
+    term: server.follows || server.durableEpoch,
+    isLeader: server.role === 'primary',
+  }));
+  server.host.report(storeContract, () => ({ type: 'sizes', ...server.quorumSizes() }));
   server.host.expose(() => {
     updateReplicaView(view, replica);
     view.role = server.role;
@@ -104,7 +111,7 @@ export function exposeView(server: Seen): void {
     view.follows = server.follows || null;
     view.primary = server.primaryId;
     view.hearsPrimary = server.hearsPrimary;
-    view.voted = server.voted;
+    view.promised = server.promised;
     view.lag = server.lag;
     view.secondaries = server.lags;
     view.stored = server.primary?.secondaries ?? null;

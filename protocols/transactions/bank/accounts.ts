@@ -1,5 +1,6 @@
 import { list, number, object, text } from '../../building-blocks/shape.ts';
-import { type HostId, Refused } from '../../host.ts';
+import { commitContract } from '../../contracts/commit.ts';
+import { type Host, type HostId, Refused } from '../../host.ts';
 import type { ParticipantState } from '../commitment/state.ts';
 
 /** Adds an amount, which may be negative, to the balance of one account. */
@@ -93,6 +94,10 @@ export class Accounts implements ParticipantState<readonly Change[], Saved> {
     for (const [account, balance] of balances) this.#gained += balance - this.#balances.get(account)!;
     this.#balances = new Map(balances);
     this.#reserved = new Map(reserved);
+  }
+
+  report(host: Pick<Host, 'report'>): void {
+    host.report(commitContract, () => ({ type: 'gained', amount: this.#gained }));
   }
 
   view(): AccountsView {

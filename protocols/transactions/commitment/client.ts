@@ -1,9 +1,9 @@
 import { clientKind } from '../../clients.ts';
+import { commitContract } from '../../contracts/commit.ts';
 import { type Host, type HostId, Refused, TimedOut } from '../../host.ts';
 import { execute } from '../client.ts';
 import type { CommitWire, Requests } from './messages.ts';
 import type { CommitOptions } from './options.ts';
-import { Ballots, type CommitmentView } from './view.ts';
 
 /** A client that executes transactions across several participants. */
 export interface TransactionClient {
@@ -39,15 +39,13 @@ export const transactionClients = clientKind<TransactionClient>('transactions');
 export const coordinatorPrefix = 't';
 const isCoordinator = (id: HostId) => new RegExp(`^${coordinatorPrefix}\\d+$`).test(id);
 
-/** The client exposes the decisions that it receives, so that invariants can compare them with those of the servers. */
+/** The client reports the decisions that it receives, so that checks can compare them with those of the servers. */
 export function transactionClient(
   host: Host<CommitWire>,
   servers: readonly HostId[],
   options: CommitOptions,
 ): TransactionClient {
   const coordinators = servers.filter(isCoordinator);
-  const decisions = new Ballots();
-  host.expose((): CommitmentView => ({ role: 'client', ballots: decisions.latest }));
   return {
     participants: servers.filter((id) => !isCoordinator(id)),
     async execute(requests) {
@@ -59,7 +57,7 @@ export function transactionClient(
         async (transaction, timeoutMs) =>
           (await host.call(coordinator, 'submit', { transaction, requests }, { timeoutMs })).outcome,
       );
-      decisions.show({ transaction, decision: outcome.decision });
+      host.report(commitContract, { type: 'decided', transaction, decision: outcome.decision });
       if (outcome.decision === 'abort') {
         throw new Refused(`transaction ${transaction} was aborted: ${outcome.reason}`);
       }

@@ -3,6 +3,7 @@ import { answerOf, pacedAnswer } from '../../building-blocks/calls.ts';
 import { CompactedJournal } from '../../building-blocks/compacted-journal.ts';
 import { decodeJson, encodeJson } from '../../building-blocks/json.ts';
 import { recovering } from '../../building-blocks/recovering.ts';
+import { commitContract } from '../../contracts/commit.ts';
 import { type Host, type HostId, isCallError, isTimedOut } from '../../host.ts';
 import { formatId, parseId } from '../ids.ts';
 import {
@@ -45,13 +46,17 @@ export function coordinator(host: Host<CommitWire>, options: CommitOptions, rule
 
 const committed: Outcome = { decision: 'commit' };
 
+/** The view has so many of the latest transactions that were committed in part. */
+const reportedMax = 32;
+
 class Coordinator {
   readonly #host: Host<CommitWire>;
   readonly #options: CommitOptions;
   readonly #rules: Rules;
   readonly #journal: CompactedJournal;
   readonly #table: TransactionTable;
-  readonly #ballots = new Ballots();
+  readonly #ballots: Ballots;
+  #committedInPart: readonly string[] = [];
   /** The transactions that are being executed, with what their clients will be told. */
   readonly #running = new Map<string, Promise<Outcome>>();
   /** Number of transactions in this incarnation. */
@@ -65,20 +70,24 @@ class Coordinator {
     log: readonly CoordinatorRecord[],
   ) {
     this.#host = host;
+    this.#ballots = new Ballots(host);
     this.#options = options;
     this.#rules = rules;
     this.#journal = journal;
     this.#table = new TransactionTable(options.outcomesKept);
     for (const record of log) {
       this.#table.restore(record);
-      if (record.kind !== 'commit') continue;
-      const { transaction, participants } = record;
-      this.#ballots.show({ transaction, decision: 'commit', participants });
+      if (record.kind === 'commit') this.#ballots.decided(record.transaction, 'commit');
     }
     this.#write({ kind: 'incarnation', number: this.#table.incarnation + 1 });
     const ballots = this.#ballots;
     host.expose((): CommitmentView => {
-      return { role: 'coordinator', ballots: ballots.latest, log: journal.view };
+      return {
+        role: 'coordinator',
+        ballots: ballots.latest,
+        committedInPart: this.#committedInPart,
+        log: journal.view,
+      };
     });
   }
 
@@ -136,7 +145,7 @@ class Coordinator {
     // No participant is in doubt about a forgotten commit. But this may be a late duplicate of an inquiry from before
     // it was committed, so the abort must not appear as this coordinator's decision.
     const isKnown = !this.#table.outcomes.isForgotten(transaction);
-    if (decision === 'abort' && isKnown) this.#ballots.show({ transaction, decision });
+    if (decision === 'abort' && isKnown) this.#ballots.decided(transaction, decision);
     if (decision !== null) return { decision };
     const isOwn = parseId(transaction)?.incarnation === this.#table.incarnation;
     return { decision, stage: isOwn ? 'coordinating' : 'recovering' };
@@ -144,13 +153,14 @@ class Coordinator {
 
   async #execute(transaction: string, requests: Requests): Promise<Outcome> {
     const participants = Object.keys(requests);
+    this.#host.report(commitContract, { type: 'begun', transaction, participants });
     this.#table.beginVoting(transaction);
     const { votes, objection } = await this.#collectVotes(transaction, requests);
     const decision = this.#rules.decisionOf(participants, votes);
     if (decision === 'abort') {
       const outcome = { decision, reason: objection ?? 'not all participants voted' };
       this.#table.abort(transaction, outcome);
-      this.#ballots.show({ transaction, decision, participants });
+      this.#ballots.decided(transaction, decision);
       this.#host.log('aborted', { transaction, reason: outcome.reason });
       // No acknowledgements: participants that miss the message ask, and learn that the transaction is presumed to
       // have aborted.
@@ -178,7 +188,7 @@ class Coordinator {
     this.#table.endVoting(transaction);
     // These records were written earlier, and so are durable as well.
     this.#table.ended(ending);
-    this.#ballots.show({ transaction, decision: 'commit', participants });
+    this.#ballots.decided(transaction, 'commit');
     this.#host.log('committed', { transaction });
     return this.#report(record);
   }
@@ -215,7 +225,7 @@ class Coordinator {
       const known = answers.find((answer) => answer?.decision != null)?.decision;
       if (known === 'abort') {
         this.#write({ kind: 'abort', transaction });
-        this.#ballots.show({ transaction, decision: known, participants });
+        this.#ballots.decided(transaction, known);
         return this.#table.outcomes.of(transaction)!;
       }
       const isRecovering = (answer: Knowledge | undefined) =>
@@ -272,7 +282,7 @@ class Coordinator {
       const failure = failures.length === 0 ? {} : { failure: failures.join('; ') };
       if (failures.length > 0) {
         this.#host.log('committed in part', { transaction, ...failure });
-        this.#ballots.show({ transaction, ...failure });
+        this.#committedInPart = [...this.#committedInPart, transaction].slice(-reportedMax);
       }
       this.#write({ kind: 'end', transaction, ...failure });
       return { decision: 'commit', ...failure };

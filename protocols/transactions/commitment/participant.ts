@@ -59,7 +59,7 @@ class Participant {
   readonly #rules: Rules;
   readonly #journal: CompactedJournal;
   readonly #table: ParticipantTable;
-  readonly #ballots = new Ballots();
+  readonly #ballots: Ballots;
   /** Transactions for which all participants have voted yes. */
   readonly #announced = new Set<string>();
   /** Transactions that were in doubt before the last restart. */
@@ -74,6 +74,7 @@ class Participant {
     log: readonly ParticipantRecord[],
   ) {
     this.#host = host;
+    this.#ballots = new Ballots(host);
     this.#options = options;
     this.#rules = rules;
     this.#journal = journal;
@@ -81,13 +82,10 @@ class Participant {
     this.#table = table;
     for (const record of log) table.apply(record);
     this.#recovered = new Set(table.inDoubt);
-    for (const [transaction, decision] of table.decisions) this.#ballots.show({ transaction, decision });
-    for (const transaction of table.inDoubt) {
-      const { participants } = table.prepared(transaction)!;
-      this.#ballots.show({ transaction, participants, vote: 'yes' });
-    }
+    for (const [transaction, decision] of table.decisions) this.#ballots.decided(transaction, decision);
+    for (const transaction of table.inDoubt) this.#ballots.voted(transaction, 'yes');
+    state.report?.(host);
     const ballots = this.#ballots;
-    const recovered = [...this.#recovered];
     const recalls = (transaction: string) =>
       table.prepared(transaction) !== undefined ||
       table.decisions.has(transaction) ||
@@ -97,7 +95,6 @@ class Participant {
         role: 'participant',
         ballots: ballots.latest,
         inDoubt: table.inDoubt,
-        recovered,
         recalls,
         log: journal.view,
         ...state.view?.(),
@@ -128,13 +125,13 @@ class Participant {
         const reason = error.message;
         this.#host.log('voted no', { transaction, reason });
         await this.#abortAlone(transaction);
-        this.#ballots.show({ transaction, participants, vote: 'no' });
+        this.#ballots.voted(transaction, 'no');
         return { vote: 'no', reason };
       }
       this.#resolveLater(transaction, this.#options.inquiryTimeout);
     }
     await this.#rules.forcePrepared(this.#journal);
-    this.#ballots.show({ transaction, participants, vote: 'yes' });
+    this.#ballots.voted(transaction, 'yes');
     this.#host.log('prepared', { transaction });
     return { vote: 'yes' };
   }
@@ -178,7 +175,7 @@ class Participant {
       this.#write({ kind: 'decided', transaction, decision: 'commit' });
     }
     await this.#journal.sync();
-    this.#ballots.show({ transaction, decision: 'commit' });
+    this.#ballots.decided(transaction, 'commit');
     return null;
   }
 
@@ -187,7 +184,7 @@ class Participant {
     if (this.#table.decisions.has(transaction)) return true;
     const reaction = this.#rules.onCancel();
     if (reaction === 'undo') this.#table.undo(transaction, request);
-    if (reaction === 'ignore') this.#ballots.show({ transaction, decision: 'abort' });
+    if (reaction === 'ignore') this.#ballots.decided(transaction, 'abort');
     return reaction === 'remember';
   }
 
@@ -221,7 +218,7 @@ class Participant {
       this.#announced.delete(transaction);
     }
     if (decision === 'commit') await this.#journal.sync();
-    this.#ballots.show({ transaction, decision: known ?? decision });
+    this.#ballots.decided(transaction, known ?? decision);
   }
 
   /**
@@ -236,7 +233,7 @@ class Participant {
     const decision = this.#table.decisions.get(transaction);
     if (decision === undefined) {
       await this.#abortAlone(transaction);
-      this.#ballots.show({ transaction, vote: 'no' });
+      this.#ballots.voted(transaction, 'no');
       return { decision: 'abort' };
     }
     // This matters for an abort of its own that is still being written. The coordinator remembers all other decisions.
@@ -254,7 +251,7 @@ class Participant {
     this.#write({ kind: 'decided', transaction, decision: 'abort' });
     this.#announced.delete(transaction);
     await this.#journal.sync();
-    this.#ballots.show({ transaction, decision: 'abort' });
+    this.#ballots.decided(transaction, 'abort');
   }
 
   /** Asks everyone who may know the decision, repeatedly until it is known or up to this participant. */

@@ -1,5 +1,5 @@
 import type { Shape } from '../../building-blocks/shape.ts';
-import type { Message } from '../../host.ts';
+import type { Host, Message } from '../../host.ts';
 
 /**
  * Defines a participant's data and the changes that transactions can make to it. See `createTwoPhaseCommit` for an example.
@@ -33,4 +33,6 @@ export interface ParticipantState<Request = unknown, Saved = unknown> {
   load(saved: Saved): void;
   /** Returns the state to expose to invariants, reports and operators. */
   view?(): object;
+  /** Reports further facts of a contract. Called at each boot, once the state has been recovered. */
+  report?(host: Pick<Host, 'report'>): void;
 }

@@ -1,47 +1,56 @@
 import type { LogView } from '../../building-blocks/compacted-journal.ts';
-import type { HostId } from '../../host.ts';
+import { commitContract } from '../../contracts/commit.ts';
+import type { Host } from '../../host.ts';
 import type { Decision, Vote } from './messages.ts';
 
 /** What a machine knows about a transaction. */
-export interface BallotView {
+interface BallotView {
   readonly transaction: string;
-  readonly participants?: readonly HostId[];
   readonly vote?: Vote['vote'];
   readonly decision?: Decision;
-  /** Which participants have not executed their part of a commit, and why: their reservations had expired. */
-  readonly failure?: string;
 }
 
-/** What coordinators, participants and clients expose. */
+/** What coordinators and participants expose. */
 export interface CommitmentView {
-  readonly role: 'coordinator' | 'participant' | 'client';
-  /** The latest votes and decisions of this machine. Votes appear before they are sent, decisions once they are final. */
+  readonly role: 'coordinator' | 'participant';
+  /** The latest votes and decisions of this machine, for reports to draw. */
   readonly ballots: readonly BallotView[];
   /** Participants: the transactions for which it voted yes and does not know the outcome. */
   readonly inDoubt?: readonly string[];
-  /** Participants: the transactions that were in doubt when this machine last restarted. */
-  readonly recovered?: readonly string[];
+  /** Coordinators: the transactions that some participants have not executed, because their reservations had expired. */
+  readonly committedInPart?: readonly string[];
   /** Participants: whether it still knows a transaction for which it has voted, or knows that it is finished. */
   readonly recalls?: (transaction: string) => boolean;
-  /** Coordinators and participants. */
-  readonly log?: LogView;
+  readonly log: LogView;
 }
 
-/** More than can be added in a single turn, so that observers miss none. */
-const ballotsMax = 32;
+const ballotsMax = 8;
 
+/** Reports the votes and decisions of a machine, and keeps the latest ones for its view. */
 export class Ballots {
-  #latest: readonly BallotView[] = [];
+  latest: readonly BallotView[] = [];
+  readonly #host: Pick<Host, 'id' | 'report'>;
 
-  /** A new list after each change. */
-  get latest(): readonly BallotView[] {
-    return this.#latest;
+  constructor(host: Pick<Host, 'id' | 'report'>) {
+    this.#host = host;
   }
 
-  /** Adds to what is known about a transaction. */
-  show(ballot: BallotView): void {
-    const known = this.#latest.find(({ transaction }) => transaction === ballot.transaction);
-    const others = this.#latest.filter((entry) => entry !== known);
-    this.#latest = [...others, { ...known, ...ballot }].slice(-ballotsMax);
+  /** To be called before the vote is sent. */
+  voted(transaction: string, vote: Vote['vote']): void {
+    this.#host.report(commitContract, { type: 'voted', transaction, vote, participant: this.#host.id });
+    this.#keep({ transaction, vote });
+  }
+
+  /** To be called once the decision is final. */
+  decided(transaction: string, decision: Decision): void {
+    this.#host.report(commitContract, { type: 'decided', transaction, decision });
+    this.#keep({ transaction, decision });
+  }
+
+  #keep(ballot: BallotView): void {
+    const known = this.latest.find(({ transaction }) => transaction === ballot.transaction);
+    this.latest = [...this.latest.filter((entry) => entry !== known), { ...known, ...ballot }].slice(
+      -ballotsMax,
+    );
   }
 }

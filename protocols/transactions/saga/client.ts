@@ -47,12 +47,10 @@ export function sagaClient(
     services: servers.filter((id) => !isOrchestrator(id)),
     async run(steps) {
       const orchestrator = orchestrators[host.random.below(orchestrators.length, 'orchestrator')]!;
-      const parallel = steps.flatMap(({ isParallel }, index) => (isParallel && index > 0 ? [index + 1] : []));
       const { id, outcome: ending } = await execute(
         host.clock,
         options,
-        async (timeoutMs) =>
-          (await host.call(orchestrator, 'begin', { steps: steps.length, parallel }, { timeoutMs })).saga,
+        async (timeoutMs) => (await host.call(orchestrator, 'begin', null, { timeoutMs })).saga,
         async (saga, timeoutMs) => {
           const answer = await host.call(orchestrator, 'submit', { saga, steps }, { timeoutMs });
           return answer.outcome === null ? null : answer;

@@ -70,7 +70,7 @@ export type SagaWire = ReadWire & {
    * To the orchestrator: assigns the id of a new saga. An id that is never submitted has no effect.
    * `parallel` lists the steps that start together with the one before.
    */
-  begin(ask: { steps: number; parallel?: readonly number[] }): { saga: string };
+  begin(ask: null): { saga: string };
   /**
    * To the orchestrator: executes the saga, or returns its outcome if it was submitted before. Null if the outcome
    * has been forgotten.
@@ -100,7 +100,7 @@ const step = object({
 });
 
 export const orchestratorShapes: Shapes<SagaWire> = {
-  begin: object({ steps: count, parallel: optional(list(count)) }),
+  begin: nothing,
   submit: object({ saga: text, steps: list(step) }),
   parked: nothing,
   unpark: object({ saga: text }),

@@ -3,6 +3,7 @@ import { pacedAnswer } from '../../building-blocks/calls.ts';
 import { CompactedJournal, type LogView } from '../../building-blocks/compacted-journal.ts';
 import { decodeJson, encodeJson } from '../../building-blocks/json.ts';
 import { recovering } from '../../building-blocks/recovering.ts';
+import { sagaContract } from '../../contracts/saga.ts';
 import { type Host, isRefused, Refused } from '../../host.ts';
 import { formatId, parseId } from '../ids.ts';
 import {
@@ -48,7 +49,7 @@ export function orchestrator(
   };
   host.accept(orchestratorShapes);
   return recovering(host, open, {
-    begin: (self, { steps, parallel = [] }) => ({ saga: self.begin(steps, parallel) }),
+    begin: (self) => ({ saga: self.begin() }),
     submit: async (self, { saga, steps }) => (await self.submit(saga, steps)) ?? { outcome: null },
     parked: (self) => ({ sagas: self.parked }),
     unpark: (self, { saga }) => self.unpark(saga),
@@ -136,15 +137,11 @@ class Orchestrator {
     }
   }
 
-  /**
-   * Returns an id that no other saga has or will have. It ends with the number of steps and the parallel ones, for invariants
-   * that only see the steps: `o1-1-7/4:3`.
-   */
-  begin(steps: number, parallel: readonly number[]): string {
+  /** Returns an id that no other saga has or will have. */
+  begin(): string {
     this.#begun += 1;
     const { incarnation } = this.#table;
-    const plan = parallel.length === 0 ? `/${steps}` : `/${steps}:${parallel.join()}`;
-    return formatId({ origin: this.#host.id, incarnation, number: this.#begun }, plan);
+    return formatId({ origin: this.#host.id, incarnation, number: this.#begun });
   }
 
   /** The outcome; null if it has been forgotten. */
@@ -188,6 +185,8 @@ class Orchestrator {
   }
 
   async #start(saga: string, steps: readonly Step[]): Promise<Ending> {
+    const stages = steps.map((step, at) => (kindOf(step) === 'query' ? null : stageEnd(steps, at + 1)));
+    this.#host.report(sagaContract, { type: 'begun', saga, steps: steps.length, stages });
     this.#write({ kind: 'begin', saga, steps });
     await this.#rules.forceBegin(this.#journal);
     return this.#proceed(this.#table.open.get(saga)!);

@@ -2,6 +2,7 @@ import { CompactedJournal, type LogView } from '../../building-blocks/compacted-
 import { decodeJson, encodeJson } from '../../building-blocks/json.ts';
 import { recovering } from '../../building-blocks/recovering.ts';
 import type { Shape } from '../../building-blocks/shape.ts';
+import { sagaContract } from '../../contracts/saga.ts';
 import { clockResolutionMs, type Host, isRefused, type Message, Refused, type Timer } from '../../host.ts';
 import type { Horizon } from '../ids.ts';
 import { answerRead } from '../read.ts';
@@ -74,7 +75,7 @@ class Service {
   readonly #state: Pick<ServiceState, 'time' | 'onSync'>;
   /** The time in the log when this incarnation started. */
   readonly #startMs: number;
-  #durable: Effects;
+  #durable: Effects = { latest: [], before: 0 };
   #alarm: Timer | undefined;
 
   constructor(
@@ -91,7 +92,8 @@ class Service {
     this.#state = state;
     for (const record of log) this.#steps.apply(record);
     this.#startMs = this.#steps.timeMs;
-    this.#durable = this.#steps.effects;
+    // A crash may have come between storing an effect and reporting it.
+    this.#noteDurable(this.#steps.effects);
     this.#setAlarm();
     // The log has just been read, so it is durable.
     state.onSync?.()();
@@ -166,12 +168,19 @@ class Service {
     );
   }
 
-  /** Resolves when all effects so far are durable and exposed. */
+  /** Resolves when all effects so far are durable and reported. */
   async #sync(): Promise<void> {
     const { effects } = this.#steps;
     const onDurable = this.#state.onSync?.();
     await this.#journal.sync();
-    this.#durable = effects;
+    this.#noteDurable(effects);
     onDurable?.();
+  }
+
+  #noteDurable(effects: Effects): void {
+    const known = this.#durable.before + this.#durable.latest.length;
+    for (const { kind: type, saga, step } of effects.latest.slice(Math.max(0, known - effects.before)))
+      this.#host.report(sagaContract, { type, saga, step });
+    this.#durable = effects;
   }
 }

@@ -3,7 +3,7 @@ import { Horizons } from '../ids.ts';
 import type { EffectView, ServiceRecord, ServiceSnapshot, StepRecord } from './records.ts';
 import type { ServiceState } from './state.ts';
 
-/** More than can be added in a single turn, so that observers miss none. */
+/** More than can wait for one sync, so that all of them can be reported. */
 const effectsMin = 64;
 
 /** The latest effects at a service. */

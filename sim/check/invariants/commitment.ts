@@ -5,16 +5,18 @@
 import type { ShownState } from '../evidence.ts';
 import { show, showUs } from '../plain.ts';
 import { shownByStates } from '../verdict.ts';
-import { alwaysOver, changes, hasAny, type Invariant, type Revision } from './invariant.ts';
+import { alwaysOver, hasAny, type Invariant } from './invariant.ts';
 import type { Selector } from './selector.ts';
 
-/** What a process exposes of one transaction. */
+/** What a process says about one transaction. */
 export interface Ballot {
   readonly transaction: string;
   /** Who must vote yes. Some process must show this at the latest when it decides. */
   readonly participants?: readonly string[];
   /** The vote of this process. */
   readonly vote?: 'yes' | 'no';
+  /** The name under which it votes. Default: that of its machine. */
+  readonly participant?: string | undefined;
   /** The decision of this process, once it has reached one. */
   readonly decision?: 'commit' | 'abort';
 }
@@ -22,7 +24,6 @@ export interface Ballot {
 export interface CommitmentOptions {
   /** Nothing fails and every message arrives in time, so that AC4 can be judged too. Default: false. */
   readonly isFailureFree?: boolean;
-  readonly revision?: Revision;
 }
 
 interface Vote {
@@ -37,7 +38,7 @@ interface Decision {
   readonly atUs: number;
 }
 
-/** What all machines have exposed of one transaction. */
+/** What all machines have said about one transaction. */
 interface Transaction {
   participants: readonly string[] | undefined;
   readonly votes: Map<string, Vote>;
@@ -47,7 +48,7 @@ interface Transaction {
 /**
  * - AC1: all processes that reach a decision reach the same one.
  * - AC2: no process reverses its decision or its vote, not even after a restart.
- * - AC3: commit requires a yes vote of every participant. A vote counts once it has been exposed, even if it is
+ * - AC3: commit requires a yes vote of every participant. A vote counts once it has been reported, even if it is
  *   forgotten.
  * - AC4: if there are no failures and all vote yes, the decision is to commit. Judged only if `isFailureFree` is set.
  *
@@ -57,15 +58,13 @@ export function atomicCommitment(
   name: string,
   about: string,
   ballots: Selector<Iterable<Ballot>>,
-  { isFailureFree = false, revision }: CommitmentOptions = {},
+  { isFailureFree = false }: CommitmentOptions = {},
 ): Invariant {
   const reads = (state: unknown) => hasAny(ballots(state));
   return alwaysOver(name, about, reads, () => {
     const transactions = new Map<string, Transaction>();
-    const hasChanged = changes(revision);
-    return (observation) => {
-      const { host, state, atUs } = observation;
-      if (state === undefined || !hasChanged(observation)) return undefined;
+    return ({ host, state, atUs }) => {
+      if (state === undefined) return undefined;
       for (const ballot of ballots(state) ?? []) {
         const id = ballot.transaction;
         let transaction = transactions.get(id);
@@ -75,11 +74,12 @@ export function atomicCommitment(
         }
         const { votes, decisions } = transaction;
         transaction.participants ??= ballot.participants;
-        const voted = votes.get(host);
+        const { participant = host } = ballot;
+        const voted = votes.get(participant);
         if (ballot.vote !== undefined && voted?.vote !== ballot.vote) {
           const vote: Vote = { host, vote: ballot.vote, atUs };
           if (voted !== undefined) return reversal(id, voted, vote);
-          votes.set(host, vote);
+          votes.set(participant, vote);
         }
         if (ballot.decision === undefined || decisions.get(host)?.decision === ballot.decision) continue;
         const decision: Decision = { host, decision: ballot.decision, atUs };

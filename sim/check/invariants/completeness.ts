@@ -4,7 +4,6 @@
  */
 import { showUs } from '../plain.ts';
 import { shownByStates } from '../verdict.ts';
-import { wordsOf } from './holders.ts';
 import { always, type Invariant, type Observation, perMachine } from './invariant.ts';
 import type { LogView, ReplicatedLog } from './logs.ts';
 
@@ -50,21 +49,20 @@ export function leaderCompleteness<View>(
       const missing = watch.observe(observation);
       if (missing === undefined) return undefined;
       const { commit, leader } = missing;
-      const words = wordsOf(replicated, observation.state);
       const message =
-        `${leader.host} became ${words.leader} of ${words.term} ${leader.term} (seen at ` +
+        `${leader.host} became leader of term ${leader.term} (seen at ` +
         `${showUs(leader.sinceUs)}) without some entry up to index ${commit.index}, although ${commit.host} ` +
-        `knew it to be committed in ${words.term} ${commit.term} (at ${showUs(commit.atUs)})`;
+        `knew it to be committed in term ${commit.term} (at ${showUs(commit.atUs)})`;
       const states = [
         {
           host: commit.host,
           sinceUs: commit.atUs,
-          shows: { committed: commit.index, [words.term]: commit.term },
+          shows: { committed: commit.index, term: commit.term },
         },
         {
           host: leader.host,
           sinceUs: leader.sinceUs,
-          shows: { role: words.leader, [words.term]: leader.term },
+          shows: { role: 'leader', term: leader.term },
         },
       ];
       return { message, ...shownByStates(states, { epoch: leader.term }) };

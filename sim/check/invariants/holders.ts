@@ -4,21 +4,16 @@ import { shownByStates } from '../verdict.ts';
 import { always, type CoveragePoint, type Invariant, perMachine, sometimesOver } from './invariant.ts';
 import { type Selector, where } from './selector.ts';
 
-/** How to read from exposed states who leads: the leader of a term, the primary of a view. */
+/** How to read from observations who leads: the leader of a term, the primary of a view. */
 export interface Leadership<View> {
   /** Selects the servers that can lead. */
   readonly view: Selector<View>;
   leads(view: View): boolean;
   /** A whole number from 0. */
   term(view: View): number;
-  /** What messages call leaders and terms. Default: `leader` and `term`. */
-  words?(view: View): { readonly leader: string; readonly term: string } | undefined;
 }
 
 const none = -1;
-
-export const wordsOf = <View>({ words }: Leadership<View>, view: View) =>
-  words?.(view) ?? { leader: 'leader', term: 'term' };
 
 /**
  * At most one server leads in a term, and only once: a server that is elected again in the same term after a
@@ -42,17 +37,16 @@ export function electionSafety<View>(name: string, about: string, leadership: Le
         return undefined;
       }
       if (first.host === host && first.incarnation === incarnation) return undefined;
-      const { leader: holder, term: span } = wordsOf(leadership, state);
       const [since, now] = [showUs(first.sinceUs), showUs(atUs)];
       const message =
         first.host === host
-          ? `${host} became ${holder} of ${span} ${epoch} twice: at ${since}, and again after a restart at ${now}`
-          : `${first.host} and ${host} were both ${holder} of ${span} ${epoch}: ${first.host} since ` +
+          ? `${host} became leader of term ${epoch} twice: at ${since}, and again after a restart at ${now}`
+          : `${first.host} and ${host} were both leader of term ${epoch}: ${first.host} since ` +
             `${since}, ${host} since ${now}`;
       const states = [first, claim].map(({ host: at, sinceUs, incarnation: life }) => ({
         host: at,
         sinceUs,
-        shows: { role: holder, [span]: epoch, incarnation: life },
+        shows: { role: 'leader', term: epoch, incarnation: life },
       }));
       return { message, ...shownByStates(states, { epoch }) };
     };

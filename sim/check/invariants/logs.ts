@@ -1,12 +1,14 @@
 /**
  * Safety properties of replicated logs (Ongaro & Ousterhout, *In Search of an Understandable Consensus Algorithm*,
- * figure 3). Logs expose hashes of their prefixes, so that two prefixes compare in constant time.
+ * figure 3). A `LogView` numbers its prefixes, so that two of them compare in constant time.
  */
 
-import { showUs } from '../plain.ts';
+import { getOrCreate } from '../collections.ts';
+import { canonical, showUs } from '../plain.ts';
 import { shownByStates } from '../verdict.ts';
-import { type Leadership, wordsOf } from './holders.ts';
-import { always, type Invariant, type Observation, perMachine } from './invariant.ts';
+import type { Leadership } from './holders.ts';
+import { always, hasAny, type Invariant, type Observation, perMachine } from './invariant.ts';
+import type { Selector } from './selector.ts';
 
 export interface LogView {
   /** The first entry that has not been compacted; 1 in a complete log. */
@@ -18,12 +20,9 @@ export interface LogView {
   prefixHashAt(index: number): number;
 }
 
-/** How to read a replicated log from exposed states. */
+/** How to read a replicated log from observations. */
 export interface ReplicatedLog<View> extends Leadership<View> {
   commitIndex(view: View): number;
-  lastApplied(view: View): number;
-  /** A hash of the state machine after `lastApplied`. */
-  stateHash(view: View): number;
   log(view: View): LogView;
 }
 
@@ -56,15 +55,14 @@ export function leaderAppendOnly<View>(
       last.hash = log.prefixHashAt(lastIndex);
       if (!wasLeader || lastIndex !== before) last.sinceUs = atUs;
       if (!wasLeader || isPrefix) return undefined;
-      const words = wordsOf(replicated, view);
       const what =
         lastIndex < before
           ? `deleted entries from its log: it ended at index ${before}, and ends at index ${lastIndex}`
           : `overwrote entries of its log up to index ${before}: the change was seen`;
-      const message = `${host}, ${words.leader} of ${words.term} ${term}, ${what} at ${showUs(atUs)}`;
+      const message = `${host}, leader of term ${term}, ${what} at ${showUs(atUs)}`;
       const states = [
-        { host, sinceUs, shows: { role: words.leader, lastIndex: before } },
-        { host, sinceUs: atUs, shows: { role: words.leader, lastIndex } },
+        { host, sinceUs, shows: { role: 'leader', lastIndex: before } },
+        { host, sinceUs: atUs, shows: { role: 'leader', lastIndex } },
       ];
       return { message, ...shownByStates(states, { epoch: term }) };
     };
@@ -126,36 +124,32 @@ export function logMatching<View>(name: string, about: string, replicated: Repli
         if (isSame && other.term !== log.termAt(base)) conflict = { index: base, other };
       }
       if (conflict === undefined) return undefined;
-      const words = wordsOf(replicated, view);
       const { index, other } = conflict;
       const message =
         `${other.host} (at ${showUs(other.sinceUs)}) and ${host} (at ${showUs(atUs)}) both have an entry ` +
-        `${index} of ${words.term} ${other.term}, but their logs up to it differ`;
-      const shows = { index, [words.term]: other.term };
+        `${index} of term ${other.term}, but their logs up to it differ`;
+      const shows = { index, term: other.term };
       return { message, ...shownByStates(sightings(other, host, atUs, shows), { epoch: other.term }) };
     };
   });
 }
 
 /** Two machines that show different things where they should show the same. */
-const sightings = (other: Sighting, host: string, atUs: number, shows: Readonly<Record<string, unknown>>) => [
+const sightings = (
+  other: Omit<Sighting, 'hash'>,
+  host: string,
+  atUs: number,
+  shows: Readonly<Record<string, unknown>>,
+) => [
   { host: other.host, sinceUs: other.sinceUs, shows },
   { host, sinceUs: atUs, shows },
 ];
 
-/**
- * No two replicas commit different entries at the same index, or apply different ones (§5.4.3), and no replica's
- * committed entries ever change.
- */
-export function stateMachineSafety<View>(
-  name: string,
-  about: string,
-  replicated: ReplicatedLog<View>,
-): Invariant {
+/** No two replicas commit different entries at the same index (§5.4.3), and no replica's committed entries ever change. */
+export function commitsAgree<View>(name: string, about: string, replicated: ReplicatedLog<View>): Invariant {
   return always(name, about, replicated.view, () => {
-    const lastOf = perMachine(() => ({ commitIndex: none, hash: 0, applied: none, stateHash: 0 }));
+    const lastOf = perMachine(() => ({ commitIndex: none, hash: 0 }));
     const committed: (Sighting | undefined)[] = [];
-    const applied: (Sighting | undefined)[] = [];
 
     /** Compares a committed prefix with those known, and remembers entries that are new. */
     function commitConflict(log: LogView, commitIndex: number, host: string, atUs: number) {
@@ -194,18 +188,33 @@ export function stateMachineSafety<View>(
           return { message, ...shownByStates(sightings(other, host, atUs, { committed: index })) };
         }
       }
-      const index = replicated.lastApplied(view);
-      const stateHash = replicated.stateHash(view);
-      if (index === last.applied && stateHash === last.stateHash) return undefined;
-      last.applied = index;
-      last.stateHash = stateHash;
-      const other = applied[index];
-      if (other === undefined) applied[index] = { hash: stateHash, host, sinceUs: atUs };
-      if (other === undefined || other.hash === stateHash) return undefined;
-      const message =
-        `${other.host} and ${host} have different states after applying the entries up to ${index}: ` +
-        `${other.host} at ${showUs(other.sinceUs)}, ${host} at ${showUs(atUs)}`;
-      return { message, ...shownByStates(sightings(other, host, atUs, { applied: index })) };
+      return undefined;
     };
   });
+}
+
+/** What a replica has after it has applied the entries up to an index: its state, or the last command. */
+export interface Applied {
+  readonly index: number;
+  readonly value: unknown;
+}
+
+/** Replicas that have applied the same entries have the same value (§5.4.3). */
+export function appliedAgree(name: string, about: string, applied: Selector<readonly Applied[]>): Invariant {
+  const start = () => {
+    const first = new Map<number, Omit<Sighting, 'hash'> & { readonly text: string }>();
+    return ({ host, state, atUs }: Observation<readonly Applied[]>) => {
+      for (const { index, value } of state) {
+        const text = canonical(value);
+        const other = getOrCreate(first, index, () => ({ text, host, sinceUs: atUs }));
+        if (other.text === text) continue;
+        const message =
+          `${other.host} and ${host} have different states after applying the entries up to ${index}: ` +
+          `${other.host} at ${showUs(other.sinceUs)}, ${host} at ${showUs(atUs)}`;
+        return { message, ...shownByStates(sightings(other, host, atUs, { applied: index })) };
+      }
+      return undefined;
+    };
+  };
+  return always(name, about, applied, start, hasAny);
 }

@@ -1,9 +1,10 @@
 /** Quorums: sizes that must overlap (Gifford, *Weighted Voting*, SOSP 1979), and successive configurations. */
 
+import { getOrCreate } from '../collections.ts';
 import type { ShownState } from '../evidence.ts';
 import { canonical, showUs } from '../plain.ts';
 import { shownByStates } from '../verdict.ts';
-import { always, type Invariant } from './invariant.ts';
+import { always, hasAny, type Invariant, type Observation } from './invariant.ts';
 import type { Selector } from './selector.ts';
 
 /** Describes what is wrong with quorum sizes: R + W > N and W > N/2 are needed. Undefined if nothing is. */
@@ -46,6 +47,51 @@ export function quorumSizesMeet(name: string, about: string, sizes: Selector<Quo
       };
     };
   });
+}
+
+/** The replicas that were enough to finish a read or a write. */
+export interface UsedQuorum {
+  readonly access: 'read' | 'write';
+  readonly members: readonly string[];
+  /** Only quorums with the same key are compared. */
+  readonly key?: string | undefined;
+}
+
+/** Each quorum that was used for a read shares a replica with each one that was used for a write, whichever came first. */
+export function usedQuorumsMeet(
+  name: string,
+  about: string,
+  used: Selector<readonly UsedQuorum[]>,
+): Invariant {
+  const start = () => {
+    /** By key, and then by access and members. */
+    const known = new Map<string | undefined, Map<string, UsedQuorum & Omit<ShownState, 'shows'>>>();
+    return ({ host, state: quorums, atUs }: Observation<readonly UsedQuorum[]>) => {
+      for (const { access, key, members: given } of quorums) {
+        const members = [...new Set(given)].sort();
+        const others = getOrCreate(known, key, () => new Map());
+        if (others.has(`${access} ${members}`)) continue;
+        const quorum = { access, members, host, sinceUs: atUs };
+        others.set(`${access} ${members}`, quorum);
+        const disjoint = [...others.values()].find(
+          (other) => other.access !== access && members.every((member) => !other.members.includes(member)),
+        );
+        if (disjoint === undefined) continue;
+        const pair = [disjoint, quorum];
+        const [first, second] = pair.map(
+          (some) =>
+            `the ${some.access} quorum {${some.members.join(', ')}} of ${some.host} at ${showUs(some.sinceUs)}`,
+        );
+        const states = pair.map(({ host, sinceUs, ...shows }) => ({ host, sinceUs, shows }));
+        return {
+          message: `${first} and ${second} have no replica in common`,
+          ...shownByStates(states, key === undefined ? {} : { key }),
+        };
+      }
+      return undefined;
+    };
+  };
+  return always(name, about, used, start, hasAny);
 }
 
 /** Groups of members: a quorum has a majority of each. A joint configuration has two groups. */

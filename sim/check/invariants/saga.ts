@@ -1,7 +1,8 @@
 /** Sagas (Garcia-Molina & Salem, SIGMOD 1987, §2): T1 … Tn, or T1 … Tj followed by Cj … C1. */
 
 import { getOrCreate } from '../collections.ts';
-import { show, showUs } from '../plain.ts';
+import type { ShownState } from '../evidence.ts';
+import { counted, show, showUs } from '../plain.ts';
 import { failed, inconclusive, passed, shownByStates, type Violation } from '../verdict.ts';
 import {
   always,
@@ -10,149 +11,178 @@ import {
   type FinalInvariant,
   type Invariant,
   type Observation,
-  perMachine,
 } from './invariant.ts';
 import type { Selector } from './selector.ts';
 
 /** A step of a saga that was done, or compensated. */
-export interface SagaEffect {
+interface Effect {
+  readonly type: 'done' | 'compensated';
   readonly saga: string;
   /** From 1. */
   readonly step: number;
-  readonly kind: 'done' | 'compensated';
 }
 
-interface Effects {
-  readonly latest: readonly SagaEffect[];
-  readonly before: number;
+interface Beginning {
+  readonly type: 'begun';
+  readonly saga: string;
+  readonly steps: number;
+  /** For each step. Those with equal numbers run in parallel, and those with `null` have no effect. Default: 1, 2, 3 … */
+  readonly stages?: readonly (number | null)[] | undefined;
 }
 
-/** How to read sagas from exposed states. */
-export interface Sagas {
-  /** The latest effects at this machine, in order, and the number of effects before them. A restart changes neither. */
-  readonly effects: Selector<Effects>;
-  /** The number of steps of a saga. */
-  steps(saga: string): number;
-  /**
-   * Steps with equal numbers run in parallel, and may be executed and compensated in any order; those with greater numbers
-   * run after them. By default, steps run one after another.
-   */
-  stage?(saga: string, step: number): number;
-}
+/** What happens to sagas in one turn of a machine. After a restart, a machine may repeat each of its earlier effects once. */
+export type SagaEvents = readonly (Beginning | Effect)[];
 
-interface Step {
-  readonly isDone: boolean;
-  readonly isCompensated: boolean;
+interface Sighting {
+  readonly effect: Effect;
   readonly host: string;
   readonly atUs: number;
+  /** The last one that has reported the effect. */
+  incarnation: number;
 }
 
-/** The effects of all machines so far, by saga and step. */
-class Progress {
-  readonly sagas = new Map<string, Map<number, Step>>();
-  readonly #readOf = perMachine(() => ({ effects: 0 }));
-  readonly #stage: NonNullable<Sagas['stage']>;
+class Saga {
+  /** By step. Undefined if the beginning was not seen. */
+  stages: ReadonlyMap<number, number> | undefined;
+  readonly done = new Map<number, Sighting>();
+  readonly compensated = new Map<number, Sighting>();
 
-  constructor({ stage = (_, step) => step }: Sagas) {
-    this.#stage = stage;
+  /** The steps that were done and not compensated, in order. */
+  get inEffect(): Sighting[] {
+    const left = [...this.done.values()].filter(({ effect }) => !this.compensated.has(effect.step));
+    return left.sort((a, b) => a.effect.step - b.effect.step);
   }
 
-  /** Reads the effects that are new, up to the first one that is wrong. */
-  read({ latest, before }: Effects, host: string, atUs: number): Contradiction | undefined {
-    const position = this.#readOf(host);
-    while (position.effects < before + latest.length) {
-      const effect = latest[position.effects++ - before];
-      if (effect === undefined) {
-        const message =
-          `${host} exposes its effects from number ${before + 1} on, but number ${position.effects} was ` +
-          `never seen`;
-        return { message, ...shownByStates([{ host, sinceUs: atUs, shows: { effectsBefore: before } }]) };
-      }
-      const problem = this.#add(effect, host, atUs);
-      if (problem === undefined) continue;
-      const { saga, step, kind } = effect;
-      const what = kind === 'done' ? `step ${step}` : `the compensation of step ${step}`;
-      const message = `saga ${show(saga)}: ${what} took effect on ${host} at ${showUs(atUs)}, ${problem}`;
-      return { message, ...shownByStates([{ host, sinceUs: atUs, shows: { ...effect } }], { ids: [saga] }) };
-    }
-    return undefined;
+  stageOf(step: number): number {
+    return this.stages?.get(step) ?? step;
   }
 
-  #add({ saga, step, kind }: SagaEffect, host: string, atUs: number): string | undefined {
-    const steps = getOrCreate(this.sagas, saga, () => new Map());
-    const before = steps.get(step);
-    if (kind === 'done') {
-      steps.set(step, { isDone: true, isCompensated: false, host, atUs });
-      if (before?.isCompensated) return `after it had been compensated at ${showUs(before.atUs)}`;
-      if (before?.isDone) return repeated(before);
-      const stage = this.#stage(saga, step);
-      const undone = [...steps].find(
-        ([other, progress]) => progress.isCompensated && this.#stage(saga, other) !== stage,
-      );
-      if (undone === undefined) return undefined;
-      return `although step ${undone[0]} had been compensated at ${showUs(undone[1].atUs)}`;
+  /** What is wrong with a new effect, and the earlier ones that show it. */
+  conflictOf({ type, step }: Effect): readonly [words: string, ...others: Sighting[]] | undefined {
+    const again = this[type].get(step);
+    if (again) return [`although it already had on ${again.host} at ${showUs(again.atUs)}`, again];
+    const stage = this.stageOf(step);
+    if (type === 'compensated') {
+      if (!this.done.has(step)) return ['although the step had not been done'];
+      const later = this.inEffect.find(({ effect }) => this.stageOf(effect.step) > stage);
+      const words = `before step ${later?.effect.step}, which had been done at ${showUs(later?.atUs ?? 0)}, was compensated`;
+      return later && [words, later];
     }
-    if (before?.isCompensated) return repeated(before);
-    steps.set(step, { isDone: before?.isDone ?? false, isCompensated: true, host, atUs });
-    if (before === undefined) return 'although the step had not been done';
-    const stage = this.#stage(saga, step);
-    const later = [...steps].find(
-      ([other, progress]) => this.#stage(saga, other) > stage && progress.isDone && !progress.isCompensated,
+    const undone = [...this.compensated.values()].find(
+      ({ effect }) => effect.step === step || this.stageOf(effect.step) !== stage,
     );
-    if (later === undefined) return undefined;
-    return `before step ${later[0]}, which had been done at ${showUs(later[1].atUs)}, was compensated`;
+    if (undone)
+      return [`although step ${undone.effect.step} had been compensated at ${showUs(undone.atUs)}`, undone];
+    const [skipped] =
+      [...(this.stages ?? [])].find(([other, its]) => its < stage && !this.done.has(other)) ?? [];
+    return skipped === undefined ? undefined : [`although step ${skipped} had not been done`];
   }
 }
 
-const repeated = ({ host, atUs }: Step): string => `although it already had on ${host} at ${showUs(atUs)}`;
+/** The effects of all machines so far. */
+class Progress {
+  readonly sagas = new Map<string, Saga>();
+  /** The machines that have reported an effect, with the incarnation that did so first. */
+  readonly #reporters = new Map<string, number>();
+  readonly #restarted = new Set<string>();
+  readonly #repeaters = new Set<string>();
+
+  /** Returns what is wrong with the first event that is out of order. */
+  read({ host, incarnation, state: events, atUs }: Observation<SagaEvents>): Contradiction | undefined {
+    if (incarnation > (this.#reporters.get(host) ?? incarnation)) this.#restarted.add(host);
+    let first: Contradiction | undefined;
+    for (const event of events) {
+      const saga = getOrCreate(this.sagas, event.saga, () => new Saga());
+      if (event.type === 'begun') saga.stages = stagesOf(event);
+      else {
+        const found = this.#add(saga, { effect: { ...event }, host, atUs, incarnation });
+        first ??= found;
+      }
+    }
+    return first;
+  }
+
+  #add(saga: Saga, sighting: Sighting): Contradiction | undefined {
+    const { effect, host, atUs, incarnation } = sighting;
+    const { type, step } = effect;
+    const before = saga[type].get(step);
+    if (before?.host === host && before.incarnation < incarnation) {
+      before.incarnation = incarnation;
+      this.#repeaters.add(host);
+      return undefined;
+    }
+    getOrCreate(this.#reporters, host, () => incarnation);
+    const [words, ...others] = saga.conflictOf(effect) ?? [];
+    saga[type].set(step, sighting);
+    if (words === undefined) return undefined;
+    const what = type === 'done' ? `step ${step}` : `the compensation of step ${step}`;
+    return {
+      message: `saga ${show(effect.saga)}: ${what} took effect on ${host} at ${showUs(atUs)}, ${words}`,
+      ...shownByStates([...others, sighting].map(stateOf), { ids: [effect.saga] }),
+      ...(before === undefined && this.doubt),
+    };
+  }
+
+  /** A crash can come between storing an effect and reporting it. That looks like a missing effect, unless the machine makes up for it. */
+  get doubt(): Pick<Violation, 'explanation'> {
+    const silent = [...this.#restarted].filter((host) => !this.#repeaters.has(host));
+    const text = `after a restart, ${silent.join(' and ')} reported no earlier effect again; a service must report the effects that it recovers, or they count as missing`;
+    return silent.length === 0 ? {} : { explanation: [text] };
+  }
+}
+
+const stagesOf = ({ steps, stages }: Beginning): Map<number, number> =>
+  new Map(
+    Array.from({ length: steps }, (_, at) => at + 1).flatMap((step) => {
+      const stage = stages?.[step - 1];
+      return stage === null ? [] : [[step, stage ?? step] as const];
+    }),
+  );
+
+const stateOf = ({ effect, host, atUs }: Sighting): ShownState => ({
+  host,
+  sinceUs: atUs,
+  shows: { ...effect },
+});
 
 /**
- * Steps take effect at most once, and never after a compensation. Compensations run in reverse order, at most once
+ * Steps take effect in order, at most once, and never after a compensation. Compensations run in reverse order, at most once
  * each.
  */
-export function sagaOrder(name: string, about: string, sagas: Sagas): Invariant {
+export function sagaOrder(name: string, about: string, events: Selector<SagaEvents>): Invariant {
   const start = () => {
-    const progress = new Progress(sagas);
-    return ({ host, state, atUs }: Observation<Effects>) => progress.read(state, host, atUs);
+    const progress = new Progress();
+    return (observation: Observation<SagaEvents>) => progress.read(observation);
   };
-  return always(name, about, sagas.effects, start, ({ latest }) => latest.length > 0);
+  return always(name, about, events, start, (some) => some.some(({ type }) => type !== 'begun'));
 }
 
 /** At the end, every saga is done completely, or all that was done is compensated. Inconclusive if there are no sagas. */
-export function sagasEnd(name: string, about: string, sagas: Sagas): FinalInvariant {
-  return atTheEnd(name, about, sagas.effects, () => {
-    const progress = new Progress(sagas);
+export function sagasEnd(name: string, about: string, events: Selector<SagaEvents>): FinalInvariant {
+  return atTheEnd(name, about, events, () => {
+    const progress = new Progress();
     return {
-      observe({ host, state: effects, atUs }) {
-        // Effects in a wrong order violate `sagaOrder`; here they only have to be read.
-        while (progress.read(effects, host, atUs) !== undefined);
-      },
+      // Effects in a wrong order violate `sagaOrder`; here they only have to be read.
+      observe: (observation) => void progress.read(observation),
       judge(endUs) {
-        const violations: Violation[] = [];
-        for (const [saga, steps] of progress.sagas) {
-          const left = [...steps]
-            .filter(([, record]) => record.isDone && !record.isCompensated)
-            .sort(([a], [b]) => a - b);
-          const count = sagas.steps(saga);
-          if (left.length === 0 || left.length === count) continue;
+        const begun = [...progress.sagas].filter(([, { done }]) => done.size > 0);
+        const violations = begun.flatMap(([id, { inEffect, stages }]): Violation[] => {
+          if (stages === undefined || inEffect.length === 0 || inEffect.length >= stages.size) return [];
           const message =
-            `saga ${show(saga)} is half done at the end: of its ${count} steps, ` +
-            `${left.map(([step]) => step).join(', ')} took effect and ` +
-            `${left.length === 1 ? 'was' : 'were'} not compensated`;
-          const states = left.map(([step, { host, atUs }]) => ({
-            host,
-            sinceUs: atUs,
-            shows: { saga, step },
-          }));
-          violations.push({
-            check: name,
-            message,
-            ...shownByStates(states, { ids: [saga] }),
-            atUs: endUs,
-          });
-        }
+            `saga ${show(id)} is half done at the end: of its ${counted(stages.size, 'step')}, ` +
+            `${inEffect.map(({ effect }) => effect.step).join(', ')} took effect and ` +
+            `${inEffect.length === 1 ? 'was' : 'were'} not compensated`;
+          const shown = shownByStates(inEffect.map(stateOf), { ids: [id] });
+          return [{ check: name, message, ...shown, ...progress.doubt, atUs: endUs }];
+        });
         if (violations.length > 0) return failed(...violations);
-        return progress.sagas.size > 0 ? passed : inconclusive('no saga took any effect');
+        const [unknown] = begun.find(([, { stages }]) => stages === undefined) ?? [];
+        if (unknown !== undefined)
+          return {
+            ...inconclusive(`saga ${show(unknown)} has effects, but was never reported as begun`),
+            isUnreadable: true,
+          };
+        return begun.length > 0 ? passed : inconclusive('no saga took any effect');
       },
     };
   });

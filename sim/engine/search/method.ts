@@ -90,7 +90,9 @@ const randomRuns: SearchMethod = {
 /** A scenario, and the plug-ins that may bring its method. */
 export interface Searchable {
   readonly scenario: Scenario;
-  readonly catalogue: { readonly plugins: readonly SearchPlugin[] };
+  readonly catalogue: Pick<Catalogue, 'checks' | 'protocols' | 'builtInProtocols'> & {
+    readonly plugins: readonly SearchPlugin[];
+  };
 }
 
 /** The method of the first plug-in that has one for the scenario, or else random runs. */

@@ -1,5 +1,6 @@
 /** One client of the workload `mutex`. */
 
+import { lockContract } from '../../../protocols/contracts/lock.ts';
 import { type LockHold, type LockLog, shouldGoOn } from '../../check/index.ts';
 import { programmingErrorIn } from '../../engine/run/judging/programming-errors.ts';
 import type { WorkloadContext } from '../../engine/scenario/catalogue/content.ts';
@@ -25,8 +26,9 @@ export class MutexClient {
     // A lease expires in a database, where no timer shows it. It has to outlast the work, so faults aim for such times.
     const { holdUs, leaseUs = 2 * holdUs } = this.#locks.terms;
     for (const us of [holdUs, leaseUs]) caller.host.noteTimer(us / 1000, true);
-    // The check `mutual-exclusion` reads this.
-    caller.host.expose(() => ({ role: 'client', held: this.#hold ? [{ key: this.#hold.key }] : [] }));
+    const held = () => (this.#hold ? [{ key: this.#hold.key }] : []);
+    caller.host.report(lockContract, () => ({ type: 'holds', locks: held() }));
+    caller.host.expose(() => ({ role: 'client', held: held() }));
   }
 
   /** Acquires a lock, holds it for `value` milliseconds by the clock of the process, and releases it. */

@@ -97,7 +97,7 @@ export const workloadKeysOf = (catalogue: Catalogue): string[] => [
 /** Whether the machines are one protocol that comes with skerry. Its timeouts are known, and so is the state that it exposes. */
 export function isBuiltIn(
   { machines = {} }: { readonly machines?: Machines | undefined },
-  { protocols, builtInProtocols }: Catalogue,
+  { protocols, builtInProtocols }: Pick<Catalogue, 'protocols' | 'builtInProtocols'>,
 ): boolean {
   const protocol = protocols.get(soleProtocol(machines)?.protocol ?? '');
   return protocol !== undefined && builtInProtocols.has(protocol);

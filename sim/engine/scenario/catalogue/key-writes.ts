@@ -74,3 +74,14 @@ export function operateOnKeys(
 /** What a read has returned, as a model sees it. Clients write numbers, which may return as text. */
 export const writtenValue = (value: unknown): unknown =>
   typeof value === 'string' && /^-?\d+$/.test(value) ? Number(value) : (value ?? null);
+
+/** The default checks of the contracts of stores and logs. Any workload with a model gets them, whatever its operations are. */
+export const replicationChecks = [
+  'quorums-intersect',
+  'election-safety',
+  'leader-append-only',
+  'log-matching',
+  'leader-completeness',
+  'state-machine-safety',
+  'one-vote',
+];

@@ -370,7 +370,9 @@ class Resolver {
     const { regression, workload: written } = this.#sections;
     if (written?.model === undefined || checks === undefined || workload === undefined) return;
     const usual = this.#catalogue.workloads.get(workload.name)?.checks ?? [];
-    const added = workload.checks.filter((name) => !usual.includes(name));
+    const added = workload.checks.filter(
+      (name) => !usual.includes(name) && !this.#catalogue.checks.get(name)?.facts,
+    );
     const readsModel = ({ name }: CheckSpec) => {
       const check = this.#catalogue.checks.get(name)!;
       // Weaker checks, such as convergence, judge the same operations.

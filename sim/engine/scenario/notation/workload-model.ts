@@ -2,6 +2,7 @@
 
 import { type Catalogue, entryOf } from '../catalogue/catalogue.ts';
 import type { ConfiguredWorkload, Workload } from '../catalogue/content.ts';
+import { replicationChecks } from '../catalogue/key-writes.ts';
 import { notationsOf, pluginKeys } from '../catalogue/plugin.ts';
 import type { Machines } from '../machines/spec.ts';
 import type { Issue } from '../problem.ts';
@@ -19,7 +20,11 @@ export function workloadOf(spec: WorkloadSpec, catalogue: Catalogue): Configured
   const { model } = spec;
   if (model === undefined) return workload;
   if (!isComparedSerially(spec))
-    return { ...workload, model, checks: [...new Set(['linearizable', ...workload.checks])] };
+    return {
+      ...workload,
+      model,
+      checks: [...new Set(['linearizable', ...replicationChecks, ...workload.checks])],
+    };
   return {
     ...workload,
     model,

@@ -1,6 +1,6 @@
 /** The contract of `protocols/host.ts`, as the simulator implements it. */
 
-import type { Fact, FactTable } from '../../../../protocols/building-blocks/fact.ts';
+import type { FactTable, Reportable } from '../../../../protocols/building-blocks/fact.ts';
 import { copyMessage, invalidReply } from '../../../../protocols/building-blocks/message.ts';
 import {
   type AnyProgram,
@@ -171,7 +171,7 @@ class SimulatedHost<W extends Wire> implements Host<W>, Omit<ProcessHost, keyof 
     else views[index] = exposed;
   }
 
-  report(contract: FactTable, fact: Fact | (() => Fact | undefined)): void {
+  report(contract: FactTable, fact: Reportable): void {
     this.#incarnation.reports.add(contract, fact, this.#prefix);
   }
 

@@ -1,5 +1,5 @@
 /** The facts that one incarnation of a program reports to the checks of contracts. */
-import type { Fact, FactKind, FactTable } from '../../../../protocols/building-blocks/fact.ts';
+import type { Fact, FactKind, FactTable, Reportable } from '../../../../protocols/building-blocks/fact.ts';
 import { actingAs } from './actor.ts';
 import type { MachineContext } from './context.ts';
 
@@ -32,7 +32,7 @@ export class Reports {
   }
 
   /** See `Host.report`. A mistake goes to the world, so that no handler of the program can hide it. */
-  add(contract: FactTable, fact: Fact | (() => Fact | undefined), mount: string): void {
+  add(contract: FactTable, fact: Reportable, mount: string): void {
     const { alive, machine } = this.#incarnation;
     const { observers, checkedContracts } = machine.world;
     if (!alive) return;

@@ -1,0 +1,171 @@
+/** What locks guarantee, and the resource that they protect. */
+import { type HeldLock, type LockFact, lockContract } from '../../protocols/contracts/index.ts';
+import {
+  always,
+  hasAny,
+  mutualExclusion,
+  select,
+  shownByStates,
+  sometimesOver,
+} from '../../sim/check/index.ts';
+import type { Check } from '../../sim/engine/index.ts';
+import { factsOf, fromFacts, ofType, reading } from './reading.ts';
+
+type Write = Extract<LockFact, { readonly type: 'accepted' }>;
+
+const { holds, accepted } = lockContract.facts;
+const writes = factsOf(lockContract);
+const acceptedWrites = select(writes.state, (facts) => ofType(facts, 'accepted'));
+
+/** A machine that reports its locks whenever they change, instead of as a function, holds them until its next report or its end. */
+const holdings = reading<readonly HeldLock[]>({
+  kinds: [holds],
+  start() {
+    const last = new Map<string, { incarnation: number; atUs: number; locks: readonly HeldLock[] }>();
+    return (reports, { host, incarnation, atUs }) => {
+      if (reports.length > 0) {
+        const { locks } = reports.at(-1)!.fact as Extract<LockFact, { readonly type: 'holds' }>;
+        last.set(host, { incarnation, atUs, locks: locks.map((lock) => ({ ...lock })) });
+        return locks;
+      }
+      const known = last.get(host);
+      if (known?.incarnation !== incarnation) return [];
+      const passedMs = (atUs - known.atUs) / 1000;
+      return known.locks.map(({ remainingMs = Number.POSITIVE_INFINITY, ...lock }) => ({
+        ...lock,
+        remainingMs: remainingMs - passedMs,
+      }));
+    };
+  },
+});
+const heldLocks = holdings.state;
+
+/**
+ * A lease lasts as long as its holder said in its last report. A client that is paused for longer does not hold the
+ * lock any more, even if it still believes so when it continues: `fencing` checks what it does then.
+ */
+const leasesDoNotOverlap = mutualExclusion(
+  'mutual-exclusion',
+  'No two clients hold the same lock at the same time, unless they share it.',
+  (state, atUs) =>
+    heldLocks(state)?.map(({ key, isShared = false, limit = 0, remainingMs = Number.POSITIVE_INFINITY }) => ({
+      resource: key,
+      isShared,
+      ...(limit > 0 && { limit }),
+      ...(Number.isFinite(remainingMs) && { untilUs: atUs + Math.floor(remainingMs * 1000) }),
+    })),
+);
+
+/**
+ * The holders of a lock write to the resource one after another (Kleppmann, *How to do distributed locking*, 2016): tokens
+ * never decrease, and no holder writes again after a later one, even if the lock has no tokens.
+ */
+const fencing = always(
+  'fencing',
+  'The resource accepts no write of a holder after it has accepted one of a later holder.',
+  acceptedWrites,
+  () => {
+    const lastOf = new Map<string, Write>();
+    const followed = new Map<string, Write>();
+    const problem = (write: Write): { message: string; other: Write } | undefined => {
+      const { key, owner: holder, token } = write;
+      const last = lastOf.get(key);
+      lastOf.set(key, { ...write });
+      if (last === undefined || (last.owner === holder && last.token === token)) return undefined;
+      if (last.token !== null && (token === null || token < last.token)) {
+        const message = `token ${token} of ${holder} for "${key}" after token ${last.token} of ${last.owner}`;
+        return { message, other: last };
+      }
+      const follower = followed.get(`${key} ${holder}`);
+      if (follower !== undefined) {
+        const message = `${holder} for "${key}" again, although ${follower.owner} had followed it`;
+        return { message, other: follower };
+      }
+      followed.set(`${key} ${last.owner}`, { ...write });
+      return undefined;
+    };
+    return ({ host, state: writes, atUs }) => {
+      for (const write of writes) {
+        const found = problem(write);
+        if (found === undefined) continue;
+        const { message, other } = found;
+        return {
+          message: `${host} accepted ${message}`,
+          ...shownByStates([{ host, sinceUs: atUs, shows: { accepted: write, before: other } }], {
+            key: write.key,
+            ids: [other.owner, write.owner],
+          }),
+        };
+      }
+      return undefined;
+    };
+  },
+  hasAny,
+);
+
+const lockPassedOn = sometimesOver(
+  'lock-passed-on',
+  'Two holders of a lock write to the resource, one after the other.',
+  () => {
+    const lastOf = new Map<string, string>();
+    let hasHappened = false;
+    return ({ state }) => {
+      for (const { key, owner: holder } of acceptedWrites(state) ?? []) {
+        hasHappened ||= lastOf.has(key) && lastOf.get(key) !== holder;
+        lastOf.set(key, holder);
+      }
+      return hasHappened;
+    };
+  },
+);
+
+/** Without this, a run says nothing about shared locks. */
+const lockShared = sometimesOver('lock-shared', 'Two clients share a lock.', () => {
+  const sharedBy = new Map<string, readonly string[]>();
+  let hasHappened = false;
+  return ({ host, state }) => {
+    const shared = heldLocks(state)?.filter(({ isShared }) => isShared) ?? [];
+    sharedBy.delete(host);
+    const others = [...sharedBy.values()].flat();
+    hasHappened ||= shared.some(({ key }) => others.includes(key));
+    if (shared.length > 0)
+      sharedBy.set(
+        host,
+        shared.map(({ key }) => key),
+      );
+    return hasHappened;
+  };
+});
+
+/** Fencing depends on this. Only tokens that reached a client count, because a server may lose others in a crash and reissue them. */
+const tokensUnique = always(
+  'tokens-unique',
+  'No fencing token is issued twice for one key.',
+  heldLocks,
+  () => {
+    const ownerOf = new Map<string, { owner: string; host: string; sinceUs: number }>();
+    return ({ host, state: locks, atUs }) => {
+      for (const { key, owner = host, token = null } of locks) {
+        if (token === null) continue;
+        const other = ownerOf.get(`${token} ${key}`);
+        if (other?.owner === owner) continue;
+        ownerOf.set(`${token} ${key}`, { owner, host, sinceUs: atUs });
+        if (other === undefined) continue;
+        const message = `token ${token} of "${key}" was given to ${other.owner}, and to ${owner} at ${host}`;
+        const states = [
+          { host: other.host, sinceUs: other.sinceUs, shows: { token, owner: other.owner } },
+          { host, sinceUs: atUs, shows: { token, owner } },
+        ];
+        const about = { key, ids: [String(token), other.owner, owner] };
+        return { message, ...shownByStates(states, about) };
+      }
+      return undefined;
+    };
+  },
+  (locks) => locks.some(({ token }) => typeof token === 'number'),
+);
+
+export const lockChecks: readonly Check[] = [
+  ...[leasesDoNotOverlap, tokensUnique, lockShared].map((check) => fromFacts(check, holdings, [holds])),
+  ...[fencing, lockPassedOn].map((check) => fromFacts(check, writes, [accepted])),
+];

@@ -1,0 +1,84 @@
+/** What the checks of all contracts need in order to read facts. */
+import type { Fact, FactKind, FactTable } from '../../protocols/building-blocks/fact.ts';
+import { flag } from '../../protocols/options.ts';
+import { getOrCreate, groupBy } from '../../sim/check/collections.ts';
+import type { Invariant, Observation, Selector, Watcher } from '../../sim/check/index.ts';
+import type { Check, FactReader } from '../../sim/engine/index.ts';
+
+/** A reader with the selector for what it makes of a turn. */
+export interface Reading<State> extends FactReader<State> {
+  readonly state: Selector<State>;
+}
+
+export const reading = <State>(reader: FactReader<State>): Reading<State> => ({
+  ...reader,
+  // Checks get no other states than those of their reader.
+  state: (state) => state as State | undefined,
+});
+
+/** Reads the facts of a turn as they are. */
+export const factsOf = <F extends Fact>({ facts }: FactTable<F>): Reading<readonly F[]> =>
+  reading({ kinds: Object.values(facts), start: () => (reports) => reports.map(({ fact }) => fact as F) });
+
+/** Reads the facts of each mount separately, since each has an instance of the protocol of its own. */
+export const byMount = <F extends Fact, State>(
+  kinds: readonly FactKind[],
+  start: () => (facts: readonly F[], host: string) => State,
+): Reading<readonly (readonly [mount: string, state: State])[]> =>
+  reading({
+    kinds,
+    start() {
+      const readers = new Map<string, ReturnType<typeof start>>();
+      return (reports, { host }) =>
+        [...groupBy(reports, ({ mount }) => mount)].map(([mount, some]) => {
+          const facts = some.map(({ fact }) => fact as F);
+          return [mount, getOrCreate(readers, mount, start)(facts, host)] as const;
+        });
+    },
+  });
+
+/** Watches each mount of a `byMount` reader with all of these invariants, which have the same name. */
+export function onEachMount(...rules: readonly [Invariant, ...Invariant[]]): Invariant {
+  type Mounts = readonly (readonly [mount: string, state: unknown])[];
+  return {
+    ...rules[0],
+    reads: (mounts) =>
+      (mounts as Mounts).some(([, state]) => rules.some((rule) => rule.reads?.(state) ?? true)),
+    start() {
+      const watchers = new Map<string, Watcher[]>();
+      const create = () => rules.map((rule) => rule.start());
+      const part = {} as { -readonly [Field in keyof Observation]: Observation[Field] };
+      return {
+        observe(observation) {
+          for (const [mount, state] of (observation.state ?? []) as Mounts) {
+            Object.assign(part, observation).state = state;
+            for (const watcher of getOrCreate(watchers, mount, create)) {
+              const violation = watcher.observe(part);
+              if (violation !== undefined) return violation;
+            }
+          }
+          return undefined;
+        },
+      };
+    },
+  };
+}
+
+/** The facts of one type. */
+export const ofType = <F extends Fact, Type extends F['type']>(facts: readonly F[], type: Type) =>
+  facts.filter((fact): fact is Extract<F, { readonly type: Type }> => fact.type === type);
+
+const optional = flag(
+  false,
+  'Leaves the check out if its facts are not reported, instead of making the result inconclusive. Default checks have this option.',
+);
+
+/**
+ * Makes a check observe what a reader makes of the facts.
+ * @param needs alternatives: it needs all facts of any one list
+ */
+export const fromFacts = (check: Check, reader: FactReader, ...needs: readonly FactKind[][]): Check => ({
+  ...check,
+  options: { ...check.options, optional },
+  facts: { reader, needs },
+});

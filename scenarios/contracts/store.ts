@@ -1,0 +1,49 @@
+/** Whether quorums overlap, in a store or in a replicated log whose members change. */
+import { type LogFact, logContract, type StoreFact, storeContract } from '../../protocols/contracts/index.ts';
+import {
+  quorumSizesMeet,
+  type Selector,
+  select,
+  successiveQuorumsMeet,
+  usedQuorumsMeet,
+} from '../../sim/check/index.ts';
+import type { Check } from '../../sim/engine/index.ts';
+import { configurationsOverlap } from './configurations.ts';
+import { byMount, fromFacts, ofType, onEachMount } from './reading.ts';
+
+type Facts = readonly (StoreFact | LogFact)[];
+
+const { quorum, sizes, configuration } = storeContract.facts;
+const { members, state } = logContract.facts;
+
+const quorums = byMount<Facts[number], Facts>(
+  [quorum, sizes, configuration, members, state],
+  () => (facts) => facts,
+);
+const turn: Selector<Facts> = (facts) => facts as Facts;
+const last = <Type extends Facts[number]['type']>(type: Type) =>
+  select(turn, (facts) => ofType(facts, type).at(-1));
+
+const named = [
+  'quorums-intersect',
+  'Each read quorum overlaps each write quorum, and the quorums of a configuration overlap those of the previous one.',
+] as const;
+
+const member = select(turn, (facts) => {
+  const [server, configuration] = [ofType(facts, 'state').at(-1), ofType(facts, 'members').at(-1)];
+  return server && configuration && { ...server, configuration };
+});
+
+const rules = onEachMount(
+  usedQuorumsMeet(
+    ...named,
+    select(turn, (facts) => ofType(facts, 'quorum')),
+  ),
+  quorumSizesMeet(...named, last('sizes')),
+  successiveQuorumsMeet(...named, last('configuration')),
+  configurationsOverlap(member),
+);
+
+export const storeChecks: readonly Check[] = [
+  fromFacts(rules, quorums, [quorum], [sizes], [configuration], [members]),
+];
