@@ -32,6 +32,7 @@ interface Layer {
 const interfaces = [
   'protocols/building-blocks/fact.ts',
   'protocols/building-blocks/monitor.ts',
+  'protocols/building-blocks/view-kind.ts',
   'protocols/clients.ts',
   'protocols/host.ts',
   'protocols/options.ts',
@@ -90,6 +91,7 @@ const layers: readonly Layer[] = [
     'protocols/host.ts',
     'protocols/building-blocks/fact.ts',
     'protocols/building-blocks/message.ts',
+    'protocols/building-blocks/view-kind.ts',
     '@msgpack/msgpack',
   ]),
   portable('sim/engine/scenario', [
@@ -115,6 +117,7 @@ const layers: readonly Layer[] = [
   onNode('sim/sandbox/threads', [...sandbox, 'sim/engine/kernel', 'esbuild']),
   onNode('sim/sandbox/harness', [...sandbox, ...engine, 'sim/engine']),
 
+  portable('sim/programs/open-requests.ts', ['protocols/building-blocks/view-kind.ts']),
   portable('sim/programs/requests.ts', [], ['sim/engine/world', 'protocols/host.ts']),
   portable(
     'sim/programs/functions',
@@ -132,6 +135,7 @@ const layers: readonly Layer[] = [
     [
       'sim/sandbox/guards',
       'sim/sandbox/modules',
+      'sim/programs/open-requests.ts',
       'sim/programs/requests.ts',
       'protocols/assert.ts',
       'protocols/building-blocks/monitor.ts',
@@ -187,6 +191,7 @@ const layers: readonly Layer[] = [
   portable('sim/web/http', [
     'sim/check',
     'sim/engine/scenario',
+    'sim/programs/open-requests.ts',
     'sim/programs/requests.ts',
     'data of sim/web',
     ...interfaces,
@@ -245,6 +250,7 @@ const layers: readonly Layer[] = [
       'sim/web/evidence.ts',
       'sim/programs/functions',
       'sim/engine/world/machines/clock.ts',
+      'sim/engine/world/machines/operator-view.ts',
       ...['catalogue', 'grace', 'implemented', 'key-writes', 'think', 'with-options'].map(
         (name) => `sim/engine/scenario/catalogue/${name}.ts`,
       ),

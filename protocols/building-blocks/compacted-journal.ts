@@ -6,9 +6,11 @@
  * nothing has been added in the meantime, or the new one. The live records are followed by a *seal*, an empty record in a
  * batch of its own: it vouches for them, since damage to the last batch of a journal would go unnoticed.
  */
+
 import type { Disk } from '../host.ts';
 import { integer, type OptionTable } from '../options.ts';
 import { Journal } from './journal.ts';
+import { viewKind } from './view-kind.ts';
 
 /** Options of every protocol that keeps such a journal. */
 export const compactionOptions = {
@@ -36,6 +38,8 @@ export interface LogView {
   /** How often the file has been rewritten since the boot. */
   readonly rewritten: number;
 }
+
+export const journalView = viewKind<LogView>('journal');
 
 export class CompactedJournal {
   readonly file: string;
@@ -81,7 +85,7 @@ export class CompactedJournal {
   }
 
   get view(): LogView {
-    return { records: this.#current.length, rewritten: this.#rewritten };
+    return journalView.mark({ records: this.#current.length, rewritten: this.#rewritten });
   }
 
   /** Whether the file has grown enough to `rewrite` it. */

@@ -2,6 +2,7 @@
 
 import { inBackground } from '../building-blocks/background.ts';
 import { answerOf } from '../building-blocks/calls.ts';
+import { viewKind } from '../building-blocks/view-kind.ts';
 import type { Value } from '../clients.ts';
 import { cacheContract } from '../contracts/cache.ts';
 import { type Host, type HostId, isRefused, Refused } from '../host.ts';
@@ -34,6 +35,8 @@ export interface CacheServerView {
   readonly feedPosition: number | null;
   readonly statistics: Statistics;
 }
+
+export const cacheView = viewKind<CacheServerView>('cache');
 
 export function cacheServer(options: CachingOptions, rules: CachingRules) {
   return async (host: Host<CacheWire>): Promise<void> => {
@@ -297,13 +300,13 @@ class CacheServer {
   }
 
   #expose(): CacheServerView {
-    this.#exposed ??= {
+    this.#exposed ??= cacheView.mark({
       version: this.#views.version,
       cached: this.#entries.values(),
       loading: this.#leases.keys(),
       feedPosition: this.#feedPosition,
       statistics: this.statistics(),
-    };
+    });
     return this.#exposed;
   }
 }

@@ -5,6 +5,7 @@
 
 import { Journal } from '../building-blocks/journal.ts';
 import { decodeJson, encodeJson } from '../building-blocks/json.ts';
+import { viewKind } from '../building-blocks/view-kind.ts';
 import type { Value } from '../clients.ts';
 import { cacheContract } from '../contracts/cache.ts';
 import { type Host, Refused } from '../host.ts';
@@ -16,6 +17,8 @@ export interface StoreView {
   readonly version: number;
   readonly stored: readonly (readonly [key: string, value: Value])[];
 }
+
+export const backingStoreView = viewKind<StoreView>('backing-store');
 
 /** The outcome of a write, as it is stored in the journal. */
 interface Entry extends Versioned, Omit<Written, 'isRepeated'> {
@@ -81,10 +84,10 @@ export async function store(host: Host<StoreWire>): Promise<void> {
   for (const bytes of records) state.apply(decodeJson<Entry>(bytes));
   let exposed: StoreView | null = null;
   const view = (): StoreView => {
-    exposed ??= {
+    exposed ??= backingStoreView.mark({
       version: state.changes.length,
       stored: [...state.values].map(([key, { value }]) => [key, value]),
-    };
+    });
     return exposed;
   };
   host.expose(view);

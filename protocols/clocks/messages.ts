@@ -1,4 +1,5 @@
 /** The messages between servers with a logical clock, and their exposed state. */
+import { viewKind } from '../building-blocks/view-kind.ts';
 import type { HostId } from '../host.ts';
 
 export type ClockWire<Timestamp> = {
@@ -37,5 +38,7 @@ export interface ClockView<Timestamp = unknown> {
   /** Messages ignored because of implausible timestamps. */
   readonly ignored: number;
 }
+
+export const clockView = viewKind<ClockView>('clock');
 
 export const recentMax = 256;

@@ -2,7 +2,7 @@ import { nothing, object, text } from '../building-blocks/shape.ts';
 import type { Host, Message } from '../host.ts';
 import { DurableClock } from './durable-clock.ts';
 import type { LogicalClock, Reading } from './logical-clock.ts';
-import { type ClockEvent, type ClockView, type ClockWire, recentMax } from './messages.ts';
+import { type ClockEvent, type ClockView, type ClockWire, clockView, recentMax } from './messages.ts';
 import { timestampText } from './timestamp-text.ts';
 
 /** A server with a logical clock. For each event that a client requests, it sends a message to a random peer. */
@@ -21,6 +21,7 @@ export const clockServer =
       recent,
       ignored: 0,
     };
+    clockView.mark(view);
     host.expose(() => view);
     if (durable.bound !== null) {
       host.log('clock resumed', { from: timestampText(durable.last), bound: timestampText(durable.bound) });

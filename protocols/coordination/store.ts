@@ -4,7 +4,9 @@
  *
  * Sessions end at the time that leaders write to the log, so that all replicas delete their keys at the same revision.
  */
+
 import { hashText, withMember, withoutMember } from '../building-blocks/hash.ts';
+import { viewKind } from '../building-blocks/view-kind.ts';
 import type { Message } from '../host.ts';
 import type { MachineTime, StateMachine } from '../raft/index.ts';
 import { History, type SavedHistory, type Step } from './history.ts';
@@ -49,6 +51,8 @@ export interface StoreView {
   readonly expired: number;
 }
 
+export const coordinationView = viewKind<StoreView>('coordination');
+
 /** As many digits as the largest revision has, so that numbered keys are in order. */
 const digits = String(Number.MAX_SAFE_INTEGER).length;
 
@@ -70,7 +74,7 @@ export class Store implements StateMachine<Transaction, StoreQuery> {
     this.#history = new History(historyMax);
     const [history, items, sessions] = [this.#history, this.#items, this.#sessions];
     const expired = () => this.#expired;
-    this.#view = {
+    this.#view = coordinationView.mark({
       get revision() {
         return history.revision;
       },
@@ -79,7 +83,7 @@ export class Store implements StateMachine<Transaction, StoreQuery> {
       },
       items,
       sessions,
-    };
+    });
     this.time = {
       get dueMs() {
         let due = Number.POSITIVE_INFINITY;

@@ -1,6 +1,8 @@
 /** A machine that provides a service, for simulations: it registers itself, and answers requests. */
+
 import type { RetryOptions } from '../building-blocks/calls.ts';
 import { count, object } from '../building-blocks/shape.ts';
+import { viewKind } from '../building-blocks/view-kind.ts';
 import { type Host, isDiskError } from '../host.ts';
 import type { DiscoveryClients, Health, Registry } from './registry.ts';
 
@@ -14,6 +16,8 @@ export interface InstanceView {
   readonly service: string;
   readonly health: Health;
 }
+
+export const instanceView = viewKind<InstanceView>('instance');
 
 export const serviceName = 'shop';
 
@@ -37,7 +41,9 @@ export function serviceInstance(host: Host<InstanceWire>, registry: Registry): v
   host.onStop(() => registration.deregister());
   host.accept({ request: object({ value: count }) });
   host.on('request', ({ value }) => ({ value: value + 1 }));
-  host.expose((): InstanceView => ({ role: 'instance', service: serviceName, health: registration.health }));
+  host.expose(() =>
+    instanceView.mark({ role: 'instance', service: serviceName, health: registration.health }),
+  );
 }
 
 /** Sends requests to instances. */

@@ -7,6 +7,7 @@ import { answerOf, callAnyServer, retryOptions } from '../building-blocks/calls.
 import { DurableValue, writeJson } from '../building-blocks/durable-value.ts';
 import { majority } from '../building-blocks/quorum.ts';
 import { count, nothing, object } from '../building-blocks/shape.ts';
+import { viewKind } from '../building-blocks/view-kind.ts';
 import { clientKind } from '../clients.ts';
 import { logContract } from '../contracts/log.ts';
 import type { Host, HostId, Random } from '../host.ts';
@@ -65,6 +66,8 @@ export interface ElectionView {
   /** The server's most recent vote since it booted, if any. */
   readonly voted: VoteView | null;
 }
+
+export const electionView = viewKind<ElectionView>('election');
 
 async function electionServer(
   host: Host<ElectionWire>,
@@ -136,7 +139,7 @@ async function electionServer(
     }
   };
 
-  host.expose((): ElectionView => ({ role, term: ballot.latest.term, leader, voted }));
+  host.expose(() => electionView.mark({ role, term: ballot.latest.term, leader, voted }));
   // There is no log, only the election of its leader.
   host.report(logContract, () => ({
     type: 'state',

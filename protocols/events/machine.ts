@@ -3,6 +3,7 @@
  * all, and exactly-once execution of retried requests; Kafka's *idempotent producer* numbers its batches for the same purpose
  * (KIP-98).
  */
+
 import { hashText } from '../building-blocks/hash.ts';
 import {
   anything,
@@ -16,6 +17,7 @@ import {
   tuple,
   variants,
 } from '../building-blocks/shape.ts';
+import { viewKind } from '../building-blocks/view-kind.ts';
 import type { Message } from '../host.ts';
 import type { MachineTime, StateMachine } from '../raft/index.ts';
 import { Group, type Member, type Offsets, type SavedGroup, type Share } from './group.ts';
@@ -95,6 +97,8 @@ export interface EventView {
   readonly committed: ReadonlyMap<string, ReadonlyMap<string, number>>;
 }
 
+export const eventView = viewKind<EventView>('events');
+
 export type MachineOptions = { readonly partitions: number; readonly eventsKept: number };
 
 /** `orders/0`, `orders/1` … */
@@ -121,7 +125,7 @@ export class EventMachine implements StateMachine<EventOperation, EventQuery> {
     this.#rules = rules;
     const groups = this.#groups;
     const lagOf = (topic: string, group: Group) => this.#lagOf(topic, group);
-    this.#view = {
+    this.#view = eventView.mark({
       partitions: this.#partitions,
       sources: this.#sources,
       get lag() {
@@ -130,7 +134,7 @@ export class EventMachine implements StateMachine<EventOperation, EventQuery> {
       get committed() {
         return new Map([...groups].map(([key, { group }]) => [key, group.committed]));
       },
-    };
+    });
     this.time = {
       get dueMs() {
         let due: number | null = null;

@@ -4,6 +4,7 @@
 
 import { inBackground } from '../building-blocks/background.ts';
 import type { LogView } from '../building-blocks/compacted-journal.ts';
+import { viewKind } from '../building-blocks/view-kind.ts';
 import type { Host, HostId } from '../host.ts';
 import { dominates, type Entry, includes, merged, timestampText, type VersionVector } from './entries.ts';
 import { type GossipWire, gossipShapes } from './messages.ts';
@@ -31,6 +32,8 @@ export interface GossipView {
   readonly tombstonesDropped: number;
   readonly log: LogView;
 }
+
+export const gossipView = viewKind<GossipView>('gossip');
 
 export const gossipServer =
   (options: GossipOptions, rules: TombstoneRules) =>
@@ -71,8 +74,8 @@ class GossipServer {
   start(): void {
     const host = this.#host;
     const replica = this.#replica;
-    host.expose(
-      (): GossipView => ({
+    host.expose(() =>
+      gossipView.mark({
         revision: replica.revision,
         entries: replica.entries,
         version: replica.version,

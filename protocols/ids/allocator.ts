@@ -1,7 +1,9 @@
 /** Leases worker numbers. Every change of the table is durable before a worker learns of it. */
+
 import { AtomicFile } from '../building-blocks/atomic-file.ts';
 import { decodeJson, encodeJson } from '../building-blocks/json.ts';
 import { count, integer, object, text } from '../building-blocks/shape.ts';
+import { viewKind } from '../building-blocks/view-kind.ts';
 import { type Host, Refused } from '../host.ts';
 import { type Grant, LeaseTable, type Row } from './lease-table.ts';
 import type { LeasedIdOptions } from './options.ts';
@@ -28,6 +30,8 @@ export interface AllocatorView {
   readonly boundOf: (number: number) => number | undefined;
 }
 
+export const allocatorView = viewKind<AllocatorView>('allocator');
+
 export const allocator =
   ({ workerBits, lease, reserve }: LeasedIdOptions) =>
   async (host: Host<AllocatorWire>): Promise<void> => {
@@ -37,7 +41,7 @@ export const allocator =
     const now = () => host.clock.elapsed();
     const table = new LeaseTable(rows, { count: 1 << workerBits, lease, reserve }, now());
     const boundOf = (number: number) => table.rows[number]?.bound;
-    host.expose((): AllocatorView => ({ role: 'allocator', reassigned: table.reassigned, boundOf }));
+    host.expose(() => allocatorView.mark({ role: 'allocator', reassigned: table.reassigned, boundOf }));
 
     let written: Promise<void> = Promise.resolve();
     const persist = () => {

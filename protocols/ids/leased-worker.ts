@@ -4,6 +4,7 @@
  */
 
 import { nothing } from '../building-blocks/shape.ts';
+import { viewKind } from '../building-blocks/view-kind.ts';
 import { type Host, type HostId, isCallError, Refused } from '../host.ts';
 import type { AllocatorWire } from './allocator.ts';
 import type { trustedUntil } from './lease-table.ts';
@@ -32,6 +33,8 @@ export interface LeasedIdView {
   /** Ids generated since the last boot. */
   readonly generated: number;
 }
+
+export const leasedIdView = viewKind<LeasedIdView>('leased-id');
 
 interface Lease {
   readonly holder: string;
@@ -74,7 +77,7 @@ class LeasedWorker {
       const remainingMs = this.#remainingMs;
       const number = remainingMs > 0 ? this.#lease!.number : null;
       const bound = this.#lease?.bound ?? -1;
-      return { role: 'worker', number, remainingMs, bound, generated: this.#generated };
+      return leasedIdView.mark({ role: 'worker', number, remainingMs, bound, generated: this.#generated });
     });
   }
 

@@ -6,6 +6,7 @@
 
 import { AtomicFile } from '../building-blocks/atomic-file.ts';
 import { decodeJson, encodeJson } from '../building-blocks/json.ts';
+import { viewKind } from '../building-blocks/view-kind.ts';
 import { lockContract } from '../contracts/lock.ts';
 import { type Host, Refused } from '../host.ts';
 import { type LockWire, resourceWrite, type Write } from './messages.ts';
@@ -25,6 +26,8 @@ export interface ResourceView {
   readonly refused: number;
 }
 
+export const resourceView = viewKind<ResourceView>('resource');
+
 export function guardedResource(rules: { readonly admits: typeof admits }) {
   return async (host: Host<LockWire>): Promise<void> => {
     const file = new AtomicFile(host.disk, 'resource');
@@ -32,7 +35,7 @@ export function guardedResource(rules: { readonly admits: typeof admits }) {
     let accepted = saved === null ? [] : decodeJson<readonly Write[]>(saved);
     const last = new Map(accepted.map((write) => [write.key, write]));
     let refused = 0;
-    host.expose((): ResourceView => ({ role: 'resource', accepted, refused }));
+    host.expose(() => resourceView.mark({ role: 'resource', accepted, refused }));
 
     const report = ({ key, holder: owner, token }: Write) =>
       host.report(lockContract, { type: 'accepted', key, owner, token });

@@ -10,7 +10,7 @@ import type { LockWire } from './messages.ts';
 import { isNode, type NodeOptions } from './options.ts';
 import type { LockRules } from './rules.ts';
 import { serveLocks } from './service.ts';
-import { LockTable, type TableState } from './table.ts';
+import { LockTable, lockTableView, type TableState } from './table.ts';
 
 /** What a server exposes. */
 export interface NodeView extends TableState {
@@ -51,7 +51,7 @@ export function lockServer(
     scheduleExpiry();
     const quorums = quorumsOf?.(host.peers.filter(isNode).length);
     if (quorums !== undefined) host.report(storeContract, { type: 'sizes', ...quorums });
-    host.expose((): NodeView => ({ role: 'node', ...table.state }));
+    host.expose((): NodeView => lockTableView.mark({ role: 'node', ...table.state }));
     if (persistence === 'every-second') await saveEverySecond(clock, table, save);
   };
 }

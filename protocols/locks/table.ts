@@ -3,6 +3,7 @@
  * with Redis*, "Correct implementation with a single instance"), plus a queue of waiting owners for fair requests. A
  * table reads no clock: `nowMs` is the current time of a clock that never goes back.
  */
+import { viewKind } from '../building-blocks/view-kind.ts';
 import type { LockInfo } from './lock.ts';
 import type { AcquireRequest, Grant, OwnedKey, RenewRequest } from './messages.ts';
 
@@ -43,6 +44,8 @@ export type TableState = {
   /** In order of arrival. */
   readonly waiting: readonly Waiter[];
 };
+
+export const lockTableView = viewKind<TableState>('lock-table');
 
 /** Whether `owner` may delete the key that `holder` has locked. */
 export const mayRelease = (holder: string, owner: string): boolean => holder === owner;

@@ -8,6 +8,7 @@ import { inBackground } from '../building-blocks/background.ts';
 import { answerOf } from '../building-blocks/calls.ts';
 import { decodeJson, encodeJson } from '../building-blocks/json.ts';
 import { count, list, nothing, object, oneOf, text } from '../building-blocks/shape.ts';
+import { viewKind } from '../building-blocks/view-kind.ts';
 import { type Host, type HostId, Refused, type Shapes, TimedOut } from '../host.ts';
 import type { SwimOptions } from './options.ts';
 import { type probingRound, sample } from './probing.ts';
@@ -73,6 +74,8 @@ export interface SwimView {
   readonly members: ReadonlyMap<HostId, MemberState>;
 }
 
+export const swimView = viewKind<SwimView>('swim');
+
 /** The durable state. */
 interface Saved {
   readonly incarnation: number;
@@ -135,8 +138,8 @@ class Member {
   start(needsSync: boolean): void {
     const host = this.#host;
     this.#needsSync = needsSync;
-    host.expose(
-      (): SwimView => ({
+    host.expose(() =>
+      swimView.mark({
         incarnation: this.#ownState.incarnation,
         isMember: this.#isMember,
         isNew: !host.peers.includes(host.id),

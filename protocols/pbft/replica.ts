@@ -26,6 +26,7 @@ import { faultsOf, reachedBy } from './quorums.ts';
 import type { Rules } from './rules.ts';
 import { Store } from './store.ts';
 import type { PbftView } from './view.ts';
+import { pbftView } from './view.ts';
 import { Views } from './views.ts';
 
 /** The agreement on one number in the current view. */
@@ -105,7 +106,16 @@ class Replica {
     const role = isActive && isLed ? 'primary' : 'backup';
     const { stable } = this.#store;
     const statistics = this.#statistics;
-    return { role, view, isActive, executed: last, stable, stateHash: state.hash, statistics, log };
+    return pbftView.mark({
+      role,
+      view,
+      isActive,
+      executed: last,
+      stable,
+      stateHash: state.hash,
+      statistics,
+      log,
+    });
   }
 
   get report(): PbftStatus {

@@ -1,4 +1,5 @@
 import type { Log } from '../building-blocks/log/log.ts';
+import { viewKind } from '../building-blocks/view-kind.ts';
 import type { PbftStatus } from './messages.ts';
 
 /** The exposed state of a replica. */
@@ -16,3 +17,5 @@ export interface PbftView {
   /** The executed requests. */
   readonly log: Pick<Log, 'firstIndex' | 'lastIndex' | 'termAt' | 'prefixHashAt'>;
 }
+
+export const pbftView = viewKind<PbftView>('pbft');

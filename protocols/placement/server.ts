@@ -8,6 +8,7 @@ import { inBackground } from '../building-blocks/background.ts';
 import { answerOf } from '../building-blocks/calls.ts';
 import { CompactedJournal, type LogView } from '../building-blocks/compacted-journal.ts';
 import { decodeJson, encodeJson } from '../building-blocks/json.ts';
+import { viewKind } from '../building-blocks/view-kind.ts';
 import { type Host, type HostId, Refused, type Sketch } from '../host.ts';
 import { ViewUpdater } from './directory.ts';
 import { hashText } from './hash.ts';
@@ -43,6 +44,8 @@ export interface ServerView {
   readonly log: LogView;
   readonly sketch?: () => Sketch;
 }
+
+export const placementView = viewKind<ServerView>('placement');
 
 export const placementServer =
   (options: PlacementOptions, scheme: PlacementScheme, rules: PlacementRules) =>
@@ -243,7 +246,7 @@ class PlacementServer {
 
   #expose(): ServerView {
     const { latest, version } = this.#views;
-    this.#exposed ??= {
+    this.#exposed ??= placementView.mark({
       version,
       members: latest?.members.map(({ id }) => id) ?? [],
       keys: [...this.#records.values()].filter((record) => record.handedOver === null).map(({ key }) => key),
@@ -251,7 +254,7 @@ class PlacementServer {
       received: this.#received,
       log: this.#journal.view,
       sketch: () => this.#sketch(),
-    };
+    });
     return this.#exposed;
   }
 

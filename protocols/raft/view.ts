@@ -6,6 +6,7 @@ import type { Replica } from '../building-blocks/log/replica.ts';
 import { reportReplica } from '../building-blocks/log/report.ts';
 import type { Countdown } from '../building-blocks/log/silence.ts';
 import { type Live, type ReplicaView, replicaView, updateReplicaView } from '../building-blocks/log/view.ts';
+import { viewKind } from '../building-blocks/view-kind.ts';
 import type { Host, HostId } from '../host.ts';
 import type { Vote } from './election.ts';
 import type { Leader } from './leader.ts';
@@ -32,6 +33,8 @@ export interface RaftView extends ReplicaView {
   /** The state that the state machine exposes, if any. */
   readonly machine?: object;
 }
+
+export const raftView = viewKind<RaftView>('raft');
 
 /** The server as the view sees it. */
 interface Seen {
@@ -60,6 +63,7 @@ export function exposeView(server: Seen): void {
     lags: server.lags,
     statistics: server.statistics,
   });
+  raftView.mark(view);
   reportReplica(server.host, replica, () => ({ ...server.durableVote, isLeader: server.role === 'leader' }));
   server.host.expose(() => {
     updateReplicaView(view, replica);

@@ -3,7 +3,9 @@
  * and servers know of the shard map: the old owner stops at the log entry that releases a shard, and only then does the new owner
  * start. Moves are numbered, so that late copies of requests change nothing.
  */
+
 import { hashText, withMember } from '../building-blocks/hash.ts';
+import { viewKind } from '../building-blocks/view-kind.ts';
 import type { Message } from '../host.ts';
 import type { StateMachine } from '../raft/index.ts';
 import {
@@ -38,6 +40,8 @@ export interface GroupView {
   readonly split: number;
 }
 
+export const groupView = viewKind<GroupView>('shard-group');
+
 const elsewhere: Elsewhere = { status: 'elsewhere' };
 
 export class Group implements StateMachine<GroupOperation, GroupQuery> {
@@ -45,7 +49,7 @@ export class Group implements StateMachine<GroupOperation, GroupQuery> {
   readonly #sessionsMax: number;
   readonly #rules: ShardRules;
   readonly #slots = new Map<number, Slot>();
-  readonly #view = { adopted: 0, split: 0 };
+  readonly #view = groupView.mark({ adopted: 0, split: 0 });
 
   /** @param owned the shards that the group has from the beginning */
   constructor(owned: readonly number[], sessionsMax: number, rules: ShardRules) {

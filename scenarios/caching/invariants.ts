@@ -1,12 +1,14 @@
 /** Invariants about the content of caches and the store, and a check for invalidation. */
+
 import { matches } from '../../protocols/caching/glob.ts';
 import type { CacheServerView } from '../../protocols/caching/server.ts';
+import { cacheView } from '../../protocols/caching/server.ts';
 import type { StoreView } from '../../protocols/caching/store.ts';
+import { backingStoreView } from '../../protocols/caching/store.ts';
 import {
   alwaysOver,
   atMostOneInFlight,
   type CoveragePoint,
-  exposing,
   failed,
   type History,
   inconclusive,
@@ -17,23 +19,18 @@ import {
   shownByStates,
   sometimes,
   type Verdict,
-  where,
 } from '../../sim/check/index.ts';
 import type { Check } from '../../sim/engine/index.ts';
 
-// Servers of other protocols expose maps as `stored`.
-const storeOf = where(exposing<StoreView>('stored'), ({ stored }) => Array.isArray(stored));
-const cacheOf = exposing<CacheServerView>('cached');
-const feedPositionOf = select(
-  exposing<CacheServerView>('feedPosition'),
-  ({ feedPosition }) => feedPosition ?? undefined,
-);
+const storeOf = backingStoreView.of;
+const cacheOf = cacheView.of;
+const feedPositionOf = select(cacheView.of, ({ feedPosition }) => feedPosition ?? undefined);
 const followsFeed = (state: unknown): boolean => feedPositionOf(state) !== undefined;
 
 const singleFlight = atMostOneInFlight(
   'single-flight',
   'Only one client at a time loads a key.',
-  select(exposing<CacheServerView>('loading'), ({ loading }) => loading),
+  select(cacheView.of, ({ loading }) => loading),
 );
 
 /** A cache that is ahead of the store misses the changes that reuse these numbers. Later writes usually hide that. */
@@ -140,12 +137,7 @@ const fresh: Check = {
 };
 
 const counted = (name: string, about: string, of: keyof CacheServerView['statistics']): CoveragePoint =>
-  sometimes(
-    name,
-    about,
-    exposing<CacheServerView>('cached', 'statistics'),
-    ({ state }) => state.statistics[of] > 0,
-  );
+  sometimes(name, about, cacheView.of, ({ state }) => state.statistics[of] > 0);
 
 const coveragePoints: readonly CoveragePoint[] = [
   counted('cache-hit', 'A request is a cache hit.', 'hits'),

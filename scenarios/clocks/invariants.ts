@@ -1,18 +1,18 @@
 /** Invariants about the events of machines with logical clocks. */
+
 import { type HybridTimestamp, isLessHybrid } from '../../protocols/clocks/hybrid.ts';
 import type { ClockEvent, ClockView } from '../../protocols/clocks/messages.ts';
+import { clockView } from '../../protocols/clocks/messages.ts';
 import { timestampText } from '../../protocols/clocks/timestamp-text.ts';
 import { vectorClock } from '../../protocols/clocks/vector.ts';
 import { duration } from '../../protocols/options.ts';
 import {
   always,
-  exposing,
   type HybridReading,
   hybridClockSound,
   type Observation,
   type StampedEvent,
   type Subject,
-  select,
   sometimes,
   type Violation,
   vectorClockProblem,
@@ -28,7 +28,7 @@ const orders: Readonly<Record<string, { isLess(left: unknown, right: unknown): b
   hybrid: { isLess: isLessHybrid },
 };
 
-const clockUser = exposing<ClockView>('recent');
+const clockUser = clockView.of;
 const hasEvents = ({ recent }: ClockView): boolean => recent.length > 0;
 
 interface Unread {
@@ -163,13 +163,10 @@ const strongClockCondition = always(
   hasEvents,
 );
 
-const reading = select(
-  exposing<ClockEvent<HybridTimestamp>>('timestamp'),
-  ({ timestamp }): HybridReading => ({
-    physicalUs: timestamp.physicalUs - epochUs,
-    logical: timestamp.logical,
-  }),
-);
+function reading(event: unknown): HybridReading {
+  const { physicalUs, logical } = (event as ClockEvent<HybridTimestamp>).timestamp;
+  return { physicalUs: physicalUs - epochUs, logical };
+}
 
 const readingInWords = ({ physicalUs, logical }: HybridReading): string =>
   timestampText({ physicalUs: physicalUs + epochUs, logical });
@@ -219,7 +216,7 @@ const hybridSound: Check = withOptions(
 const resumed = sometimes(
   'clock-resumed',
   'A machine uses its clock after a restart.',
-  exposing<ClockView>('count'),
+  clockView.of,
   ({ incarnation, state }) => incarnation > 1 && state.count > 0,
 );
 

@@ -1,11 +1,10 @@
 /** Checks of transactions and sessions. */
-import type { StoreView } from '../../protocols/coordination/store.ts';
+
+import { coordinationView } from '../../protocols/coordination/store.ts';
 import { duration } from '../../protocols/options.ts';
-import type { RaftView } from '../../protocols/raft/index.ts';
 import {
   always,
   alwaysOver,
-  exposing,
   hasAny,
   linearizable,
   modelNamed,
@@ -15,13 +14,13 @@ import {
   select,
   shownByStates,
   sometimes,
-  withRole,
 } from '../../sim/check/index.ts';
 import type { Check } from '../../sim/engine/index.ts';
-import { ofCurrentLeader } from '../general/current-leader.ts';
-import { stateMachine } from '../general/log-servers.ts';
+import { ofCurrentLeader } from '../building-blocks/current-leader.ts';
+import { raftLeader, stateMachine } from '../building-blocks/log-servers.ts';
 import { watchComplete } from './watch-check.ts';
 import type { Premise, SessionsView, Step, Transacted } from './workload.ts';
+import { sessionsView } from './workload.ts';
 
 const transactionsLinearizable: Check = {
   name: 'transactions-linearizable',
@@ -45,10 +44,10 @@ function asTransaction({ key, output, ...operation }: Operation): Operation {
 }
 
 /** The store that a server exposes. */
-const storeOf = select(stateMachine, exposing<StoreView>('sessions'));
+const storeOf = select(stateMachine, coordinationView.of);
 
 /** The sessions on which a client relies. */
-const reliedOn = select(exposing<SessionsView>('sessions'), ({ sessions }) => sessions);
+const reliedOn = select(sessionsView.of, ({ sessions }) => sessions);
 
 type Relied = SessionsView['sessions'][number] & { readonly sinceUs: number; readonly untilUs: number };
 
@@ -113,7 +112,7 @@ const sessionKeysDeleted = always(
   ({ items }) => items.size > 0,
 );
 
-const pending = select(select(withRole<RaftView>('leader'), storeOf), ({ sessions }): Pending[] =>
+const pending = select(select(raftLeader, storeOf), ({ sessions }): Pending[] =>
   [...sessions.values()].map(({ id, renewals }) => ({
     name: `${id}, renewal ${renewals}`,
     about: { ids: [id] },

@@ -1,4 +1,5 @@
 /** Clients that use everything a coordination service has: transactions, watches and sessions. */
+import { viewKind } from '../../protocols/building-blocks/view-kind.ts';
 import {
   type Action,
   Compacted,
@@ -46,6 +47,8 @@ export interface SessionsView {
   }[];
 }
 
+export const sessionsView = viewKind<SessionsView>('sessions');
+
 export const coordinate = createWorkload({
   name: 'coordinate',
   about: 'transactions on two keys, watches on all keys, and sessions with a key each',
@@ -75,9 +78,13 @@ export const coordinate = createWorkload({
     let announced: { readonly id: string; readonly key: string; readonly revision: number } | undefined;
     host.expose((): SessionsView => {
       const remainingMs = session?.remaining() ?? 0;
-      if (session === undefined || remainingMs <= 0) return { role: 'client', sessions: [] };
+      if (session === undefined || remainingMs <= 0)
+        return sessionsView.mark({ role: 'client', sessions: [] });
       const { id } = session;
-      return { role: 'client', sessions: [{ ...(announced?.id === id && announced), id, remainingMs }] };
+      return sessionsView.mark({
+        role: 'client',
+        sessions: [{ ...(announced?.id === id && announced), id, remainingMs }],
+      });
     });
 
     const announce = async (announcer: Session) => {

@@ -1,5 +1,5 @@
 /** Invariants about which instances of a service clients find, and which they call. */
-import type { InstanceView } from '../../protocols/discovery/instance.ts';
+import { instanceView } from '../../protocols/discovery/instance.ts';
 import { duration } from '../../protocols/options.ts';
 import {
   alwaysOver,
@@ -9,14 +9,13 @@ import {
   passed,
   shownByStates,
   sometimes,
-  withRole,
 } from '../../sim/check/index.ts';
 import type { Check } from '../../sim/engine/index.ts';
 import { withOptions } from '../../sim/engine/scenario/catalogue/with-options.ts';
-import type { CallerView } from './workload.ts';
+import { callerView } from './workload.ts';
 
-const callerIn = withRole<CallerView>('caller');
-const instanceIn = withRole<InstanceView>('instance');
+const callerIn = callerView.of;
+const instanceIn = instanceView.of;
 
 /** Watches which machines are down when a client calls them. */
 const deadNotCalled = withOptions(

@@ -1,4 +1,5 @@
 /** Clients that find an instance of a service, and send it a request. */
+import { viewKind } from '../../protocols/building-blocks/view-kind.ts';
 import { serviceName } from '../../protocols/discovery/instance.ts';
 import { discoveryClients } from '../../protocols/discovery/main.ts';
 import { Refused } from '../../protocols/host.ts';
@@ -13,6 +14,8 @@ export interface CallerView {
   readonly latest: { readonly number: number; readonly to: string };
 }
 
+export const callerView = viewKind<CallerView>('caller');
+
 export const requests = createWorkload({
   name: 'requests',
   about: 'requests to a random instance of a service that the client watches',
@@ -24,8 +27,8 @@ export const requests = createWorkload({
   handlers({ client: { registry, request }, operate, host }) {
     const watch = registry.watch(serviceName);
     let latest: CallerView['latest'] = { number: 0, to: '' };
-    host.expose(
-      (): CallerView => ({
+    host.expose(() =>
+      callerView.mark({
         role: 'caller',
         found: watch.instances().map(({ address }) => address),
         latest,

@@ -1,10 +1,10 @@
 /** Rules of an election whose violation clients seldom notice. */
 
 import { majority } from '../../protocols/building-blocks/quorum.ts';
-import type { ElectionView } from '../../protocols/election/main.ts';
-import { always, exposing, shownByStates, sometimesOver } from '../../sim/check/index.ts';
+import { electionView } from '../../protocols/election/index.ts';
+import { always, shownByStates, sometimesOver } from '../../sim/check/index.ts';
 
-const voter = exposing<ElectionView>('voted');
+const voter = electionView.of;
 
 export const votesCount = always(
   'votes-count',

@@ -1,14 +1,14 @@
 /** Invariants about orders, the events that announce them, and their shipment. */
+
+import type { DeadLetter } from '../../protocols/events/consume.ts';
 import type { EventView } from '../../protocols/events/machine.ts';
+import { eventView } from '../../protocols/events/machine.ts';
 import type { Order } from '../../protocols/events/main.ts';
-import type { DepotView } from '../../protocols/events/shipping/depot.ts';
-import type { ShopView } from '../../protocols/events/shipping/shop.ts';
-import { topic } from '../../protocols/events/shipping/shop.ts';
-import type { RaftView } from '../../protocols/raft/index.ts';
+import { depotView } from '../../protocols/events/shipping/depot.ts';
+import { shopView, topic } from '../../protocols/events/shipping/shop.ts';
 import {
   atTheEnd,
   either,
-  exposing,
   type FinalInvariant,
   failed,
   inconclusive,
@@ -16,21 +16,14 @@ import {
   passed,
   select,
   sometimes,
-  withRole,
 } from '../../sim/check/index.ts';
 import type { Check } from '../../sim/engine/index.ts';
-import { stateMachine } from '../general/log-servers.ts';
+import { stateMachine } from '../building-blocks/log-servers.ts';
 
-const anyServer = exposing<ShopView | DepotView | RaftView>('role');
-const shopIn = withRole<ShopView>('shop');
-const depotIn = withRole<DepotView>('depot');
-const eventLogIn = select(stateMachine, exposing<EventView>('partitions'));
-
-/** The order in an event. A dead letter contains the event that could not be handled. */
-const orderIn = either(
-  select(exposing<{ readonly event: Order }>('event'), ({ event }) => event),
-  exposing<Order>('id'),
-);
+const shopIn = shopView.of;
+const depotIn = depotView.of;
+const eventLogIn = select(stateMachine, eventView.of);
+const anyServer = either(either(shopIn, depotIn), eventLogIn);
 
 /** What is left of a run at its end. */
 class Ending {
@@ -56,12 +49,20 @@ class Ending {
     if (log !== undefined && log !== this.log && sizeOf(log) >= sizeOf(this.log)) this.log = log;
   }
 
-  /** The orders in events of a topic, each as often as it occurs. */
-  announced(name: string): number[] {
-    const partitions = [...(this.log?.partitions ?? [])].filter(([partition]) =>
-      partition.startsWith(`${name}/`),
+  /** The orders that have an event, each as often as it occurs. */
+  get announced(): number[] {
+    return this.#eventsOf(topic).map((order) => (order as Order).id);
+  }
+
+  /** The orders whose event could not be handled. */
+  get dead(): number[] {
+    return this.#eventsOf(`${topic}.dead`).map((letter) => ((letter as DeadLetter).event as Order).id);
+  }
+
+  #eventsOf(name: string): unknown[] {
+    return [...(this.log?.partitions ?? [])].flatMap(([partition, { events }]): readonly unknown[] =>
+      partition.startsWith(`${name}/`) ? events : [],
     );
-    return partitions.flatMap(([, { events }]) => events.map((event) => orderIn(event)!.id));
   }
 }
 
@@ -111,7 +112,7 @@ const announced = aboutOrders(
   'orders-announced',
   'By the end of the run, the event log contains one event for each order, and no others.',
   (ending) => {
-    const counts = countsOf(ending.announced(topic));
+    const counts = countsOf(ending.announced);
     for (const id of new Set([...ending.orders.keys(), ...counts.keys()])) {
       const count = counts.get(id) ?? 0;
       if (!ending.orders.has(id)) return [id, `has ${counted(count, 'event')}, but is not in the shop`];
@@ -125,8 +126,8 @@ const shipped = aboutOrders(
   'orders-shipped-once',
   'By the end of the run, each order that was announced has been shipped once, or is a dead letter.',
   (ending) => {
-    const dead = new Set(ending.announced(`${topic}.dead`));
-    for (const id of ending.announced(topic)) {
+    const dead = new Set(ending.dead);
+    for (const id of ending.announced) {
       const count = ending.shipped.get(id) ?? 0;
       const isDead = dead.has(id);
       if (count === (isDead ? 0 : 1)) continue;

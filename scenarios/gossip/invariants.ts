@@ -1,10 +1,10 @@
 /** Invariants about the copies of a gossiped map. */
+
 import { type Entry as GossipEntry, supersedes, timestampText } from '../../protocols/gossip/entries.ts';
-import type { GossipView } from '../../protocols/gossip/main.ts';
+import { gossipView } from '../../protocols/gossip/server.ts';
 import {
   always,
   deletedStaysDeleted,
-  exposing,
   select,
   shownByStates,
   sometimes,
@@ -13,7 +13,7 @@ import {
 } from '../../sim/check/index.ts';
 import type { Check } from '../../sim/engine/index.ts';
 
-const gossiper = exposing<GossipView>('entries');
+const gossiper = gossipView.of;
 const revision = select(gossiper, (view) => view.revision);
 
 /** Sorts like the timestamps. */
@@ -36,7 +36,7 @@ const deleted = deletedStaysDeleted(
 const clockAhead = always(
   'clock-ahead',
   'The next write of a server gets a higher version than everything that the server has seen.',
-  exposing<GossipView>('version', 'entries', 'seen'),
+  gossipView.of,
   () =>
     ({ host, state, atUs }) => {
       const { version, entries, seen } = state;

@@ -1,21 +1,20 @@
 /** Invariants about leased worker numbers. */
-import type { AllocatorView } from '../../protocols/ids/allocator.ts';
-import type { LeasedIdView } from '../../protocols/ids/leased-worker.ts';
+
+import { allocatorView } from '../../protocols/ids/allocator.ts';
+import { leasedIdView } from '../../protocols/ids/leased-worker.ts';
 import {
   alwaysOver,
-  exposing,
   linearizable,
   modelNamed,
   mutualExclusion,
   shownByStates,
   sometimes,
   uniqueIds,
-  withRole,
 } from '../../sim/check/index.ts';
 import type { Check } from '../../sim/engine/index.ts';
 
-const workerIn = withRole<LeasedIdView>('worker', 'number');
-const allocatorIn = exposing<AllocatorView>('boundOf');
+const workerIn = leasedIdView.of;
+const allocatorIn = allocatorView.of;
 
 const exclusive = mutualExclusion(
   'worker-number-exclusive',
@@ -57,7 +56,7 @@ const boundKept = alwaysOver(
 const passedOn = sometimes(
   'worker-number-passed-on',
   'A number is assigned to another worker.',
-  exposing<AllocatorView>('reassigned'),
+  allocatorView.of,
   ({ state }) => state.reassigned > 0,
 );
 

@@ -1,9 +1,9 @@
 /** Invariants about transactions that wait for each other. */
-import type { DatabaseView } from '../../protocols/locks/database/server.ts';
-import { always, shownByStates, sometimes, where, withRole } from '../../sim/check/index.ts';
+import { databaseView } from '../../protocols/locks/database/server.ts';
+import { always, shownByStates, sometimes, where } from '../../sim/check/index.ts';
 import type { Check } from '../../sim/engine/index.ts';
 
-const database = withRole<DatabaseView>('database');
+const database = databaseView.of;
 
 const noDeadlock = always(
   'no-deadlock',

@@ -1,10 +1,9 @@
 /** Invariants about locks, and about the resource that they protect. */
-import type { ResourceView } from '../../protocols/locks/resource.ts';
+import { resourceView } from '../../protocols/locks/resource.ts';
 import { duration } from '../../protocols/options.ts';
 import {
   always,
   type CoveragePoint,
-  exposing,
   hasAny,
   type Pending,
   pendingAtMost,
@@ -15,12 +14,12 @@ import {
 } from '../../sim/check/index.ts';
 import type { Check } from '../../sim/engine/index.ts';
 import { withOptions } from '../../sim/engine/scenario/catalogue/with-options.ts';
-import { ofCurrentLeader } from '../general/current-leader.ts';
+import { ofCurrentLeader } from '../building-blocks/current-leader.ts';
 import { fencingTokens } from './fencing-tokens.ts';
 import { holderNamed, lockKept, lockTaken, lockUsable } from './kept-invariant.ts';
 import { changesStored } from './stored-invariant.ts';
 import { lockTable, tableOf } from './table-of.ts';
-import type { LockHolderView } from './workload.ts';
+import { lockHolderView } from './workload.ts';
 
 /** Without this, locks might end only when their time is over, which makes everything slow and nothing wrong. */
 const lockReleased = sometimesOver(
@@ -52,7 +51,7 @@ const lockReleased = sometimesOver(
 const staleWriteRefused: CoveragePoint = sometimes(
   'stale-write-refused',
   'The resource refuses a write of an earlier holder.',
-  exposing<ResourceView>('refused'),
+  resourceView.of,
   ({ state }) => state.refused > 0,
 );
 
@@ -109,7 +108,7 @@ const lockRenewed: CoveragePoint = sometimes(
   ({ state }) => state.locked.some(({ renewals }) => renewals >= 3),
 );
 
-const worker = exposing<LockHolderView>('working');
+const worker = lockHolderView.of;
 
 const workStops = withOptions(
   { within: duration(50, 'How long work may continue after its lock is lost.') },
@@ -133,7 +132,7 @@ const workStops = withOptions(
 const workStopped: CoveragePoint = sometimes(
   'work-stopped',
   'Work stops because its lock is lost.',
-  exposing<LockHolderView>('stopped'),
+  lockHolderView.of,
   ({ state }) => state.stopped > 0,
 );
 

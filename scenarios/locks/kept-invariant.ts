@@ -1,20 +1,18 @@
-import type { ReplicatedView } from '../../protocols/locks/replicated/server.ts';
-import type { RaftView } from '../../protocols/raft/index.ts';
+import { replicatedView } from '../../protocols/locks/replicated/server.ts';
+import { raftView } from '../../protocols/raft/view.ts';
 import {
   always,
   alwaysOver,
   either,
-  exposing,
   hasAny,
   type Selector,
   select,
   shownByStates,
   sometimesOver,
-  withRole,
 } from '../../sim/check/index.ts';
-import { stateMachine } from '../general/log-servers.ts';
+import { stateMachine } from '../building-blocks/log-servers.ts';
 import { type LocksView, tableOf } from './table-of.ts';
-import type { LockHolderView } from './workload.ts';
+import { lockHolderView } from './workload.ts';
 
 interface Relied {
   readonly key: string;
@@ -27,13 +25,13 @@ interface Relied {
  * table that is always up to date.
  */
 const progressOf = either(
-  select(exposing<RaftView>('lastApplied'), ({ lastApplied }) => lastApplied),
-  select(exposing<ReplicatedView>('epoch'), ({ epoch }) => epoch),
+  select(raftView.of, ({ lastApplied }) => lastApplied),
+  select(replicatedView.of, ({ epoch }) => epoch),
 );
 
 const locksOf: Selector<LocksView['locked']> = (exposed) => tableOf(stateMachine(exposed) ?? exposed)?.locked;
 
-const lockHolder = withRole<LockHolderView>('client', 'held');
+const lockHolder = lockHolderView.of;
 
 /**
  * Two clients can only hold the same lock if the service has forgotten the first one. That is much more frequent than a second
@@ -98,7 +96,7 @@ export const lockTaken = sometimesOver(
 export const holderNamed = always(
   'holder-named',
   'When asked who holds a key, the service names the client that relies on the lock, for at least as long as the client relies on it.',
-  exposing<LockHolderView>('answer'),
+  lockHolderView.of,
   () =>
     ({ host, state, atUs }) => {
       const { answer } = state;
@@ -115,7 +113,7 @@ export const holderNamed = always(
 export const lockUsable = always(
   'lock-usable',
   'When a client gets a lock, it can rely on it. Its lease has not expired in transit.',
-  exposing<LockHolderView>('late'),
+  lockHolderView.of,
   () =>
     ({ host, state, atUs }) => {
       const { late } = state;

@@ -1,9 +1,9 @@
 /** Invariants about critical sections on one machine. */
-import type { SectionsView } from '../../protocols/locks/local/sections.ts';
-import { always, type CoveragePoint, shownByStates, sometimes, withRole } from '../../sim/check/index.ts';
+import { sectionsView } from '../../protocols/locks/local/sections.ts';
+import { always, type CoveragePoint, shownByStates, sometimes } from '../../sim/check/index.ts';
 import type { Check } from '../../sim/engine/index.ts';
 
-const sections = withRole<SectionsView>('sections');
+const sections = sectionsView.of;
 
 export const sectionsAreExclusive = always(
   'sections-exclusive',

@@ -1,10 +1,8 @@
 import { majority } from '../../protocols/building-blocks/quorum.ts';
 import { isAhead, type Position } from '../../protocols/locks/replicated/failover.ts';
 import type { ReplicatedView } from '../../protocols/locks/replicated/server.ts';
-import { always, exposing, shownByStates, where } from '../../sim/check/index.ts';
-
-// Servers of other protocols expose something else as `stored`.
-const server = where(exposing<ReplicatedView>('stored'), ({ stored }) => stored?.epoch !== undefined);
+import { replicatedView } from '../../protocols/locks/replicated/server.ts';
+import { always, shownByStates } from '../../sim/check/index.ts';
 
 const formatPosition = ({ epoch, offset }: Position): string => `change ${offset} of epoch ${epoch}`;
 
@@ -12,7 +10,7 @@ const formatPosition = ({ epoch, offset }: Position): string => `change ${offset
 export const changesStored = always(
   'changes-stored',
   'A majority of the servers has the epoch of a primary on disk, and each change that it reports. No server loses a change that it had stored.',
-  server,
+  replicatedView.of,
   () => {
     const storedBy = new Map<string, ReplicatedView['stored']>();
     return ({ host, state: view, atUs }) => {

@@ -1,9 +1,12 @@
 /** The locks that a server knows, in the same form for all lock services. */
+
 import type { StoreView } from '../../protocols/coordination/store.ts';
+import { coordinationView } from '../../protocols/coordination/store.ts';
 import { blockerOf, type QueueEntry, queueOf } from '../../protocols/locks/coordination/queue.ts';
 import type { TableState } from '../../protocols/locks/table.ts';
-import type { RaftView } from '../../protocols/raft/index.ts';
-import { exposing, type Selector, withRole } from '../../sim/check/index.ts';
+import { lockTableView } from '../../protocols/locks/table.ts';
+import type { Selector } from '../../sim/check/index.ts';
+import { raftLeader } from '../building-blocks/log-servers.ts';
 
 export interface LocksView {
   readonly locked: readonly Pick<
@@ -16,13 +19,12 @@ export interface LocksView {
 /** The locks in a coordination service, and the hash of the state that they were read from. */
 const known = new WeakMap<StoreView['items'], { readonly stateHash?: number; readonly locks: LocksView }>();
 
-const leader = withRole<RaftView>('leader');
-const coordinationStore = exposing<StoreView>('items', 'sessions');
-export const lockTable = exposing<TableState>('locked', 'waiting');
+const coordinationStore = coordinationView.of;
+export const lockTable = lockTableView.of;
 
 /** The locks that a server exposes, or the leader of a cluster. The lists are the same as long as no lock changes. */
 export const tableOf: Selector<LocksView> = (exposed) => {
-  const server = leader(exposed);
+  const server = raftLeader(exposed);
   if (server === undefined) return lockTable(exposed);
   const { machine, stateHash } = server;
   const store = coordinationStore(machine);

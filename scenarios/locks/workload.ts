@@ -1,4 +1,5 @@
 /** Clients that lock a key, write to the resource that it protects, and release it. */
+import { viewKind } from '../../protocols/building-blocks/view-kind.ts';
 import { lockContract } from '../../protocols/contracts/index.ts';
 import type { Host } from '../../protocols/host.ts';
 import { notFair } from '../../protocols/locks/lock.ts';
@@ -30,6 +31,8 @@ export interface LockHolderView {
   /** A lock that had ended when the client got it. */
   readonly late: { readonly key: string; readonly owner: string } | null;
 }
+
+export const lockHolderView = viewKind<LockHolderView>('lock-holder');
 
 interface LockAnswer {
   readonly key: string;
@@ -127,8 +130,8 @@ export const lock = createWorkload({
         return { key, owner, token, isShared: lock.isShared, limit, remainingMs: lock.remaining() };
       });
     host.report(lockContract, () => ({ type: 'holds', locks: held() }));
-    host.expose(
-      (): LockHolderView => ({
+    host.expose(() =>
+      lockHolderView.mark({
         role: 'client',
         held: held(),
         working: [...working].map(({ key, owner }) => ({ key, owner })),

@@ -1,10 +1,9 @@
 /** Invariants about what the members of a group know about each other. */
-import type { SwimView } from '../../protocols/membership/main.ts';
+import { swimView } from '../../protocols/membership/member.ts';
 import { rankOf, rankText } from '../../protocols/membership/state.ts';
 import { duration } from '../../protocols/options.ts';
 import {
   always,
-  exposing,
   failuresDetected,
   select,
   shownByStates,
@@ -14,7 +13,7 @@ import {
 } from '../../sim/check/index.ts';
 import type { Check } from '../../sim/engine/index.ts';
 
-const swimMember = exposing<SwimView>('members', 'isMember');
+const swimMember = swimView.of;
 const revision = select(swimMember, (view) => view.revision);
 
 const standings = tableNeverGoesBack(

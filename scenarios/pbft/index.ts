@@ -1,9 +1,11 @@
 /** PBFT. */
-import { type PbftView, pbft } from '../../protocols/pbft/main.ts';
-import { exposing, sometimes } from '../../sim/check/index.ts';
+
+import { pbft } from '../../protocols/pbft/main.ts';
+import { pbftView } from '../../protocols/pbft/view.ts';
+import { sometimes } from '../../sim/check/index.ts';
 import { knownBad } from './known-bad.ts';
 
-const replica = exposing<PbftView>('executed');
+const replica = pbftView.of;
 
 export const protocols = [pbft, ...knownBad];
 

@@ -1,9 +1,8 @@
 /** Invariants about the owners of keys. */
-import type { ServerView } from '../../protocols/placement/server.ts';
+import { placementView } from '../../protocols/placement/server.ts';
 import {
   always,
   type CoveragePoint,
-  exposing,
   type Invariant,
   mutualExclusion,
   needlessMove,
@@ -13,7 +12,7 @@ import {
 } from '../../sim/check/index.ts';
 import type { Check } from '../../sim/engine/index.ts';
 
-const keysOf = select(exposing<ServerView>('keys'), ({ keys }) => keys);
+const keysOf = select(placementView.of, ({ keys }) => keys);
 
 const exclusive: Invariant = mutualExclusion(
   'one-owner',
@@ -48,7 +47,7 @@ interface Placed {
 export const movesOnlyWhereNeeded = always(
   'moves-only-where-needed',
   'A key has one owner in each view, and moves only to a server that joined or from one that left.',
-  exposing<ServerView>('owners'),
+  placementView.of,
   () => {
     const views = new Map<number, Placed>();
     const seen = new Map<string, unknown>();
@@ -94,7 +93,7 @@ export const movesOnlyWhereNeeded = always(
 const keyMoved: CoveragePoint = sometimes(
   'key-moved',
   'A server receives a key from its previous owner.',
-  exposing<ServerView>('received'),
+  placementView.of,
   ({ state }) => state.received > 0,
 );
 

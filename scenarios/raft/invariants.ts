@@ -1,7 +1,7 @@
 /** What is particular to Raft. Its safety properties are in ../contracts/log.ts. */
 import { always, shownByStates, sometimes } from '../../sim/check/index.ts';
 import type { Check } from '../../sim/engine/index.ts';
-import { raftServer } from '../general/log-servers.ts';
+import { raftServer } from '../building-blocks/log-servers.ts';
 
 import { readsConfirmed, repliesCurrent } from './replies.ts';
 

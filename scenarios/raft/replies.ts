@@ -1,7 +1,7 @@
 import { reachedByQuorum } from '../../protocols/building-blocks/log/configuration.ts';
 import type { RaftView } from '../../protocols/raft/index.ts';
 import { always, perMachine, shownByStates } from '../../sim/check/index.ts';
-import { raftServer } from '../general/log-servers.ts';
+import { raftServer } from '../building-blocks/log-servers.ts';
 
 /**
  * A late reply says nothing about the present (figure 2 of the paper; thesis §6.4). A leader that counts one seldom does harm,

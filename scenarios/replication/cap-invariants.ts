@@ -1,9 +1,9 @@
 /** Invariants about stores that detect partitions. */
-import type { CapView } from '../../protocols/replication/main.ts';
-import { exposing, sometimes, sometimesOver } from '../../sim/check/index.ts';
+import { capView } from '../../protocols/replication/cap/messages.ts';
+import { sometimes, sometimesOver } from '../../sim/check/index.ts';
 import type { Check } from '../../sim/engine/index.ts';
 
-const server = exposing<CapView>('mode');
+const server = capView.of;
 
 export const capChecks: readonly Check[] = [
   sometimes(

@@ -1,16 +1,20 @@
 /** Invariants about leaderless replication. */
+
 import { majority } from '../../protocols/building-blocks/quorum.ts';
+import { leaderlessView } from '../../protocols/replication/leaderless/view.ts';
 import type { LeaderlessView, MultiPrimaryView } from '../../protocols/replication/main.ts';
+import { multiPrimaryView } from '../../protocols/replication/multi-primary/primary.ts';
 import {
   always,
   atTheEnd,
   type CoveragePoint,
-  exposing,
+  either,
   type FinalInvariant,
   failed,
   inconclusive,
   passed,
   perMachine,
+  type Selector,
   select,
   shownByStates,
   siblingsKept,
@@ -23,9 +27,9 @@ import { settleOption, withQuietReads } from '../general/quiet-reads.ts';
 /** What the servers of leaderless and multi-primary stores have in common. */
 type StoredVersions = Pick<LeaderlessView | MultiPrimaryView, 'versions' | 'deleted' | 'stores'>;
 
-const replica = exposing<StoredVersions>('versions');
+const replica: Selector<StoredVersions> = either(leaderlessView.of, multiPrimaryView.of);
 
-const server = exposing<LeaderlessView>('times');
+const server = leaderlessView.of;
 
 /** Some replicas may already have dropped a tombstone; otherwise all that are up store the same. */
 const replicasAgree: FinalInvariant = atTheEnd(
@@ -92,7 +96,7 @@ const storedNeverGoesBack = tableNeverGoesBack(
 const valuesKept = always(
   'values-kept',
   'A replica drops a key only after it has been deleted.',
-  exposing<LeaderlessView>('replicaSince'),
+  leaderlessView.of,
   () => {
     /** By server: its keys that are not deleted, and since when it has been their replica. */
     const keptBy = perMachine(() => new Map<string, number | undefined>());
@@ -118,7 +122,7 @@ const valuesKept = always(
 const hintsDelivered = always(
   'hints-delivered',
   'A server that keeps a write for another one drops it only when that one has stored it, or a newer one. It survives restarts.',
-  exposing<LeaderlessView>('times', 'owed'),
+  leaderlessView.of,
   () => {
     /** The latest time that each server has stored, by server and key. */
     const storedBy = perMachine(() => new Map<string, number>());
@@ -180,7 +184,7 @@ const majoritiesStore = always(
 const takeoverComplete = always(
   'takeover-complete',
   'With the level quorum, a new replica says that it is ready only when it has every version that was reported before the change began, or a newer one.',
-  exposing<LeaderlessView>('replicaSince'),
+  leaderlessView.of,
   () => {
     /** By key: the latest time that has been reported, and that of the latest tombstone. */
     const [latest, deletions] = [new Map<string, number>(), new Map<string, number>()];
@@ -211,7 +215,7 @@ const takeoverComplete = always(
 const answersCurrent = always(
   'answers-current',
   'A coordinator counts no answer of a replica that already knew later members when it was asked.',
-  exposing<LeaderlessView>('rounds'),
+  leaderlessView.of,
   () => {
     /** By incarnation of a coordinator. */
     const begun = new Map<string, number>();

@@ -1,10 +1,12 @@
 /** Invariants about stores in which every server accepts writes. */
+
 import type { MultiPrimaryView } from '../../protocols/replication/main.ts';
-import { exposing, sometimes, sometimesOver } from '../../sim/check/index.ts';
+import { multiPrimaryView } from '../../protocols/replication/multi-primary/primary.ts';
+import { sometimes, sometimesOver } from '../../sim/check/index.ts';
 import type { Check } from '../../sim/engine/index.ts';
 import { updatesKept } from './updates-kept.ts';
 
-const primary = exposing<MultiPrimaryView>('received');
+const primary = multiPrimaryView.of;
 
 const did = (name: string, about: string, statistic: keyof MultiPrimaryView['statistics']): Check =>
   sometimes(name, about, primary, ({ state }) => state.statistics[statistic] > 0);

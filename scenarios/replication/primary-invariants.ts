@@ -1,8 +1,8 @@
 /** What is particular to a primary and its secondaries. The invariants of their log are in ../contracts/log.ts. */
 import { always, shownByStates, sometimes } from '../../sim/check/index.ts';
 import type { Check } from '../../sim/engine/index.ts';
-import { entriesStay } from '../general/entries-stay.ts';
-import { primaryOrSecondary } from '../general/log-servers.ts';
+import { entriesStay } from '../building-blocks/entries-stay.ts';
+import { primaryOrSecondary } from '../building-blocks/log-servers.ts';
 
 const replicatedStays = entriesStay(
   'replicated-stays',

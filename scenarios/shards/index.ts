@@ -1,9 +1,9 @@
 /** A map that is divided among several Raft groups. */
-import type { GroupView } from '../../protocols/shards/group.ts';
+import { groupView } from '../../protocols/shards/group.ts';
 import { shards } from '../../protocols/shards/main.ts';
-import { exposing, type Selector, select, sometimes } from '../../sim/check/index.ts';
-import { stateMachine } from '../general/log-servers.ts';
-import { hasChangedMembers, member } from '../general/replicas.ts';
+import { type Selector, select, sometimes } from '../../sim/check/index.ts';
+import { raftServer, stateMachine } from '../building-blocks/log-servers.ts';
+import { hasChangedMembers } from '../building-blocks/replicas.ts';
 import { knownBad } from './known-bad.ts';
 import { moving } from './workload.ts';
 
@@ -11,7 +11,7 @@ export const protocols = [shards, ...knownBad];
 
 export const workloads = [moving];
 
-const shardGroup = select(stateMachine, exposing<GroupView>('adopted', 'split'));
+const shardGroup = select(stateMachine, groupView.of);
 
 /** A coverage point about any group of a server, which exposes its groups under their names. */
 const inSomeGroup = <State>(
@@ -38,7 +38,7 @@ export const checks = [
   inSomeGroup(
     'servers-replaced',
     "A group gains a server, which receives all of the group's data.",
-    member,
+    raftServer,
     hasChangedMembers,
   ),
 ];

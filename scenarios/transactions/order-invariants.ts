@@ -1,12 +1,12 @@
 /** Invariants about orders. */
+
 import type { Order } from '../../protocols/transactions/main.ts';
 import type { HoldingsView } from '../../protocols/transactions/order/holdings.ts';
 import { identityOf } from '../../protocols/transactions/order/order.ts';
-import type { OrchestratorView } from '../../protocols/transactions/saga/orchestrator.ts';
+import { orchestratorView } from '../../protocols/transactions/saga/orchestrator.ts';
 import {
   always,
   atTheEnd,
-  exposing,
   failed,
   inconclusive,
   passed,
@@ -19,7 +19,7 @@ import type { Check } from '../../sim/engine/index.ts';
 import { orderIsolation } from './order-isolation.ts';
 import { committedInPart, orderService } from './selectors.ts';
 
-const orchestrator = exposing<OrchestratorView>('parked');
+const orchestrator = orchestratorView.of;
 
 const needed = ['inventory', 'payments', 'orders', 'notifications'] as const;
 

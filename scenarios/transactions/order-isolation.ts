@@ -1,11 +1,13 @@
 /** How much the orders of a shop get in each other's way. */
+
 import type { HoldingsView } from '../../protocols/transactions/order/holdings.ts';
-import { exposing, type FinalInvariant, inconclusive, passed } from '../../sim/check/index.ts';
+import { holdingsView } from '../../protocols/transactions/order/holdings.ts';
+import { type FinalInvariant, inconclusive, passed } from '../../sim/check/index.ts';
 
 /** Inventory, payments, orders and notifications. */
 const serviceCount = 4;
 
-const lockingService = exposing<HoldingsView>('held', 'locking');
+const lockingService = holdingsView.of;
 
 interface Sight {
   /** The services that show the order. */

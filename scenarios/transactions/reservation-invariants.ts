@@ -1,11 +1,11 @@
 /** Invariants about reservations that expire: Try-Confirm/Cancel. */
+
 import { commitContract } from '../../protocols/contracts/index.ts';
-import type { AccountsView } from '../../protocols/transactions/bank/accounts.ts';
+import { accountsView } from '../../protocols/transactions/bank/accounts.ts';
 import { getOrCreate } from '../../sim/check/collections.ts';
 import {
   always,
   atTheEnd,
-  exposing,
   type FinalInvariant,
   failed,
   hasAny,
@@ -99,7 +99,7 @@ const nothingReserved = sumConserved(
   'By the end of the run, every reservation has been confirmed or released, once.',
   'reserved money',
   0,
-  select(exposing<AccountsView>('reserved'), ({ reserved }) => reserved),
+  select(accountsView.of, ({ reserved }) => reserved),
 );
 
 const balanced = sumConserved(

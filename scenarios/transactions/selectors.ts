@@ -1,13 +1,14 @@
 /** What the programs of this family expose. */
+
 import { type CommitFact, commitContract } from '../../protocols/contracts/index.ts';
-import type { AccountsView } from '../../protocols/transactions/bank/accounts.ts';
-import type { CommitmentView } from '../../protocols/transactions/commitment/view.ts';
-import type { HoldingsView } from '../../protocols/transactions/order/holdings.ts';
-import { exposing, select } from '../../sim/check/index.ts';
+import { accountsView } from '../../protocols/transactions/bank/accounts.ts';
+import { commitmentView } from '../../protocols/transactions/commitment/view.ts';
+import { holdingsView } from '../../protocols/transactions/order/holdings.ts';
+import { select } from '../../sim/check/index.ts';
 import { reading } from '../contracts/reading.ts';
 
 /** A coordinator or participant of atomic commitment. */
-export const committer = exposing<CommitmentView>('ballots');
+export const committer = commitmentView.of;
 export const committedInPart = select(committer, (view) => view.committedInPart);
 
 /** The facts of a turn, together with what the machine exposes after it. */
@@ -18,6 +19,6 @@ export const turnsOfCommitters = reading({
     (reports, { state: exposed }) => ({ facts: reports.map(({ fact }) => fact as CommitFact), exposed }),
 });
 
-export const moneyGained = select(exposing<AccountsView>('gained'), ({ gained }) => gained);
+export const moneyGained = select(accountsView.of, ({ gained }) => gained);
 /** A service that has a part in orders. */
-export const orderService = exposing<HoldingsView>('service', 'held');
+export const orderService = holdingsView.of;

@@ -1,11 +1,13 @@
 /** Invariants about the events and the storefront of a shop. */
+
 import type { EventView } from '../../protocols/events/machine.ts';
+import { eventView } from '../../protocols/events/machine.ts';
 import type { Order } from '../../protocols/transactions/main.ts';
 import { identityOf } from '../../protocols/transactions/order/order.ts';
 import type { StorefrontView } from '../../protocols/transactions/order/storefront.ts';
+import { storefrontView } from '../../protocols/transactions/order/storefront.ts';
 import {
   atTheEnd,
-  exposing,
   type FinalInvariant,
   failed,
   inconclusive,
@@ -13,14 +15,13 @@ import {
   select,
 } from '../../sim/check/index.ts';
 import type { Check } from '../../sim/engine/index.ts';
-import { stateMachine } from '../general/log-servers.ts';
+import { stateMachine } from '../building-blocks/log-servers.ts';
 import { orderService } from './selectors.ts';
 
 const topic = 'order.created';
 
-const eventLog = select(stateMachine, exposing<EventView>('partitions'));
-const orderIn = exposing<Order>('customer');
-const storefront = exposing<StorefrontView>('cached');
+const eventLog = select(stateMachine, eventView.of);
+const storefront = storefrontView.of;
 
 const announced: FinalInvariant = atTheEnd(
   'order-events',
@@ -40,7 +41,7 @@ const announced: FinalInvariant = atTheEnd(
       judge(lastUs) {
         const events = [...logs.values()].map((partitions) =>
           [...partitions].flatMap(([name, partition]) =>
-            name.startsWith(topic) ? partition.events.flatMap((event) => orderIn(event) ?? []) : [],
+            name.startsWith(`${topic}/`) ? (partition.events as readonly Order[]) : [],
           ),
         );
         const latest = events.sort((left, right) => right.length - left.length)[0] ?? [];

@@ -41,7 +41,6 @@ export { judgeSweep } from './search/sweep.ts';
 export type * from './search/sweep-result.ts';
 export type { FaultFacts, SourceLocation, TraceEvent, TraceEventOf } from './world/events.ts';
 export { epochUs } from './world/machines/clock.ts';
-export type { OperatorView } from './world/machines/membership.ts';
 export type { UndeliveredMessage } from './world/machines/undelivered.ts';
 export type { LossReason } from './world/network/packet.ts';
 export type { Absence } from './world/programs/absences.ts';

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
+import { replicaChecks } from '../../scenarios/building-blocks/replicas.ts';
 import { replicatedLogChecks } from '../../scenarios/general/log-invariants.ts';
-import { replicaChecks } from '../../scenarios/general/replicas.ts';
 import { raftChecks } from '../../scenarios/raft/invariants.ts';
 import { alwaysNamed, endOf, finallyNamed, hostsIn } from '../check/watched.ts';
 import { booting, breaks, down, holds, invariantNamed, lead, type Shown, viewOf } from './raft-shown.ts';

@@ -3,6 +3,7 @@
 import { Journal } from '../../building-blocks/journal.ts';
 import { decodeJson, encodeJson } from '../../building-blocks/json.ts';
 import { recovering } from '../../building-blocks/recovering.ts';
+import { viewKind } from '../../building-blocks/view-kind.ts';
 import type { Host } from '../../host.ts';
 import { type Shipment, type ShippingWire, shippingShapes } from './messages.ts';
 import type { ShippingRules } from './rules.ts';
@@ -12,6 +13,8 @@ export interface DepotView {
   /** How often each order was shipped. */
   readonly shipped: ReadonlyMap<number, number>;
 }
+
+export const depotView = viewKind<DepotView>('depot');
 
 export function depot(host: Host<ShippingWire>, rules: ShippingRules): Promise<void> {
   host.accept(shippingShapes);
@@ -32,7 +35,7 @@ class Depot {
     this.#host = host;
     this.#rules = rules;
     this.#journal = journal;
-    host.expose((): DepotView => ({ role: 'depot', shipped: this.#shipped }));
+    host.expose(() => depotView.mark({ role: 'depot', shipped: this.#shipped }));
   }
 
   static async open(host: Host<ShippingWire>, rules: ShippingRules): Promise<Depot> {

@@ -3,6 +3,7 @@
 import { Journal } from '../../building-blocks/journal.ts';
 import { decodeJson, encodeJson } from '../../building-blocks/json.ts';
 import { recovering } from '../../building-blocks/recovering.ts';
+import { viewKind } from '../../building-blocks/view-kind.ts';
 import type { Host } from '../../host.ts';
 import type { EventClient } from '../client.ts';
 import { Outbox } from '../outbox.ts';
@@ -24,6 +25,8 @@ export interface ShopView {
   readonly orders: ReadonlyMap<number, Order>;
   readonly unannounced: number;
 }
+
+export const shopView = viewKind<ShopView>('shop');
 
 export function shop(host: Host<ShippingWire>, events: EventClient, rules: ShippingRules): Promise<void> {
   host.accept(shippingShapes);
@@ -49,7 +52,7 @@ class Shop {
     this.#events = events;
     this.#journal = journal;
     this.#outbox = outbox;
-    host.expose((): ShopView => ({ role: 'shop', orders: this.#orders, unannounced: outbox.pending }));
+    host.expose(() => shopView.mark({ role: 'shop', orders: this.#orders, unannounced: outbox.pending }));
   }
 
   static async open(host: Host<ShippingWire>, events: EventClient, rules: ShippingRules): Promise<Shop> {

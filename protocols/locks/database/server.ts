@@ -2,6 +2,7 @@
 
 import { DurableValue, writeJson } from '../../building-blocks/durable-value.ts';
 import { nothing, number, object, record, text } from '../../building-blocks/shape.ts';
+import { viewKind } from '../../building-blocks/view-kind.ts';
 import { commitContract } from '../../contracts/commit.ts';
 import { type Host, Refused } from '../../host.ts';
 import type { DatabaseOptions } from './options.ts';
@@ -25,6 +26,8 @@ export interface DatabaseView {
   readonly waitingFor: ReadonlyMap<string, string>;
   readonly deadlocks: number;
 }
+
+export const databaseView = viewKind<DatabaseView>('database');
 
 type Rows = Readonly<Record<string, number>>;
 
@@ -76,8 +79,8 @@ export async function databaseServer(
     return null;
   });
   host.on('rollback', ({ transaction }) => locks.end(transaction));
-  host.expose(
-    (): DatabaseView => ({
+  host.expose(() =>
+    databaseView.mark({
       role: 'database',
       waitingFor: locks.waitingFor,
       deadlocks: locks.deadlocks,

@@ -4,11 +4,13 @@
  */
 
 import { integer, list, object, text } from '../../building-blocks/shape.ts';
+import { viewKind } from '../../building-blocks/view-kind.ts';
 import { type Host, type HostId, isCallError, TimedOut } from '../../host.ts';
 import type { LockClient, SectionClient } from '../lock.ts';
 import type { LocalOptions } from '../options.ts';
 import type { LockRules } from '../rules.ts';
 import type { TableState } from '../table.ts';
+import { lockTableView } from '../table.ts';
 import { localTasks } from './tasks.ts';
 
 export type SectionWire = {
@@ -27,6 +29,8 @@ export interface SectionsView extends TableState {
   readonly stopped: number;
 }
 
+export const sectionsView = viewKind<SectionsView>('sections');
+
 export function sectionsHost(options: LocalOptions, rules: LockRules) {
   return (host: Host<SectionWire>): void => {
     const tasks = localTasks(host, options, rules);
@@ -34,10 +38,10 @@ export function sectionsHost(options: LocalOptions, rules: LockRules) {
     const counters = new Map<string, { key: string; writes: number; value: number }>();
     let count = 0;
     let stopped = 0;
-    host.expose(
-      (): SectionsView => ({
+    host.expose(() =>
+      sectionsView.mark({
         role: 'sections',
-        ...tasks.state,
+        ...lockTableView.mark({ ...tasks.state }),
         inside: [...inside],
         counters: [...counters.values()],
         stopped,

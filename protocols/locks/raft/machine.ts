@@ -11,7 +11,7 @@ import type { Message } from '../../host.ts';
 import type { MachineTime, StateMachine } from '../../raft/index.ts';
 import { type AcquireRequest, lockRequests, type OwnedKey, type RenewRequest } from '../messages.ts';
 import type { LockRules } from '../rules.ts';
-import { LockTable, type TableState } from '../table.ts';
+import { LockTable, lockTableView, type TableState } from '../table.ts';
 
 export type LockOperation =
   | ({ readonly kind: 'acquire' } & AcquireRequest)
@@ -97,6 +97,6 @@ export class LockMachine implements StateMachine<LockOperation, LockQuery> {
   }
 
   view(): TableState {
-    return this.#table.state;
+    return lockTableView.mark({ ...this.#table.state });
   }
 }

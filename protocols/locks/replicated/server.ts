@@ -8,6 +8,7 @@ import { inBackground } from '../../building-blocks/background.ts';
 import { answerOf } from '../../building-blocks/calls.ts';
 import { decodeJson, encodeJson } from '../../building-blocks/json.ts';
 import { majority } from '../../building-blocks/quorum.ts';
+import { viewKind } from '../../building-blocks/view-kind.ts';
 import { storeContract } from '../../contracts/store.ts';
 import { type Host, type HostId, isRefused, Refused, type ReplyOf, TimedOut } from '../../host.ts';
 import { coalesced } from '../coalesced.ts';
@@ -15,7 +16,7 @@ import type { LockRequests } from '../messages.ts';
 import { isNode, type ReplicatedOptions } from '../options.ts';
 import type { LockRules } from '../rules.ts';
 import { serveLocks } from '../service.ts';
-import { LockTable, type TableState } from '../table.ts';
+import { LockTable, lockTableView, type TableState } from '../table.ts';
 import { isAhead, mustStepDown, type Position, quorumsOf } from './failover.ts';
 import { type Copy, type Relayed, type ReplicatedWire, replicatedShapes, type Status } from './messages.ts';
 
@@ -29,6 +30,8 @@ export type ReplicatedView = {
   /** The last change that it has reported as done since the boot, if any. */
   readonly reported: Position | null;
 } & (({ readonly role: 'primary' } & TableState) | { readonly role: 'replica' });
+
+export const replicatedView = viewKind<ReplicatedView>('replicated-lock');
 
 /** What a server keeps on disk. */
 interface NodeState {
@@ -99,9 +102,11 @@ class ReplicatedServer {
         stored: { ...durable.position, promised: durable.promised },
         reported: this.#reported,
       };
-      return this.#isPrimary
-        ? { role: 'primary', ...view, ...this.#table.state }
-        : { role: 'replica', ...view };
+      return replicatedView.mark(
+        this.#isPrimary
+          ? lockTableView.mark({ role: 'primary', ...view, ...this.#table.state })
+          : { role: 'replica', ...view },
+      );
     });
     host.accept(replicatedShapes);
     host.on('status', () => this.#status());

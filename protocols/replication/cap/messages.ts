@@ -1,3 +1,5 @@
+import { viewKind } from '../../building-blocks/view-kind.ts';
+
 /** `degraded`: some servers are unreachable. `recovering`: they are back, but this server may lack what they wrote. */
 export type Mode = 'normal' | 'degraded' | 'recovering';
 
@@ -14,6 +16,8 @@ export interface CapView {
    */
   readonly ageMs: number | null;
 }
+
+export const capView = viewKind<CapView>('cap');
 
 export type CapWire = {
   /** Sent, to show that the sender is up, or called, to see whether the receiver is. */

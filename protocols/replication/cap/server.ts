@@ -3,6 +3,7 @@ import { nothing } from '../../building-blocks/shape.ts';
 import { type Host, type HostId, type Program, Refused } from '../../host.ts';
 import { createDetector, type Detector } from './detection.ts';
 import type { CapView, CapWire, Mode } from './messages.ts';
+import { capView } from './messages.ts';
 import type { CapOptions } from './options.ts';
 import { createStore, membersOn, type Store } from './stores.ts';
 
@@ -58,7 +59,7 @@ class Server {
       if (!this.#members.includes(host.id)) throw new Refused(`${host.id} is no member`);
       return this.#status();
     });
-    host.expose(() => this.#status());
+    host.expose(() => capView.mark(this.#status()));
     this.#beat();
   }
 

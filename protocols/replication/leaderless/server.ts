@@ -17,7 +17,7 @@ import { neededOf, quorumsOf } from './regions.ts';
 import type { Rules } from './rules.ts';
 import { Table } from './table.ts';
 import { mayForget, Tombstones } from './tombstones.ts';
-import { type LeaderlessView, noStatistics } from './view.ts';
+import { type LeaderlessView, leaderlessView, noStatistics } from './view.ts';
 
 /** The program of a server. */
 export function leaderlessServer(
@@ -165,7 +165,7 @@ function viewOf(
     else deleted.delete(key);
     if (resolution.needsTime) times.set(key, resolution.timeOf(state));
   });
-  return {
+  return leaderlessView.mark<LeaderlessView>({
     role: 'node',
     get members() {
       return placement.nodes;
@@ -208,7 +208,7 @@ function viewOf(
       return quorums.sizes;
     },
     statistics,
-  };
+  });
 }
 
 const noHints: ReadonlyMap<string, number> = new Map();

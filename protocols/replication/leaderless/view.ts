@@ -1,5 +1,6 @@
 import type { LogView } from '../../building-blocks/compacted-journal.ts';
 import type { QuorumSizes } from '../../building-blocks/quorum.ts';
+import { viewKind } from '../../building-blocks/view-kind.ts';
 import type { HostId, Sketch } from '../../host.ts';
 
 /** The state that a `leaderless` server exposes. Everything except `reported`, `rounds` and the statistics is durable. */
@@ -41,6 +42,8 @@ export interface LeaderlessView {
   readonly statistics: Readonly<Statistics>;
   readonly sketch?: () => Sketch;
 }
+
+export const leaderlessView = viewKind<LeaderlessView>('leaderless');
 
 export interface Reported {
   readonly key: string;

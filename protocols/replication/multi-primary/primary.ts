@@ -2,6 +2,7 @@ import { inBackground } from '../../building-blocks/background.ts';
 import { answerOf } from '../../building-blocks/calls.ts';
 import type { LogView } from '../../building-blocks/compacted-journal.ts';
 import { recovering } from '../../building-blocks/recovering.ts';
+import { viewKind } from '../../building-blocks/view-kind.ts';
 import { type Host, type HostId, type Program, Refused, type RequestOf, TimedOut } from '../../host.ts';
 import { compressing } from '../compression.ts';
 import { hasAll, nothingSeen } from '../conflicts/context.ts';
@@ -35,6 +36,8 @@ export interface MultiPrimaryView {
   readonly log: LogView;
   readonly statistics: Readonly<Statistics>;
 }
+
+export const multiPrimaryView = viewKind<MultiPrimaryView>('multi-primary');
 
 const nothing: ReadonlyMap<string, number> = new Map();
 
@@ -133,6 +136,7 @@ class Primary {
       },
       statistics: server.statistics,
     };
+    multiPrimaryView.mark(view);
     host.expose(() => view);
     if (rules.exchanges) server.#exchangeLater();
     return server;

@@ -12,6 +12,7 @@ import {
   updateReplicaView,
 } from '../../building-blocks/log/view.ts';
 import type { QuorumSizes } from '../../building-blocks/quorum.ts';
+import { viewKind } from '../../building-blocks/view-kind.ts';
 import { storeContract } from '../../contracts/store.ts';
 import type { Host, HostId } from '../../host.ts';
 import type { Statistics } from './statistics.ts';
@@ -56,6 +57,8 @@ export interface PrimarySecondaryView extends ReplicaView {
   readonly quorums: QuorumSizes;
 }
 
+export const primarySecondaryView = viewKind<PrimarySecondaryView>('primary-secondary');
+
 /** The server as the view sees it. */
 interface Seen {
   readonly host: Pick<Host, 'expose' | 'report' | 'peers'>;
@@ -98,6 +101,7 @@ export function exposeView(server: Seen): void {
     configuration: replica.configuration,
     quorums: server.quorumSizes(),
   };
+  primarySecondaryView.mark(view);
   // After a restart a secondary follows no primary, and its snapshot may be from any epoch that it has promised.
   reportReplica(server.host, replica, () => ({
     term: server.follows || server.durableEpoch,

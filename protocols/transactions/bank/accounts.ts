@@ -1,4 +1,5 @@
 import { list, number, object, text } from '../../building-blocks/shape.ts';
+import { viewKind } from '../../building-blocks/view-kind.ts';
 import { commitContract } from '../../contracts/commit.ts';
 import { type Host, type HostId, Refused } from '../../host.ts';
 import type { ParticipantState } from '../commitment/state.ts';
@@ -22,6 +23,8 @@ export interface AccountsView {
   /** The sum of all withdrawals that are prepared. */
   readonly reserved: number;
 }
+
+export const accountsView = viewKind<AccountsView>('accounts');
 
 /**
  * Accounts whose balances never become negative. Transactions never wait for an account, which prevents deadlocks: either
@@ -101,7 +104,10 @@ export class Accounts implements ParticipantState<readonly Change[], Saved> {
   }
 
   view(): AccountsView {
-    return { gained: this.#gained, reserved: [...this.#reserved.values()].reduce((a, b) => a + b, 0) };
+    return accountsView.mark({
+      gained: this.#gained,
+      reserved: [...this.#reserved.values()].reduce((a, b) => a + b, 0),
+    });
   }
 
   /** The balance if all prepared withdrawals are committed, and no deposits. */

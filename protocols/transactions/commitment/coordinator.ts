@@ -18,7 +18,7 @@ import type { CommitOptions } from './options.ts';
 import type { Committed, CoordinatorRecord } from './records.ts';
 import type { Delivery, Rules } from './rules.ts';
 import { TransactionTable } from './transaction-table.ts';
-import { Ballots, type CommitmentView } from './view.ts';
+import { Ballots, commitmentView } from './view.ts';
 
 /** The program of a coordinator. */
 export function coordinator(host: Host<CommitWire>, options: CommitOptions, rules: Rules): Promise<void> {
@@ -81,14 +81,14 @@ class Coordinator {
     }
     this.#write({ kind: 'incarnation', number: this.#table.incarnation + 1 });
     const ballots = this.#ballots;
-    host.expose((): CommitmentView => {
-      return {
+    host.expose(() =>
+      commitmentView.mark({
         role: 'coordinator',
         ballots: ballots.latest,
         committedInPart: this.#committedInPart,
         log: journal.view,
-      };
-    });
+      }),
+    );
   }
 
   /** Continues what earlier incarnations have left: commits that some participants may not have heard of. */

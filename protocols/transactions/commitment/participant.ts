@@ -18,7 +18,7 @@ import { ParticipantTable } from './participant-table.ts';
 import type { ParticipantRecord } from './records.ts';
 import type { Rules } from './rules.ts';
 import type { ParticipantState } from './state.ts';
-import { Ballots, type CommitmentView } from './view.ts';
+import { Ballots, commitmentView } from './view.ts';
 
 /** The program of a participant. */
 export function participant(
@@ -90,8 +90,8 @@ class Participant {
       table.prepared(transaction) !== undefined ||
       table.decisions.has(transaction) ||
       table.isForgotten(transaction);
-    host.expose(
-      (): CommitmentView => ({
+    host.expose(() =>
+      commitmentView.mark({
         role: 'participant',
         ballots: ballots.latest,
         inDoubt: table.inDoubt,

@@ -1,4 +1,5 @@
 import type { LogView } from '../../building-blocks/compacted-journal.ts';
+import { viewKind } from '../../building-blocks/view-kind.ts';
 import { commitContract } from '../../contracts/commit.ts';
 import type { Host } from '../../host.ts';
 import type { Decision, Vote } from './messages.ts';
@@ -23,6 +24,8 @@ export interface CommitmentView {
   readonly recalls?: (transaction: string) => boolean;
   readonly log: LogView;
 }
+
+export const commitmentView = viewKind<CommitmentView>('commitment');
 
 const ballotsMax = 8;
 

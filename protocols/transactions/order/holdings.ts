@@ -1,3 +1,4 @@
+import { viewKind } from '../../building-blocks/view-kind.ts';
 import { Refused } from '../../host.ts';
 import { identityOf, type Order, type Services } from './order.ts';
 
@@ -19,6 +20,8 @@ export interface HoldingsView {
     readonly perUnit: number;
   };
 }
+
+export const holdingsView = viewKind<HoldingsView>('holdings');
 
 /** Accounts from which orders are paid, in units or money. */
 interface Budget {
@@ -161,7 +164,7 @@ export class Holdings {
   }
 
   view(): HoldingsView {
-    const view = { service: this.#service, held: this.#held, locking: this.#locking };
+    const view = holdingsView.mark({ service: this.#service, held: this.#held, locking: this.#locking });
     const { budget } = this.#rules;
     if (budget === undefined) return view;
     const { accounts, opening, perUnit } = budget;

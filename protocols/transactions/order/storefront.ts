@@ -1,4 +1,5 @@
 import { count, object } from '../../building-blocks/shape.ts';
+import { viewKind } from '../../building-blocks/view-kind.ts';
 import type { EventClient } from '../../events/client.ts';
 import { consume } from '../../events/consume.ts';
 import { type Host, type HostId, Refused } from '../../host.ts';
@@ -22,6 +23,8 @@ export interface StorefrontView {
   readonly cached: ReadonlyMap<number, { readonly left: number; readonly untilMs: number }>;
   readonly nowMs: number;
 }
+
+export const storefrontView = viewKind<StorefrontView>('storefront');
 
 /**
  * Shows how many units of each product there are, from a cache. The event that announces an order invalidates its product. The
@@ -56,7 +59,7 @@ export function storefront(
     if (invalidations.get(product) === before) cached.set(product, { left, untilMs });
     return { left };
   });
-  host.expose((): StorefrontView => ({ cached, nowMs: clock.elapsed() }));
+  host.expose(() => storefrontView.mark({ cached, nowMs: clock.elapsed() }));
   return consume(clock, events, {
     topic: createdTopic,
     group: host.id,

@@ -3,6 +3,7 @@ import { pacedAnswer } from '../../building-blocks/calls.ts';
 import { CompactedJournal, type LogView } from '../../building-blocks/compacted-journal.ts';
 import { decodeJson, encodeJson } from '../../building-blocks/json.ts';
 import { recovering } from '../../building-blocks/recovering.ts';
+import { viewKind } from '../../building-blocks/view-kind.ts';
 import { sagaContract } from '../../contracts/saga.ts';
 import { type Host, isRefused, Refused } from '../../host.ts';
 import { formatId, parseId } from '../ids.ts';
@@ -80,6 +81,8 @@ export interface OrchestratorView {
   readonly log: LogView;
 }
 
+export const orchestratorView = viewKind<OrchestratorView>('orchestrator');
+
 const backoffMaxMs = 60_000;
 
 function endingOf(progress: Progress, outcome: SagaOutcome): Ending {
@@ -115,8 +118,8 @@ class Orchestrator {
     for (const record of log) this.#table.restore(record);
     this.#write({ kind: 'incarnation', number: this.#table.incarnation + 1 });
     this.#updateParked();
-    host.expose(
-      (): OrchestratorView => ({
+    host.expose(() =>
+      orchestratorView.mark({
         role: 'orchestrator',
         begun: this.#begun,
         open: this.#running.size,

@@ -1,27 +1,16 @@
 /** What is guaranteed for all programs, whatever they do. */
+
 import { duration } from '../../../protocols/options.ts';
-import { atTheEnd, exposing, failed, passed, type Violation } from '../../check/index.ts';
+import { atTheEnd, failed, passed, type Violation } from '../../check/index.ts';
 import type { Check, FinishedRun } from '../../engine/scenario/catalogue/content.ts';
 import { grace } from '../../engine/scenario/catalogue/grace.ts';
 import { withOptions } from '../../engine/scenario/catalogue/with-options.ts';
 import { isClient } from '../../engine/scenario/hosts.ts';
+import { type OpenRequests, openRequestsView } from '../../programs/open-requests.ts';
 import { afterSignal, gracefulShutdown, judgeDeployments } from './deployments.ts';
 
-/** What programs expose about open HTTP requests. An entry changes whenever its response makes progress. */
-interface Exposed {
-  readonly http: {
-    /** Sent, and without a response. */
-    readonly waiting: readonly string[];
-    /** Received from a caller that still waits, and without a response. */
-    readonly unanswered: readonly string[];
-    /** The same, with a part of a response, and the number of bytes that were written to its connection. */
-    readonly unfinished: readonly { readonly request: string; readonly bytes: number }[];
-    /** The last ones whose connection the program has closed. */
-    readonly dropped?: readonly string[];
-  };
-}
-
-const httpUser = exposing<Exposed>('http');
+const requestsIn = (state: unknown) =>
+  openRequestsView.of((state as { readonly http?: unknown } | undefined)?.http);
 
 /** An open request of a machine. */
 interface Open {
@@ -35,7 +24,7 @@ interface Open {
 
 /** The open requests of a machine, each with what it has not done yet. */
 function openIn(state: unknown): (readonly [request: string, what: string])[] {
-  const { waiting = [], unanswered = [], unfinished = [] } = httpUser(state)?.http ?? {};
+  const { waiting = [], unanswered = [], unfinished = [] } = requestsIn(state) ?? {};
   return [
     ...unanswered.map((request) => [request, `has not answered a request: ${request}`] as const),
     ...unfinished.map(
@@ -100,8 +89,8 @@ const patienceUs = 1_000_000;
 
 /** The requests that a program had accepted, and whose callers still waited when it closed their connections. */
 function cutOffBy({ before, after, wasKilled }: Shutdown): string[] {
-  const [first, last] = [httpUser(before)?.http, httpUser(after)?.http];
-  const open = ({ unanswered = [], unfinished = [] }: Partial<Exposed['http']> = {}) => [
+  const [first, last] = [requestsIn(before), requestsIn(after)];
+  const open = ({ unanswered = [], unfinished = [] }: Partial<OpenRequests> = {}) => [
     ...unanswered,
     ...unfinished.map(({ request }) => request),
   ];

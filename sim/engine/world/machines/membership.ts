@@ -2,7 +2,9 @@
  * Changes the members of a cluster, as an operator would: one change after another, through the protocol's own client
  * library. Also knows which servers are members, as far as the operator can.
  */
+
 import { type AnyProgram, type Host, type HostId, isCallError } from '../../../../protocols/host.ts';
+import { type OperatorView, operatorView } from './operator-view.ts';
 
 /** What the client library of a protocol with changing members offers. */
 interface MembersClient {
@@ -21,12 +23,6 @@ export interface MembershipChange {
 }
 
 const retryMs = 50;
-
-/** What the operator exposes. */
-export interface OperatorView {
-  /** The changes that the cluster has not confirmed, although they have been attempted; null if the operator has given up. */
-  readonly unconfirmed: readonly Pick<MembershipChange, 'change' | 'server'>[] | null;
-}
 
 export class Membership {
   /** The members at the start of the run. */
@@ -65,7 +61,7 @@ export class Membership {
       this.#client = connect(host);
       // After a restart, the call that the killed operator was waiting for will never finish.
       this.#isBusy = false;
-      host.expose((): OperatorView => ({ unconfirmed: this.#unconfirmed }));
+      host.expose(() => operatorView.mark({ unconfirmed: this.#unconfirmed }));
       void this.#work();
     };
   }

@@ -1,6 +1,8 @@
 /** Notes which HTTP requests someone still waits for, for the checks `requests-answered` and `graceful-shutdown`. */
+
 import type http from 'node:http';
 import type { Host } from '../../../../protocols/host.ts';
+import { openRequestsView } from '../../open-requests.ts';
 
 /** A request that the program has sent. `res` is its response, once that has begun. */
 type Request = http.ClientRequest & { readonly res?: unknown };
@@ -27,7 +29,7 @@ export class Unanswered {
   #count = 0;
 
   constructor(host: Host<never>) {
-    host.expose(() => this.#state());
+    host.expose(() => openRequestsView.mark(this.#state()));
   }
 
   send(request: Request): void {

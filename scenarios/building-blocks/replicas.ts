@@ -1,20 +1,17 @@
 /** Invariants about all protocols that are built on the replicated log of `protocols/building-blocks/log`. */
 
 import type { Configuration } from '../../protocols/building-blocks/log/entry.ts';
-import type { ReplicaView } from '../../protocols/building-blocks/log/view.ts';
 import { duration } from '../../protocols/options.ts';
 import {
   always,
   atTheEnd,
-  exposing,
-  type FinalInvariant,
   failed,
   inconclusive,
   passed,
   shownByStates,
   sometimes,
 } from '../../sim/check/index.ts';
-import type { Check, OperatorView } from '../../sim/engine/index.ts';
+import type { Check } from '../../sim/engine/index.ts';
 import { withOptions } from '../../sim/engine/scenario/catalogue/with-options.ts';
 import { entriesStay } from './entries-stay.ts';
 import { type LogServer, leadership, logServer } from './log-servers.ts';
@@ -22,14 +19,11 @@ import { type LogServer, leadership, logServer } from './log-servers.ts';
 const snapshotInstalled: Check = sometimes(
   'snapshot-installed',
   'A server installs a snapshot, because the leader has discarded the entries that it lacks.',
-  exposing<ReplicaView>('snapshots'),
+  logServer,
   ({ state }) => state.snapshots.installed > 0,
 );
 
-/** What a server of a replicated log exposes if its members can change. */
 type MembersView = Pick<LogServer, 'role' | 'lastApplied' | 'commitIndex' | 'configuration'>;
-
-export const member = exposing<MembersView>('configuration');
 
 const leads = ({ role }: Pick<MembersView, 'role'>): boolean => role === 'leader' || role === 'primary';
 
@@ -39,7 +33,7 @@ export const hasChangedMembers = ({ configuration, commitIndex }: MembersView): 
 const membersChanged = sometimes(
   'members-changed',
   'A configuration other than the first one is committed.',
-  member,
+  logServer,
   ({ state }) => hasChangedMembers(state),
 );
 
@@ -60,7 +54,7 @@ function serversChanged(before: Configuration, after: Configuration): string[] {
 const sameMembers = always(
   'same-members',
   'Servers that have applied the same entries of the log know the same members, which change one at a time.',
-  member,
+  logServer,
   () => {
     /** By the last entry that was applied: the first server that was seen there. */
     const first = new Map<
@@ -96,42 +90,6 @@ const sameMembers = always(
         { host, sinceUs: atUs, shows: { lastApplied: applied, members } },
       ];
       return { message, ...shownByStates(states) };
-    };
-  },
-);
-
-const operator = exposing<OperatorView>('unconfirmed');
-
-/** Operators must be able to replace servers, also after one has failed in the middle of a change. */
-const changesConfirmed: FinalInvariant = atTheEnd(
-  'changes-confirmed',
-  'The cluster confirms each change of its members that an operator has begun, once the faults are over.',
-  () => {
-    let unconfirmed: OperatorView['unconfirmed'] | undefined;
-    let host = '';
-    /** Machines that are down, or have not finished booting. */
-    const absent = new Set<string>();
-    return {
-      observe(observed) {
-        if (observed.up && observed.state !== undefined) absent.delete(observed.host);
-        else absent.add(observed.host);
-        const view = operator(observed.state);
-        if (view !== undefined) [host, unconfirmed] = [observed.host, view.unconfirmed];
-      },
-      judge(nowUs) {
-        if (unconfirmed === undefined) return inconclusive('no operator changes the members');
-        if (unconfirmed === null)
-          return inconclusive('the operator gave up, because not everything is healed; set core: all');
-        if (unconfirmed.length === 0) return passed;
-        // Its disk may be damaged for good, and then the cluster is right to refuse.
-        const dead = unconfirmed.find(({ change, server }) => change !== 'remove' && absent.has(server));
-        if (dead !== undefined)
-          return inconclusive(`the operator wants to add ${dead.server}, which does not boot`);
-        const wanted = unconfirmed.map(({ change, server }) => `${change} ${server}`).join(' and ');
-        const message = `at the end the cluster still had not confirmed the request of the ${host} to ${wanted}`;
-        const shown = shownByStates([{ host, sinceUs: nowUs, shows: { unconfirmed } }]);
-        return failed({ check: changesConfirmed.name, message, atUs: nowUs, ...shown });
-      },
     };
   },
 );
@@ -234,5 +192,4 @@ export const replicaChecks: readonly Check[] = [
   snapshotInstalled,
   sameMembers,
   membersChanged,
-  changesConfirmed,
 ];

@@ -1,11 +1,11 @@
-import type { ReplicatedView } from '../../protocols/locks/replicated/server.ts';
-import type { RaftView } from '../../protocols/raft/index.ts';
-import { either, type Invariant, select, withRole } from '../../sim/check/index.ts';
+import { replicatedView } from '../../protocols/locks/replicated/server.ts';
+import { either, type Invariant, select } from '../../sim/check/index.ts';
+import { raftLeader } from './log-servers.ts';
 
 /** The term or epoch in which a server leads others. */
 const termLed = either(
-  select(withRole<RaftView>('leader'), ({ term }) => term),
-  select(withRole<ReplicatedView>('primary'), ({ epoch }) => epoch),
+  select(raftLeader, ({ term }) => term),
+  select(replicatedView.of, ({ role, epoch }) => (role === 'primary' ? epoch : undefined)),
 );
 
 /**

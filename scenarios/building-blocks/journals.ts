@@ -1,16 +1,13 @@
 /** Checks for protocols that compact their logs. */
-import type { LogView } from '../../protocols/building-blocks/compacted-journal.ts';
-import type { GossipView } from '../../protocols/gossip/main.ts';
+import { journalView } from '../../protocols/building-blocks/compacted-journal.ts';
 import { integer } from '../../protocols/options.ts';
-import { always, exposing, select, shownByStates, sometimes } from '../../sim/check/index.ts';
+import { always, shownByStates, sometimes } from '../../sim/check/index.ts';
 import type { Check } from '../../sim/engine/index.ts';
 import { withOptions } from '../../sim/engine/scenario/catalogue/with-options.ts';
 
-/** Many programs expose their log in this way. */
-const exposedLog = select(
-  select(exposing<Pick<GossipView, 'log'>>('log'), ({ log }) => log),
-  exposing<LogView>('records'),
-);
+/** Programs that have a compacted journal expose its view as their `log`. */
+const exposedLog = (exposed: unknown) =>
+  journalView.of((exposed as { readonly log?: unknown } | undefined)?.log);
 
 const bounded = withOptions(
   {
@@ -37,4 +34,4 @@ const rewritten = sometimes(
   ({ state }) => state.rewritten > 0,
 );
 
-export const logChecks: readonly Check[] = [bounded, rewritten];
+export const journalChecks: readonly Check[] = [bounded, rewritten];

@@ -1,0 +1,43 @@
+import {
+  atTheEnd,
+  type FinalInvariant,
+  failed,
+  inconclusive,
+  passed,
+  shownByStates,
+} from '../../sim/check/index.ts';
+import { type OperatorView, operatorView } from '../../sim/engine/world/machines/operator-view.ts';
+
+/** Operators must be able to replace servers, also after one has failed in the middle of a change. */
+export const changesConfirmed: FinalInvariant = atTheEnd(
+  'changes-confirmed',
+  'The cluster confirms each change of its members that an operator has begun, once the faults are over.',
+  () => {
+    let unconfirmed: OperatorView['unconfirmed'] | undefined;
+    let host = '';
+    /** Machines that are down, or have not finished booting. */
+    const absent = new Set<string>();
+    return {
+      observe(observed) {
+        if (observed.up && observed.state !== undefined) absent.delete(observed.host);
+        else absent.add(observed.host);
+        const view = operatorView.of(observed.state);
+        if (view !== undefined) [host, unconfirmed] = [observed.host, view.unconfirmed];
+      },
+      judge(nowUs) {
+        if (unconfirmed === undefined) return inconclusive('no operator changes the members');
+        if (unconfirmed === null)
+          return inconclusive('the operator gave up, because not everything is healed; set core: all');
+        if (unconfirmed.length === 0) return passed;
+        // Its disk may be damaged for good, and then the cluster is right to refuse.
+        const dead = unconfirmed.find(({ change, server }) => change !== 'remove' && absent.has(server));
+        if (dead !== undefined)
+          return inconclusive(`the operator wants to add ${dead.server}, which does not boot`);
+        const wanted = unconfirmed.map(({ change, server }) => `${change} ${server}`).join(' and ');
+        const message = `at the end the cluster still had not confirmed the request of the ${host} to ${wanted}`;
+        const shown = shownByStates([{ host, sinceUs: nowUs, shows: { unconfirmed } }]);
+        return failed({ check: changesConfirmed.name, message, atUs: nowUs, ...shown });
+      },
+    };
+  },
+);
