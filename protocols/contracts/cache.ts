@@ -26,8 +26,9 @@ export type CacheFact =
 
 const entries: Field = [
   'Map<string, unknown>',
+  // An iterator could be read only once, by the trace or by a check.
   (value) =>
-    typeof value === 'object' && value !== null && Symbol.iterator in value
+    typeof value === 'object' && value !== null && Symbol.iterator in value && !('next' in value)
       ? undefined
       : ' is not a Map or an array of pairs',
 ];

@@ -1,6 +1,6 @@
 /** Sagas (Garcia-Molina & Salem, SIGMOD 1987, §2). */
-import { count, factTable, string } from '../building-blocks/fact.ts';
-import { count as index, list, nullable } from '../building-blocks/shape.ts';
+import { count, type Field, factTable, string } from '../building-blocks/fact.ts';
+import { count as index, integer, list, nullable } from '../building-blocks/shape.ts';
 import { clientKind } from '../clients.ts';
 import type { HostId } from '../host.ts';
 import { type Contract, clientsOf } from './contract.ts';
@@ -44,6 +44,8 @@ export type SagaFact =
   /** The effect of a step has been undone. A service that only makes a note to refuse the step later has nothing to report. */
   | { readonly type: 'compensated'; readonly saga: string; readonly step: number };
 
+const step: Field = ['number', integer(1)];
+
 /**
  * The contract of sagas. Clients book one item at each of several services.
  *
@@ -63,13 +65,13 @@ export const sagaContract: Contract<BookingClient, SagaFact> = {
     done: {
       about:
         'A service reports it once the effect of a step is durable, and again if it recovers it after a restart.',
-      fields: { saga: string, step: count },
+      fields: { saga: string, step },
       example: "saga: 's7', step: 1",
     },
     compensated: {
       about:
         'A service reports it once it has durably undone a step, and again if it recovers that after a restart.',
-      fields: { saga: string, step: count },
+      fields: { saga: string, step },
       example: "saga: 's7', step: 1",
     },
   }),

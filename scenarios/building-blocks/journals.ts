@@ -1,9 +1,11 @@
 /** Checks for protocols that compact their logs. */
+
 import { journalView } from '../../protocols/building-blocks/compacted-journal.ts';
 import { integer } from '../../protocols/options.ts';
 import { always, shownByStates, sometimes } from '../../sim/check/index.ts';
 import type { Check } from '../../sim/engine/index.ts';
 import { withOptions } from '../../sim/engine/scenario/catalogue/with-options.ts';
+import { madeFor } from '../general/made-for.ts';
 
 /** Programs that have a compacted journal expose its view as their `log`. */
 const exposedLog = (exposed: unknown) =>
@@ -34,4 +36,22 @@ const rewritten = sometimes(
   ({ state }) => state.rewritten > 0,
 );
 
-export const journalChecks: readonly Check[] = [bounded, rewritten];
+export const journalChecks: readonly Check[] = madeFor(
+  [
+    'gossip/map',
+    'placement/ring',
+    'placement/rendezvous',
+    'replication/leaderless',
+    'replication/multi-primary',
+    'transactions/two-phase-commit',
+    'transactions/three-phase-commit',
+    'transactions/tcc',
+    'transactions/saga',
+    'transactions/order',
+    'transactions/order-2pc',
+    'transactions/order-tcc',
+    'transactions/shop',
+  ],
+  bounded,
+  rewritten,
+);

@@ -6,6 +6,18 @@ import { either, type Leadership, select, where } from '../../sim/check/index.ts
 
 export type LogServer = RaftView | PrimarySecondaryView;
 
+/** The protocols whose machines are Raft servers. Those that run Raft in a mount expose something else. */
+export const builtOnRaft = [
+  'raft',
+  'coordination',
+  'discovery/coordination',
+  'events/log',
+  'events/shipping',
+  'locks/coordination',
+  'locks/raft',
+  'transactions/shop',
+];
+
 export const raftServer = raftView.of;
 export const primaryOrSecondary = primarySecondaryView.of;
 export const raftLeader = where(raftServer, ({ role }) => role === 'leader');

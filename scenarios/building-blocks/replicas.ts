@@ -13,8 +13,9 @@ import {
 } from '../../sim/check/index.ts';
 import type { Check } from '../../sim/engine/index.ts';
 import { withOptions } from '../../sim/engine/scenario/catalogue/with-options.ts';
+import { madeFor } from '../general/made-for.ts';
 import { entriesStay } from './entries-stay.ts';
-import { type LogServer, leadership, logServer } from './log-servers.ts';
+import { builtOnRaft, type LogServer, leadership, logServer } from './log-servers.ts';
 
 const snapshotInstalled: Check = sometimes(
   'snapshot-installed',
@@ -183,7 +184,8 @@ const followersCatchUp: Check = withOptions(
     ),
 );
 
-export const replicaChecks: readonly Check[] = [
+export const replicaChecks: readonly Check[] = madeFor(
+  [...builtOnRaft, 'replication/primary-secondary'],
   entriesStay(
     'entries-stay',
     'A server never loses entries that it has committed, or acknowledged to the leader of its term.',
@@ -192,4 +194,4 @@ export const replicaChecks: readonly Check[] = [
   snapshotInstalled,
   sameMembers,
   membersChanged,
-];
+);

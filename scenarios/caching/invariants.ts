@@ -21,6 +21,7 @@ import {
   type Verdict,
 } from '../../sim/check/index.ts';
 import type { Check } from '../../sim/engine/index.ts';
+import { madeFor } from '../general/made-for.ts';
 
 const storeOf = backingStoreView.of;
 const cacheOf = cacheView.of;
@@ -147,9 +148,6 @@ const coveragePoints: readonly CoveragePoint[] = [
 ];
 
 export const cachingChecks: readonly Check[] = [
-  singleFlight,
-  feedDurable,
-  feedApplied,
   fresh,
-  ...coveragePoints,
+  ...madeFor(['caching'], singleFlight, feedDurable, feedApplied, ...coveragePoints),
 ];

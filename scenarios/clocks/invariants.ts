@@ -20,6 +20,7 @@ import {
 import type { Check } from '../../sim/engine/index.ts';
 import { withOptions } from '../../sim/engine/scenario/catalogue/with-options.ts';
 import { epochUs } from '../../sim/engine/world/machines/clock.ts';
+import { madeFor } from '../general/made-for.ts';
 
 /** The order of timestamps, by clock. A machine exposes the name of its clock together with its timestamps. */
 const orders: Readonly<Record<string, { isLess(left: unknown, right: unknown): boolean }>> = {
@@ -220,4 +221,8 @@ const resumed = sometimes(
   ({ incarnation, state }) => incarnation > 1 && state.count > 0,
 );
 
-export const clockChecks: readonly Check[] = [clockCondition, strongClockCondition, hybridSound, resumed];
+export const clockChecks: readonly Check[] = [
+  ...madeFor(['clocks/lamport', 'clocks/vector', 'clocks/hybrid'], clockCondition, resumed),
+  ...madeFor(['clocks/vector'], strongClockCondition),
+  ...madeFor(['clocks/hybrid'], hybridSound),
+];

@@ -1,5 +1,5 @@
 /** What caches guarantee. */
-import { cacheContract } from '../../protocols/contracts/index.ts';
+import { type CacheFact, type Contents, cacheContract } from '../../protocols/contracts/index.ts';
 import {
   atTheEnd,
   boundedStaleness,
@@ -9,21 +9,24 @@ import {
   select,
 } from '../../sim/check/index.ts';
 import type { Check } from '../../sim/engine/index.ts';
-import { factsOf, fromFacts, ofType } from './reading.ts';
+import { fromFacts, latestFacts, ofType, reading } from './reading.ts';
 import { atRest } from './settling.ts';
 
 const { stores, caches, promises } = cacheContract.facts;
-const contents = factsOf(cacheContract);
+const contents = reading({
+  kinds: [stores, caches, promises],
+  start: () => latestFacts((fact: CacheFact) => ({ ...fact })),
+});
+
+const entriesOf = (facts: readonly { readonly entries: Contents }[]) =>
+  facts.flatMap(({ entries }) => [...entries]);
 
 const coherent = cacheCoherent(
   'cache-coherent',
   'In the end, every cached value equals the stored one.',
-  select(contents.state, (facts): CacheView | undefined => {
-    const [stored, cached] = [
-      ofType(facts, 'stores').at(-1)?.entries,
-      ofType(facts, 'caches').at(-1)?.entries,
-    ];
-    return (stored ?? cached) && { ...(stored && { stored }), ...(cached && { cached }) };
+  select(contents.state, (facts): CacheView => {
+    const [stored, cached] = [ofType(facts, 'stores'), ofType(facts, 'caches')];
+    return { ...(stored.length > 0 && { stored: entriesOf(stored) }), cached: entriesOf(cached) };
   }),
 );
 

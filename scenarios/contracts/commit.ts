@@ -15,7 +15,7 @@ import {
 } from '../../sim/check/index.ts';
 import type { Check } from '../../sim/engine/index.ts';
 import { withOptions } from '../../sim/engine/scenario/catalogue/with-options.ts';
-import { factsOf, fromFacts, ofType, reading } from './reading.ts';
+import { factsOf, fromFacts, latestFacts, reading } from './reading.ts';
 import { atRest } from './settling.ts';
 
 const { begun, voted, decided, gained } = commitContract.facts;
@@ -121,17 +121,25 @@ const transactionsEnd = atTheEnd(
   },
 );
 
+/** A machine may have several participants, each in a mount. */
+const gains = reading({
+  kinds: [gained],
+  start: () => latestFacts(({ amount }: Extract<CommitFact, { type: 'gained' }>) => amount),
+});
+
 const conserved = sumConserved(
   'money-conserved',
   'In the end, the sum of all accounts is what it was at the start.',
   'money that was made or lost',
   0,
-  select(commits.state, (facts) => ofType(facts, 'gained').at(-1)?.amount),
+  select(gains.state, (amounts) =>
+    amounts.length === 0 ? undefined : amounts.reduce((sum, amount) => sum + amount),
+  ),
 );
 
 export const commitChecks: readonly Check[] = [
   fromFacts(commitment, commits, [begun, voted, decided]),
   fromFacts(inDoubt, doubts, [voted, decided]),
   fromFacts(atRest(transactionsEnd, 100_000), doubts, [voted, decided]),
-  fromFacts(atRest(conserved, 100_000), commits, [gained]),
+  fromFacts(atRest(conserved, 100_000), gains, [gained]),
 ];

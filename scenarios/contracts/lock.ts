@@ -9,8 +9,9 @@ import {
   sometimesOver,
 } from '../../sim/check/index.ts';
 import type { Check } from '../../sim/engine/index.ts';
-import { factsOf, fromFacts, ofType, reading } from './reading.ts';
+import { factsOf, fromFacts, latestFacts, ofType, reading } from './reading.ts';
 
+type Holding = Extract<LockFact, { readonly type: 'holds' }>;
 type Write = Extract<LockFact, { readonly type: 'accepted' }>;
 
 const { holds, accepted } = lockContract.facts;
@@ -21,21 +22,19 @@ const acceptedWrites = select(writes.state, (facts) => ofType(facts, 'accepted')
 const holdings = reading<readonly HeldLock[]>({
   kinds: [holds],
   start() {
-    const last = new Map<string, { incarnation: number; atUs: number; locks: readonly HeldLock[] }>();
-    return (reports, { host, incarnation, atUs }) => {
-      if (reports.length > 0) {
-        const { locks } = reports.at(-1)!.fact as Extract<LockFact, { readonly type: 'holds' }>;
-        last.set(host, { incarnation, atUs, locks: locks.map((lock) => ({ ...lock })) });
-        return locks;
-      }
-      const known = last.get(host);
-      if (known?.incarnation !== incarnation) return [];
-      const passedMs = (atUs - known.atUs) / 1000;
-      return known.locks.map(({ remainingMs = Number.POSITIVE_INFINITY, ...lock }) => ({
-        ...lock,
-        remainingMs: remainingMs - passedMs,
-      }));
-    };
+    const latest = latestFacts(({ locks }: Holding, sinceUs) => ({
+      sinceUs,
+      locks: locks.map((lock) => ({ ...lock })),
+    }));
+    return (reports, observation) =>
+      latest(reports, observation).flatMap(({ sinceUs, locks }) => {
+        const passedMs = (observation.atUs - sinceUs) / 1000;
+        if (passedMs === 0) return locks;
+        return locks.map(({ remainingMs = Number.POSITIVE_INFINITY, ...lock }) => ({
+          ...lock,
+          remainingMs: remainingMs - passedMs,
+        }));
+      });
   },
 });
 const heldLocks = holdings.state;

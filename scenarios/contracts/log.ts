@@ -22,7 +22,7 @@ import {
   shownByStates,
 } from '../../sim/check/index.ts';
 import type { Check } from '../../sim/engine/index.ts';
-import { byMount, fromFacts, ofType, onEachMount } from './reading.ts';
+import { byMount, fromFacts, ofType, onEachMount, onSomeMount } from './reading.ts';
 
 type Replica = LogState & { readonly log: LogView };
 
@@ -108,10 +108,11 @@ const safety = [
   'No two servers commit different entries at an index, or have different states after applying the same ones.',
 ] as const;
 
-const replaced = leaderReplaced('leader-replaced', 'A leader is followed by one of a higher term.', {
-  ...replicated,
-  view: select(logs.state, (mounts) => mounts[0]?.[1].replica),
-});
+const replaced = leaderReplaced(
+  'leader-replaced',
+  'A leader is followed by one of a higher term.',
+  replicated,
+);
 
 export const logChecks: readonly Check[] = [
   ...[
@@ -145,5 +146,5 @@ export const logChecks: readonly Check[] = [
     [applied],
   ),
   fromFacts(onEachMount(oneVote), logs, [voted]),
-  fromFacts(replaced, logs, [state]),
+  fromFacts(onSomeMount(replaced), logs, [state]),
 ];

@@ -2,7 +2,14 @@
 import type { Fact, FactKind, FactTable } from '../../protocols/building-blocks/fact.ts';
 import { flag } from '../../protocols/options.ts';
 import { getOrCreate, groupBy } from '../../sim/check/collections.ts';
-import type { Invariant, Observation, Selector, Watcher } from '../../sim/check/index.ts';
+import {
+  type CoveragePoint,
+  type Invariant,
+  type Observation,
+  perMachine,
+  type Selector,
+  type Watcher,
+} from '../../sim/check/index.ts';
 import type { Check, FactReader } from '../../sim/engine/index.ts';
 
 /** A reader with the selector for what it makes of a turn. */
@@ -20,11 +27,13 @@ export const reading = <State>(reader: FactReader<State>): Reading<State> => ({
 export const factsOf = <F extends Fact>({ facts }: FactTable<F>): Reading<readonly F[]> =>
   reading({ kinds: Object.values(facts), start: () => (reports) => reports.map(({ fact }) => fact as F) });
 
+type Mounts<State = unknown> = readonly (readonly [mount: string, state: State])[];
+
 /** Reads the facts of each mount separately, since each has an instance of the protocol of its own. */
 export const byMount = <F extends Fact, State>(
   kinds: readonly FactKind[],
   start: () => (facts: readonly F[], host: string) => State,
-): Reading<readonly (readonly [mount: string, state: State])[]> =>
+): Reading<Mounts<State>> =>
   reading({
     kinds,
     start() {
@@ -37,9 +46,26 @@ export const byMount = <F extends Fact, State>(
     },
   });
 
+/**
+ * For facts that say how things are now. Returns a function for one run, which gives what each mount of a machine has last reported of
+ * each kind. A restart forgets it.
+ * @param keep copies what is needed of a fact
+ */
+export function latestFacts<F extends Fact, Kept>(
+  keep: (fact: F, atUs: number) => Kept,
+): ReturnType<FactReader<Kept[]>['start']> {
+  const machineOf = perMachine(() => ({ incarnation: 0, latest: new Map<string, Kept>() }));
+  return (reports, { host, incarnation, atUs }) => {
+    const machine = machineOf(host);
+    if (machine.incarnation !== incarnation) machine.latest.clear();
+    machine.incarnation = incarnation;
+    for (const { kind, mount, fact } of reports) machine.latest.set(mount + kind.type, keep(fact as F, atUs));
+    return [...machine.latest.values()];
+  };
+}
+
 /** Watches each mount of a `byMount` reader with all of these invariants, which have the same name. */
 export function onEachMount(...rules: readonly [Invariant, ...Invariant[]]): Invariant {
-  type Mounts = readonly (readonly [mount: string, state: unknown])[];
   return {
     ...rules[0],
     reads: (mounts) =>
@@ -63,6 +89,22 @@ export function onEachMount(...rules: readonly [Invariant, ...Invariant[]]): Inv
     },
   };
 }
+
+/** A coverage point that one mount of a `byMount` reader must reach by itself. */
+export const onSomeMount = (point: CoveragePoint): CoveragePoint => ({
+  ...point,
+  start() {
+    const watchers = new Map<string, ReturnType<CoveragePoint['start']>>();
+    let isTrue = false;
+    return {
+      observe(observation) {
+        for (const [mount, state] of (observation.state ?? []) as Mounts)
+          isTrue ||= getOrCreate(watchers, mount, point.start).observe({ ...observation, state });
+        return isTrue;
+      },
+    };
+  },
+});
 
 /** The facts of one type. */
 export const ofType = <F extends Fact, Type extends F['type']>(facts: readonly F[], type: Type) =>

@@ -18,6 +18,7 @@ import {
 import type { Check } from '../../sim/engine/index.ts';
 import { ofCurrentLeader } from '../building-blocks/current-leader.ts';
 import { raftLeader, stateMachine } from '../building-blocks/log-servers.ts';
+import { madeFor } from '../general/made-for.ts';
 import { watchComplete } from './watch-check.ts';
 import type { Premise, SessionsView, Step, Transacted } from './workload.ts';
 import { sessionsView } from './workload.ts';
@@ -154,8 +155,5 @@ const sessionOutlived = sometimes(
 export const coordinationChecks: readonly Check[] = [
   watchComplete,
   transactionsLinearizable,
-  sessionLasts,
-  sessionEnds,
-  sessionKeysDeleted,
-  sessionOutlived,
+  ...madeFor(['coordination'], sessionLasts, sessionEnds, sessionKeysDeleted, sessionOutlived),
 ];

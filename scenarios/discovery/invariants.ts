@@ -1,4 +1,5 @@
 /** Invariants about which instances of a service clients find, and which they call. */
+
 import { instanceView } from '../../protocols/discovery/instance.ts';
 import { duration } from '../../protocols/options.ts';
 import {
@@ -12,6 +13,7 @@ import {
 } from '../../sim/check/index.ts';
 import type { Check } from '../../sim/engine/index.ts';
 import { withOptions } from '../../sim/engine/scenario/catalogue/with-options.ts';
+import { madeFor } from '../general/made-for.ts';
 import { callerView } from './workload.ts';
 
 const callerIn = callerView.of;
@@ -115,4 +117,7 @@ const instanceUnhealthy = sometimes(
   ({ state }) => state.health === 'unhealthy',
 );
 
-export const discoveryChecks: readonly Check[] = [deadNotCalled, healthyFound, instanceUnhealthy];
+export const discoveryChecks: readonly Check[] = [
+  deadNotCalled,
+  ...madeFor(['discovery/gossip', 'discovery/coordination'], healthyFound, instanceUnhealthy),
+];

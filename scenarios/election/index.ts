@@ -1,7 +1,9 @@
 /** Leader election. */
+
 import { electionWith } from '../../protocols/election/index.ts';
 import { election, electionClients } from '../../protocols/election/main.ts';
 import { Refused } from '../../protocols/host.ts';
+import { madeFor } from '../general/made-for.ts';
 import { variant } from '../general/variant.ts';
 import { asking, createWorkload, repeatedly } from '../general/workload.ts';
 import { leaderLasts, votesCount } from './invariants.ts';
@@ -42,4 +44,4 @@ export const protocols = [
 
 export const workloads = [questions];
 
-export const checks = [votesCount, leaderLasts];
+export const checks = madeFor(['election'], votesCount, leaderLasts);

@@ -19,6 +19,7 @@ import {
 } from '../../sim/check/index.ts';
 import type { Check } from '../../sim/engine/index.ts';
 import { stateMachine } from '../building-blocks/log-servers.ts';
+import { madeFor } from '../general/made-for.ts';
 
 const shopIn = shopView.of;
 const depotIn = depotView.of;
@@ -147,4 +148,4 @@ const deadLetter = sometimes(
   },
 );
 
-export const shippingChecks: readonly Check[] = [announced, shipped, deadLetter];
+export const shippingChecks: readonly Check[] = madeFor(['events/shipping'], announced, shipped, deadLetter);

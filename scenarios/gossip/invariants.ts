@@ -12,6 +12,7 @@ import {
   where,
 } from '../../sim/check/index.ts';
 import type { Check } from '../../sim/engine/index.ts';
+import { madeFor } from '../general/made-for.ts';
 
 const gossiper = gossipView.of;
 const revision = select(gossiper, (view) => view.revision);
@@ -78,4 +79,10 @@ const forgotten = sometimes(
   ({ state }) => state.tombstonesDropped > 0,
 );
 
-export const gossipChecks: readonly Check[] = [deleted, clockAhead, writesStored, forgotten];
+export const gossipChecks: readonly Check[] = madeFor(
+  ['gossip/map'],
+  deleted,
+  clockAhead,
+  writesStored,
+  forgotten,
+);

@@ -12,6 +12,7 @@ import {
   uniqueIds,
 } from '../../sim/check/index.ts';
 import type { Check } from '../../sim/engine/index.ts';
+import { madeFor } from '../general/made-for.ts';
 
 const workerIn = leasedIdView.of;
 const allocatorIn = allocatorView.of;
@@ -81,4 +82,8 @@ const rising: Check = {
   },
 };
 
-export const idChecks: readonly Check[] = [neverTwice, rising, exclusive, boundKept, passedOn];
+export const idChecks: readonly Check[] = [
+  neverTwice,
+  rising,
+  ...madeFor(['ids/leased'], exclusive, boundKept, passedOn),
+];

@@ -1,7 +1,9 @@
 /** Invariants about transactions that wait for each other. */
+
 import { databaseView } from '../../protocols/locks/database/server.ts';
 import { always, shownByStates, sometimes, where } from '../../sim/check/index.ts';
 import type { Check } from '../../sim/engine/index.ts';
+import { madeFor } from '../general/made-for.ts';
 
 const database = databaseView.of;
 
@@ -37,4 +39,4 @@ const deadlockEnded = sometimes(
   ({ state }) => state.deadlocks > 0,
 );
 
-export const deadlockChecks: readonly Check[] = [noDeadlock, deadlockEnded];
+export const deadlockChecks: readonly Check[] = madeFor(['locks/database'], noDeadlock, deadlockEnded);

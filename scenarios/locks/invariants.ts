@@ -1,4 +1,5 @@
 /** Invariants about locks, and about the resource that they protect. */
+
 import { resourceView } from '../../protocols/locks/resource.ts';
 import { duration } from '../../protocols/options.ts';
 import {
@@ -15,6 +16,7 @@ import {
 import type { Check } from '../../sim/engine/index.ts';
 import { withOptions } from '../../sim/engine/scenario/catalogue/with-options.ts';
 import { ofCurrentLeader } from '../building-blocks/current-leader.ts';
+import { madeFor } from '../general/made-for.ts';
 import { fencingTokens } from './fencing-tokens.ts';
 import { holderNamed, lockKept, lockTaken, lockUsable } from './kept-invariant.ts';
 import { changesStored } from './stored-invariant.ts';
@@ -154,19 +156,24 @@ const lockFreed: Check = {
     ).start(),
 };
 
+/** The services whose servers keep locks for other machines. */
+const services = [
+  'locks/single-node',
+  'locks/redlock',
+  'locks/replicated',
+  'locks/raft',
+  'locks/coordination',
+];
+
 export const lockChecks: readonly Check[] = [
-  lockKept,
   lockUsable,
   holderNamed,
   fencingTokens,
-  noOvertaking,
-  changesStored,
   workStops,
-  lockFreed,
-  lockReleased,
-  lockTaken,
-  staleWriteRefused,
-  lineFormed,
-  lockRenewed,
   workStopped,
+  ...madeFor(services, lockFreed, staleWriteRefused),
+  ...madeFor([...services, 'locks/local'], noOvertaking, lineFormed, lockRenewed),
+  ...madeFor(['locks/single-node', 'locks/replicated', 'locks/raft'], lockKept, lockTaken),
+  ...madeFor(['locks/single-node', 'locks/redlock', 'locks/replicated'], lockReleased),
+  ...madeFor(['locks/replicated'], changesStored),
 ];

@@ -1,7 +1,9 @@
 /** Invariants about critical sections on one machine. */
+
 import { sectionsView } from '../../protocols/locks/local/sections.ts';
 import { always, type CoveragePoint, shownByStates, sometimes } from '../../sim/check/index.ts';
 import type { Check } from '../../sim/engine/index.ts';
+import { madeFor } from '../general/made-for.ts';
 
 const sections = sectionsView.of;
 
@@ -38,4 +40,4 @@ const sectionStopped: CoveragePoint = sometimes(
   ({ state }) => state.stopped > 0,
 );
 
-export const sectionChecks: readonly Check[] = [sectionsAreExclusive, sectionStopped];
+export const sectionChecks: readonly Check[] = madeFor(['locks/local'], sectionsAreExclusive, sectionStopped);

@@ -1,4 +1,5 @@
 /** Invariants about what the members of a group know about each other. */
+
 import { swimView } from '../../protocols/membership/member.ts';
 import { rankOf, rankText } from '../../protocols/membership/state.ts';
 import { duration } from '../../protocols/options.ts';
@@ -12,6 +13,7 @@ import {
   viewsConverge,
 } from '../../sim/check/index.ts';
 import type { Check } from '../../sim/engine/index.ts';
+import { madeFor } from '../general/made-for.ts';
 
 const swimMember = swimView.of;
 const revision = select(swimMember, (view) => view.revision);
@@ -116,7 +118,8 @@ const left = sometimes('member-left', 'A member leaves, and another one knows it
   [...state.members.values()].some(({ status }) => status === 'left'),
 );
 
-export const membershipChecks: readonly Check[] = [
+export const membershipChecks: readonly Check[] = madeFor(
+  ['membership/swim'],
   standings,
   agreement,
   deathsFound,
@@ -124,4 +127,4 @@ export const membershipChecks: readonly Check[] = [
   condemned,
   joined,
   left,
-];
+);

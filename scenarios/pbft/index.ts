@@ -3,13 +3,15 @@
 import { pbft } from '../../protocols/pbft/main.ts';
 import { pbftView } from '../../protocols/pbft/view.ts';
 import { sometimes } from '../../sim/check/index.ts';
+import { madeFor } from '../general/made-for.ts';
 import { knownBad } from './known-bad.ts';
 
 const replica = pbftView.of;
 
 export const protocols = [pbft, ...knownBad];
 
-export const checks = [
+export const checks = madeFor(
+  ['pbft'],
   sometimes(
     'view-changed',
     'A new view begins after the first one.',
@@ -22,4 +24,4 @@ export const checks = [
     replica,
     ({ state }) => state.stable > 0,
   ),
-];
+);

@@ -1,4 +1,5 @@
 /** Invariants about the owners of keys. */
+
 import { placementView } from '../../protocols/placement/server.ts';
 import {
   always,
@@ -11,6 +12,7 @@ import {
   sometimes,
 } from '../../sim/check/index.ts';
 import type { Check } from '../../sim/engine/index.ts';
+import { madeFor } from '../general/made-for.ts';
 
 const keysOf = select(placementView.of, ({ keys }) => keys);
 
@@ -97,4 +99,9 @@ const keyMoved: CoveragePoint = sometimes(
   ({ state }) => state.received > 0,
 );
 
-export const placementChecks: readonly Check[] = [oneOwner, movesOnlyWhereNeeded, keyMoved];
+export const placementChecks: readonly Check[] = madeFor(
+  ['placement/ring', 'placement/rendezvous'],
+  oneOwner,
+  movesOnlyWhereNeeded,
+  keyMoved,
+);

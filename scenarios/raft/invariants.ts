@@ -1,7 +1,9 @@
 /** What is particular to Raft. Its safety properties are in ../contracts/log.ts. */
+
 import { always, shownByStates, sometimes } from '../../sim/check/index.ts';
 import type { Check } from '../../sim/engine/index.ts';
-import { raftServer } from '../building-blocks/log-servers.ts';
+import { builtOnRaft, raftServer } from '../building-blocks/log-servers.ts';
+import { madeFor } from '../general/made-for.ts';
 
 import { readsConfirmed, repliesCurrent } from './replies.ts';
 
@@ -32,7 +34,8 @@ const termsBounded = always(
   },
 );
 
-export const raftChecks: readonly Check[] = [
+export const raftChecks: readonly Check[] = madeFor(
+  builtOnRaft,
   repliesCurrent,
   readsConfirmed,
   termsBounded,
@@ -43,4 +46,4 @@ export const raftChecks: readonly Check[] = [
     ({ host, state: { configuration, lastApplied } }) =>
       configuration.learners?.includes(host) === true && lastApplied > configuration.index,
   ),
-];
+);

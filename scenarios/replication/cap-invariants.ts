@@ -1,11 +1,14 @@
 /** Invariants about stores that detect partitions. */
+
 import { capView } from '../../protocols/replication/cap/messages.ts';
 import { sometimes, sometimesOver } from '../../sim/check/index.ts';
 import type { Check } from '../../sim/engine/index.ts';
+import { madeFor } from '../general/made-for.ts';
 
 const server = capView.of;
 
-export const capChecks: readonly Check[] = [
+export const capChecks: readonly Check[] = madeFor(
+  ['replication/cap'],
   sometimes(
     'partition-detected',
     'A server finds that it cannot reach another one.',
@@ -20,4 +23,4 @@ export const capChecks: readonly Check[] = [
       return mode === 'normal' && degraded.has(host);
     };
   }),
-];
+);

@@ -22,6 +22,7 @@ import {
   tableNeverGoesBack,
 } from '../../sim/check/index.ts';
 import type { Check } from '../../sim/engine/index.ts';
+import { madeFor } from '../general/made-for.ts';
 import { settleOption, withQuietReads } from '../general/quiet-reads.ts';
 
 /** What the servers of leaderless and multi-primary stores have in common. */
@@ -279,13 +280,16 @@ const keepsSiblings: Check = {
 };
 
 export const leaderlessChecks: readonly Check[] = [
-  replicasAgree,
-  storedNeverGoesBack,
-  valuesKept,
-  hintsDelivered,
-  majoritiesStore,
-  takeoverComplete,
-  answersCurrent,
+  ...madeFor(['replication/leaderless', 'replication/multi-primary'], replicasAgree),
+  ...madeFor(
+    ['replication/leaderless'],
+    storedNeverGoesBack,
+    valuesKept,
+    hintsDelivered,
+    majoritiesStore,
+    takeoverComplete,
+    answersCurrent,
+    ...happened,
+  ),
   keepsSiblings,
-  ...happened,
 ];

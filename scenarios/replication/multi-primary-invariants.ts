@@ -4,6 +4,7 @@ import type { MultiPrimaryView } from '../../protocols/replication/main.ts';
 import { multiPrimaryView } from '../../protocols/replication/multi-primary/primary.ts';
 import { sometimes, sometimesOver } from '../../sim/check/index.ts';
 import type { Check } from '../../sim/engine/index.ts';
+import { madeFor } from '../general/made-for.ts';
 import { updatesKept } from './updates-kept.ts';
 
 const primary = multiPrimaryView.of;
@@ -28,8 +29,11 @@ const replaced = sometimesOver(
 
 export const multiPrimaryChecks: readonly Check[] = [
   updatesKept,
-  did('conflict-detected', 'A primary receives a version that is concurrent with its own.', 'conflicts'),
-  did('primaries-exchanged', 'A comparison of primaries finds a missing write.', 'exchanged'),
-  replaced,
-  did('additions-summed', 'A primary replaces its additions to a counter by their sum.', 'summed'),
+  ...madeFor(
+    ['replication/multi-primary'],
+    did('conflict-detected', 'A primary receives a version that is concurrent with its own.', 'conflicts'),
+    did('primaries-exchanged', 'A comparison of primaries finds a missing write.', 'exchanged'),
+    replaced,
+    did('additions-summed', 'A primary replaces its additions to a counter by their sum.', 'summed'),
+  ),
 ];

@@ -1,8 +1,10 @@
 /** What is particular to a primary and its secondaries. The invariants of their log are in ../contracts/log.ts. */
+
 import { always, shownByStates, sometimes } from '../../sim/check/index.ts';
 import type { Check } from '../../sim/engine/index.ts';
 import { entriesStay } from '../building-blocks/entries-stay.ts';
 import { primaryOrSecondary } from '../building-blocks/log-servers.ts';
+import { madeFor } from '../general/made-for.ts';
 
 const replicatedStays = entriesStay(
   'replicated-stays',
@@ -40,7 +42,8 @@ const leaseRespected = always(
   },
 );
 
-export const primaryChecks: readonly Check[] = [
+export const primaryChecks: readonly Check[] = madeFor(
+  ['replication/primary-secondary'],
   leaseRespected,
   replicatedStays,
   sometimes(
@@ -61,4 +64,4 @@ export const primaryChecks: readonly Check[] = [
     primaryOrSecondary,
     ({ state }) => state.role === 'secondary' && state.statistics.reads > 0,
   ),
-];
+);

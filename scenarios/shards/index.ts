@@ -1,9 +1,11 @@
 /** A map that is divided among several Raft groups. */
+
 import { groupView } from '../../protocols/shards/group.ts';
 import { shards } from '../../protocols/shards/main.ts';
 import { type Selector, select, sometimes } from '../../sim/check/index.ts';
 import { raftServer, stateMachine } from '../building-blocks/log-servers.ts';
 import { hasChangedMembers } from '../building-blocks/replicas.ts';
+import { madeFor } from '../general/made-for.ts';
 import { knownBad } from './known-bad.ts';
 import { moving } from './workload.ts';
 
@@ -27,7 +29,8 @@ const inSomeGroup = <State>(
     }),
   );
 
-export const checks = [
+export const checks = madeFor(
+  ['shards'],
   inSomeGroup(
     'shard-moved',
     'A group takes over a shard from another one.',
@@ -41,4 +44,4 @@ export const checks = [
     raftServer,
     hasChangedMembers,
   ),
-];
+);

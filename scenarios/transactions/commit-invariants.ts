@@ -1,8 +1,10 @@
 /** What is particular to our participants. The guarantees of atomic commitment are in ../contracts/commit.ts. */
+
 import { commitContract } from '../../protocols/contracts/index.ts';
 import { always, perMachine, shownByStates } from '../../sim/check/index.ts';
 import type { Check } from '../../sim/engine/index.ts';
 import { fromFacts, ofType } from '../contracts/reading.ts';
+import { madeFor } from '../general/made-for.ts';
 import { committer, turnsOfCommitters } from './selectors.ts';
 
 /** A participant that has forgotten its vote may vote again, and differently, when a late copy of the request arrives. */
@@ -29,6 +31,13 @@ const votesRecalled = always(
   ({ exposed }) => committer(exposed)?.recalls !== undefined,
 );
 
-export const commitmentChecks: readonly Check[] = [
+export const commitmentChecks: readonly Check[] = madeFor(
+  [
+    'transactions/two-phase-commit',
+    'transactions/three-phase-commit',
+    'transactions/tcc',
+    'transactions/order-2pc',
+    'transactions/order-tcc',
+  ],
   fromFacts(votesRecalled, turnsOfCommitters, [commitContract.facts.voted]),
-];
+);

@@ -16,6 +16,7 @@ import {
   where,
 } from '../../sim/check/index.ts';
 import type { Check } from '../../sim/engine/index.ts';
+import { madeFor } from '../general/made-for.ts';
 import { orderIsolation } from './order-isolation.ts';
 import { committedInPart, orderService } from './selectors.ts';
 
@@ -113,4 +114,19 @@ const parked = sometimes(
   ({ state }) => state.parked.length > 0,
 );
 
-export const orderChecks: readonly Check[] = [whole, once, conserved, parked, orderIsolation];
+export const orderChecks: readonly Check[] = [
+  ...madeFor(
+    [
+      'transactions/order',
+      'transactions/order-2pc',
+      'transactions/order-tcc',
+      'transactions/order-naive',
+      'transactions/shop',
+    ],
+    whole,
+    once,
+    conserved,
+    orderIsolation,
+  ),
+  ...madeFor(['transactions/order', 'transactions/saga', 'transactions/shop'], parked),
+];

@@ -17,6 +17,7 @@ import {
 } from '../../sim/check/index.ts';
 import type { Check } from '../../sim/engine/index.ts';
 import { fromFacts, ofType } from '../contracts/reading.ts';
+import { madeFor } from '../general/made-for.ts';
 import { committedInPart, committer, moneyGained, turnsOfCommitters } from './selectors.ts';
 
 const cancelledForGood = always(
@@ -127,9 +128,11 @@ const confirmedOnce: FinalInvariant = {
 };
 
 export const reservationChecks: readonly Check[] = [
-  ...[cancelledForGood, whole].map((check) =>
-    fromFacts(check, turnsOfCommitters, [commitContract.facts.decided]),
+  ...madeFor(
+    ['transactions/tcc', 'transactions/order-tcc'],
+    ...[cancelledForGood, whole].map((check) =>
+      fromFacts(check, turnsOfCommitters, [commitContract.facts.decided]),
+    ),
   ),
-  nothingReserved,
-  confirmedOnce,
+  ...madeFor(['transactions/tcc'], nothingReserved, confirmedOnce),
 ];

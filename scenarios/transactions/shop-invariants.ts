@@ -16,6 +16,7 @@ import {
 } from '../../sim/check/index.ts';
 import type { Check } from '../../sim/engine/index.ts';
 import { stateMachine } from '../building-blocks/log-servers.ts';
+import { madeFor } from '../general/made-for.ts';
 import { orderService } from './selectors.ts';
 
 const topic = 'order.created';
@@ -96,4 +97,4 @@ const current = atTheEnd(
   },
 );
 
-export const shopChecks: readonly Check[] = [announced, current];
+export const shopChecks: readonly Check[] = madeFor(['transactions/shop'], announced, current);

@@ -1,6 +1,7 @@
 /** One violation of each checker and of each invariant. */
 
 import {
+  appliedAgree,
   atMostOneInFlight,
   atomicCommitment,
   available,
@@ -8,6 +9,7 @@ import {
   type CacheView,
   cacheCoherent,
   checkers,
+  commitsAgree,
   deletedStaysDeleted,
   electionSafety,
   failuresDetected,
@@ -25,19 +27,19 @@ import {
   progress,
   quorumSizesMeet,
   type ReplicatedLog,
-  type SagaEffect,
   sagaOrder,
   sagasEnd,
   serving,
   siblingsKept,
-  stateMachineSafety,
   successiveQuorumsMeet,
   sumConserved,
   type TableEntry,
   tableNeverGoesBack,
+  usedQuorumsMeet,
   type Violation,
   viewsConverge,
 } from '../../sim/check/index.ts';
+import type { SagaEvents } from '../../sim/check/invariants/saga.ts';
 import { after } from './models/reference.ts';
 import { references } from './models/references.ts';
 import { timeline } from './timeline.ts';
@@ -108,8 +110,6 @@ const replicated: ReplicatedLog<Server> = {
   leads: ({ leads = false }) => leads,
   term: ({ term }) => term,
   commitIndex: ({ committed = 0 }) => committed,
-  lastApplied: ({ committed = 0 }) => committed,
-  stateHash: ({ committed = 0 }) => committed,
   log: ({ log }) => ({
     firstIndex: 1,
     lastIndex: log.length,
@@ -119,7 +119,7 @@ const replicated: ReplicatedLog<Server> = {
   }),
 };
 
-const sagas = { effects: (state: unknown) => ({ latest: state as SagaEffect[], before: 0 }), steps: () => 2 };
+const sagas = (state: unknown) => state as SagaEvents;
 const bound = { withinUs: 3 * second };
 
 /** By the function that makes the invariant. */
@@ -246,13 +246,16 @@ export const violationsOfInvariants: Readonly<Record<string, () => Violation | u
   sagaOrder: () =>
     violationsIn(sagaOrder('saga-order', 'In order.', sagas), [
       'n1',
-      [{ saga: 's1', step: 1, kind: 'compensated' }],
+      [{ type: 'compensated', saga: 's1', step: 1 }],
     ])[0],
   sagasEnd: () =>
     violationOf(
       verdictOf(sagasEnd('sagas-end', 'All or nothing.', sagas), [
         'n1',
-        [{ saga: 's1', step: 1, kind: 'done' }],
+        [
+          { type: 'begun', saga: 's1', steps: 2 },
+          { type: 'done', saga: 's1', step: 1 },
+        ],
       ]),
     ),
   siblingsKept: () =>
@@ -262,9 +265,17 @@ export const violationsOfInvariants: Readonly<Record<string, () => Violation | u
         operation(1, 'get', { key: 'x', output: [] }),
       ]),
     ),
-  stateMachineSafety: () =>
+  appliedAgree: () =>
     violationsIn(
-      stateMachineSafety('machine-safety', 'No two servers commit different entries.', replicated),
+      appliedAgree('machine-safety', 'The same entries give the same state.', (value) => [
+        { index: 2, value },
+      ]),
+      ['n1', 'x = 1'],
+      ['n2', 'x = 2'],
+    )[0],
+  commitsAgree: () =>
+    violationsIn(
+      commitsAgree('machine-safety', 'No two servers commit different entries.', replicated),
       ['n1', { term: 2, log: 'ab', committed: 2 }],
       ['n2', { term: 3, log: 'ac', committed: 2 }],
     )[0],
@@ -288,6 +299,16 @@ export const violationsOfInvariants: Readonly<Record<string, () => Violation | u
       }),
       ['storage', { orders: 34 }],
       ['storage', { orders: 33 }],
+    )[0],
+  usedQuorumsMeet: () =>
+    violationsIn(
+      usedQuorumsMeet(
+        'quorums',
+        'Quorums overlap.',
+        (state) => state as { access: 'read' | 'write'; members: string[] }[],
+      ),
+      ['c1', [{ access: 'write', members: ['n1', 'n2'] }]],
+      ['c2', [{ access: 'read', members: ['n3'] }]],
     )[0],
   viewsConverge: () =>
     violationOf(

@@ -10,15 +10,11 @@ import {
   mutualExclusion,
   type NumberedConfiguration,
   quorumSizesProblem,
-  type SagaEffect,
-  sagaOrder,
-  sagasEnd,
   successiveQuorumsMeet,
   type TableEntry,
   tableNeverGoesBack,
 } from '../../sim/check/index.ts';
-import { violationsOf } from './violations.ts';
-import { endOf, hostsIn, verdictOf, violationsIn } from './watched.ts';
+import { hostsIn, violationsIn } from './watched.ts';
 
 describe('mutual exclusion', () => {
   const invariant = mutualExclusion('lock', 'One holder at a time.', (state) => state as Holding[]);
@@ -231,51 +227,5 @@ describe('atomic commitment (Bernstein, Hadzilacos & Goodman 1987, §7.3)', () =
     expect(hostsIn(faultFree, ['n1', yes], ['n2', ballot({ vote: 'no' })], ['c', aborted])).toEqual([]);
     expect(hostsIn(faultFree, ['n1', yes], ['c', aborted])).toEqual([]);
     expect(hostsIn(invariant, ['n1', yes], ['n2', yes], ['c', aborted])).toEqual([]);
-  });
-});
-
-describe('sagas (Garcia-Molina & Salem 1987, §2)', () => {
-  const sagas = {
-    effects: (state: unknown) =>
-      Array.isArray(state)
-        ? { latest: state as SagaEffect[], before: 0 }
-        : (state as { latest: SagaEffect[]; before: number }),
-    steps: () => 3,
-  };
-  const order = sagaOrder('saga-order', 'In order.', sagas);
-  const ends = sagasEnd('sagas-end', 'All or nothing.', sagas);
-  const done = (step: number): SagaEffect => ({ saga: 's', step, kind: 'done' });
-  const undone = (step: number): SagaEffect => ({ saga: 's', step, kind: 'compensated' });
-  test('T1 … Tn', () => {
-    expect(hostsIn(order, ['n1', [done(1), done(2)]], ['n2', [done(3)]])).toEqual([]);
-    expect(endOf(ends, ['n1', [done(1), done(2)]], ['n2', [done(3)]])).toBe('passed');
-  });
-  test('T1 … Tj, Cj … C1', () => {
-    const undo = [done(1), done(2), undone(2), undone(1)];
-    expect(hostsIn(order, ['n1', undo.slice(0, 2)], ['n1', undo])).toEqual([]);
-    expect(endOf(ends, ['n1', undo])).toBe('passed');
-  });
-  test.each([
-    ['a step twice', [done(1), done(1)]],
-    ['a compensation twice', [done(1), undone(1), undone(1)]],
-    ['compensations in the order of the steps', [done(1), done(2), undone(1)]],
-    ['a compensation without its step', [undone(1)]],
-    ['a compensation before its step', [undone(1), done(1)]],
-    ['a step after a compensation', [done(1), undone(1), done(2)]],
-  ])('%s', (_, effects) => {
-    const [violation] = violationsIn(order, ['n1', effects], ['n1', effects]);
-    expect(violation?.about).toMatchObject({ hosts: ['n1'], ids: ['s'] });
-  });
-  test('effects that are no longer shown must have been seen', () => {
-    const later = { latest: [undone(2), undone(1)], before: 2 };
-    expect(hostsIn(order, ['n1', [done(1), done(2)]], ['n1', later])).toEqual([]);
-    expect(endOf(ends, ['n1', [done(1), done(2)]], ['n1', later])).toBe('passed');
-    expect(hostsIn(order, ['n1', [done(1)]], ['n1', later])).toEqual([['n1']]);
-  });
-  test('a saga that is half done at the end', () => {
-    const [violation] = violationsOf(verdictOf(ends, ['n1', [done(1), done(2), undone(2)]]));
-    expect(violation?.about).toMatchObject({ hosts: ['n1'], ids: ['s'] });
-    expect(endOf(ends, ['n1', []])).toBe('inconclusive');
-    expect(endOf(ends, ['n1', [done(1), done(1), done(2), done(3)]])).toBe('passed');
   });
 });

@@ -1,7 +1,10 @@
 /** Executes one transaction in a simulated world, optionally with a crash at any point. */
+
 import { type Host, type HostId, isRefused } from '../../protocols/host.ts';
+import { defaultsOf } from '../../protocols/options.ts';
 import type { Protocol } from '../../protocols/protocol.ts';
 import type { Check, Violation } from '../../sim/engine/index.ts';
+import { FactWatch } from '../../sim/engine/run/judging/fact-watch.ts';
 import type { Storage } from '../../sim/engine/world/spec.ts';
 import { type LooseHost, ms, run, seconds, worldOf } from '../engine/world/fixture.ts';
 
@@ -67,8 +70,16 @@ export async function endingOf({ servers, execute, checks }: Transaction, crash?
     lastUs = world.nowUs + 50 * ms;
   };
   const violations: Violation[] = [];
-  const always = checks.flatMap((check) => (check.kind === 'always' ? [check.start({ within: 3000 })] : []));
-  const end = checks.flatMap((check) => (check.kind === 'finally' ? [check.start({})] : []));
+  const facts = new FactWatch();
+  const sourceOf = (check: Check) => check.facts && facts.sourceOf(check.facts.reader);
+  const always = checks.flatMap((check) =>
+    check.kind === 'always'
+      ? { fold: check.start({ ...defaultsOf(check.options ?? {}), within: 3000 }), source: sourceOf(check) }
+      : [],
+  );
+  const end = checks.flatMap((check) =>
+    check.kind === 'finally' ? { fold: check.start({}), source: sourceOf(check) } : [],
+  );
   const events = new Set<number>();
   let crashed = false;
   const world = worldOf({
@@ -91,11 +102,12 @@ export async function endingOf({ servers, execute, checks }: Transaction, crash?
         }
         const state = machine.state();
         const observation = { seq: world.loop.event, atUs: world.nowUs, host, incarnation, up, state };
-        for (const fold of always) {
-          const violation = fold.observe(observation);
+        facts.read(machine, observation);
+        for (const { fold, source } of [...always, ...end]) {
+          const seen = source === undefined ? observation : source.observation;
+          const violation = seen && fold.observe(seen);
           if (violation !== undefined) violations.push(violation);
         }
-        for (const fold of end) fold.observe(observation);
       },
       uncaught(machine, error) {
         const about = { hosts: [machine.id] };
@@ -103,6 +115,7 @@ export async function endingOf({ servers, execute, checks }: Transaction, crash?
       },
     },
   });
+  for (const contract of facts.contracts) world.checkedContracts.add(contract);
   const recover = ({ host, downUs = 120 * ms, thenDown }: Crash) => {
     if (!(host in servers)) return;
     world.at(world.nowUs + downUs, () => {
@@ -119,7 +132,7 @@ export async function endingOf({ servers, execute, checks }: Transaction, crash?
     world.at(5 * seconds, () => world.machine(crash.host).cancelKill());
   }
   await run(world);
-  for (const fold of end) {
+  for (const { fold } of end) {
     const verdict = fold.judge();
     if (verdict.verdict === 'failed') violations.push(...verdict.violations);
   }

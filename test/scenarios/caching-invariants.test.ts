@@ -1,48 +1,22 @@
 /** The invariants about caches. */
+
 import { describe, expect, test } from 'vitest';
+import { cacheView } from '../../protocols/caching/server.ts';
+import { backingStoreView } from '../../protocols/caching/store.ts';
 import { cachingChecks, freshAfterInvalidation } from '../../scenarios/caching/invariants.ts';
 import { type HistoryEvent, historyOf } from '../../sim/engine/index.ts';
-import { alwaysNamed, finallyNamed, hostsIn } from '../check/watched.ts';
+import { alwaysNamed, hostsIn } from '../check/watched.ts';
+import { partialView } from './partial-view.ts';
 
-const cache = (cached: object, ...loading: string[]) => ({
-  role: 'cache',
-  cached: Object.entries(cached),
-  loading,
-});
-const store = (stored: object) => ({ role: 'store', stored: Object.entries(stored) });
+const cache = (cached: object, ...loading: string[]) =>
+  partialView(cacheView, {
+    role: 'cache',
+    cached: Object.entries(cached),
+    loading,
+  });
 type Shown = readonly [host: string, state: object, up?: boolean];
 const observed = ([host, state, up = true]: Shown, seq: number) =>
   ({ seq, atUs: seq * 1000, host, incarnation: 1, up, state }) as const;
-
-describe('cache-coherent', () => {
-  const inTheEnd = (...shown: Shown[]) => {
-    const fold = finallyNamed(cachingChecks, 'cache-coherent').start();
-    for (const [seq, state] of shown.entries()) fold.observe(observed(state, seq));
-    return fold.judge().verdict;
-  };
-
-  test('caches may hold the stored value, or the fact that there is none', () => {
-    expect(inTheEnd(['s1', store({ a: 1, b: null })], ['n1', cache({ a: 1, b: null, c: null })])).toBe(
-      'passed',
-    );
-  });
-
-  test('another value, a deleted value, or a missing one is a violation', () => {
-    expect(inTheEnd(['s1', store({ a: 2 })], ['n1', cache({ a: 1 })])).toBe('failed');
-    expect(inTheEnd(['s1', store({ a: null })], ['n1', cache({ a: 1 })])).toBe('failed');
-    expect(inTheEnd(['s1', store({ a: 2 })], ['n1', cache({ a: null })])).toBe('failed');
-  });
-
-  test('only the final state counts, and a cache that is down holds nothing', () => {
-    expect(inTheEnd(['s1', store({ a: 2 })], ['n1', cache({ a: 1 })], ['n1', cache({ a: 2 })])).toBe(
-      'passed',
-    );
-    const stale: Shown = ['n1', cache({ a: 1 })];
-    expect(inTheEnd(['s1', store({ a: 2 })], ['n2', cache({ a: 2 })], stale, ['n1', {}, false])).toBe(
-      'passed',
-    );
-  });
-});
 
 test('single-flight: two loads of a key at the same time are a violation; loads in sequence, or of other keys, are not', () => {
   const judged = (...shown: Shown[]) => {
@@ -102,8 +76,10 @@ describe('fresh-after-invalidation', () => {
 
 describe('feed-durable', () => {
   const invariant = alwaysNamed(cachingChecks, 'feed-durable');
-  const storeAt = (version: number) => ['s1', { version, stored: [] }] as const;
-  const cacheAt = (feedPosition: number | null) => ['n1', { version: 1, feedPosition }] as const;
+  const storeAt = (version: number) =>
+    ['s1', partialView(backingStoreView, { version, stored: [] })] as const;
+  const cacheAt = (feedPosition: number | null) =>
+    ['n1', partialView(cacheView, { version: 1, feedPosition })] as const;
 
   test('the store may lose changes that no cache has received', () => {
     expect(hostsIn(invariant, cacheAt(null), storeAt(5), cacheAt(4), ['s1', 'down'], storeAt(4))).toEqual([]);
@@ -117,9 +93,10 @@ describe('feed-durable', () => {
 
 describe('feed-applied', () => {
   const invariant = alwaysNamed(cachingChecks, 'feed-applied');
-  const storeAt = (version: number, value: number) => ['s1', { version, stored: [['a', value]] }] as const;
+  const storeAt = (version: number, value: number) =>
+    ['s1', partialView(backingStoreView, { version, stored: [['a', value]] })] as const;
   const cacheAt = (feedPosition: number | null, value: number) =>
-    ['n1', { version: 1, feedPosition, cached: [['a', value]] }] as const;
+    ['n1', partialView(cacheView, { version: 1, feedPosition, cached: [['a', value]] })] as const;
 
   test('a cache may have a replaced value until it has passed that change', () => {
     const replaced = [storeAt(1, 10), storeAt(2, 20)];

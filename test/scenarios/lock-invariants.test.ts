@@ -1,15 +1,15 @@
 import { describe, expect, test } from 'vitest';
-import {
-  fencing,
-  leasesDoNotOverlap,
-  lockChecks,
-  noOvertaking,
-  tokensUnique,
-} from '../../scenarios/locks/invariants.ts';
+import { sectionsView } from '../../protocols/locks/local/sections.ts';
+import { replicatedView } from '../../protocols/locks/replicated/server.ts';
+import { lockTableView } from '../../protocols/locks/table.ts';
+import { raftView } from '../../protocols/raft/view.ts';
+import { lockChecks, noOvertaking } from '../../scenarios/locks/invariants.ts';
 import { holderNamed, lockKept, lockTaken, lockUsable } from '../../scenarios/locks/kept-invariant.ts';
 import { sectionsAreExclusive } from '../../scenarios/locks/section-invariants.ts';
+import { lockHolderView } from '../../scenarios/locks/workload.ts';
 import type { Invariant, Observation, Subject } from '../../sim/engine/index.ts';
 import { alwaysNamed, cameIn, hostsIn, sometimesNamed } from '../check/watched.ts';
+import { partialView } from './partial-view.ts';
 
 /** What the violations are about, if hosts expose these states one after another. */
 function judged(invariant: Invariant, ...shown: [atMs: number, host: string, state: object][]): Subject[] {
@@ -20,56 +20,21 @@ function judged(invariant: Invariant, ...shown: [atMs: number, host: string, sta
   });
 }
 
-describe('mutual-exclusion', () => {
-  const holds = (owner: string, remainingMs: number) => ({
-    role: 'client',
-    held: [{ key: 'a', owner, remainingMs }],
-  });
-  const nothing = { role: 'client', held: [] };
-
-  test('a lease that expired in time does not overlap the next one, even if its holder is paused', () => {
-    expect(judged(leasesDoNotOverlap, [0, 'c1', holds('x', 100)], [100, 'c2', holds('y', 100)])).toEqual([]);
-  });
-
-  test('a released lock does not overlap the next one', () => {
-    const shown = judged(
-      leasesDoNotOverlap,
-      [0, 'c1', holds('x', 100)],
-      [10, 'c1', nothing],
-      [11, 'c2', holds('y', 100)],
-    );
-    expect(shown).toEqual([]);
-  });
-
-  test('overlapping leases are a violation that names both, with their ends', () => {
-    const shown = judged(leasesDoNotOverlap, [0, 'c1', holds('x', 100)], [99, 'c2', holds('y', 100)]);
-    expect(shown).toEqual([{ hosts: ['c1', 'c2'], key: 'a', sinceUs: [0, 99_000] }]);
-  });
-
-  test('a renewed lease lasts until its new end', () => {
-    const shown = judged(
-      leasesDoNotOverlap,
-      [0, 'c1', holds('x', 100)],
-      [50, 'c1', holds('x', 100)],
-      [120, 'c2', holds('y', 100)],
-    );
-    expect(shown).toHaveLength(1);
-  });
-});
-
 describe('lock-kept', () => {
-  const relies = (remainingMs: number) => ({
-    role: 'client',
-    held: [{ key: 'a', owner: 'x', remainingMs }],
-  });
-  const knows = (...owners: string[]) => ({
-    role: 'node',
-    locked: owners.map((owner) => ({ key: 'a', owner })),
-    waiting: [],
-  });
+  const relies = (remainingMs: number) =>
+    partialView(lockHolderView, {
+      role: 'client',
+      held: [{ key: 'a', owner: 'x', remainingMs }],
+    });
+  const knows = (...owners: string[]) =>
+    partialView(lockTableView, {
+      role: 'node',
+      locked: owners.map((owner) => ({ key: 'a', owner })),
+      waiting: [],
+    });
 
   test('a node may only forget a lock that has expired or was released', () => {
-    const released = { role: 'client', held: [] };
+    const released = partialView(lockHolderView, { role: 'client', held: [] });
     expect(judged(lockKept, [0, 'n1', knows('x')], [1, 'c1', relies(100)], [101, 'n1', knows()])).toEqual([]);
     expect(
       judged(
@@ -86,18 +51,20 @@ describe('lock-kept', () => {
   });
 
   test('a deposed primary need not know the locks of the next one', () => {
-    const primary = (epoch: number, ...owners: string[]) => ({ ...knows(...owners), role: 'primary', epoch });
+    const primary = (epoch: number, ...owners: string[]) =>
+      partialView(replicatedView, { ...knows(...owners), role: 'primary', epoch });
     const relied = [1, 'c1', relies(100)] as const;
     expect(judged(lockKept, [0, 'n2', primary(2, 'x')], [...relied], [2, 'n1', primary(1)])).toEqual([]);
     expect(judged(lockKept, [0, 'n2', primary(2, 'x')], [...relied], [2, 'n3', primary(3)])).toHaveLength(1);
   });
 
   test('of several replicas, only the latest one counts', () => {
-    const replica = (lastApplied: number, ...owners: string[]) => ({
-      role: 'follower',
-      lastApplied,
-      machine: knows(...owners),
-    });
+    const replica = (lastApplied: number, ...owners: string[]) =>
+      partialView(raftView, {
+        role: 'follower',
+        lastApplied,
+        machine: knows(...owners),
+      });
     const until = [1, 'c1', relies(100)] as const;
     expect(judged(lockKept, [0, 'n1', replica(5, 'x')], [...until], [2, 'n2', replica(4)])).toEqual([]);
     expect(judged(lockKept, [0, 'n1', replica(5, 'x')], [...until], [2, 'n2', replica(6)])).toHaveLength(1);
@@ -105,24 +72,31 @@ describe('lock-kept', () => {
 });
 
 test('lock-taken: only when the service has forgotten a lock on which a client still relies', () => {
-  const client = (remainingMs: number) => ({ role: 'client', held: [{ key: 'a', owner: 'x', remainingMs }] });
-  const node = (...owners: string[]) => ({
-    locked: owners.map((owner) => ({ key: 'a', owner })),
-    waiting: [],
-  });
+  const client = (remainingMs: number) =>
+    partialView(lockHolderView, { role: 'client', held: [{ key: 'a', owner: 'x', remainingMs }] });
+  const node = (...owners: string[]) =>
+    partialView(lockTableView, {
+      locked: owners.map((owner) => ({ key: 'a', owner })),
+      waiting: [],
+    });
   const relied = [
     ['n1', node('x'), 0],
     ['c1', client(1000), 0],
   ] as const;
   expect(cameIn(lockTaken, ...relied, ['n1', node(), 0.5])).toBe(true);
   expect(cameIn(lockTaken, ...relied, ['n1', node(), 1])).toBe(false);
-  expect(cameIn(lockTaken, ...relied, ['c1', { role: 'client', held: [] }, 0.4], ['n1', node(), 0.5])).toBe(
-    false,
-  );
+  expect(
+    cameIn(
+      lockTaken,
+      ...relied,
+      ['c1', partialView(lockHolderView, { role: 'client', held: [] }), 0.4],
+      ['n1', node(), 0.5],
+    ),
+  ).toBe(false);
 });
 
 test('lock-usable: a lock may not have ended when its client gets it', () => {
-  const got = (late: object | null) => ({ role: 'client', held: [], late });
+  const got = (late: object | null) => partialView(lockHolderView, { role: 'client', held: [], late });
   expect(judged(lockUsable, [0, 'c1', got(null)])).toEqual([]);
   expect(judged(lockUsable, [0, 'c1', got({ key: 'a', owner: 'x' })])).toMatchObject([
     { key: 'a', ids: ['x'] },
@@ -131,10 +105,11 @@ test('lock-usable: a lock may not have ended when its client gets it', () => {
 
 describe('lock-released', () => {
   const invariant = sometimesNamed(lockChecks, 'lock-released');
-  const knows = (...owners: string[]) => ({
-    locked: owners.map((owner) => ({ key: 'a', owner, ttlMs: 1000 })),
-    waiting: [],
-  });
+  const knows = (...owners: string[]) =>
+    partialView(lockTableView, {
+      locked: owners.map((owner) => ({ key: 'a', owner, ttlMs: 1000 })),
+      waiting: [],
+    });
 
   test('a lock that is gone in the first half of its time to live', () => {
     expect(cameIn(invariant, ['n1', knows('x'), 0], ['n1', knows(), 0.4])).toBe(true);
@@ -151,60 +126,33 @@ describe('lock-released', () => {
   });
 
   test('not one without a time to live', () => {
-    const forEver = { locked: [{ key: 'a', owner: 'x', ttlMs: null }], waiting: [] };
+    const forEver = partialView(lockTableView, {
+      locked: [{ key: 'a', owner: 'x', ttlMs: null }],
+      waiting: [],
+    });
     expect(cameIn(invariant, ['n1', forEver, 0], ['n1', knows(), 0.1])).toBe(false);
   });
 });
 
 test('holder-named: the service names the holder, for at least as long as it relies on the lock', () => {
-  const answered = (holder: string | null, ttlMs: number) => ({
-    role: 'client',
-    answer: { key: 'a', owner: 'x', remainingMs: 50, holder, ttlMs },
-  });
+  const answered = (holder: string | null, ttlMs: number) =>
+    partialView(lockHolderView, {
+      role: 'client',
+      answer: { key: 'a', owner: 'x', remainingMs: 50, holder, ttlMs },
+    });
   expect(judged(holderNamed, [0, 'c1', answered('x', 60)])).toEqual([]);
   expect(judged(holderNamed, [0, 'c1', answered('y', 60)])).toHaveLength(1);
   expect(judged(holderNamed, [0, 'c1', answered('x', 40)])).toHaveLength(1);
 });
 
-describe('fencing', () => {
-  const accepts = (holder: string, token: number | null, key = 'a') => ({
-    role: 'resource',
-    accepted: [{ key, holder, token, value: 1 }],
-    refused: 0,
-  });
-  const accepting = (...writes: object[]) =>
-    judged(fencing, ...writes.map((state, at): [number, string, object] => [at, 'r1', state]));
-
-  test('holders may follow each other, with tokens or without', () => {
-    expect(accepting(accepts('x', 1), accepts('x', 1), accepts('y', 2), accepts('z', 3))).toEqual([]);
-    expect(accepting(accepts('x', null), accepts('y', null), accepts('z', null))).toEqual([]);
-    expect(accepting(accepts('x', 5, 'a'), accepts('y', 3, 'b'))).toEqual([]);
-  });
-
-  test('a token that goes back is a violation', () => {
-    expect(accepting(accepts('y', 34), accepts('x', 33))).toMatchObject([
-      { hosts: ['r1'], key: 'a', ids: ['y', 'x'] },
-    ]);
-  });
-
-  test('a write without a token after one with a token is a violation', () => {
-    expect(accepting(accepts('y', 34), accepts('x', null))).toHaveLength(1);
-  });
-
-  test.each([null, 34])('a holder that comes back is a violation, even with the same token: %s', (token) => {
-    expect(accepting(accepts('x', token), accepts('y', token), accepts('x', token))).toMatchObject([
-      { hosts: ['r1'], key: 'a', ids: ['y', 'x'] },
-    ]);
-  });
-});
-
 describe('lock-freed', () => {
   const invariant = alwaysNamed(lockChecks, 'lock-freed', { within: 100 });
-  const locks = (renewals: number, untilMs: number | null = null) => ({
-    role: 'node',
-    locked: [{ key: 'a', owner: 'x', renewals, untilMs }],
-    waiting: [],
-  });
+  const locks = (renewals: number, untilMs: number | null = null) =>
+    partialView(lockTableView, {
+      role: 'node',
+      locked: [{ key: 'a', owner: 'x', renewals, untilMs }],
+      waiting: [],
+    });
 
   test('a key that stays locked is a violation', () => {
     expect(judged(invariant, [0, 'n1', locks(0)], [101, 'n1', locks(0)])).toHaveLength(1);
@@ -218,19 +166,23 @@ describe('lock-freed', () => {
 
   test('unless it was renewed, or released in between', () => {
     expect(judged(invariant, [0, 'n1', locks(0)], [80, 'n1', locks(1)], [150, 'n1', locks(1)])).toEqual([]);
-    const free = { role: 'node', locked: [], waiting: [] };
+    const free = partialView(lockTableView, { role: 'node', locked: [], waiting: [] });
     expect(judged(invariant, [0, 'n1', locks(0)], [80, 'n1', free], [150, 'n1', locks(0)])).toEqual([]);
   });
 });
 
 describe('lock-freed of a cluster', () => {
   const invariant = alwaysNamed(lockChecks, 'lock-freed', { within: 100 });
-  const leads = (term: number, ...owners: string[]) => ({
-    role: 'leader',
-    term,
-    log: {},
-    machine: { locked: owners.map((owner) => ({ key: 'a', owner, renewals: 0 })), waiting: [] },
-  });
+  const leads = (term: number, ...owners: string[]) =>
+    partialView(raftView, {
+      role: 'leader',
+      term,
+      log: {},
+      machine: partialView(lockTableView, {
+        locked: owners.map((owner) => ({ key: 'a', owner, renewals: 0 })),
+        waiting: [],
+      }),
+    });
 
   test('the latest leader counts, not a paused one with an outdated state', () => {
     expect(judged(invariant, [0, 'n1', leads(1, 'x')], [50, 'n2', leads(2)], [200, 'n2', leads(2)])).toEqual(
@@ -270,11 +222,12 @@ describe('lock-freed of a cluster', () => {
 });
 
 describe('no-overtaking', () => {
-  const shows = (ticket: number | null, ...waiting: number[]) => ({
-    role: 'node',
-    locked: [{ key: 'a', owner: 'x', renewals: 0, token: 1, ticket }],
-    waiting: waiting.map((number) => ({ key: 'a', owner: `w${number}`, ticket: number })),
-  });
+  const shows = (ticket: number | null, ...waiting: number[]) =>
+    partialView(lockTableView, {
+      role: 'node',
+      locked: [{ key: 'a', owner: 'x', renewals: 0, token: 1, ticket }],
+      waiting: waiting.map((number) => ({ key: 'a', owner: `w${number}`, ticket: number })),
+    });
 
   test('the holder has an earlier ticket than all waiting clients, or none', () => {
     expect(judged(noOvertaking, [0, 'n1', shows(3, 4, 5)], [1, 'n1', shows(null, 1)])).toEqual([]);
@@ -289,14 +242,15 @@ describe('no-overtaking', () => {
 
 describe('work-stops', () => {
   const invariant = alwaysNamed(lockChecks, 'work-stops', { within: 50 });
-  const works = (...held: string[]) => ({
-    role: 'client',
-    held: held.map((owner) => ({ key: 'a', owner, remainingMs: 9 })),
-    working: [{ key: 'a', owner: 'x' }],
-  });
+  const works = (...held: string[]) =>
+    partialView(lockHolderView, {
+      role: 'client',
+      held: held.map((owner) => ({ key: 'a', owner, remainingMs: 9 })),
+      working: [{ key: 'a', owner: 'x' }],
+    });
 
   test('clients may work under a lock, and must stop soon after its loss', () => {
-    const stopped = { role: 'client', held: [], working: [] };
+    const stopped = partialView(lockHolderView, { role: 'client', held: [], working: [] });
     const shown = judged(
       invariant,
       [0, 'c1', works('x')],
@@ -313,14 +267,18 @@ describe('work-stops', () => {
 });
 
 describe('sections-exclusive', () => {
-  const shows = (inside: readonly [key: string, task: number][], writes = 1, value = 1) => ({
-    role: 'sections',
-    locked: [],
-    waiting: [],
-    stopped: 0,
-    inside: inside.map(([key, task]) => ({ key, task })),
-    counters: [{ key: 'a', writes, value }],
-  });
+  const shows = (inside: readonly [key: string, task: number][], writes = 1, value = 1) =>
+    partialView(
+      lockTableView,
+      partialView(sectionsView, {
+        role: 'sections',
+        locked: [],
+        waiting: [],
+        stopped: 0,
+        inside: inside.map(([key, task]) => ({ key, task })),
+        counters: [{ key: 'a', writes, value }],
+      }),
+    );
 
   test('one task for each key is allowed', () => {
     expect(
@@ -365,54 +323,11 @@ describe('sections-exclusive', () => {
   });
 });
 
-describe('tokens-unique', () => {
-  const holds = (owner: string, token: number | null) => ({
-    role: 'client',
-    working: [],
-    stopped: 0,
-    held: [{ key: 'a', owner, token, remainingMs: 100 }],
-  });
-
-  test('every owner has its own token, whichever machine shows it', () => {
-    const shown = judged(
-      tokensUnique,
-      [0, 'c1', holds('x', 1)],
-      [1, 'c2', holds('y', 2)],
-      [2, 'c1', holds('x', 1)],
-    );
-    expect(shown).toEqual([]);
-  });
-
-  test('a token with two owners is a violation', () => {
-    expect(judged(tokensUnique, [0, 'c1', holds('x', 1)], [9, 'c2', holds('y', 1)])).toMatchObject([
-      { hosts: ['c1', 'c2'], key: 'a', ids: ['1', 'x', 'y'] },
-    ]);
-  });
-
-  test('each key may count its tokens from 1', () => {
-    const other = { ...holds('y', 1), held: [{ key: 'b', owner: 'y', token: 1, remainingMs: 100 }] };
-    expect(judged(tokensUnique, [0, 'c1', holds('x', 1)], [9, 'c2', other])).toEqual([]);
-  });
-
-  test('a token that was issued but never delivered may be issued again', () => {
-    const gives = (owner: string) => ({
-      role: 'node',
-      waiting: [],
-      locked: [{ key: 'a', owner, token: 1, renewals: 0, ticket: null }],
-    });
-    expect(judged(tokensUnique, [0, 'n1', gives('x')], [9, 'n1', gives('y')])).toEqual([]);
-  });
-
-  test('without tokens there is nothing to check', () => {
-    expect(judged(tokensUnique, [0, 'c1', holds('x', null)], [9, 'c2', holds('y', null)])).toEqual([]);
-  });
-});
-
 describe('changes-stored', () => {
   const invariant = alwaysNamed(lockChecks, 'changes-stored');
   const at = (epoch: number, offset: number) => ({ epoch, offset });
   const node = (host: string, stored: object, reported: object | null = null) =>
-    [host, { epoch: 2, nodes: 3, stored, reported }] as const;
+    [host, partialView(replicatedView, { epoch: 2, nodes: 3, stored, reported })] as const;
 
   test('a majority has the change or a later one, even if a node is down by now', () => {
     const primary = node('n1', at(2, 5), at(2, 5));

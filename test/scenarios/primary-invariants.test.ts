@@ -1,9 +1,13 @@
 import { describe, expect, test } from 'vitest';
-import { replicatedLogChecks } from '../../scenarios/general/log-invariants.ts';
+import { primarySecondaryView } from '../../protocols/replication/primary-secondary/view.ts';
+import { replicaChecks } from '../../scenarios/building-blocks/replicas.ts';
+import { logChecks } from '../../scenarios/contracts/log.ts';
 import { primaryChecks } from '../../scenarios/replication/primary-invariants.ts';
 import type { Observation } from '../../sim/engine/index.ts';
+import { partialView } from './partial-view.ts';
+import { takingFacts } from './reported.ts';
 
-const checks = [...replicatedLogChecks, ...primaryChecks];
+const checks = takingFacts([...logChecks, ...replicaChecks, ...primaryChecks]);
 
 type Shown = [atMs: number, host: string, state: object | undefined];
 
@@ -20,7 +24,22 @@ function server(role: string, epoch: number, letters: string, commitIndex = lett
   const statistics = { entriesCut: 0, acknowledgedCut: 0, reads: 0 };
   const lastApplied = commitIndex;
   const stateHash = hashes[commitIndex];
-  return { role, epoch, follows: epoch, commitIndex, lastApplied, stateHash, log, statistics };
+  return partialView(primarySecondaryView, {
+    role,
+    epoch,
+    follows: epoch,
+    commitIndex,
+    lastApplied,
+    stateHash,
+    log,
+    statistics,
+  });
+}
+
+/** What such a server reports. Its term is the epoch that it follows. */
+function reports(role: string, term: number, letters: string, commitIndex = letters.length): object {
+  const entries = [...letters].map((letter) => ({ term: letter.charCodeAt(0) - 96 }));
+  return [{ type: 'state', term, isLeader: role === 'primary', commitIndex, entries }];
 }
 
 const seen = ([atMs, host, state]: Shown, seq: number): Observation => ({
@@ -45,15 +64,15 @@ describe('election-safety', () => {
   test('two primaries of one epoch are a violation', () => {
     const shown = judged(
       'election-safety',
-      [1, 'n1', server('primary', 3, '')],
-      [2, 'n2', server('primary', 3, '')],
+      [1, 'n1', reports('primary', 3, '')],
+      [2, 'n2', reports('primary', 3, '')],
     );
     expect(shown).toEqual([['n1', 'n2']]);
   });
 
   test('two primaries of different epochs are not: only one of them is followed', () => {
     expect(
-      judged('election-safety', [1, 'n1', server('primary', 3, '')], [2, 'n2', server('primary', 4, '')]),
+      judged('election-safety', [1, 'n1', reports('primary', 3, '')], [2, 'n2', reports('primary', 4, '')]),
     ).toEqual([]);
   });
 });
@@ -61,8 +80,8 @@ describe('election-safety', () => {
 test('leader-completeness: a primary without an entry that was acknowledged in an earlier epoch is a violation', () => {
   const shown = judged(
     'leader-completeness',
-    [1, 'n1', server('primary', 1, 'aa')],
-    [2, 'n2', server('primary', 2, 'ab', 0)],
+    [1, 'n1', reports('primary', 1, 'aa')],
+    [2, 'n2', reports('primary', 2, 'ab', 0)],
   );
   expect(shown).toEqual([['n1', 'n2']]);
 });
@@ -179,19 +198,19 @@ describe('entries-stay', () => {
 
 test('leader-completeness: a restarted server does not date its snapshot back to the epoch of its last entry', () => {
   const before: Shown[] = [
-    [1, 'n1', server('primary', 2, 'b', 0)],
-    [2, 'n2', server('primary', 3, 'ac')],
-    [3, 'n1', { ...server('secondary', 3, 'a'), follows: 0 }],
+    [1, 'n1', reports('primary', 2, 'b', 0)],
+    [2, 'n2', reports('primary', 3, 'ac')],
+    [3, 'n1', reports('secondary', 0, 'a')],
   ];
   expect(judged('leader-completeness', ...before)).toEqual([]);
-  expect(judged('leader-completeness', ...before, [4, 'n3', server('primary', 4, 'b', 0)])).toHaveLength(1);
+  expect(judged('leader-completeness', ...before, [4, 'n3', reports('primary', 4, 'b', 0)])).toHaveLength(1);
 });
 
 describe('lease-respected', () => {
   const violations = (secondary: object, leasedFrom: string[] | null) =>
     judged(
       'lease-respected',
-      [1, 'n2', { ...server('secondary', 1, ''), hearsPrimary: true, voted: { term: 1 }, ...secondary }],
+      [1, 'n2', { ...server('secondary', 1, ''), hearsPrimary: true, promised: 1, ...secondary }],
       [2, 'n1', { ...server('primary', 1, ''), leasedFrom }],
     );
 
@@ -199,7 +218,7 @@ describe('lease-respected', () => {
     expect(violations({}, ['n2'])).toEqual([]);
   });
 
-  test.each([{ hearsPrimary: false }, { voted: { term: 2 } }])(
+  test.each([{ hearsPrimary: false }, { promised: 2 }])(
     'it must end before a secondary has %o',
     (secondary) => {
       expect(violations(secondary, null)).toEqual([]);

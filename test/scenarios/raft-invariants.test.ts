@@ -1,9 +1,21 @@
 import { describe, expect, test } from 'vitest';
+import { raftView } from '../../protocols/raft/view.ts';
 import { replicaChecks } from '../../scenarios/building-blocks/replicas.ts';
-import { replicatedLogChecks } from '../../scenarios/general/log-invariants.ts';
-import { raftChecks } from '../../scenarios/raft/invariants.ts';
-import { alwaysNamed, endOf, finallyNamed, hostsIn } from '../check/watched.ts';
-import { booting, breaks, down, holds, invariantNamed, lead, type Shown, viewOf } from './raft-shown.ts';
+import { changesConfirmed } from '../../scenarios/general/changes-confirmed.ts';
+import { operatorView } from '../../sim/engine/world/machines/operator-view.ts';
+import { alwaysNamed, endOf, hostsIn } from '../check/watched.ts';
+import { partialView } from './partial-view.ts';
+import {
+  booting,
+  breaks,
+  checks,
+  down,
+  factsOf,
+  holds,
+  invariantNamed,
+  lead,
+  type Shown,
+} from './raft-shown.ts';
 
 const electionSafety = invariantNamed('election-safety');
 const appendOnly = invariantNamed('leader-append-only');
@@ -11,7 +23,7 @@ const matching = invariantNamed('log-matching');
 const completeness = invariantNamed('leader-completeness');
 const machineSafety = invariantNamed('state-machine-safety');
 const entriesStay = invariantNamed('entries-stay');
-const leaderReplaced = replicatedLogChecks.find(({ name }) => name === 'leader-replaced');
+const leaderReplaced = checks.find(({ name }) => name === 'leader-replaced');
 
 describe('election safety: at most one leader is elected in a term', () => {
   test('leaders of different terms, even at the same time', () => {
@@ -109,8 +121,11 @@ describe('log matching: entries with the same index and term have identical logs
   test('a restarted machine that comes back with another log of the same length', () => {
     breaks(matching, 'n1', follow('n1', '1 2'), booting('n1', 2), follow('n1', '1 2b', { incarnation: 2 }));
   });
-  test('a compacted log whose last entry no other server has', () => {
-    breaks(matching, 'n1 n2', follow('n1', '1 2'), follow('n2', '1b 2', { compacted: 2 }));
+  test('different entries after a snapshot', () => {
+    breaks(matching, 'n1 n2', follow('n1', '1 2'), follow('n2', '1 2b', { compacted: 1 }));
+  });
+  test('the same entry after a snapshot with a wrong term', () => {
+    breaks(matching, 'n1 n2', follow('n1', '1 2'), follow('n2', '1 2', { compacted: 1, snapshotTerm: 2 }));
   });
 });
 
@@ -256,6 +271,13 @@ describe('state-machine safety: no two servers apply different entries at the sa
   test('a committed entry is different after a restart', () => {
     breaks(machineSafety, 'n1', at('n1', '1', 1), down('n1'), at('n1', '2', 1, { incarnation: 2 }));
   });
+  test('a snapshot with a wrong term', () => {
+    breaks(machineSafety, 'n1 n2', at('n1', '1 1', 2), at('n2', '1 1', 2, { compacted: 2, snapshotTerm: 2 }));
+  });
+  test('a snapshot of other entries shows in the state', () => {
+    const compacted = at('n2', '1b 2', 2, { compacted: 2, applied: 2, state: 12 });
+    breaks(machineSafety, 'n1 n2', at('n1', '1 2', 2, { applied: 2, state: 11 }), compacted);
+  });
   test('a committed entry is cut off', () => {
     breaks(machineSafety, 'n1', at('n1', '1 1', 2), at('n1', '1', 2));
   });
@@ -289,7 +311,7 @@ describe('leader-replaced becomes true with a leader of a higher term', () => {
           host: entry.host,
           incarnation: entry.incarnation ?? 1,
           up: !('up' in entry),
-          state: 'up' in entry ? undefined : viewOf(entry),
+          state: 'up' in entry ? undefined : factsOf(entry),
         }),
       )
       .at(-1) as boolean;
@@ -307,11 +329,13 @@ describe('leader-replaced becomes true with a leader of a higher term', () => {
   });
 });
 
-test('invariants ignore machines that are not servers', () => {
-  for (const check of [...replicatedLogChecks, ...raftChecks]) {
+test('invariants ignore machines that are not servers, whatever their fields are called', () => {
+  for (const check of checks) {
     if (check.kind !== 'always' && check.kind !== 'sometimes') continue;
     const fold = check.start({});
-    const client = { seq: 0, atUs: 0, host: 'c1', incarnation: 1, up: true, state: { waiting: 1 } };
+    const exposed = { role: 'leader', term: 1, configuration: {} };
+    const state = check.facts === undefined ? exposed : { facts: [], exposed };
+    const client = { seq: 0, atUs: 0, host: 'c1', incarnation: 1, up: true, state };
     expect(fold.observe(client) || undefined).toBeUndefined();
   }
 });
@@ -337,24 +361,34 @@ describe('entries-stay: a server never loses entries that it has committed or ac
 });
 
 test('changes-confirmed: the operator still waits at the end of the run', () => {
-  const confirmed = finallyNamed(replicaChecks, 'changes-confirmed');
-  const waiting = { unconfirmed: [{ change: 'add', server: 'n4' }] };
-  expect(endOf(confirmed, ['operator', waiting], ['operator', { unconfirmed: [] }])).toBe('passed');
-  expect(endOf(confirmed, ['operator', { unconfirmed: [] }], ['operator', waiting], ['n1', {}])).toEqual([
-    'operator',
-  ]);
+  const confirmed = changesConfirmed;
+  const waiting = partialView(operatorView, { unconfirmed: [{ change: 'add', server: 'n4' }] });
+  expect(
+    endOf(confirmed, ['operator', waiting], ['operator', partialView(operatorView, { unconfirmed: [] })]),
+  ).toBe('passed');
+  expect(
+    endOf(
+      confirmed,
+      ['operator', partialView(operatorView, { unconfirmed: [] })],
+      ['operator', waiting],
+      ['n1', {}],
+    ),
+  ).toEqual(['operator']);
   expect(endOf(confirmed, ['n4', 'down'], ['operator', waiting]), 'n4 does not boot').toBe('inconclusive');
   expect(endOf(confirmed, ['n4', 'down'], ['n4', {}], ['operator', waiting])).toEqual(['operator']);
   expect(endOf(confirmed, ['n1', {}])).toBe('inconclusive');
-  expect(endOf(confirmed, ['operator', { unconfirmed: null }])).toBe('inconclusive');
+  expect(endOf(confirmed, ['operator', partialView(operatorView, { unconfirmed: null })])).toBe(
+    'inconclusive',
+  );
 });
 
 describe('same-members', () => {
   const sameMembers = alwaysNamed(replicaChecks, 'same-members');
-  const at = (lastApplied: number, index: number, ...voters: string[]) => ({
-    lastApplied,
-    configuration: { index, term: 1, voters },
-  });
+  const at = (lastApplied: number, index: number, ...voters: string[]) =>
+    partialView(raftView, {
+      lastApplied,
+      configuration: { index, term: 1, voters },
+    });
 
   test('servers that have applied the same entries know the same members, in any order', () => {
     expect(hostsIn(sameMembers, ['n1', at(5, 3, 'n1', 'n2')], ['n2', at(5, 3, 'n2', 'n1')])).toEqual([]);

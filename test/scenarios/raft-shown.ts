@@ -1,17 +1,23 @@
 /** A short notation for states of Raft servers, and the violations that invariants find in them. */
 
 import { expect } from 'vitest';
+import type { LogFact } from '../../protocols/contracts/index.ts';
 import type { RaftView } from '../../protocols/raft/index.ts';
 import { Progress } from '../../protocols/raft/progress.ts';
 import { Statistics } from '../../protocols/raft/status.ts';
-import { replicatedLogChecks } from '../../scenarios/general/log-invariants.ts';
+import { raftView } from '../../protocols/raft/view.ts';
+import { replicaChecks } from '../../scenarios/building-blocks/replicas.ts';
+import { logChecks } from '../../scenarios/contracts/log.ts';
 import { raftChecks } from '../../scenarios/raft/invariants.ts';
 import type { Check, Observation, Violation } from '../../sim/engine/index.ts';
+import { takingFacts } from './reported.ts';
 
 type Invariant = Extract<Check, { kind: 'always' }>;
 
+export const checks = takingFacts([...logChecks, ...replicaChecks, ...raftChecks]);
+
 export function invariantNamed(name: string): Invariant {
-  const invariant = [...replicatedLogChecks, ...raftChecks].find((check) => check.name === name);
+  const invariant = checks.find((check) => check.name === name);
   if (invariant?.kind !== 'always') throw new Error(`no invariant ${name}`);
   return invariant;
 }
@@ -24,6 +30,8 @@ export interface Shown {
   log?: string;
   /** The number of compacted entries. */
   compacted?: number;
+  /** The term that the snapshot claims for its last entry, if that is wrong. */
+  snapshotTerm?: number;
   commit?: number;
   applied?: number;
   state?: number;
@@ -37,8 +45,27 @@ export interface Shown {
   confirmedRound?: number;
 }
 
-export function viewOf(shown: Shown): RaftView {
-  const entries = (shown.log ?? '').split(' ').filter((entry) => entry !== '');
+const entriesOf = ({ log = '' }: Shown) => log.split(' ').filter((entry) => entry !== '');
+
+export function factsOf(shown: Shown): LogFact[] {
+  const { role, term = 1, commit: commitIndex = 0, compacted = 0, applied = 0, state = 0 } = shown;
+  const all = entriesOf(shown).map((command) => ({ term: Number.parseInt(command, 10), command }));
+  const snapshot = { index: compacted, term: shown.snapshotTerm ?? all[compacted - 1]?.term ?? 0 };
+  return [
+    {
+      type: 'state',
+      term,
+      isLeader: role === 'leader',
+      commitIndex,
+      entries: all.slice(compacted),
+      snapshot,
+    },
+    { type: 'applied', index: applied, value: state },
+  ];
+}
+
+function viewOf(shown: Shown): RaftView {
+  const entries = entriesOf(shown);
   const firstIndex = (shown.compacted ?? 0) + 1;
   const valid = (index: number): void => {
     if (index < firstIndex - 1 || index > entries.length) throw new RangeError(`there is no entry ${index}`);
@@ -58,13 +85,12 @@ export function viewOf(shown: Shown): RaftView {
       );
     },
   };
-  return {
+  return raftView.mark({
     role: shown.role ?? 'follower',
     term: shown.term ?? 1,
     leader: shown.leader ?? null,
     reads: { round: shown.round ?? 0 },
     durableVote: { term: shown.term ?? 1, votedFor: null },
-    voted: null,
     commitIndex: shown.commit ?? 0,
     savedTo: entries.length,
     lastApplied: shown.applied ?? 0,
@@ -78,7 +104,7 @@ export function viewOf(shown: Shown): RaftView {
       shown.matched === undefined
         ? null
         : new Map(Object.entries(shown.matched).map((entry) => progressOf(entry, shown))),
-  };
+  });
 }
 
 function progressOf([id, matchIndex]: [string, number], { confirmedRound = 0 }: Shown): [string, Progress] {
@@ -117,7 +143,8 @@ function watched(invariant: Invariant, shown: readonly Shown[]): Violation[] {
     observation.host = entry.host;
     observation.incarnation = entry.incarnation ?? 1;
     observation.up = !('up' in entry);
-    observation.state = 'up' in entry || 'booting' in entry ? undefined : viewOf(entry);
+    const stateOf = invariant.facts === undefined ? viewOf : factsOf;
+    observation.state = 'up' in entry || 'booting' in entry ? undefined : stateOf(entry);
     const violation = fold.observe(observation);
     if (violation !== undefined) violations.push(violation);
   });

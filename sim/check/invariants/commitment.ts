@@ -73,7 +73,7 @@ export function atomicCommitment(
           transactions.set(id, transaction);
         }
         const { votes, decisions } = transaction;
-        transaction.participants ??= ballot.participants;
+        transaction.participants ??= ballot.participants?.slice();
         const { participant = host } = ballot;
         const voted = votes.get(participant);
         if (ballot.vote !== undefined && voted?.vote !== ballot.vote) {

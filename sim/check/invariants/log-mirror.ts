@@ -22,14 +22,15 @@ export class Prefixes {
   readonly #numbers = new Map<string, number>();
   /** By the index and term of its last entry: the first such prefix that was seen. */
   readonly #byEnd = new Map<string, number>();
-  /** The ends of prefixes that were first seen as snapshots. Whatever entries turn out to lead there get the same number. */
+  /** The ends of prefixes that were first seen as snapshots. The first entries that turn out to lead there get the same number. */
   readonly #unseen = new Set<string>();
   #count = 0;
 
   extended(prefix: number, index: number, entry: Entry): number {
     const end = `${index} ${entry.term}`;
-    if (this.#unseen.has(end)) return this.#byEnd.get(end)!;
-    const number = getOrCreate(this.#numbers, `${prefix} ${canonical(entry)}`, () => ++this.#count);
+    const number = getOrCreate(this.#numbers, `${prefix} ${canonical(entry)}`, () =>
+      this.#unseen.delete(end) ? this.#byEnd.get(end)! : ++this.#count,
+    );
     if (!this.#byEnd.has(end)) this.#byEnd.set(end, number);
     return number;
   }

@@ -117,12 +117,6 @@ export function logMatching<View>(name: string, about: string, replicated: Repli
         } else if (other.hash === prefixHash) break;
         else conflict = { index, other };
       }
-      // A log remembers only the term and the hash of a compacted entry. Equal hashes mean equal terms.
-      const base = log.firstIndex - 1;
-      for (let other = known[base]; other !== undefined; other = other.sibling) {
-        const isSame = other.hash === log.prefixHashAt(base);
-        if (isSame && other.term !== log.termAt(base)) conflict = { index: base, other };
-      }
       if (conflict === undefined) return undefined;
       const { index, other } = conflict;
       const message =

@@ -34,10 +34,7 @@ export interface QuorumSizes {
 /** All quorums that machines use overlap: R + W > N, and W > N/2. */
 export function quorumSizesMeet(name: string, about: string, sizes: Selector<QuorumSizes>): Invariant {
   return always(name, about, sizes, () => {
-    const lastOf = new Map<string, QuorumSizes>();
     return ({ host, state: shown, atUs }) => {
-      if (lastOf.get(host) === shown) return undefined;
-      lastOf.set(host, shown);
       const { replicas, read, write } = shown;
       const problem = quorumSizesProblem(replicas, read, write);
       if (problem === undefined) return undefined;
@@ -160,12 +157,14 @@ export function successiveQuorumsMeet(
   return always(name, about, configuration, () => {
     /** By number, ascending. */
     const known: Known[] = [];
-    const lastOf = new Map<string, Configuration>();
+    const lastOf = new Map<string, NumberedConfiguration>();
     return ({ host, state: shown, atUs }) => {
-      if (lastOf.get(host) === shown.groups) return undefined;
-      lastOf.set(host, shown.groups);
-      const { number } = shown;
-      const current: Known = { number, groups: shown.groups.map((group) => [...group]), host, sinceUs: atUs };
+      const { number, groups } = shown;
+      const last = lastOf.get(host);
+      // A machine may change its lists in place.
+      if (last?.groups === groups && last.number === number) return undefined;
+      lastOf.set(host, { number, groups });
+      const current: Known = { number, groups: groups.map((group) => [...group]), host, sinceUs: atUs };
       const next = known.findIndex((entry) => entry.number >= number);
       const place = next === -1 ? known.length : next;
       const same = known[place];

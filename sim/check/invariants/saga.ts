@@ -167,7 +167,9 @@ export function sagasEnd(name: string, about: string, events: Selector<SagaEvent
       judge(endUs) {
         const begun = [...progress.sagas].filter(([, { done }]) => done.size > 0);
         const violations = begun.flatMap(([id, { inEffect, stages }]): Violation[] => {
-          if (stages === undefined || inEffect.length === 0 || inEffect.length >= stages.size) return [];
+          if (stages === undefined || inEffect.length === 0) return [];
+          if ([...stages.keys()].every((step) => inEffect.some(({ effect }) => effect.step === step)))
+            return [];
           const message =
             `saga ${show(id)} is half done at the end: of its ${counted(stages.size, 'step')}, ` +
             `${inEffect.map(({ effect }) => effect.step).join(', ')} took effect and ` +

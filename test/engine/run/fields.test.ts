@@ -1,9 +1,11 @@
 /** Declared fields in simulations, where programs load their files, send messages and crash. */
+
 import { describe, expect, test } from 'vitest';
 import type { Host } from '../../../protocols/host.ts';
 import { catalogue } from '../../../scenarios/catalogue.ts';
 import { fieldChecks } from '../../../scenarios/general/fields.ts';
 import { judgeSweep, parseScenario } from '../../../sim/engine/index.ts';
+import { createCatalogue } from '../../../sim/engine/scenario/catalogue/catalogue.ts';
 import { formatScenario } from '../../../sim/engine/scenario/notation/write.ts';
 import { runOf, type Setup, scenarioOf } from './fixture.ts';
 
@@ -145,7 +147,7 @@ test('a sweep without restarts does not show that anything is durable', async ()
   const setup = declaring('durable', { fields: 'count' }, { server: counter(stores['never syncs']), client });
   expect(
     judgeSweep(
-      { scenario: scenarioOf(setup), catalogue: { plugins: [] } },
+      { scenario: scenarioOf(setup), catalogue: createCatalogue() },
       new Array(100).fill(await runOf(setup)),
     ),
   ).toMatchObject({

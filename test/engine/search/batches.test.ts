@@ -1,6 +1,8 @@
 /** Which seeds a sweep runs next, decided on made-up outcomes. */
+
 import { describe, expect, test } from 'vitest';
 import type { Outcome } from '../../../sim/engine/run/outcome.ts';
+import { createCatalogue } from '../../../sim/engine/scenario/catalogue/catalogue.ts';
 import type { Scenario } from '../../../sim/engine/scenario/index.ts';
 import { batchesOf, endsSweep, type SeedPlan } from '../../../sim/engine/search/batches.ts';
 import { Branches } from '../../../sim/engine/search/branching.ts';
@@ -9,7 +11,7 @@ import { seedsBetween } from '../../../sim/engine/search/seeds.ts';
 import { scenarioOf } from '../run/fixture.ts';
 import { broken, outcome } from './outcomes.ts';
 
-const catalogue = { plugins: [] };
+const catalogue = createCatalogue();
 
 const protocol = scenarioOf({});
 const seedsTo = (last: number) => Array.from({ length: last }, (_, index) => String(index + 1));

@@ -1,6 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import type { RunReason } from '../../../sim/engine/run/judging/reason.ts';
 import type { Outcome } from '../../../sim/engine/run/outcome.ts';
+import { createCatalogue } from '../../../sim/engine/scenario/catalogue/catalogue.ts';
 import type { AtLeast, Expectation } from '../../../sim/engine/scenario/index.ts';
 import type { Scenario } from '../../../sim/engine/scenario/scenario.ts';
 import { judgeSweep } from '../../../sim/engine/search/sweep.ts';
@@ -17,7 +18,7 @@ const expecting = (expect: Expectation, atLeast: Partial<AtLeast> = {}) =>
 const scenario = expecting({ verdict: 'passed' });
 
 const judged = (swept: Scenario, ...rest: [readonly Outcome[], Parameters<typeof judgeSweep>[2]?]) =>
-  judgeSweep({ scenario: swept, catalogue: { plugins: [] } }, ...rest);
+  judgeSweep({ scenario: swept, catalogue: createCatalogue() }, ...rest);
 
 const held = (count: number, change: Partial<Outcome> = {}) =>
   Array.from({ length: count }, (_, index) => outcome(index + 1, change));
@@ -57,7 +58,7 @@ test('what a plug-in finds untested keeps a whole sweep from passing, even if no
   const reason = { type: 'untested-routes', routes: ['PUT /b'] } as const;
   const searched = {
     scenario: expecting({ verdict: 'passed' }, { operations: 0 }),
-    catalogue: { plugins: [{ name: 'strict', untested: () => [reason] }] },
+    catalogue: { ...createCatalogue(), plugins: [{ name: 'strict', untested: () => [reason] }] },
   };
   expect(judgeSweep(searched, held(2))).toMatchObject({ verdict: 'inconclusive', reasons: [reason] });
   expect(judgeSweep(searched, held(2), { isPart: true }).verdict).toBe('passed');

@@ -16,8 +16,8 @@ const upTo = (number: number, ...open: string[]): Horizon => ({ incarnation: 1, 
 
 describe('transaction ids', () => {
   test('contain their origin, its incarnation and a number', () => {
-    expect(formatId({ origin: 'host-7', incarnation: 2, number: 31 }, '/4')).toBe('host-7-2-31/4');
-    expect(parseId('host-7-2-31/4')).toEqual({ origin: 'host-7', incarnation: 2, number: 31 });
+    expect(formatId({ origin: 'host-7', incarnation: 2, number: 31 })).toBe('host-7-2-31');
+    expect(parseId('host-7-2-31')).toEqual({ origin: 'host-7', incarnation: 2, number: 31 });
     expect(parseId('whatever')).toBeNull();
   });
 
@@ -159,10 +159,10 @@ test('a participant forgets the decisions of finished transactions, but no data 
   }
   expect(() => copy.prepare([{ account: '4', amount: 1 }]), 'it is still locked').toThrow();
   restored.apply({ kind: 'decided', transaction: id(4), decision: 'abort' });
-  expect([copy.view(), restored.inDoubt]).toEqual([{ gained: 3, reserved: 0 }, []]);
+  expect([copy.view(), restored.inDoubt]).toMatchObject([{ gained: 3, reserved: 0 }, []]);
 });
 
-const saga = (number: number) => formatId({ origin: 'o1', incarnation: 1, number }, '/2');
+const saga = (number: number) => formatId({ origin: 'o1', incarnation: 1, number });
 
 describe('an orchestrator', () => {
   const steps = [

@@ -15,10 +15,11 @@ import type { HoldingsView } from '../../../protocols/transactions/order/holding
 import { admits, inventory } from '../../../protocols/transactions/order/services.ts';
 import { paperRules as sagaRules } from '../../../protocols/transactions/saga/rules.ts';
 import { service } from '../../../protocols/transactions/saga/service.ts';
+import { commitChecks } from '../../../scenarios/contracts/commit.ts';
+import { sagaChecks } from '../../../scenarios/contracts/saga.ts';
 import { commitmentChecks } from '../../../scenarios/transactions/commit-invariants.ts';
 import { orderChecks } from '../../../scenarios/transactions/order-invariants.ts';
 import { reservationChecks } from '../../../scenarios/transactions/reservation-invariants.ts';
-import { sagaChecks } from '../../../scenarios/transactions/saga-invariants.ts';
 import { shopChecks } from '../../../scenarios/transactions/shop-invariants.ts';
 import type { Check } from '../../../sim/engine/index.ts';
 import { type LooseHost, seconds } from '../../engine/world/fixture.ts';
@@ -29,6 +30,8 @@ const isLong = process.env.SKERRY_LONG === '1';
 /** Rewrites the logs after nearly every record. */
 const compacting = { outcomesKept: 1, compactionRecords: 1 };
 
+const allCommitChecks = [...commitChecks, ...commitmentChecks];
+
 const optionsOf = <T extends OptionTable>(table: T, given: object) => ({ ...defaultsOf(table), ...given });
 
 const transfer = (rules: Partial<CommitRules> = {}, logs: object = {}): Transaction =>
@@ -37,7 +40,7 @@ const transfer = (rules: Partial<CommitRules> = {}, logs: object = {}): Transact
 function transferBy(
   protocol: ReturnType<typeof twoPhaseCommitWith>,
   logs: object = {},
-  checks: readonly Check[] = commitmentChecks,
+  checks: readonly Check[] = allCommitChecks,
 ): Transaction {
   const options = optionsOf(protocol.options, {
     accounts: 1,
@@ -60,7 +63,7 @@ function transferBy(
 const reserving = (logs: object = {}) =>
   transferBy(tryConfirmCancel, { reservationTtl: 1000, ...logs }, [
     ...reservationChecks,
-    ...commitmentChecks.filter(({ name }) => name !== 'atomic-commitment'),
+    ...allCommitChecks.filter(({ name }) => name !== 'atomic-commitment'),
   ]);
 
 const timeouts = { stepTimeout: 60, attempts: 2, attemptTimeout: 300, requestTimeout: 5000 };

@@ -2,6 +2,7 @@
 
 import { describe, expect, test } from 'vitest';
 import type { Outcome, Scenario } from '../../../sim/engine/index.ts';
+import { createCatalogue } from '../../../sim/engine/scenario/catalogue/catalogue.ts';
 import type { Interruption } from '../../../sim/engine/scenario/interruption.ts';
 import { batchesOf, type SeedPlan } from '../../../sim/engine/search/batches.ts';
 import { writtenBy } from '../../../sim/engine/world/programs/footprints.ts';
@@ -168,7 +169,7 @@ describe('a sweep with an agenda of nine parts', () => {
     const outcomes: Outcome[] = [];
     const raceCoverage = { parts: 9 };
     for (const { seeds, isLast } of batchesOf(
-      { scenario, catalogue: { plugins: [webPlugin] } },
+      { scenario, catalogue: createCatalogue({ plugins: [webPlugin] }) },
       { seeds: ['1', '2'], whole: { seeds: ['1', '2'] }, ...plan },
       outcomes,
     )) {

@@ -365,6 +365,20 @@ class Resolver {
     );
   }
 
+  /** Suggests no check that could not read what the machines expose. */
+  #unknownCheck(name: string, path: Path): Issue {
+    const hasOurViews = isBuiltIn({ machines: this.#sections.machines }, this.#catalogue);
+    const usable = [...this.#catalogue.checks.values()].filter(
+      ({ protocols }) => hasOurViews || protocols === undefined,
+    );
+    return unknownName(
+      'check',
+      name,
+      usable.map((check) => check.name),
+      path,
+    );
+  }
+
   /** Rejects a model that no check uses, since it would suggest a guarantee that nothing tests. */
   #checkModel(checks: readonly CheckSpec[] | undefined, workload: Workload | undefined): void {
     const { regression, workload: written } = this.#sections;
@@ -398,7 +412,7 @@ class Resolver {
     const { found } = lookUp(checks, check.name);
     if (found === undefined) {
       const path = ['checks', index, check.name];
-      this.issues.push({ ...unknownName('check', check.name, [...checks.keys()], path), at: 'key' });
+      this.issues.push({ ...this.#unknownCheck(check.name, path), at: 'key' });
       return [];
     }
     const path = ['checks', index, check.name];
@@ -492,7 +506,7 @@ class Resolver {
     const applied = checks.map(({ name }) => name);
     if (applied.includes(expect.by) || known.get(expect.by)?.everywhere) return;
     if (!known.has(expect.by)) {
-      this.issues.push(unknownName('check', expect.by, [...known.keys()], ['expect', 'by']));
+      this.issues.push(this.#unknownCheck(expect.by, ['expect', 'by']));
       return;
     }
     const hint = isListed ? 'add it to checks' : `write checks: [${[...applied, expect.by].join(', ')}]`;
@@ -504,7 +518,7 @@ class Resolver {
     const { regression } = this.#sections;
     const { checks } = this.#catalogue;
     if (regression === undefined || checks.has(regression)) return;
-    this.issues.push(unknownName('check', regression, [...checks.keys()], ['regression']));
+    this.issues.push(this.#unknownCheck(regression, ['regression']));
   }
 
   #checkTimes(): void {
