@@ -80,6 +80,7 @@ const layers: readonly Layer[] = [
     mayImport: ['protocols', 'node:'],
     isPortable: false,
   },
+  { name: 'starters', at: ['sim/cli/init/starters/'], mayImport: ['packages'], isPortable: false },
   portable('protocols', ['fflate/browser']),
   portable('sim/check', [], ['protocols/options.ts']),
 

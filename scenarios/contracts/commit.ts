@@ -34,7 +34,10 @@ interface Doubt {
   readonly isSurvivor: boolean;
 }
 
-/** By transaction. A participant that has restarted is only in doubt about the votes that it reports again. */
+/**
+ * By transaction. A participant that has restarted is only in doubt about the votes that it reports again, and never
+ * about a transaction that it has decided, since a late request may make it repeat its vote.
+ */
 const doubts = reading<ReadonlyMap<string, Doubt>>({
   kinds: [begun, voted, decided],
   start() {
@@ -43,13 +46,15 @@ const doubts = reading<ReadonlyMap<string, Doubt>>({
       incarnation,
       bootUs,
       open: new Map<string, Doubt>(),
-      closed: new Set<string>(),
     });
-    const machineOf = perMachine(() => ({ life: life(1, 0) }));
+    const machineOf = perMachine(() => ({ life: life(1, 0), closed: new Set<string>() }));
     return (reports, { host, incarnation, atUs }) => {
       const machine = machineOf(host);
       if (machine.life.incarnation !== incarnation) machine.life = life(incarnation, atUs);
-      const { open, closed, bootUs } = machine.life;
+      const {
+        closed,
+        life: { open, bootUs },
+      } = machine;
       for (const fact of reports.map((report) => report.fact as Exclude<CommitFact, { type: 'gained' }>)) {
         const { transaction } = fact;
         if (fact.type === 'begun') begunUs.set(transaction, begunUs.get(transaction) ?? atUs);

@@ -1,7 +1,9 @@
 /** `skerry init`: writes a scenario for an existing service, or the files to start a new protocol with. */
+
 import { existsSync, realpathSync } from 'node:fs';
 import { mkdir, stat, writeFile } from 'node:fs/promises';
 import { basename, dirname, resolve, sep } from 'node:path';
+import { listed } from '../../engine/scenario/nearest.ts';
 import {
   asRelative,
   isFile,
@@ -20,7 +22,8 @@ import { milliseconds, quoted } from '../arguments.ts';
 import type { Command, CommandContext, ParsedArgs } from '../command.ts';
 import { type ExitCode, exitCodes } from '../exit.ts';
 import type { Terminal } from '../terminal/terminal.ts';
-import { starterProtocol, starterScenario, starterTest } from './starter.ts';
+import { contractProtocol, contractScenario, durableState, starterContracts } from './contract-starter.ts';
+import { plainTest, starterProtocol, starterScenario, starterTest } from './starter.ts';
 
 const nameDefault = 'my-protocol';
 const budgetDefault = '3m';
@@ -33,6 +36,11 @@ export const init: Command = {
       value: 'TIME',
       example: '10m',
       about: `Stop trying requests after this much real time. Default: ${budgetDefault}`,
+    },
+    from: {
+      value: 'CONTRACT',
+      example: 'saga',
+      about: `Start a new protocol from a contract: ${listed(starterContracts, 'or')}`,
     },
     record: {
       value: 'COMMAND|FILE',
@@ -47,6 +55,7 @@ export const init: Command = {
     ['skerry init src/server.ts', `${defaultScenario} for the service in this file`],
     ['skerry init "npm run api"', `${defaultScenario} for the service that this command starts`],
     ['skerry init stores/ledger', 'a new protocol: ledger.yaml, ledger.ts and ledger.test.ts in stores'],
+    ['skerry init checkout --from saga', 'a small saga that fulfils its contract, with a line to break'],
   ],
   details: `For a service, it reads package.json, the code, the Compose file, .env.example and migrations, but copies no secrets from .env. \
 It then runs the service in a simulation, signs in, and finds out what each route can do. The requests go into a file of their own, which the scenario extends. \
@@ -59,6 +68,9 @@ async function initCommand(given: ParsedArgs, { terminal }: CommandContext): Pro
   given.atMost(1);
   const [path] = given.positional;
   const source = given.text('record');
+  const contract = given.text('from');
+  if (contract !== undefined)
+    return initProtocol(path ?? `my-${contract}`, terminal, knownContract(contract, source));
   // Finding the service may change the working directory.
   const record = source?.endsWith('.har') ? resolve(source) : source;
   const budgetMs = milliseconds('budget', given.text('budget') ?? budgetDefault)!;
@@ -131,7 +143,17 @@ function programAt(path: string): NodeCommand | undefined {
   return undefined;
 }
 
-async function initProtocol(path: string, terminal: Terminal): Promise<ExitCode> {
+function knownContract(name: string, record: string | undefined): string {
+  if (record !== undefined)
+    throw new UsageError(
+      '--record is for a service, and --from for a new protocol',
+      'Leave one of them out.',
+    );
+  if (starterContracts.includes(name)) return name;
+  throw new UsageError(`there is no contract ${quoted(name)}`, `Use ${listed(starterContracts, 'or')}.`);
+}
+
+async function initProtocol(path: string, terminal: Terminal, contract?: string): Promise<ExitCode> {
   const name = basename(path);
   if (!/^[A-Za-z][\w-]*$/.test(name)) {
     throw new UsageError(
@@ -140,7 +162,8 @@ async function initProtocol(path: string, terminal: Terminal): Promise<ExitCode>
     );
   }
   const folder = dirname(path);
-  const files = protocolTexts(name, folder).map(([file, text, about]) => ({
+  const texts = contract === undefined ? protocolTexts(name, folder) : contractTexts(name, folder, contract);
+  const files = texts.map(([file, text, about]) => ({
     path: joinPath(folder, file),
     text,
     about,
@@ -172,6 +195,13 @@ const protocolTexts = (name: string, folder: string): Texts => [
   ],
   [`${name}.ts`, starterProtocol(name), 'the protocol: a key-value store on one server'],
   [`${name}.test.ts`, starterTest(name), 'a vitest test: a test body, and the scenario'],
+];
+
+const contractTexts = (name: string, folder: string, contract: string): Texts => [
+  [`${name}.yaml`, `${schemaLine(folder)}\n${contractScenario(name, contract)}`, 'the scenario'],
+  [`${name}.ts`, contractProtocol(name, contract), 'the protocol; a comment suggests a line to break'],
+  [`${name}-durable.ts`, durableState(), 'how it stores its state'],
+  [`${name}.test.ts`, plainTest(name), 'a vitest test that runs the scenario'],
 ];
 
 async function refuseToOverwrite(files: readonly string[], advice: string): Promise<void> {

@@ -136,8 +136,22 @@ simulate('a write survives a power failure', { protocol, seeds: 50 }, async (wor
   expect(await world.client().get('x')).toBe(1);
 });
 
-// Seeds run in worker threads; on a busy machine that can take longer than vitest's default of five seconds.
+${scenarioTest(name)}`;
+
+const scenarioTest = (
+  name: string,
+): string => `// Seeds run in worker threads; on a busy machine that can take longer than vitest's default of five seconds.
 test('the scenario holds', { timeout: 120_000 }, async () => {
   await assertHolds(fileURLToPath(new URL('${name}.yaml', import.meta.url)), { seeds: 50 });
 });
 `;
+
+/** A test that only runs the scenario. */
+export const plainTest = (
+  name: string,
+): string => `/** Run it: npx vitest run ${name}.test.ts (assertHolds works with any test runner) */
+import { fileURLToPath } from 'node:url';
+import { assertHolds } from 'skerry';
+import { test } from 'vitest';
+
+${scenarioTest(name)}`;
