@@ -508,7 +508,24 @@ const knowsNothingOfWeb: Rule = ({ path, tree }) => {
   return complaints;
 };
 
+/** Fields of the same name mean different things in different protocols. Only users select by them, in systems of their own. */
+const selectsViewsByKind: Rule = ({ path, tree }) => {
+  if (
+    path.startsWith('test/') ||
+    path === 'sim/check/invariants/selector.ts' ||
+    layerOf(path)?.name === 'example programs'
+  )
+    return [];
+  const complaints: string[] = [];
+  each(tree, (node) => {
+    if (ts.isCallExpression(node) && ['exposing', 'withRole'].includes(node.expression.getText(tree)))
+      complaints.push(`${path}:${lineOf(tree, node)}: select a view by its kind, which viewKind creates`);
+  });
+  return complaints;
+};
+
 const rules = {
+  'no built-in check recognises a machine by the names of its fields': selectsViewsByKind,
   'the engine and the checkers know nothing of races, routes or HTTP': knowsNothingOfWeb,
   'each layer imports only what the table allows': importsWhatItMay,
   'portable layers use no real time, randomness or I/O': touchesNothingReal,
@@ -739,6 +756,14 @@ describe('each rule detects violations', () => {
     expect(verdict(knowsNothingOfWeb, 'sim/check/x.ts', text)).toContain('belongs in sim/web');
     expect(verdict(knowsNothingOfWeb, 'sim/web/http/x.ts', text)).toBe('');
   });
+
+  test.each(["exposing<StoreView>('stored')", "withRole('leader')"])(
+    'a machine recognised by its fields: %s',
+    (text) => {
+      expect(verdict(selectsViewsByKind, 'scenarios/caching/x.ts', text)).toContain('by its kind');
+      expect(verdict(selectsViewsByKind, 'scenarios/programs/notes/x.ts', text)).toBe('');
+    },
+  );
 
   test('a cycle of three layers, and of the files in them', () => {
     const sources = [

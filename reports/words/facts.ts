@@ -5,18 +5,31 @@ import { listed } from './faults.ts';
 
 type MissingFacts = Extract<RunReason, { readonly type: 'missing-facts' }>;
 
-export const missingFactsText = ({ check, facts }: MissingFacts): string =>
-  `${check} needs the ${facts.length === 1 ? 'fact' : 'facts'} ${listed(facts.map(({ type }) => `'${type}'`))}, which no machine has reported`;
+type FactDescription = MissingFacts['facts'][number];
 
-/** For each fact: its type, who reports it, and a line to write. */
+export const factNames = (facts: readonly FactDescription[]): string =>
+  listed(facts.map(({ type }) => `'${type}'`));
+
+/** The type of a fact with who reports it, and a line to write. */
+export const factLines = ({
+  signature,
+  about,
+  exportName,
+  example,
+}: FactDescription): [description: string, example: string] => [
+  `${signature}: ${about}`,
+  `host.report(${exportName}, ${example});`,
+];
+
+export const missingFactsText = ({ check, facts }: MissingFacts): string =>
+  `${check} needs the ${facts.length === 1 ? 'fact' : 'facts'} ${factNames(facts)}, which no machine has reported`;
+
 export function missingFactsAdvice(reasons: readonly RunReason[]): string[] {
   const facts = reasons.flatMap((reason) => (reason.type === 'missing-facts' ? reason.facts : []));
-  return distinctBy(facts, ({ signature }) => signature).flatMap(
-    ({ signature, about, exportName, example }) => [
-      `${signature}: ${about}`,
-      `  host.report(${exportName}, ${example});`,
-    ],
-  );
+  return distinctBy(facts, ({ signature }) => signature).flatMap((fact) => {
+    const [description, example] = factLines(fact);
+    return [description, `  ${example}`];
+  });
 }
 
 /** The checks that reports would bring. The facts are spelt out unless it is still open which contract suits the system. */

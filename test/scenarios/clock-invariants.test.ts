@@ -1,6 +1,8 @@
 /** The invariants about logical clocks, for given events. */
+
 import { describe, expect, test } from 'vitest';
 import type { ClockEvent, ClockView } from '../../protocols/clocks/messages.ts';
+import { clockView } from '../../protocols/clocks/messages.ts';
 import { clockChecks } from '../../scenarios/clocks/invariants.ts';
 import { epochUs } from '../../sim/engine/index.ts';
 
@@ -51,8 +53,15 @@ class Shown {
     this.#show(host, view);
   }
 
-  #show(host: string, state: object): void {
-    const observation = { seq: 1, atUs: 1_000_000, host, incarnation: 1, up: true, state };
+  #show(host: string, view: ClockView): void {
+    const observation = {
+      seq: 1,
+      atUs: 1_000_000,
+      host,
+      incarnation: 1,
+      up: true,
+      state: clockView.mark(view),
+    };
     this.problem ??= this.#fold.observe(observation)?.about.hosts;
   }
 }

@@ -1,8 +1,12 @@
 import { expect, test } from 'vitest';
+import { coordinationView } from '../../protocols/coordination/store.ts';
+import { raftView } from '../../protocols/raft/view.ts';
 import { coordinationChecks } from '../../scenarios/coordination/invariants.ts';
 import { watchComplete } from '../../scenarios/coordination/watch-check.ts';
 import type { Step, Watched } from '../../scenarios/coordination/workload.ts';
+import { sessionsView } from '../../scenarios/coordination/workload.ts';
 import { alwaysNamed, hostsIn } from '../check/watched.ts';
+import { partialView } from './partial-view.ts';
 
 const transacted = (revision: number, ...steps: Step[]) => ({ f: 'transact', output: { revision, steps } });
 const watched = (from: number, to: number, ...changes: Watched['changes']) => ({
@@ -46,12 +50,13 @@ test('changes are delivered once and in order', () => {
 
 test('the keys of a session are deleted when it ends', () => {
   const invariant = alwaysNamed(coordinationChecks, 'session-keys-deleted');
-  const store = (sessions: string[], ...keys: [key: string, session: string | null][]) => ({
-    machine: {
-      sessions: new Map(sessions.map((id) => [id, { id }])),
-      items: new Map(keys.map(([key, session]) => [key, { key, session }])),
-    },
-  });
+  const store = (sessions: string[], ...keys: [key: string, session: string | null][]) =>
+    partialView(raftView, {
+      machine: partialView(coordinationView, {
+        sessions: new Map(sessions.map((id) => [id, { id }])),
+        items: new Map(keys.map(([key, session]) => [key, { key, session }])),
+      }),
+    });
   const open = ['n1', store(['s1'], ['a', 's1'], ['b', null])] as const;
   expect(hostsIn(invariant, open, ['n1', store([], ['b', null])])).toEqual([]);
   expect(hostsIn(invariant, open, ['n1', store(['s2'], ['a', 's1'])])).toEqual([['n1']]);
@@ -60,14 +65,18 @@ test('the keys of a session are deleted when it ends', () => {
 
 test('the key of a session stays while its client relies on the session', () => {
   const invariant = alwaysNamed(coordinationChecks, 'session-lasts');
-  const client = ['c1', { sessions: [{ id: 's1', remainingMs: 60_000, key: 'a', revision: 2 }] }] as const;
-  const store = (revision: number, ...owner: string[]) => ({
-    machine: {
-      revision,
-      sessions: new Map([['s1', { id: 's1' }]]),
-      items: new Map(owner.map((session) => ['a', { key: 'a', session }])),
-    },
-  });
+  const client = [
+    'c1',
+    partialView(sessionsView, { sessions: [{ id: 's1', remainingMs: 60_000, key: 'a', revision: 2 }] }),
+  ] as const;
+  const store = (revision: number, ...owner: string[]) =>
+    partialView(raftView, {
+      machine: partialView(coordinationView, {
+        revision,
+        sessions: new Map([['s1', { id: 's1' }]]),
+        items: new Map(owner.map((session) => ['a', { key: 'a', session }])),
+      }),
+    });
   expect(hostsIn(invariant, client, ['n1', store(1)], ['n1', store(2, 's1')])).toEqual([]);
   expect(hostsIn(invariant, client, ['n1', store(2, 's1')], ['n1', store(3)])).toEqual([['c1', 'n1']]);
   expect(hostsIn(invariant, client, ['n1', store(2, 's0')])).toEqual([['c1', 'n1']]);

@@ -1,10 +1,13 @@
 import { expect, test } from 'vitest';
+import { instanceView } from '../../protocols/discovery/instance.ts';
 import { discoveryChecks } from '../../scenarios/discovery/invariants.ts';
+import { callerView } from '../../scenarios/discovery/workload.ts';
 import { endOf, finallyNamed } from '../check/watched.ts';
+import { partialView } from './partial-view.ts';
 
 const invariant = finallyNamed(discoveryChecks, 'healthy-found', { within: 1000 });
-const instance = (health: string) => ({ role: 'instance', health });
-const client = (...found: string[]) => ({ role: 'caller', found });
+const instance = (health: string) => partialView(instanceView, { role: 'instance', health });
+const client = (...found: string[]) => partialView(callerView, { role: 'caller', found });
 
 test('a client that does not find a healthy instance for longer than the bound', () => {
   const healthy = ['i1', instance('healthy'), 0] as const;

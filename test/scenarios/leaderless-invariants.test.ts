@@ -1,18 +1,18 @@
 import { expect, test } from 'vitest';
+import { leaderlessView } from '../../protocols/replication/leaderless/view.ts';
 import { leaderlessChecks } from '../../scenarios/replication/leaderless-invariants.ts';
 import { alwaysNamed, endOf, finallyNamed, hostsIn } from '../check/watched.ts';
+import { partialView } from './partial-view.ts';
 
-const node = (
-  versions: Record<string, number>,
-  { deleted = '', stores = 'ab', owed = {}, since = 0 } = {},
-) => ({
-  versions: new Map(Object.entries(versions)),
-  times: new Map(Object.entries(versions)),
-  deleted: new Set(deleted),
-  owed: new Map<string, number>(Object.entries(owed)),
-  stores: (key: string) => stores.includes(key),
-  replicaSince: (key: string) => (stores.includes(key) ? since : undefined),
-});
+const node = (versions: Record<string, number>, { deleted = '', stores = 'ab', owed = {}, since = 0 } = {}) =>
+  partialView(leaderlessView, {
+    versions: new Map(Object.entries(versions)),
+    times: new Map(Object.entries(versions)),
+    deleted: new Set(deleted),
+    owed: new Map<string, number>(Object.entries(owed)),
+    stores: (key: string) => stores.includes(key),
+    replicaSince: (key: string) => (stores.includes(key) ? since : undefined),
+  });
 
 test('finally, all nodes that store a key store the same', () => {
   const invariant = finallyNamed(leaderlessChecks, 'replicas-agree');

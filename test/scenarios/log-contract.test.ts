@@ -30,10 +30,10 @@ describe('one-vote', () => {
   });
 
   test('a vote stays on disk until a later term', () => {
-    const after = (term: number, votedFor?: string | null) =>
+    const showing = (term: number, votedFor?: string | null) =>
       hostsIn(oneVote, ['n1', voted(2, 'n2')], ['n1', [state(term, { votedFor })]]);
-    expect([after(2, 'n2'), after(3, null), after(2)]).toEqual([[], [], []]);
-    expect([after(2, null), after(1, 'n2')]).toEqual([[['n1']], [['n1']]]);
+    expect([showing(2, 'n2'), showing(3, null), showing(2)]).toEqual([[], [], []]);
+    expect([showing(2, null), showing(1, 'n2')]).toEqual([[['n1']], [['n1']]]);
   });
 });
 

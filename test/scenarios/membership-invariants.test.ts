@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import type { SwimView } from '../../protocols/membership/main.ts';
+import { swimView } from '../../protocols/membership/member.ts';
 import type { MemberState, Status } from '../../protocols/membership/state.ts';
 import { membershipChecks } from '../../scenarios/membership/invariants.ts';
 import { alwaysNamed, endOf, finallyNamed, hostsIn } from '../check/watched.ts';
@@ -12,7 +13,7 @@ const shows = (statuses: Record<string, Status>, isMember = true): SwimView => {
     { status, incarnation: 0 },
   ]);
   revision += 1;
-  return { incarnation: 0, isMember, isNew: false, revision, members: new Map(standings) };
+  return swimView.mark({ incarnation: 0, isMember, isNew: false, revision, members: new Map(standings) });
 };
 
 const allAlive = () => shows({ n1: 'alive', n2: 'alive', n3: 'alive' });

@@ -1,8 +1,10 @@
 import { expect, test } from 'vitest';
+import { multiPrimaryView } from '../../protocols/replication/multi-primary/primary.ts';
 import { multiPrimaryChecks } from '../../scenarios/replication/multi-primary-invariants.ts';
 import { updatesKept } from '../../scenarios/replication/updates-kept.ts';
 import { type HistoryEvent, historyOf } from '../../sim/check/index.ts';
 import { sometimesNamed } from '../check/watched.ts';
+import { partialView } from './partial-view.ts';
 
 type Step = readonly [f: string, value?: unknown, type?: 'ok' | 'fail' | 'info'];
 
@@ -57,7 +59,14 @@ test('members-replaced: one has left, and another one has come', () => {
   const isTrue = (...lists: string[][]) => {
     const fold = replaced.start();
     const shown = lists.map((members, seq) =>
-      fold.observe({ seq, atUs: seq, host: 'n1', incarnation: 1, up: true, state: { received: 1, members } }),
+      fold.observe({
+        seq,
+        atUs: seq,
+        host: 'n1',
+        incarnation: 1,
+        up: true,
+        state: partialView(multiPrimaryView, { received: 1, members }),
+      }),
     );
     return shown.includes(true);
   };

@@ -1,6 +1,9 @@
 import { expect, test } from 'vitest';
+import { holdingsView } from '../../protocols/transactions/order/holdings.ts';
+import { orchestratorView } from '../../protocols/transactions/saga/orchestrator.ts';
 import { orderChecks } from '../../scenarios/transactions/order-invariants.ts';
 import type { Observation } from '../../sim/engine/index.ts';
+import { partialView } from './partial-view.ts';
 
 const order = { customer: 1, number: 7, product: 2, quantity: 3 };
 const names = ['inventory', 'payments', 'orders', 'notifications'] as const;
@@ -12,7 +15,7 @@ const shown = (host: string, state: object | undefined): Observation => {
   return { seq, atUs: 1_000_000, host, incarnation: 1, up: state !== undefined, state };
 };
 const part = (service: Part, sagas: Record<string, object>, more: object = {}) =>
-  shown(service, { service, held: new Map(Object.entries(sagas)), ...more });
+  shown(service, partialView(holdingsView, { service, held: new Map(Object.entries(sagas)), ...more }));
 
 /** The ids of the first violation, or its hosts if it has none; without a violation, the verdict. */
 function verdictOf(
@@ -42,9 +45,17 @@ test('orders-whole: all services did their part, or none did, or the order is re
   expect(verdictOf('orders-whole', none)).toBe('inconclusive');
   const half = [...all.slice(0, 2), ...none.slice(2)];
   expect(verdictOf('orders-whole', half)).toEqual(['x']);
-  expect(verdictOf('orders-whole', [...half, shown('o1', { parked: ['y'] })])).toEqual(['x']);
-  expect(verdictOf('orders-whole', [...half, shown('o1', { parked: ['x'] })])).toBe('passed');
-  const mended = [...half, shown('o1', { parked: ['x'] }), shown('o1', { parked: [] })];
+  expect(
+    verdictOf('orders-whole', [...half, shown('o1', partialView(orchestratorView, { parked: ['y'] }))]),
+  ).toEqual(['x']);
+  expect(
+    verdictOf('orders-whole', [...half, shown('o1', partialView(orchestratorView, { parked: ['x'] }))]),
+  ).toBe('passed');
+  const mended = [
+    ...half,
+    shown('o1', partialView(orchestratorView, { parked: ['x'] })),
+    shown('o1', partialView(orchestratorView, { parked: [] })),
+  ];
   expect(verdictOf('orders-whole', mended), 'it is not reported any more').toEqual(['x']);
   expect(verdictOf('orders-whole', [...all, shown('payments', undefined)]), 'its disk keeps it').toBe(
     'passed',

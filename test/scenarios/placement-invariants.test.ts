@@ -1,7 +1,9 @@
 import { expect, test } from 'vitest';
+import { placementView } from '../../protocols/placement/server.ts';
 import { movesOnlyWhereNeeded, placementChecks } from '../../scenarios/placement/invariants.ts';
 import type { Invariant, Subject } from '../../sim/engine/index.ts';
 import { alwaysNamed } from '../check/watched.ts';
+import { partialView } from './partial-view.ts';
 
 /** What all violations are about. */
 function judged(invariant: Invariant, ...shown: [host: string, state: object][]): Subject[] {
@@ -12,14 +14,15 @@ function judged(invariant: Invariant, ...shown: [host: string, state: object][])
   );
 }
 
-const shows = (version: number, members: string, owners: Record<string, string>) => ({
-  role: 'server',
-  version,
-  members: members.split(' '),
-  keys: [],
-  owners: Object.entries(owners),
-  received: 0,
-});
+const shows = (version: number, members: string, owners: Record<string, string>) =>
+  partialView(placementView, {
+    role: 'server',
+    version,
+    members: members.split(' '),
+    keys: [],
+    owners: Object.entries(owners),
+    received: 0,
+  });
 
 test('keys may move to a server that joins, and from one that leaves', () => {
   const shown = judged(

@@ -200,7 +200,7 @@ test('leader-completeness: a restarted server does not date its snapshot back to
   const before: Shown[] = [
     [1, 'n1', reports('primary', 2, 'b', 0)],
     [2, 'n2', reports('primary', 3, 'ac')],
-    [3, 'n1', reports('secondary', 0, 'a')],
+    [3, 'n1', reports('secondary', 3, 'a')],
   ];
   expect(judged('leader-completeness', ...before)).toEqual([]);
   expect(judged('leader-completeness', ...before, [4, 'n3', reports('primary', 4, 'b', 0)])).toHaveLength(1);

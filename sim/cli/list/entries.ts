@@ -1,7 +1,9 @@
 /** The entries of `skerry list`, each with its page. */
+
 import { readFile } from 'node:fs/promises';
-import { checkerOptionText, type Style, wrapped } from '../../../reports/index.ts';
+import { checkerOptionText } from '../../../reports/index.ts';
 import { catalogue, families } from '../../../scenarios/catalogue.ts';
+import { contracts } from '../../../scenarios/contracts/index.ts';
 import {
   type Check,
   type Checker,
@@ -18,9 +20,12 @@ import { loadScenario } from '../../sweep/load/load.ts';
 import { type BuiltInScenario, builtInScenarios } from '../../sweep/load/scenario-files.ts';
 import { dashed } from '../check/options.ts';
 import { allReporters } from '../terminal/output.ts';
+import { contractPage, needsOf } from './contracts.ts';
+import { type ListStyle, paragraph, section, title } from './layout.ts';
 
 export type Kind =
   | 'protocols'
+  | 'contracts'
   | 'scenarios'
   | 'workloads'
   | 'checks'
@@ -28,14 +33,15 @@ export type Kind =
   | 'models'
   | 'reporters'
   | 'zoo';
-export type ListStyle = Pick<Style, 'palette' | 'columns'>;
 
 export interface ListEntry {
   readonly kind: Kind;
   /** Entries of different kinds may share a name. */
   readonly name: string;
-  /** The folder in `scenarios` that the entry belongs to; models, faults and reporters have none. */
+  /** The folder in `scenarios` that the entry belongs to; contracts, models, faults and reporters have none. */
   readonly family?: string;
+  /** Set for a check that fits only some built-in protocols: the families in which it fits every one. */
+  readonly fitsFamilies?: readonly string[];
   /** One sentence. */
   about(): string | Promise<string>;
   page(layout: ListStyle): string[] | Promise<string[]>;
@@ -46,7 +52,7 @@ export async function allEntries(): Promise<ListEntry[]> {
   for (const [family, { protocols = [], workloads = [], checks = [] }] of Object.entries(families)) {
     for (const member of [...protocols, ...workloads, ...checks]) owners.set(member, family);
   }
-  const entries = <T extends { readonly name: string; readonly about: string }>(
+  const entries = <T extends Pick<Check, 'name' | 'about' | 'protocols'>>(
     kind: Kind,
     values: Iterable<T>,
     details: (value: T, layout: ListStyle) => string[],
@@ -55,6 +61,7 @@ export async function allEntries(): Promise<ListEntry[]> {
       kind: value.name.startsWith('zoo/') ? 'zoo' : kind,
       name: value.name,
       family: owners.get(value),
+      fitsFamilies: value.protocols && familiesWithin(value.protocols),
       about: () => value.about,
       page: (layout) => [
         title(`${kind.slice(0, -1)} ${value.name}`, value.about, layout),
@@ -62,6 +69,7 @@ export async function allEntries(): Promise<ListEntry[]> {
       ],
     }));
   return [
+    ...entries('contracts', contracts, contractPage),
     ...entries('protocols', catalogue.protocols.values(), protocolPage),
     ...(await builtInScenarios()).map(scenarioEntry),
     ...entries('workloads', catalogue.workloads.values(), workloadPage),
@@ -75,6 +83,13 @@ export async function allEntries(): Promise<ListEntry[]> {
     ...entries('reporters', allReporters, () => []),
   ];
 }
+
+/** The families all of whose correct protocols are among these. */
+const familiesWithin = (names: readonly string[]): string[] =>
+  Object.entries(families).flatMap(([family, { protocols = [] }]) => {
+    const correct = protocols.filter(({ name }) => !name.startsWith('zoo/'));
+    return correct.length > 0 && correct.every(({ name }) => names.includes(name)) ? family : [];
+  });
 
 const scenarioEntry = ({ name, file }: BuiltInScenario): ListEntry => ({
   kind: 'scenarios',
@@ -95,10 +110,20 @@ const scenarioEntry = ({ name, file }: BuiltInScenario): ListEntry => ({
   ],
 });
 
-const protocolPage = ({ guarantee, roles, options, clients }: Protocol, layout: ListStyle): string[] => [
+const protocolPage = (
+  { name, guarantee, roles, options, clients }: Protocol,
+  layout: ListStyle,
+): string[] => [
   ...paragraph(`Guarantee: ${guarantee}`, layout),
   ...section('Roles', rolesOf(roles), layout),
   ...section('Options', optionRows(options), layout),
+  ...section(
+    'Checks of what its servers expose',
+    [...catalogue.checks.values()]
+      .filter(({ protocols }) => protocols?.includes(name))
+      .map((check) => [check.name, check.about]),
+    layout,
+  ),
   ...paragraph(`Clients: ${Object.keys(clients).join(', ')}`, layout),
 ];
 
@@ -116,6 +141,7 @@ const workloadPage = (workload: Workload, layout: ListStyle): string[] => [
 
 const checkPage = (check: Check, layout: ListStyle): string[] => [
   ...paragraph(whenJudged(check), layout),
+  ...needsOf(check, layout),
   ...section('Options', [...optionRows(check.options), ...anyOptionRows(check)], layout),
 ];
 
@@ -157,7 +183,7 @@ function whenJudged({ kind, everywhere }: Check): string {
     case 'eventually':
       return `Checked during the recovery phase, after all faults have ended.${always}`;
     case 'finally':
-      return `Checked at the end of the recovery phase, against the state that the machines expose.${always}`;
+      return `Checked at the end of the recovery phase, against the state of the machines.${always}`;
     case 'history':
       return `Checked after the run has finished.${always}`;
   }
@@ -197,28 +223,3 @@ const rolesOf = (roles: Protocol['roles']): [string, string][] =>
     const atMost = countMax === undefined ? '' : `, at most ${countMax}`;
     return [name, `${prefix}1, ${prefix}2 …; ${count} by default${atLeast}${atMost}`];
   });
-
-const title = (what: string, about: string, { palette, columns }: ListStyle): string =>
-  `${palette.strong(what)}  ${wrapped(about, 2, what.length + 2, columns)}`;
-
-export const paragraph = (text: string, { columns }: ListStyle): string[] => [
-  '',
-  wrapped(text, 0, 0, columns),
-];
-
-export function section(
-  heading: string,
-  rows: readonly (readonly [string, string])[],
-  layout: ListStyle,
-): string[] {
-  if (rows.length === 0) return [];
-  const width = Math.max(...rows.map(([name]) => name.length));
-  const indent = width + 4;
-  return [
-    '',
-    layout.palette.strong(heading),
-    ...rows.map(
-      ([name, text]) => `  ${name.padEnd(width)}  ${wrapped(text, indent, indent, layout.columns)}`,
-    ),
-  ];
-}

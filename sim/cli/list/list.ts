@@ -5,10 +5,12 @@ import { UsageError } from '../../platform/usage-error.ts';
 import { near, quoted } from '../arguments.ts';
 import type { Command, CommandContext, ParsedArgs } from '../command.ts';
 import { type ExitCode, exitCodes } from '../exit.ts';
-import { allEntries, type Kind, type ListEntry, type ListStyle, paragraph, section } from './entries.ts';
+import { allEntries, type Kind, type ListEntry } from './entries.ts';
+import { type ListStyle, paragraph, section } from './layout.ts';
 
 const kinds: Readonly<Record<Kind, string>> = {
   protocols: 'what each guarantees, and its options',
+  contracts: 'what your own protocol does to get our checks',
   scenarios: 'ready to run',
   workloads: 'what clients do',
   checks: 'what a run must satisfy',
@@ -27,6 +29,7 @@ export const list: Command = {
     ['skerry list raft', 'a family: its protocols, scenarios and checks'],
     ['skerry list raft/partition', 'one scenario'],
     ['skerry list checks locks', 'the checks of one family'],
+    ['skerry list saga', 'a contract: what your protocol reports, and the checks that it gets'],
     ['skerry list kill', 'one kind of fault, and how to write it in a scenario'],
   ],
   details: `Kinds: ${Object.keys(kinds).join(', ')}.`,
@@ -44,12 +47,14 @@ async function listCommand(given: ParsedArgs, { terminal }: CommandContext): Pro
   given.atMost(kind === undefined ? 1 : 2);
   const name = (kind === undefined ? first : second)?.replace(/\/$/, '');
   const entries = (await allEntries()).filter((entry) => kind === undefined || entry.kind === kind);
+  // Checks that fit only some built-in protocols are listed under those.
+  const general = entries.filter(({ fitsFamilies }) => fitsFamilies === undefined);
   const lines =
     name !== undefined
       ? await lookUp(name, kind, entries, terminal)
       : kind !== undefined
-        ? await kindLines(kind, entries, terminal)
-        : overview(entries, terminal);
+        ? await kindLines(kind, general, terminal)
+        : overview(general, terminal);
   terminal.printText(lines.join('\n').trimStart());
   return exitCodes.ok;
 }
@@ -99,7 +104,9 @@ async function lookUp(
   entries: readonly ListEntry[],
   layout: ListStyle,
 ) {
-  const members = entries.filter(({ family }) => family === name);
+  const members = entries.filter(
+    ({ family, fitsFamilies }) => family === name || fitsFamilies?.includes(name),
+  );
   const named = entries.filter((entry) => entry.name === name);
   if (members.length > 0 && (kind === undefined || named.length === 0)) {
     return familyLines(name, members, named, layout);

@@ -1,0 +1,80 @@
+/** What `skerry list` says about contracts, and about what a check needs from a protocol. */
+import type { FactKind } from '../../../protocols/building-blocks/fact.ts';
+import type { Contract } from '../../../protocols/contracts/index.ts';
+import { factLines, factNames, wrapped } from '../../../reports/index.ts';
+import { catalogue } from '../../../scenarios/catalogue.ts';
+import { alerts } from '../../../scenarios/general/alerts.ts';
+import { fieldChecks } from '../../../scenarios/general/fields.ts';
+import { distinctBy } from '../../check/collections.ts';
+import { type Check, listed } from '../../engine/index.ts';
+import { type ListStyle, paragraph, section } from './layout.ts';
+
+export function contractPage(contract: Contract<unknown>, layout: ListStyle): string[] {
+  const { name, about, calls = [], checks: defaults } = catalogue.workloads.get(contract.workload)!;
+  const rows = [...catalogue.checks.values()].flatMap((check) => {
+    const needs = neededFrom(contract, check, defaults.includes(check.name));
+    return needs === undefined ? [] : [[check.name, needs] as const];
+  });
+  return [
+    ...paragraph(`Workload: ${name} (${about})`, layout),
+    ...paragraph(`The client's methods: ${calls.join(', ')}`, layout),
+    ...factSection(Object.values(contract.facts), layout),
+    ...section('Checks, and what they need', rows, layout),
+    '',
+    `Start from it: ${layout.palette.command(`skerry init NAME --from ${contract.name}`)}`,
+  ];
+}
+
+/** Undefined if the check does not belong to the contract. */
+function neededFrom(
+  contract: Contract<unknown>,
+  { facts, protocols }: Check,
+  isDefault: boolean,
+): string | undefined {
+  if (protocols !== undefined) return undefined;
+  if (facts === undefined) return isDefault ? 'only clients' : undefined;
+  const own = facts.needs.filter((kinds) => kinds.every((kind) => kind.contract === contract.name));
+  if (own.length === 0) return undefined;
+  return alternatives(own) + (isDefault ? '' : '; applies only if the scenario lists it');
+}
+
+/** What a protocol must do for a check to apply. */
+export function needsOf(check: Check, layout: ListStyle): string[] {
+  const { facts, protocols, everywhere } = check;
+  if (protocols !== undefined)
+    return paragraph(`It reads what built-in servers expose, and fits only ${listed(protocols)}.`, layout);
+  if (facts !== undefined) {
+    const kinds = distinctBy(facts.needs.flat());
+    const names = distinctBy(kinds.map(({ contract }) => contract));
+    const from = `the ${names.length === 1 ? 'contract' : 'contracts'} ${listed(names)}`;
+    return [
+      ...paragraph(
+        `It needs machines to report ${alternatives(facts.needs)}, of ${from} (see skerry list ${names[0]}).`,
+        layout,
+      ),
+      ...factSection(kinds, layout),
+    ];
+  }
+  if ([...fieldChecks, alerts].includes(check))
+    return paragraph(
+      'It needs machines to expose the fields that the scenario names, with host.expose.',
+      layout,
+    );
+  return everywhere
+    ? []
+    : paragraph('Clients alone are enough: servers need not report or expose anything.', layout);
+}
+
+const alternatives = (needs: readonly (readonly FactKind[])[]): string => listed(needs.map(factNames), 'or');
+
+function factSection(kinds: readonly FactKind[], { palette, columns }: ListStyle): string[] {
+  const lines = kinds.flatMap((kind) => {
+    const [description, example] = factLines(kind);
+    return [
+      '',
+      `  ${wrapped(description, 2, 2, columns)}`,
+      palette.command(`    ${wrapped(example, 6, 4, columns)}`),
+    ];
+  });
+  return ['', palette.strong('Facts'), ...lines.slice(1)];
+}
