@@ -55,6 +55,6 @@ export { type SuggestedCommand, sweepFailureText, testFailureText } from './term
 export { traceLines } from './terminal/trace.ts';
 export { coveredLines } from './words/covered.ts';
 export { causeLines, differenceText } from './words/difference.ts';
-export { factLines, factNames } from './words/facts.ts';
+export { factNames, reportingLine } from './words/facts.ts';
 export { omissionLines, unusedIgnoreLines } from './words/omissions.ts';
 export { reasonsText, reasonText } from './words/reasons.ts';

@@ -10,26 +10,20 @@ type FactDescription = MissingFacts['facts'][number];
 export const factNames = (facts: readonly FactDescription[]): string =>
   listed(facts.map(({ type }) => `'${type}'`));
 
-/** The type of a fact with who reports it, and a line to write. */
-export const factLines = ({
-  signature,
-  about,
-  exportName,
-  example,
-}: FactDescription): [description: string, example: string] => [
-  `${signature}: ${about}`,
-  `host.report(${exportName}, ${example});`,
-];
+/** A line of code that reports a fact. */
+export const reportingLine = ({ exportName, example }: FactDescription): string =>
+  `host.report(${exportName}, ${example});`;
 
 export const missingFactsText = ({ check, facts }: MissingFacts): string =>
   `${check} needs the ${facts.length === 1 ? 'fact' : 'facts'} ${factNames(facts)}, which no machine has reported`;
 
+/** For each fact: its type, who reports it, and a line to write. */
 export function missingFactsAdvice(reasons: readonly RunReason[]): string[] {
   const facts = reasons.flatMap((reason) => (reason.type === 'missing-facts' ? reason.facts : []));
-  return distinctBy(facts, ({ signature }) => signature).flatMap((fact) => {
-    const [description, example] = factLines(fact);
-    return [description, `  ${example}`];
-  });
+  return distinctBy(facts, ({ signature }) => signature).flatMap((fact) => [
+    `${fact.signature}: ${fact.about}`,
+    `  ${reportingLine(fact)}`,
+  ]);
 }
 
 /** The checks that reports would bring. The facts are spelt out unless it is still open which contract suits the system. */

@@ -42,6 +42,7 @@ describe('a check that fits only some built-in protocols', () => {
     expect(await listed('')).toMatch(new RegExp(`checks +${count} `));
     expect(await listed('checks')).not.toMatch(/raft|building-blocks/);
     expect(await listed('checks general')).not.toContain('entries-stay');
+    expect(await listed('checks locks')).toMatch(/lock-usable.*Only for built-in protocols.*lock-kept/s);
   });
 
   test('is listed under each of them, and under a family that has no others', async () => {
@@ -61,7 +62,7 @@ describe('a check that fits only some built-in protocols', () => {
 test.each([
   [
     'sagas-end',
-    /report 'begun' and 'done', of the contract saga.*step: number }: A service reports.*host.report\(sagaContract, /s,
+    /report 'begun' and 'done', of the contract saga.*step: number }\s+A service reports.*host.report\(sagaContract, /s,
   ],
   ['state-machine-safety', /report 'state' or 'applied', of the contract replicated-log/],
   ['linearizable', /Clients alone are enough/],

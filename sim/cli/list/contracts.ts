@@ -1,7 +1,7 @@
 /** What `skerry list` says about contracts, and about what a check needs from a protocol. */
 import type { FactKind } from '../../../protocols/building-blocks/fact.ts';
 import type { Contract } from '../../../protocols/contracts/index.ts';
-import { factLines, factNames, wrapped } from '../../../reports/index.ts';
+import { factNames, reportingLine, wrapped } from '../../../reports/index.ts';
 import { catalogue } from '../../../scenarios/catalogue.ts';
 import { alerts } from '../../../scenarios/general/alerts.ts';
 import { fieldChecks } from '../../../scenarios/general/fields.ts';
@@ -68,13 +68,11 @@ export function needsOf(check: Check, layout: ListStyle): string[] {
 const alternatives = (needs: readonly (readonly FactKind[])[]): string => listed(needs.map(factNames), 'or');
 
 function factSection(kinds: readonly FactKind[], { palette, columns }: ListStyle): string[] {
-  const lines = kinds.flatMap((kind) => {
-    const [description, example] = factLines(kind);
-    return [
-      '',
-      `  ${wrapped(description, 2, 2, columns)}`,
-      palette.command(`    ${wrapped(example, 6, 4, columns)}`),
-    ];
-  });
+  const lines = kinds.flatMap((kind) => [
+    '',
+    `  ${wrapped(kind.signature, 6, 2, columns)}`,
+    `    ${wrapped(kind.about, 4, 4, columns)}`,
+    `    ${palette.command(wrapped(reportingLine(kind), 6, 4, columns))}`,
+  ]);
   return ['', palette.strong('Facts'), ...lines.slice(1)];
 }

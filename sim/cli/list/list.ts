@@ -47,8 +47,7 @@ async function listCommand(given: ParsedArgs, { terminal }: CommandContext): Pro
   given.atMost(kind === undefined ? 1 : 2);
   const name = (kind === undefined ? first : second)?.replace(/\/$/, '');
   const entries = (await allEntries()).filter((entry) => kind === undefined || entry.kind === kind);
-  // Checks that fit only some built-in protocols are listed under those.
-  const general = entries.filter(({ fitsFamilies }) => fitsFamilies === undefined);
+  const general = entries.filter(isGeneral);
   const lines =
     name !== undefined
       ? await lookUp(name, kind, entries, terminal)
@@ -138,7 +137,12 @@ async function familyLines(
     ...others.slice(0, 1).map((kind) => `list ${kind} ${family}`),
   ];
   return [
-    ...(await described(`${capitalized(first)} in ${family}`, ofKind(first), layout)),
+    ...(await described(`${capitalized(first)} in ${family}`, ofKind(first).filter(isGeneral), layout)),
+    ...(await described(
+      'Only for built-in protocols',
+      ofKind(first).filter((entry) => !isGeneral(entry)),
+      layout,
+    )),
     ...section('Also', rows, wrapping(layout)),
     ...next(layout, ...steps),
   ];
@@ -201,6 +205,9 @@ function unknownName(name: string, names: readonly string[]): UsageError {
     'skerry list gives an overview.',
   );
 }
+
+/** Checks that fit only some built-in protocols are listed under those, and not among all checks. */
+const isGeneral = ({ fitsFamilies }: ListEntry): boolean => fitsFamilies === undefined;
 
 const namesOf = (entries: readonly ListEntry[]): string[] => [
   ...new Set(entries.flatMap(({ kind, family, name }) => [kind, family ?? name, name])),
