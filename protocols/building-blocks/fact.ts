@@ -23,6 +23,8 @@ export interface FactKind {
   readonly example: string;
   /** Returns what is wrong with a fact of this type, if anything. */
   readonly problemOf: shape.Shape<unknown>;
+  /** Whether a fault does special harm right after it, or after it has changed. */
+  readonly isCritical?: boolean;
   /** What a trace shows of a fact whose fields are long, or change all the time. */
   summaryOf?(fact: Fact): object;
 }
@@ -68,6 +70,7 @@ interface Description<F extends Fact> {
   readonly fields: Readonly<Record<string, Field>>;
   /** The fields of an example, as code. */
   readonly example: string;
+  readonly isCritical?: boolean;
   summaryOf?(fact: F): object;
 }
 

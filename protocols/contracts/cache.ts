@@ -52,12 +52,14 @@ const summaryOf = ({ type, entries }: { readonly type: string; readonly entries:
 export const cacheContract: Contract<CachingClient, CacheFact> = {
   ...factTable<CacheFact>('cache', 'cacheContract', {
     stores: {
+      isCritical: true,
       about: 'The store reports everything that it holds, as a function.',
       fields: { entries },
       example: "entries: new Map([['a', 1]])",
       summaryOf,
     },
     caches: {
+      isCritical: true,
       about: 'A cache reports everything that it would serve now, as a function.',
       fields: { entries },
       example: "entries: new Map([['a', 1]])",
@@ -71,6 +73,5 @@ export const cacheContract: Contract<CachingClient, CacheFact> = {
   }),
   about: 'A cache serves an overwritten value for no longer than it promises.',
   workload: 'cache',
-  moments: ['stores', 'caches'],
   clients: clientsOf('cache'),
 };

@@ -52,17 +52,20 @@ export type CommitFact =
 export const commitContract: Contract<BankClient, CommitFact> = {
   ...factTable<CommitFact>('atomic-commit', 'commitContract', {
     begun: {
+      isCritical: true,
       about: 'The coordinator reports it before it asks for votes.',
       fields: { transaction: string, participants: strings },
       example: "transaction: 't7', participants: ['p1', 'p2']",
     },
     voted: {
+      isCritical: true,
       about:
         'A participant reports it before it sends its vote, and again if it recovers the vote after a restart.',
       fields: { transaction: string, vote: oneOf('yes', 'no'), 'participant?': string },
       example: "transaction: 't7', vote: 'yes'",
     },
     decided: {
+      isCritical: true,
       about: 'The coordinator and each participant report it when they act on the decision.',
       fields: { transaction: string, decision: oneOf('commit', 'abort') },
       example: "transaction: 't7', decision: 'commit'",
@@ -76,6 +79,5 @@ export const commitContract: Contract<BankClient, CommitFact> = {
   }),
   about: 'A transaction takes effect on all of its participants, or on none.',
   workload: 'transfer',
-  moments: ['begun', 'voted', 'decided'],
   clients: clientsOf(bankClients.name),
 };

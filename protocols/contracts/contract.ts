@@ -11,8 +11,6 @@ export interface Contract<Client = never, F extends Fact = Fact> extends FactTab
   readonly about: string;
   /** The name of the workload that uses the client. */
   readonly workload: string;
-  /** The moments at which a fault does most harm: right after a machine has reported a fact of one of these types. */
-  readonly moments: readonly F['type'][];
   /** Returns the `clients` of a protocol whose client library `connect` creates. */
   clients(connect: Connect<Client>): Clients;
 }

@@ -78,6 +78,7 @@ const [heldType, held] = object({
 export const lockContract: Contract<LeaseClient, LockFact> = {
   ...factTable<LockFact>('lock', 'lockContract', {
     holds: {
+      isCritical: true,
       about: 'The workload reports it for its clients. Any other holder reports it as a function.',
       fields: { locks: [`${heldType}[]`, list(held)] },
       example: "locks: [{ key: 'orders', remainingMs: 8000 }]",
@@ -87,6 +88,7 @@ export const lockContract: Contract<LeaseClient, LockFact> = {
       }),
     },
     accepted: {
+      isCritical: true,
       about: 'The resource reports it once a write is durable.',
       fields: { key: string, owner: string, token },
       example: "key: 'orders', owner: 'c1-7', token: 12",
@@ -94,6 +96,5 @@ export const lockContract: Contract<LeaseClient, LockFact> = {
   }),
   about: 'One client at a time holds a lock, and the resource refuses those that have lost it.',
   workload: 'lock',
-  moments: ['holds', 'accepted'],
   clients: clientsOf('lock'),
 };

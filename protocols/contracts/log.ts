@@ -58,6 +58,7 @@ export type LogFact =
 export const logContract: Contract<StoreClient, LogFact> = {
   ...factTable<LogFact>('replicated-log', 'logContract', {
     state: {
+      isCritical: true,
       about: 'A server reports it as a function, once it has read its disk.',
       fields: {
         term: count,
@@ -85,6 +86,7 @@ export const logContract: Contract<StoreClient, LogFact> = {
       }),
     },
     voted: {
+      isCritical: true,
       about: 'A server reports it before it sends its vote, or counts it for itself.',
       fields: { term: count, candidate: string },
       example: "term: 3, candidate: 'n2'",
@@ -104,6 +106,5 @@ export const logContract: Contract<StoreClient, LogFact> = {
   }),
   about: 'All servers apply the same commands in the same order, and a committed one is never lost.',
   workload: 'kv',
-  moments: ['state', 'voted'],
   clients: clientsOf(kvClients.name),
 };

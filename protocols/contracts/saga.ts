@@ -56,17 +56,20 @@ export type SagaFact =
 export const sagaContract: Contract<BookingClient, SagaFact> = {
   ...factTable<SagaFact>('saga', 'sagaContract', {
     begun: {
+      isCritical: true,
       about: 'Whoever runs a saga reports it before the first step.',
       fields: { saga: string, steps: count, 'stages?': ['(number | null)[]', list(nullable(index))] },
       example: "saga: 's7', steps: 3",
     },
     done: {
+      isCritical: true,
       about:
         'A service reports it once the effect of a step is durable, and again if it recovers it after a restart.',
       fields: { saga: string, step: count },
       example: "saga: 's7', step: 1",
     },
     compensated: {
+      isCritical: true,
       about:
         'A service reports it once it has durably undone a step, and again if it recovers that after a restart.',
       fields: { saga: string, step: count },
@@ -75,6 +78,5 @@ export const sagaContract: Contract<BookingClient, SagaFact> = {
   }),
   about: 'All steps take effect in order, or those that have are compensated in reverse order.',
   workload: 'book',
-  moments: ['begun', 'done', 'compensated'],
   clients: clientsOf(bookingClients.name),
 };

@@ -19,14 +19,17 @@ export function missingFactsAdvice(reasons: readonly RunReason[]): string[] {
   );
 }
 
-/** The checks that reports would bring. The facts are spelt out unless it is still open which contract suits the system. */
-export function offerText({ unusedChecks = [] }: Pick<Sweep, 'unusedChecks'>): string {
+/** The checks that reports would bring. Their facts follow, a line for each, unless it is still open which contract suits the system. */
+export function offerLines({ unusedChecks = [] }: Pick<Sweep, 'unusedChecks'>): string[] {
   const offers = unusedChecks.filter(({ needs }) => needs.length > 0);
   const contracts = groupBy(offers, ({ needs }) => needs[0]!.contract);
-  const texts = [...contracts].map(([contract, some]) => {
+  return [...contracts].flatMap(([contract, some]) => {
     const facts = distinctBy(some.flatMap(({ needs }) => needs.map(({ signature }) => signature)));
-    const what = contracts.size === 1 ? listed(facts) : 'their facts';
-    return `${listed(some.map(({ check }) => check))}, if machines report ${what} (see skerry list ${contract})`;
+    const start = `on offer: ${listed(some.map(({ check }) => check))}, if machines report`;
+    if (contracts.size > 1) return `${start} their facts (see skerry list ${contract})`;
+    return [
+      `${start} ${facts.length === 1 ? 'this fact' : 'these facts'} (see skerry list ${contract})`,
+      ...facts.map((fact) => `- ${fact}`),
+    ];
   });
-  return texts.join('; ');
 }

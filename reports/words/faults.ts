@@ -266,4 +266,4 @@ const targetsText = (targets: Targets): string =>
 
 /** `n1, n2 and n3`. */
 export const listed = (words: readonly string[], conjunction: 'and' | 'or' = 'and'): string =>
-  words.join(', ').replace(/, (?=[^,]*$)/, ` ${conjunction} `);
+  words.length < 2 ? words.join('') : `${words.slice(0, -1).join(', ')} ${conjunction} ${words.at(-1)}`;

@@ -5,7 +5,7 @@ import type { FaultKind, Outcome, Scenario, Sweep } from '../../sim/engine/index
 import { counted, duration, grouped } from '../numbers.ts';
 import type { Result } from '../result.ts';
 import { assumedText } from './assumptions.ts';
-import { offerText } from './facts.ts';
+import { offerLines } from './facts.ts';
 import { listed } from './faults.ts';
 
 /** What happens in production, whether or not a scenario asks for it. */
@@ -17,20 +17,20 @@ interface FaultTotals {
   readonly longestUs: number;
 }
 
-/** Up to six lines, each of which begins with a label. */
+/** Up to five lines, each of which begins with a label, and then the checks that are on offer. */
 export function shownLines({ scenario, sweep }: Result): string[] {
   const { outcomes } = sweep;
   const faults = faultsIn(outcomes);
   const tried = distinctBy([...faults.keys(), ...(scenario.nemesis?.faults ?? []).map(({ kind }) => kind)]);
   const lines = {
     checked: checkedText(scenario, sweep),
-    'on offer': offerText(sweep),
     faults: faultsText(faults, tried),
     cluster: clusterText(outcomes),
     assumed: assumedText(scenario),
     'never injected': absentText(scenario, outcomes, tried),
   };
-  return Object.entries(lines).flatMap(([label, text]) => (text === '' ? [] : `${label}: ${text}`));
+  const labelled = Object.entries(lines).flatMap(([label, text]) => (text === '' ? [] : `${label}: ${text}`));
+  return [...labelled, ...offerLines(sweep)];
 }
 
 const largest = (

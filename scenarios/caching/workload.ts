@@ -3,13 +3,25 @@ import { cacheClients } from '../../protocols/caching/main.ts';
 import type { Value } from '../../protocols/clients.ts';
 import type { Host } from '../../protocols/host.ts';
 import { duration, flag, integer } from '../../protocols/options.ts';
-import { concurrency, createWorkload, deadline, nothing, readingKeys, weight } from '../general/workload.ts';
+import {
+  concurrency,
+  createWorkload,
+  deadline,
+  inUse,
+  nothing,
+  readingKeys,
+  weight,
+} from '../general/workload.ts';
 
 export const cache = createWorkload({
   name: 'cache',
   about: 'get, put, delete and invalidate on a few keys, some of them hot',
   needs: cacheClients,
   calls: ['get', 'set', 'delete', 'invalidateAll'],
+  uses: ({ puts, deletes, invalidations }) => [
+    'get',
+    ...inUse({ set: puts, delete: deletes, invalidateAll: invalidations }),
+  ],
   options: {
     gets: weight(8, 'get'),
     puts: weight(2, 'put'),

@@ -12,6 +12,7 @@ import {
 import {
   concurrency,
   createWorkload,
+  inUse,
   nothing,
   percentage,
   readingKeys,
@@ -24,6 +25,7 @@ export const kv = createWorkload({
   about: 'get, put, cas and delete on a few keys',
   needs: kvClients,
   calls: ['get', 'put', 'cas', 'delete'],
+  uses: ({ gets, puts, cas, deletes }) => inUse({ get: gets, put: puts, cas, delete: deletes }),
   model: 'kv',
   options: {
     gets: weight(4, 'get', [12]),

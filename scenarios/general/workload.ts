@@ -37,7 +37,16 @@ type ClientContext<Client, Table extends OptionTable> = Omit<
 interface Definition<Client, Table extends OptionTable, Name extends string>
   extends Pick<
     Workload<Client>,
-    'name' | 'about' | 'needs' | 'calls' | 'model' | 'checks' | 'checkOptions' | 'isTimed' | 'preserving'
+    | 'name'
+    | 'about'
+    | 'needs'
+    | 'calls'
+    | 'uses'
+    | 'model'
+    | 'checks'
+    | 'checkOptions'
+    | 'isTimed'
+    | 'preserving'
   > {
   readonly options: Table;
   readonly operations: readonly Name[];
@@ -136,6 +145,10 @@ export const asking =
   (f: string) =>
   ({ ask }: FinalReads): Promise<unknown> =>
     ask({ f });
+
+/** The names whose weights are not 0, or whose flags are set. */
+export const inUse = (weights: Readonly<Record<string, unknown>>): string[] =>
+  Object.keys(weights).filter((name) => weights[name]);
 
 /** The reply to an operation that returns no value. */
 export const nothing = (): Reply => ({});

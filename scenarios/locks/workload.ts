@@ -6,7 +6,7 @@ import { type Lock, type LockOptions, lockClients } from '../../protocols/locks/
 import { duration, flag, integer } from '../../protocols/options.ts';
 import type { Reply } from '../../sim/engine/index.ts';
 import { isImplemented } from '../../sim/engine/scenario/catalogue/implemented.ts';
-import { createWorkload, percentage } from '../general/workload.ts';
+import { createWorkload, inUse, percentage } from '../general/workload.ts';
 
 /** The state that a client exposes: its locks, and its work under them. */
 export interface LockHolderView {
@@ -53,6 +53,15 @@ export const lock = createWorkload({
     'locks.forceUnlock',
     'locks.using',
     'resource.write',
+  ],
+  uses: ({ using, writes }) => [
+    'locks.held',
+    ...inUse({
+      'locks.using': using,
+      'locks.acquire': !using,
+      'locks.release': !using,
+      'resource.write': writes,
+    }),
   ],
   options: {
     hold: duration(40, 'Mean time between two operations under a lock.', { min: 0 }),

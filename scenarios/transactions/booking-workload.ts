@@ -43,6 +43,7 @@ export const book = createWorkload({
   about: 'bookings of one item at each service, in a random order',
   needs: bookingClients,
   calls: ['book', 'booked'],
+  uses: () => ['services', 'items', 'book', 'booked'],
   options: {
     reads: percentage(10, 'operations that read which items a service has given away.'),
     stopAfter: deadline(

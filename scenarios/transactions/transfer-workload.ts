@@ -33,6 +33,7 @@ export const transfer = createWorkload({
   about: 'transfers between two random accounts, and reads of them',
   needs: bankClients,
   calls: ['transfer', 'balance'],
+  uses: () => ['accounts', 'openingBalance', 'transfer', 'balance'],
   options: {
     amountMax: integer(10, 'The largest amount.'),
     reads: percentage(10, 'operations that read what an account has gained or lost.'),

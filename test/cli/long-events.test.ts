@@ -42,6 +42,8 @@ async function expectEndlessLoop(loop: string) {
 test('a request that keeps reading other files has reached a limit', () =>
   expectLimit("for (let row = 0; ; row += 1) fs.existsSync('/tmp/' + row);"));
 
+test('so has one that only computes', () => expectLimit('for (let sum = 0; ; ) sum += 1;'));
+
 releaseTest('one that keeps reading the same file is stuck', () =>
   expectEndlessLoop("fs.writeFileSync('/tmp/lock', 'held'); while (fs.readFileSync('/tmp/lock', 'utf8'));"),
 );

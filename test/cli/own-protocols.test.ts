@@ -55,7 +55,8 @@ describe('a mistake is named', () => {
 
   test('a method that the client lacks', async () => {
     const { code, out, error } = await runWith('method');
-    expect(out).toContain('the workload "kv" calls the method put');
+    expect(error).toContain('the workload "kv" needs the method put');
+    expect(out).toBe('');
     expect(out + error).not.toMatch(trace);
     expect(code).toBe(exitCodes.usage);
   });

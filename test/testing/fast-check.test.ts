@@ -364,7 +364,7 @@ describe('a property needs evidence', () => {
       { protocol: { ...forgetfulPair, clients }, duration: '200ms', workload: pair.workload, faults: [] },
       { endOnFailure: true },
     );
-    expect([error.message, tried.length]).toEqual([expect.stringContaining('calls the method get'), 1]);
+    expect([error.message, tried.length]).toEqual([expect.stringContaining('needs the method get'), 1]);
   });
 });
 

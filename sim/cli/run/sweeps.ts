@@ -64,7 +64,7 @@ export async function* sweeps(
       );
       terminal.say(
         terminal.sayPalette.faint(
-          `  the counterexample follows; to see it now: ${seedCommand(loaded, seed)}`,
+          `  a counterexample follows; to see this one now: ${seedCommand(loaded, seed)}`,
         ),
       );
     };

@@ -7,6 +7,8 @@ const slots = {
   isSlow: 5,
   progress: 6,
   query: 7,
+  repeats: 8,
+  isInService: 9,
 } as const;
 const slotCount = Object.keys(slots).length;
 const textLengthMax = 120;
@@ -31,6 +33,7 @@ export class Heartbeat {
     this.#values[slots.event] = event;
     this.#values[slots.machine] = machine;
     this.#values[slots.isSlow] = 0;
+    this.#values[slots.isInService] = 0;
   }
 
   /** Whether the current event is known to need much processor time, because it loads modules or hashes a password. */
@@ -94,6 +97,24 @@ export class Heartbeat {
     this.#values[slots.progress] = count;
   }
 
+  /** Grows whenever a program asks for something that it has already asked for in this event. */
+  get repeats(): number {
+    return this.#values[slots.repeats]!;
+  }
+
+  set repeats(count: number) {
+    this.#values[slots.repeats] = count;
+  }
+
+  /** Whether the current event runs the code of a service, which may have much to compute. */
+  get isInService(): boolean {
+    return this.#values[slots.isInService] === 1;
+  }
+
+  set isInService(isInService: boolean) {
+    this.#values[slots.isInService] = Number(isInService);
+  }
+
   /** The number of the query that a database is carrying out in this thread, or 0. */
   get query(): number {
     return this.#values[slots.query]!;
@@ -103,7 +124,7 @@ export class Heartbeat {
     this.#values[slots.query] = number;
   }
 
-  /** On whose behalf the last progress was made. Empty if that is not known. */
+  /** On whose behalf the program was last known to act. Empty if that is not known. */
   get request(): string {
     return this.#textAt(texts.request);
   }
@@ -122,12 +143,12 @@ export class Heartbeat {
   }
 
   #textAt(from: number): string {
-    return String.fromCharCode(
-      ...this.#values.subarray(from, from + textLengthMax).filter((code) => code > 0),
-    );
+    const codes = this.#values.subarray(from, from + textLengthMax);
+    return String.fromCharCode(...codes).split('\0')[0]!;
   }
 
   #setText(from: number, text: string): void {
-    for (let at = 0; at < textLengthMax; at += 1) this.#values[from + at] = text.charCodeAt(at) || 0;
+    for (let at = 0; at < Math.min(text.length + 1, textLengthMax); at += 1)
+      this.#values[from + at] = text.charCodeAt(at) || 0;
   }
 }

@@ -44,7 +44,9 @@ interface DrawnSeed {
 
 /** What decides which strategies suit a sweep. */
 export interface SearchSubject
-  extends Partial<Pick<Scenario, 'nemesis' | 'machines' | 'workload' | 'varied' | 'nodes' | 'network'>> {
+  extends Partial<
+    Pick<Scenario, 'nemesis' | 'machines' | 'workload' | 'varied' | 'nodes' | 'network' | 'checks'>
+  > {
   /** Whether a test asks for priorities although there are no random faults. */
   readonly wantsPriorities?: boolean;
 }

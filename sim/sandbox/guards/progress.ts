@@ -10,7 +10,6 @@ const questionsMax = 10_000;
 
 export class EventProgress {
   #place = '';
-  #request: string | undefined;
   /** As hashes, since a parameter may be large. */
   readonly #questions = new Set<number>();
 
@@ -21,12 +20,14 @@ export class EventProgress {
   note(heartbeat: Heartbeat, request: string, question: string | undefined): void {
     const place = `${heartbeat.slice} ${heartbeat.event}`;
     if (place !== this.#place || this.#questions.size > questionsMax) this.#questions.clear();
-    if (place !== this.#place || request !== this.#request) heartbeat.request = request;
+    heartbeat.request = request;
     this.#place = place;
-    this.#request = request;
     if (question !== undefined) {
       const hash = hashText(question);
-      if (this.#questions.has(hash)) return;
+      if (this.#questions.has(hash)) {
+        heartbeat.repeats += 1;
+        return;
+      }
       this.#questions.add(hash);
     }
     heartbeat.progress += 1;

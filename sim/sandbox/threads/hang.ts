@@ -16,26 +16,32 @@ export interface ThreadSighting {
   readonly realMs: number;
   readonly progress: number;
   readonly query: number;
+  readonly repeats: number;
+  readonly isInService: boolean;
 }
 
 export function sight(heartbeat: Heartbeat): ThreadSighting {
   const { user, system } = process.cpuUsage();
-  const { progress, query } = heartbeat;
+  const { progress, query, repeats, isInService } = heartbeat;
   return {
     place: placeOf(heartbeat),
     processorMs: (user + system) / 1000,
     realMs: performance.now(),
     progress,
     query,
+    repeats,
+    isInService,
   };
 }
 
 /**
  * Whether an event that has used up its time might still end: in the second half of that time, it has made progress, or has waited for a
- * single query.
+ * single query. A service also gets the benefit of the doubt if it has only computed, since nothing tells that from an endless loop.
  */
 export const mightEnd = (halfway: ThreadSighting, now: ThreadSighting): boolean =>
-  now.progress !== halfway.progress || (now.query !== 0 && now.query === halfway.query);
+  now.progress !== halfway.progress ||
+  (now.query !== 0 && now.query === halfway.query) ||
+  (now.isInService && now.repeats === halfway.repeats);
 
 /**
  * How long a thread has worked between two sightings. Real time alone would blame a machine that is slow or was suspended, and

@@ -118,6 +118,8 @@ const nowhere: Member['seen'] = {
   realMs: 0,
   progress: 0,
   query: 0,
+  repeats: 0,
+  isInService: false,
   event: 0,
   residentBytes: 0,
 };

@@ -1,6 +1,10 @@
 /** Tries the start of the programs, the set-up and the captures of a workload once, so that a mistake in them is reported before any seed runs. */
 
 import { startUpLines } from '../../../reports/terminal/unhealthy.ts';
+import { faultFreeSeed } from '../../engine/index.ts';
+import { missingMethodError } from '../../engine/run/drivers/missing-methods.ts';
+import { isBuiltIn } from '../../engine/scenario/catalogue/catalogue.ts';
+import { soleProtocol } from '../../engine/scenario/machines/spec.ts';
 import { workloadOf } from '../../engine/scenario/notation/workload-model.ts';
 import { ModuleError } from '../../sandbox/modules/module-error.ts';
 import { hasRoutes } from '../../web/routes/table.ts';
@@ -17,7 +21,11 @@ import { type OneRunOptions, runOne } from './one-run.ts';
  */
 export async function tryWorkload(loaded: Loaded, options: OneRunOptions): Promise<ListedRoutes | undefined> {
   const { driver, scenario, catalogue } = loaded;
-  if (driver !== undefined || workloadOf(scenario.workload, catalogue).tryOut === undefined) return undefined;
+  if (driver !== undefined) return undefined;
+  const { tryOut, uses } = workloadOf(scenario.workload, catalogue);
+  const isOwn = soleProtocol(scenario.machines) !== undefined && !isBuiltIn(scenario, catalogue);
+  if (uses !== undefined && isOwn && !loaded.isRealTime) await tryClient(loaded, options);
+  if (tryOut === undefined) return undefined;
   const job: Job = {
     seed: 'trial',
     settings: { isTrial: true },
@@ -39,4 +47,24 @@ export async function tryWorkload(loaded: Loaded, options: OneRunOptions): Promi
     throw new ModuleError([loaded.locate?.(issue) ?? { file: loaded.file, ...details }]);
   }
   return routes;
+}
+
+/** Clients are created when their machines boot, which is well before this time. */
+const connectedUs = 100_000;
+
+/**
+ * Any other error is left for the sweep to report.
+ * @throws ModuleError the client library lacks something that the workload needs
+ */
+async function tryClient(loaded: Loaded, options: OneRunOptions): Promise<void> {
+  await runOne(loaded, { seed: faultFreeSeed, settings: { untilUs: connectedUs } }, options).catch(
+    (error) => {
+      if (error?.name !== missingMethodError) return;
+      const hint = `add that to the client, or leave out the operations that need it; see skerry list ${loaded.scenario.workload.type}`;
+      const details = { code: 'missing', message: error.message, hint } as const;
+      throw new ModuleError([
+        loaded.locate?.({ ...details, path: ['protocol'] }) ?? { file: loaded.file, ...details },
+      ]);
+    },
+  );
 }

@@ -1,5 +1,7 @@
 /** Sends the listed requests one at a time, to find the states in which each of them does something. */
+
 import { distinctBy } from '../../check/collections.ts';
+import { entriesOf } from '../../engine/scenario/machines/spec.ts';
 import { intersect, isSql, readBy } from '../../engine/world/programs/footprints.ts';
 import type { ListedRequest } from '../serial-support.ts';
 import type { InTurn } from './bench.ts';
@@ -126,7 +128,10 @@ export class RequestSurvey {
         if (sketch === undefined) continue;
         return this.#keep(request, sketch);
       }
-      const reads = request.isRead ? [] : this.#moves.probes(walk.slice(0, -1), walk.slice(-1), true);
+      // Without a database, nothing but the answers of other reads can show that a read has changed something.
+      const mayWrite = !request.isRead || entriesOf(system.scenario.machines, 'service').length === 0;
+      const probes = mayWrite ? this.#moves.probes(walk.slice(0, -1), walk.slice(-1), true) : [];
+      const reads = probes.filter(({ f }) => f !== request.name);
       const isStored = (idle?.situations[0]?.call.footprint.length ?? 0) > 0;
       if (isStored && !(await this.#profiler.attempt(walk)).situation?.changed.length) continue;
       const profile = await this.#profiler.profile(walk, reads);

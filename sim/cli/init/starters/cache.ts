@@ -51,9 +51,9 @@ function cache(host: Host<Wire>) {
     if (entry && isFresh(entry) && entry.version >= atLeast)
       return { version: entry.version, value: entry.value };
     // The value may be overwritten while it is on its way, so its time counts from now.
+    // To break it, replace `+ ttlMs` with `+ 2 * ttlMs`.
     const endMs = host.clock.elapsed() + ttlMs;
     const loaded = await host.call('s1', 'load', { key }, call);
-    // To break it, replace `endMs })` with `endMs: host.clock.elapsed() + ttlMs })`.
     entries.set(key, { ...loaded, endMs });
     return loaded;
   });

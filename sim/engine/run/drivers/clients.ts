@@ -91,6 +91,8 @@ export class Clients {
     if (connect === undefined) throw new TypeError(`${system.name} has no ${workload.needs.name} client`);
     const servers = hostsOf(system, scenario).servers.map(({ id }) => id);
     const shared = new Map<unknown, unknown>();
+    const used =
+      scenario.workload.script === undefined ? (workload.uses?.(scenario.workload.options) ?? []) : [];
     let values = 0;
     return {
       servers,
@@ -114,7 +116,7 @@ export class Clients {
       locks,
       keys: keyNames(keys),
       connect: (host: Host<never>) =>
-        withStandIns(connect(host, servers, scenario.options as never), workload, world),
+        withStandIns(connect(host, servers, scenario.options as never), workload, used, world),
       session: (host) => recorder.session(host),
       shared<T>(create: () => T) {
         if (!shared.has(create)) shared.set(create, create());

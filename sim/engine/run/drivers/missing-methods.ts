@@ -1,31 +1,44 @@
 /** Names a method that a workload calls and the client library of a protocol lacks. That is a mistake in the scenario, not a bug to shrink. */
 
 import type { Workload } from '../../scenario/catalogue/content.ts';
+import { listed } from '../../scenario/nearest.ts';
 import type { World } from '../../world/world.ts';
 
 /** The name of the error with which such a run ends. It survives the way from a worker, which its class would not. */
 export const missingMethodError = 'MissingMethod';
 
-/** Gives a client a stand-in for each method that it lacks, which ends the run when it is called. */
+/**
+ * Gives a client a stand-in for each method that it lacks, which ends the run when it is called.
+ * @param used what the workload is certain to use. If any of that is missing, the run ends at once
+ */
 export function withStandIns<Client>(
   client: Client,
   { name, needs, calls = [] }: Workload,
+  used: readonly string[],
   world: World,
 ): Client {
   const whole = (client ?? {}) as Parent;
+  const refuse = (paths: readonly string[]) => {
+    const uses = paths.map((path) => (calls.includes(path) ? `the method ${path}` : `the property ${path}`));
+    const message = `the workload "${name}" needs ${listed(uses)}, which the protocol's ${needs.name} client does not have`;
+    const error = Object.assign(new Error(message), { name: missingMethodError });
+    // The workload or the protocol might catch what is only thrown.
+    world.observers.failure ??= { error };
+    throw error;
+  };
+  const missing = used.filter(
+    (path) =>
+      path.split('.').reduce<unknown>((parent, key) => (parent as Parent | undefined)?.[key], whole) ===
+      undefined,
+  );
+  if (missing.length > 0) refuse(missing);
   for (const path of calls) {
     const keys = path.split('.');
     const method = keys.pop()!;
     let parent = whole;
     for (const key of keys) parent = (parent[key] ?? added(parent, key, {})) as Parent;
     if (typeof parent[method] === 'function') continue;
-    const standIn = () => {
-      const message = `the workload "${name}" calls the method ${path}, which the protocol's ${needs.name} client does not have`;
-      const error = Object.assign(new Error(message), { name: missingMethodError });
-      // The workload or the protocol might catch what is only thrown.
-      world.observers.failure ??= { error };
-      throw error;
-    };
+    const standIn = () => refuse([path]);
     added(parent, method, Object.assign(standIn, { isStandIn: true }));
   }
   return calls.length > 0 ? (whole as Client) : client;

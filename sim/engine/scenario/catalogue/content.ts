@@ -40,6 +40,8 @@ export interface Workload<Client = unknown> {
    * operations use. Calling one that it lacks ends the sweep with a message that names it.
    */
   readonly calls?: readonly string[];
+  /** The methods and properties of the client that it is certain to use with these options. They are checked before the first seed. */
+  uses?(options: OptionValues): readonly string[];
   /** The name of the model against which `linearizable` checks the history. */
   readonly model?: string;
   readonly options: OptionTable;

@@ -6,11 +6,13 @@
  * Partial-order reduction: events of different machines at the same time cannot affect each other, so their order is no choice.
  * Events of one machine change places if a packet or a file operation is late, or if a packet is postponed when it is due.
  */
+
 import type { EventHandle } from '../../kernel/event-queue.ts';
 import type { Outcome } from '../../run/outcome.ts';
 import type { Stage, Strategy } from '../../run/strategy.ts';
 import type { Sampler } from '../../world/distribution.ts';
 import { type EventOrder, longest } from '../../world/event-order.ts';
+import type { Nemesis } from '../../world/faults/nemesis.ts';
 import type { Packet } from '../../world/network/packet.ts';
 import { aspects, labelSuffix, readPacketLabel } from '../../world/network/packet-draws.ts';
 import type { Storage } from '../../world/spec.ts';
@@ -65,12 +67,17 @@ function offerCrashes({ world, scenario, nemesis, seed }: Stage): void {
   // A shrunk scenario has no nemesis, but keeps the crashes of its seed.
   const hasCrashes = [...seed.changes.keys()].some((label) => label.endsWith(' crashes'));
   if (!(permissions?.allows('kill') ?? hasCrashes)) return;
-  // An exploration tries the highest value of a draw.
-  const highest = permissions ? crashes.indexOf(permissions.storage('lose-unsynced')) : crashes.length - 1;
+  const usual = permissions ? crashes.indexOf(permissions.storage('lose-unsynced')) : crashes.length - 1;
+  // The usual power failure keeps a random part of what is not synced, and so may happen to keep all that matters.
+  const withUnsynced = Math.max(
+    usual,
+    permissions?.allowsStorage('lose-all') ? crashes.indexOf('lose-all') : 0,
+  );
   world.observers.subscribe({
     effect(machine) {
       if (world.nowUs >= scenario.durationUs || !world.serverMachines.includes(machine)) return;
       if (permissions?.mayStrike(machine) === false) return;
+      const highest = machine.files.hasUnsynced ? withUnsynced : usual;
       const storage = crashes[world.choices.below(highest + 1, `${machine.id} crashes`)];
       const down = world.serverMachines.filter(({ up, boots }) => !up && boots > 0).length;
       if (storage === undefined || down >= (permissions?.downMax ?? Number.POSITIVE_INFINITY)) return;
@@ -81,7 +88,7 @@ function offerCrashes({ world, scenario, nemesis, seed }: Stage): void {
 }
 
 /** Collects the seeds of all runs that differ from this one in one more choice, after the last change that its seed names. */
-export function observeAlternatives({ world, scenario, seed }: Stage): () => readonly string[] {
+export function observeAlternatives({ world, scenario, seed, nemesis }: Stage): () => readonly string[] {
   const seeds: string[] = [];
   const drawn = new Set<string>();
   let ahead = [...seed.changes.values()].reduce((sum, { size }) => sum + size, 0);
@@ -91,7 +98,8 @@ export function observeAlternatives({ world, scenario, seed }: Stage): () => rea
     drawn.add(draw);
     if (seed.changes.get(label)?.has(ordinal)) ahead -= 1;
     else if (ahead === 0)
-      for (const other of otherValues(label, limit)) seeds.push(`${seed.text}${draw}~${other}`);
+      for (const other of otherValues(label, limit, nemesis?.permissions))
+        seeds.push(`${seed.text}${draw}~${other}`);
   });
   return () => seeds;
 }
@@ -100,7 +108,15 @@ export function observeAlternatives({ world, scenario, seed }: Stage): () => rea
 export const alternativesOf = ({ observed = [] }: Outcome) => observed as readonly string[];
 
 /** The values of a draw that an exploration tries. They represent all other values. */
-function otherValues(label: string, limit: number): readonly number[] {
+function otherValues(
+  label: string,
+  limit: number,
+  permissions: Nemesis['permissions'] | undefined,
+): readonly number[] {
+  if (label.endsWith(' crashes'))
+    return crashes
+      .slice(0, limit)
+      .flatMap((storage, value) => (storage && permissions?.allowsStorage(storage) ? value : []));
   // A packet that is postponed also arrives after those of the same instant.
   if (readPacketLabel(label)?.aspect === 'tie') return [];
   // For all other draws, the highest value means that something happens.

@@ -4,6 +4,7 @@ import { clients } from './clients.ts';
 import { clocks } from './clocks.ts';
 import { crashes } from './crashes.ts';
 import { events } from './events/events.ts';
+import { facts } from './facts.ts';
 import { faultFree } from './fault-free.ts';
 import { leases } from './leases.ts';
 import { majorities } from './majorities.ts';
@@ -33,13 +34,14 @@ export const rotations: Readonly<Record<'longRuns' | 'shortRuns', readonly Strat
     clocks,
     crashes,
     resets,
+    facts,
   ],
   // These have no use for `priorities`: they draw uneven latencies anyway, and `quorums` starves messages, too.
   shortRuns: [
     ...[random, leases, events, leases, majorities, leases, messages, overlaps, leases, quorums],
     ...[clients, outages, clocks, crashes, resets],
     ...[majorities, leases, messages, overlaps, leases, quorums, majorities, majorities, majorities],
-    ...[clients, outages, resets],
+    ...[clients, outages, resets, facts, facts],
   ],
 };
 

@@ -16,8 +16,8 @@ interface StandingFact {
   readonly contract: FactTable;
   readonly mount: string;
   read(): Fact | undefined;
-  /** What the trace has last shown of it, as JSON. */
-  traced?: string;
+  /** Its last value in short, if anybody wants to know when that changes. */
+  summary?: string;
 }
 
 const none: readonly Report[] = [];
@@ -45,8 +45,10 @@ export class Reports {
         return;
       }
       const report = validated(contract, fact, mount);
-      if (isChecked) this.#queued.push(report);
       if (observers.isTraced) this.#trace(report, summaryOf(report));
+      if (!isChecked) return;
+      this.#queued.push(report);
+      observers.reports(machine.index, report.kind);
     } catch (error) {
       observers.uncaught(machine.index, error);
     }
@@ -72,9 +74,11 @@ export class Reports {
       const fact = standing.read();
       if (fact === undefined) return undefined;
       const report = validated(standing.contract, fact, standing.mount);
-      const summary = world.observers.isTraced ? summaryOf(report) : undefined;
-      if (summary !== undefined && summary !== standing.traced) this.#trace(report, summary);
-      standing.traced = summary;
+      const summary = world.observers.isTraced || world.observers.awaitsFacts ? summaryOf(report) : undefined;
+      if (summary === undefined || summary === standing.summary) return report;
+      standing.summary = summary;
+      this.#trace(report, summary);
+      world.observers.reports(index, report.kind);
       return report;
     } catch (error) {
       standing.read = () => undefined;
@@ -90,7 +94,7 @@ export class Reports {
 }
 
 /** What a fact says, in short and as JSON. */
-export const summaryOf = ({ kind, fact }: Report): string =>
+const summaryOf = ({ kind, fact }: Report): string =>
   JSON.stringify(kind.summaryOf?.(fact) ?? fact, (_, value) =>
     typeof value === 'bigint' ? `${value}` : value,
   );

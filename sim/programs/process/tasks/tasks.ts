@@ -36,8 +36,12 @@ export class Tasks {
 
   /** For the watchdog; see `EventProgress.note`. */
   noteProgress(question: string | undefined): void {
-    const [heartbeat, { task }] = [currentHeartbeat(), this.current];
-    if (heartbeat) this.#progress.note(heartbeat, task === this.background.task ? '' : task.name, question);
+    const heartbeat = currentHeartbeat();
+    if (heartbeat) this.#progress.note(heartbeat, this.#requestOf(this.current), question);
+  }
+
+  #requestOf({ task }: AccessOrigin): string {
+    return task === this.background.task ? '' : task.name;
   }
 
   /** Tells the watchdog that the program only waits for a database in this thread. */
@@ -73,6 +77,15 @@ export class Tasks {
 
   /** Sets the origin for the rest of the current callback, and for all that this starts. */
   enter(origin: AccessOrigin): void {
+    const heartbeat = this.#run.accesses.isFollowing ? currentHeartbeat() : undefined;
+    if (heartbeat !== undefined) {
+      heartbeat.isInService = true;
+      heartbeat.request = this.#requestOf(origin);
+    }
+    this.#switchTo(origin);
+  }
+
+  #switchTo(origin: AccessOrigin): void {
     if (!this.areFollowed || origin === this.current) return;
     if (this.#state !== 'active') this.#activate();
     origins.enterWith(origin);
@@ -87,7 +100,7 @@ export class Tasks {
       try {
         return Reflect.apply(callback, this, args);
       } finally {
-        tasks.enter(before);
+        tasks.#switchTo(before);
       }
     };
   }
