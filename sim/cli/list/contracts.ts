@@ -1,28 +1,38 @@
 /** What `skerry list` says about contracts, and about what a check needs from a protocol. */
+
 import type { FactKind } from '../../../protocols/building-blocks/fact.ts';
 import type { Contract } from '../../../protocols/contracts/index.ts';
+import { defaultsOf } from '../../../protocols/options.ts';
 import { factNames, reportingLine, wrapped } from '../../../reports/index.ts';
 import { catalogue } from '../../../scenarios/catalogue.ts';
 import { alerts } from '../../../scenarios/general/alerts.ts';
 import { fieldChecks } from '../../../scenarios/general/fields.ts';
 import { distinctBy } from '../../check/collections.ts';
-import { type Check, listed } from '../../engine/index.ts';
+import { type Check, listed, type Workload } from '../../engine/index.ts';
 import { type ListStyle, paragraph, section } from './layout.ts';
 
 export function contractPage(contract: Contract<unknown>, layout: ListStyle): string[] {
-  const { name, about, calls = [], checks: defaults } = catalogue.workloads.get(contract.workload)!;
+  const workload = catalogue.workloads.get(contract.workload)!;
+  const { name, about, checks: defaults } = workload;
   const rows = [...catalogue.checks.values()].flatMap((check) => {
     const needs = neededFrom(contract, check, defaults.includes(check.name));
     return needs === undefined ? [] : [[check.name, needs] as const];
   });
   return [
     ...paragraph(`Workload: ${name} (${about})`, layout),
-    ...paragraph(`The client's methods: ${calls.join(', ')}`, layout),
+    ...paragraph(clientText(workload), layout),
     ...factSection(Object.values(contract.facts), layout),
     ...section('Checks, and what they need', rows, layout),
     '',
     `Start from it: ${layout.palette.command(`skerry init NAME --from ${contract.name}`)}`,
   ];
+}
+
+function clientText({ calls = [], uses, options }: Workload): string {
+  const needed = uses?.(defaultsOf(options)) ?? calls;
+  const others = calls.filter((method) => !needed.includes(method));
+  const also = others.length === 0 ? '' : ` The workload can also use ${listed(others)}.`;
+  return `By default, the client needs ${listed(needed)}.${also}`;
 }
 
 /** Undefined if the check does not belong to the contract. */

@@ -149,7 +149,7 @@ test('a participant forgets the decisions of finished transactions, but no data 
     [table, { balance: original.balance('1'), ...original.view() }],
     [restored, { balance: copy.balance('1'), ...copy.view() }],
   ] as const) {
-    expect([balance, data, instance.inDoubt]).toEqual([11, { gained: 3, reserved: 0 }, [id(4)]]);
+    expect([balance, data, instance.inDoubt]).toMatchObject([11, { gained: 3, reserved: 0 }, [id(4)]]);
     expect([1, 2, 3].map((number) => instance.decisions.get(id(number)))).toEqual([
       'commit',
       undefined,

@@ -90,12 +90,12 @@ test('sagas after a hundred bookings, half of them compensated', async () => {
       ] as const;
       await bookings.book(steps).catch(() => {});
     }
-    const late = { saga: 'o1-1-2/2', step: 1, horizon: noHorizon };
+    const late = { saga: 'o1-1-2', step: 1, horizon: noHorizon };
     const act = { ...late, results: {} };
     answers.push(await host.call('s1', 'act', { ...act, request: { item: 1 } }, within));
     answers.push(await host.call('s1', 'compensate', late, within));
-    answers.push(await host.call('s1', 'act', { ...act, saga: 'o1-1-1/2', request: { item: 0 } }, within));
-    answers.push(await host.call('o1', 'submit', { saga: 'o1-1-1/2', steps: [] }, within));
+    answers.push(await host.call('s1', 'act', { ...act, saga: 'o1-1-1', request: { item: 0 } }, within));
+    answers.push(await host.call('o1', 'submit', { saga: 'o1-1-1', steps: [] }, within));
     const lateClient = saga.clients.bookings(withFirstId(host), Object.keys(servers), options);
     lateError = await lateClient.book([['s1', 1]]).catch((error: unknown) => error);
   })) as ServiceView[];
@@ -113,6 +113,6 @@ const withFirstId = (host: LooseHost): LooseHost => ({
   ...host,
   async call(to, kind, ask, options) {
     const answer = await host.call(to, kind, ask, options);
-    return kind === 'begin' ? ({ saga: 'o1-1-1/2' } as typeof answer) : answer;
+    return kind === 'begin' ? ({ saga: 'o1-1-1' } as typeof answer) : answer;
   },
 });

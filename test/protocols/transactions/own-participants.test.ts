@@ -69,6 +69,8 @@ describe('two-phase commit with participants of a user', () => {
   });
 
   simulate('says who did not answer', options, async (world) => {
+    // The other participant has booted by then, and so votes.
+    await world.sleep('100ms');
     world.kill('inbound1');
     await world.use(transactionClients, async ({ execute }) => {
       const failure = execute({ outbound1: { seat: 1 }, inbound1: { seat: 2 } });

@@ -46,7 +46,7 @@ async function submitted(
   host: LooseHost,
   steps: readonly Step[],
 ): Promise<{ saga: string; outcome: string }> {
-  const { saga } = await host.call('o1', 'begin', { steps: steps.length }, within);
+  const { saga } = await host.call('o1', 'begin', null, within);
   const { outcome } = await host.call('o1', 'submit', { saga, steps }, within);
   return { saga, outcome };
 }

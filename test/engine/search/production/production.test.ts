@@ -182,7 +182,9 @@ describe('by default', () => {
     const { checks } = subject(own.lockByWallClock, '').scenario;
     expect(checks.map(({ name }) => name)).toEqual([
       'mutual-exclusion',
+      'fencing',
       'fencing-tokens',
+      'tokens-unique',
       'lock-usable',
       'progress',
     ]);
