@@ -24,9 +24,10 @@ const problemsOf = (protocol: string, lines: string): unknown[] => {
 };
 
 const checks = [...catalogue.checks.values()];
-// Checks of fields judge any state that has the fields which a scenario names.
+// Checks of fields judge any state that has the fields which a scenario names, and those of contracts see no exposed state.
 const always = checks
   .filter((check) => check.kind === 'always')
+  .filter(({ facts }) => facts === undefined)
   .filter((candidate) => !fieldChecks.includes(candidate));
 
 describe('invariants about exposed state', () => {
@@ -36,15 +37,15 @@ describe('invariants about exposed state', () => {
     ).toEqual([false, false, false]);
   });
 
-  test('are inconclusive if no machine exposes what they judge', async () => {
+  test('are inconclusive if no machine exposes or reports what they judge', async () => {
     const { verdict, reasons } = await outcomeOf(
       'replication/leaderless',
-      'checks: [election-safety, log-matching]',
+      'checks: [entries-stay, log-matching]',
     );
     expect(verdict).toBe('inconclusive');
     expect(reasons).toMatchObject([
-      { type: 'check', check: 'election-safety' },
-      { type: 'check', check: 'log-matching' },
+      { type: 'check', check: 'entries-stay', text: expect.stringContaining('it is made for raft') },
+      { type: 'missing-facts', check: 'log-matching' },
     ]);
   });
 

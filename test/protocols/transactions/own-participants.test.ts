@@ -69,13 +69,13 @@ describe('two-phase commit with participants of a user', () => {
   });
 
   simulate('says who did not answer', options, async (world) => {
-    // The other participant has booted by then, and so votes.
-    await world.sleep('100ms');
     world.kill('inbound1');
     await world.use(transactionClients, async ({ execute }) => {
       const failure = execute({ outbound1: { seat: 1 }, inbound1: { seat: 2 } });
       await expect(failure).rejects.toThrow(/inbound1 did not vote/);
     });
+    // The client may hear of the abort before the other participant has voted.
+    await world.sleep('200ms');
     await world.until(() => world.exposed('outbound1')!.taken === 0);
   });
 

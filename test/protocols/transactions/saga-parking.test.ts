@@ -124,7 +124,7 @@ test('a request to unpark a saga that is just being parked resolves with its out
       { service: 's1', request: 1 },
       { service: 's2', request: 1 },
     ];
-    const { saga } = await host.call('o1', 'begin', { steps: 2 }, within);
+    const { saga } = await host.call('o1', 'begin', null, within);
     void host.call('o1', 'submit', { saga, steps }, within).then(({ outcome }) => outcomes.push(outcome));
     while (host.clock.elapsed() < 2000) {
       await host.clock.sleep(0.3);
