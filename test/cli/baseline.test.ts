@@ -217,3 +217,23 @@ createServer(async (_, response) => {
   const { code, report } = await run('--no-shrink');
   expect([code, ...report.groups.map(({ state }) => state)]).toEqual([1, 'new', 'accepted']);
 });
+
+test('a GET that only changes what another GET returns is collided like any write', async () => {
+  write('skerry-baseline.yaml', '');
+  write('skerry.yaml', read('skerry.yaml').replace(/requests: \{.*?\}/, 'requests: { hit: GET /hit, show: GET /hits }'));
+  write(
+    'api.mjs',
+    `import { createServer } from 'node:http';
+import { setTimeout as sleep } from 'node:timers/promises';
+let hits = 0;
+createServer(async ({ url }, response) => {
+  if (url === '/hits') return response.end(String(hits));
+  const before = hits;
+  await sleep(10);
+  hits = before + 1;
+  response.end();
+}).listen(80);`,
+  );
+  const { code, report } = await run('--no-shrink', '--bail');
+  expect([code, report.groups[0]!.title]).toEqual([1, expect.stringContaining('GET /hit')]);
+});

@@ -25,10 +25,12 @@ export async function runFully(
   return (await runOne(loaded, job, options)).outcome;
 }
 
+/** @param throwsErrors false to get an inconclusive outcome if the run cannot be prepared or judged */
 export async function runOne(
   loaded: Loaded,
   job: Job,
   { pool, watchdogMs }: OneRunOptions,
+  throwsErrors = true,
 ): Promise<JobResult> {
   let result: JobResult | undefined;
   await withWorkerPool(pool, (workers) =>
@@ -38,7 +40,7 @@ export async function runOne(
       onResult: (_, done) => {
         result = done;
       },
-      throwsErrors: true,
+      throwsErrors,
       watchdogMs,
     }),
   );

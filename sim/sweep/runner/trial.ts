@@ -2,7 +2,6 @@
 
 import { startUpLines } from '../../../reports/terminal/unhealthy.ts';
 import { faultFreeSeed } from '../../engine/index.ts';
-import { missingMethodError } from '../../engine/run/drivers/missing-methods.ts';
 import { isBuiltIn } from '../../engine/scenario/catalogue/catalogue.ts';
 import { soleProtocol } from '../../engine/scenario/machines/spec.ts';
 import { workloadOf } from '../../engine/scenario/notation/workload-model.ts';
@@ -57,14 +56,13 @@ const connectedUs = 100_000;
  * @throws ModuleError the client library lacks something that the workload needs
  */
 async function tryClient(loaded: Loaded, options: OneRunOptions): Promise<void> {
-  await runOne(loaded, { seed: faultFreeSeed, settings: { untilUs: connectedUs } }, options).catch(
-    (error) => {
-      if (error?.name !== missingMethodError) return;
-      const hint = `add that to the client, or leave out the operations that need it; see skerry list ${loaded.scenario.workload.type}`;
-      const details = { code: 'missing', message: error.message, hint } as const;
-      throw new ModuleError([
-        loaded.locate?.({ ...details, path: ['protocol'] }) ?? { file: loaded.file, ...details },
-      ]);
-    },
-  );
+  const job = { seed: faultFreeSeed, settings: { untilUs: connectedUs } };
+  const { outcome } = await runOne(loaded, job, options, false);
+  const missing = outcome.reasons.find((reason) => reason.type === 'missing-method');
+  if (missing === undefined) return;
+  const hint = `add that to the client, or leave out the operations that need it; see skerry list ${loaded.scenario.workload.type}`;
+  const details = { code: 'missing', message: missing.text, hint } as const;
+  throw new ModuleError([
+    loaded.locate?.({ ...details, path: ['protocol'] }) ?? { file: loaded.file, ...details },
+  ]);
 }

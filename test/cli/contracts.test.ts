@@ -1,0 +1,148 @@
+/** Contracts from the command line: the starters, and what users are told about parts that are missing or wrong. */
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { describe, expect, test } from 'vitest';
+import { exitCodes } from '../../sim/cli/exit.ts';
+import { starterContracts } from '../../sim/cli/init/contract-starter.ts';
+import { workplace } from './skerry.ts';
+
+const { folder, write, skerry, reported } = workplace();
+const read = (name: string) => readFileSync(join(folder, name), 'utf8');
+const inOneLine = (text: string) => text.replaceAll(/\s+/g, ' ');
+
+/** The checks that each starter must get from its facts. The first finds the bug that it suggests. */
+const factChecks: Readonly<Record<string, readonly string[]>> = {
+  lock: ['fencing', 'mutual-exclusion', 'tokens-unique'],
+  'replicated-store': ['quorums-intersect'],
+  'replicated-log': [
+    ...['leader-completeness', 'election-safety', 'leader-append-only'],
+    ...['log-matching', 'state-machine-safety', 'one-vote'],
+  ],
+  'atomic-commit': ['atomic-commitment', 'transactions-end', 'money-conserved'],
+  saga: ['sagas-end', 'saga-order'],
+  cache: ['fresh-as-promised', 'cache-coherent'],
+};
+
+describe.each(starterContracts)('the starter for %s', (contract) => {
+  const name = `my-${contract}`;
+
+  test('passes, with all checks of its contract', async () => {
+    expect((await skerry('init', name, '--from', contract)).code).toBe(exitCodes.ok);
+    const { code, out } = await skerry('run', `${name}.yaml`, '--seeds', '8');
+    const [, checked = ''] = /checked: (.*?) faults:/.exec(inOneLine(out)) ?? [];
+    expect(checked.split(', ')).toEqual(expect.arrayContaining([...factChecks[contract]!]));
+    expect([code, out.includes('on offer')]).toEqual([exitCodes.ok, false]);
+  });
+
+  test('fails with the line that it suggests breaking', async () => {
+    const source = read(`${name}.ts`);
+    const { 1: correct, 2: broken, 0: comment, index } = /To break it, replace `(.*)` with `(.*)`/.exec(source)!;
+    const rest = source.slice(index + comment.length);
+    write(`${name}.ts`, source.slice(0, index) + rest.replace(correct!, broken!));
+    const { report } = await reported('run', `${name}.yaml`, '--seeds', '60', '--bail', '--no-shrink');
+    expect(report.results.at(-1)!.violations[0]!.check).toBe(factChecks[contract]![0]);
+  });
+});
+
+test('an unknown contract gets the names of the others', async () => {
+  const { code, error } = await skerry('init', 'mine', '--from', 'paxos');
+  expect([code, inOneLine(error)]).toEqual([exitCodes.usage, expect.stringContaining('replicated-log, atomic-commit')]);
+});
+
+/** Writes a bank on one server that runs these lines for each transfer, and returns the name of its scenario. */
+function bank(name: string, lines: string, { scenario = '', client = 'accounts: ["a", "b"], openingBalance: 0,' } = {}) {
+  write(
+    `${name}.ts`,
+    `import { commitContract } from 'skerry/contracts';
+function server(host) {
+  const balances = { a: 0, b: 0 };
+  const report = (fact) => host.report(commitContract, fact);
+  host.on('balance', (account) => balances[account]);
+  host.on('transfer', ([from, to, amount]) => {
+    const transaction = 't' + host.random.below(2 ** 32, 'id');
+    ${lines}
+    [balances[from], balances[to]] = [balances[from] - amount, balances[to] + amount];
+  });
+}
+const call = (host, kind, body) => host.call('n1', kind, body, { timeoutMs: 300 });
+export const protocol = {
+  name: 'bank', about: 'A bank.', options: {},
+  roles: { node: { prefix: 'n', count: 1, program: () => server } },
+  clients: commitContract.clients((host) => ({
+    ${client}
+    balance: (account) => call(host, 'balance', account),
+    transfer: (...transfer) => call(host, 'transfer', transfer),
+  })),
+};`,
+  );
+  return write(`${name}.yaml`, `schema: 1\nname: ${name}\nprotocol: ./${name}.ts\nfaults: []\n${scenario}`);
+}
+
+const begun = "report({ type: 'begun', transaction, participants: ['n1'] });";
+const voted = "report({ type: 'voted', transaction, vote: 'yes' });";
+const decided = "report({ type: 'decided', transaction, decision: 'commit' });";
+
+describe('a missing part', () => {
+  test('of the client is named before any seed runs, together with all others', async () => {
+    const { code, out, error } = await skerry('run', bank('no-accounts', '', { client: '' }));
+    expect(inOneLine(error)).toContain('needs the property accounts and the property openingBalance');
+    expect([code, out]).toEqual([exitCodes.usage, '']);
+  });
+
+  test('leaves the checks of clients, and a pass offers the others with their facts', async () => {
+    const { code, out } = await skerry('run', bank('silent', ''), '--seeds', '2');
+    expect(inOneLine(out)).toContain('checked: promises-kept, all-or-nothing, progress cluster:');
+    expect(inOneLine(out)).toContain('on offer: atomic-commitment, transactions-end and money-conserved');
+    expect(out).toContain("{ type: 'begun', transaction: string, participants: string[] }");
+    expect(code).toBe(exitCodes.ok);
+  });
+
+  test('is all that is on offer', async () => {
+    const { out } = await skerry('run', bank('nearly', begun + voted + decided), '--seeds', '2');
+    expect(inOneLine(out)).toMatch(/checked: atomic-commitment, transactions-end,.* on offer: money-conserved, if/);
+  });
+
+  test.each([
+    ['a check that the scenario names', '', 'checks: [atomic-commitment]', "'begun', 'voted' and 'decided'"],
+    ['a check whose other facts are reported', voted + decided, '', "'begun', which"],
+  ])('of %s ends the sweep after its first run, with a line to write', async (_, lines, scenario, facts) => {
+    const { code, out } = await skerry('run', bank(`lacking-${facts.length}`, lines, { scenario }), '--jobs', '1');
+    expect(inOneLine(out)).toMatch(new RegExp(`1 seed .*atomic-commitment needs the facts? ${facts}`));
+    expect(inOneLine(out)).toContain("host.report(commitContract, { type: 'begun', transaction: 't7',");
+    expect(code).toBe(exitCodes.inconclusive);
+  });
+});
+
+test.each([
+  ["report({ type: 'voted', transaction, vote: true });", "in the fact 'voted', vote is not yes or no; a valid one is"],
+  ["report(() => ({ type: 'gained' }));", "in the fact 'gained', amount is not a number"],
+  ["try { report({ type: 'vote' }); } catch {}", 'has no fact of type "vote"; it has \'begun\', \'voted\''],
+  ["host.report({ type: 'voted' });", "report needs a contract from 'skerry/contracts'"],
+])('the wrong fact in %s fails the run', async (line, message) => {
+  const { report } = await reported('run', bank(`wrong-${line.length}`, line), '--seed', '1', '--no-shrink');
+  expect(report.results[0]!.violations[0]!.message).toContain(message);
+});
+
+test('an ordinary program reports from a file beside it', async () => {
+  write(
+    'store.mjs',
+    `const values = new Map();
+export const state = { term: 1, isLeader: true };
+export const get = (key) => values.get(key);
+export const put = (key, value) => void values.set(key, value);
+setInterval(() => {}, 1000);`,
+  );
+  write(
+    'watched.mjs',
+    `import { logContract, report } from 'skerry/contracts';
+import { state } from './store.mjs';
+export { get, put } from './store.mjs';
+report(logContract, () => ({ type: 'state', ...state, commitIndex: 0, entries: [] }));`,
+  );
+  const file = write(
+    'program.yaml',
+    'schema: 1\nname: program\nmachines: { n: { run: ./watched.mjs, count: 2 } }\nworkload: { type: kv }\nfaults: []',
+  );
+  const { report } = await reported('run', file, '--seed', '1', '--no-shrink');
+  expect(report.results[0]!.violations).toMatchObject([{ check: 'election-safety', about: { hosts: { length: 2 } } }]);
+});
