@@ -32,6 +32,7 @@ interface Layer {
 const interfaces = [
   'protocols/building-blocks/fact.ts',
   'protocols/building-blocks/monitor.ts',
+  'protocols/building-blocks/view-kind.ts',
   'protocols/clients.ts',
   'protocols/host.ts',
   'protocols/options.ts',
@@ -91,6 +92,7 @@ const layers: readonly Layer[] = [
     'protocols/host.ts',
     'protocols/building-blocks/fact.ts',
     'protocols/building-blocks/message.ts',
+    'protocols/building-blocks/view-kind.ts',
     '@msgpack/msgpack',
   ]),
   portable('sim/engine/scenario', [
@@ -116,6 +118,7 @@ const layers: readonly Layer[] = [
   onNode('sim/sandbox/threads', [...sandbox, 'sim/engine/kernel', 'esbuild']),
   onNode('sim/sandbox/harness', [...sandbox, ...engine, 'sim/engine']),
 
+  portable('sim/programs/open-requests.ts', ['protocols/building-blocks/view-kind.ts']),
   portable('sim/programs/requests.ts', [], ['sim/engine/world', 'protocols/host.ts']),
   portable(
     'sim/programs/functions',
@@ -133,6 +136,7 @@ const layers: readonly Layer[] = [
     [
       'sim/sandbox/guards',
       'sim/sandbox/modules',
+      'sim/programs/open-requests.ts',
       'sim/programs/requests.ts',
       'protocols/assert.ts',
       'protocols/building-blocks/monitor.ts',
@@ -188,6 +192,7 @@ const layers: readonly Layer[] = [
   portable('sim/web/http', [
     'sim/check',
     'sim/engine/scenario',
+    'sim/programs/open-requests.ts',
     'sim/programs/requests.ts',
     'data of sim/web',
     ...interfaces,
@@ -246,6 +251,7 @@ const layers: readonly Layer[] = [
       'sim/web/evidence.ts',
       'sim/programs/functions',
       'sim/engine/world/machines/clock.ts',
+      'sim/engine/world/machines/operator-view.ts',
       ...['catalogue', 'grace', 'implemented', 'key-writes', 'think', 'with-options'].map(
         (name) => `sim/engine/scenario/catalogue/${name}.ts`,
       ),
@@ -502,7 +508,24 @@ const knowsNothingOfWeb: Rule = ({ path, tree }) => {
   return complaints;
 };
 
+/** Fields of the same name mean different things in different protocols. Only users select by them, in systems of their own. */
+const selectsViewsByKind: Rule = ({ path, tree }) => {
+  if (
+    path.startsWith('test/') ||
+    path === 'sim/check/invariants/selector.ts' ||
+    layerOf(path)?.name === 'example programs'
+  )
+    return [];
+  const complaints: string[] = [];
+  each(tree, (node) => {
+    if (ts.isCallExpression(node) && ['exposing', 'withRole'].includes(node.expression.getText(tree)))
+      complaints.push(`${path}:${lineOf(tree, node)}: select a view by its kind, which viewKind creates`);
+  });
+  return complaints;
+};
+
 const rules = {
+  'no built-in check recognises a machine by the names of its fields': selectsViewsByKind,
   'the engine and the checkers know nothing of races, routes or HTTP': knowsNothingOfWeb,
   'each layer imports only what the table allows': importsWhatItMay,
   'portable layers use no real time, randomness or I/O': touchesNothingReal,
@@ -733,6 +756,14 @@ describe('each rule detects violations', () => {
     expect(verdict(knowsNothingOfWeb, 'sim/check/x.ts', text)).toContain('belongs in sim/web');
     expect(verdict(knowsNothingOfWeb, 'sim/web/http/x.ts', text)).toBe('');
   });
+
+  test.each(["exposing<StoreView>('stored')", "withRole('leader')"])(
+    'a machine recognised by its fields: %s',
+    (text) => {
+      expect(verdict(selectsViewsByKind, 'scenarios/caching/x.ts', text)).toContain('by its kind');
+      expect(verdict(selectsViewsByKind, 'scenarios/programs/notes/x.ts', text)).toBe('');
+    },
+  );
 
   test('a cycle of three layers, and of the files in them', () => {
     const sources = [

@@ -1,9 +1,11 @@
 /** Invariants about transactions that wait for each other. */
-import type { DatabaseView } from '../../protocols/locks/database/server.ts';
-import { always, shownByStates, sometimes, where, withRole } from '../../sim/check/index.ts';
-import type { Check } from '../../sim/engine/index.ts';
 
-const database = withRole<DatabaseView>('database');
+import { databaseView } from '../../protocols/locks/database/server.ts';
+import { always, shownByStates, sometimes, where } from '../../sim/check/index.ts';
+import type { Check } from '../../sim/engine/index.ts';
+import { madeFor } from '../general/made-for.ts';
+
+const database = databaseView.of;
 
 const noDeadlock = always(
   'no-deadlock',
@@ -37,4 +39,4 @@ const deadlockEnded = sometimes(
   ({ state }) => state.deadlocks > 0,
 );
 
-export const deadlockChecks: readonly Check[] = [noDeadlock, deadlockEnded];
+export const deadlockChecks: readonly Check[] = madeFor(['locks/database'], noDeadlock, deadlockEnded);

@@ -1,9 +1,11 @@
 /** Invariants about critical sections on one machine. */
-import type { SectionsView } from '../../protocols/locks/local/sections.ts';
-import { always, type CoveragePoint, shownByStates, sometimes, withRole } from '../../sim/check/index.ts';
-import type { Check } from '../../sim/engine/index.ts';
 
-const sections = withRole<SectionsView>('sections');
+import { sectionsView } from '../../protocols/locks/local/sections.ts';
+import { always, type CoveragePoint, shownByStates, sometimes } from '../../sim/check/index.ts';
+import type { Check } from '../../sim/engine/index.ts';
+import { madeFor } from '../general/made-for.ts';
+
+const sections = sectionsView.of;
 
 export const sectionsAreExclusive = always(
   'sections-exclusive',
@@ -38,4 +40,4 @@ const sectionStopped: CoveragePoint = sometimes(
   ({ state }) => state.stopped > 0,
 );
 
-export const sectionChecks: readonly Check[] = [sectionsAreExclusive, sectionStopped];
+export const sectionChecks: readonly Check[] = madeFor(['locks/local'], sectionsAreExclusive, sectionStopped);

@@ -1,10 +1,10 @@
 /** Invariants about what the members of a group know about each other. */
-import type { SwimView } from '../../protocols/membership/main.ts';
+
+import { swimView } from '../../protocols/membership/member.ts';
 import { rankOf, rankText } from '../../protocols/membership/state.ts';
 import { duration } from '../../protocols/options.ts';
 import {
   always,
-  exposing,
   failuresDetected,
   select,
   shownByStates,
@@ -13,8 +13,9 @@ import {
   viewsConverge,
 } from '../../sim/check/index.ts';
 import type { Check } from '../../sim/engine/index.ts';
+import { madeFor } from '../general/made-for.ts';
 
-const swimMember = exposing<SwimView>('members', 'isMember');
+const swimMember = swimView.of;
 const revision = select(swimMember, (view) => view.revision);
 
 const standings = tableNeverGoesBack(
@@ -117,7 +118,8 @@ const left = sometimes('member-left', 'A member leaves, and another one knows it
   [...state.members.values()].some(({ status }) => status === 'left'),
 );
 
-export const membershipChecks: readonly Check[] = [
+export const membershipChecks: readonly Check[] = madeFor(
+  ['membership/swim'],
   standings,
   agreement,
   deathsFound,
@@ -125,4 +127,4 @@ export const membershipChecks: readonly Check[] = [
   condemned,
   joined,
   left,
-];
+);

@@ -1,13 +1,17 @@
 /** PBFT. */
-import { type PbftView, pbft } from '../../protocols/pbft/main.ts';
-import { exposing, sometimes } from '../../sim/check/index.ts';
+
+import { pbft } from '../../protocols/pbft/main.ts';
+import { pbftView } from '../../protocols/pbft/view.ts';
+import { sometimes } from '../../sim/check/index.ts';
+import { madeFor } from '../general/made-for.ts';
 import { knownBad } from './known-bad.ts';
 
-const replica = exposing<PbftView>('executed');
+const replica = pbftView.of;
 
 export const protocols = [pbft, ...knownBad];
 
-export const checks = [
+export const checks = madeFor(
+  ['pbft'],
   sometimes(
     'view-changed',
     'A new view begins after the first one.',
@@ -20,4 +24,4 @@ export const checks = [
     replica,
     ({ state }) => state.stable > 0,
   ),
-];
+);

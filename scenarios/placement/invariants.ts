@@ -1,9 +1,9 @@
 /** Invariants about the owners of keys. */
-import type { ServerView } from '../../protocols/placement/server.ts';
+
+import { placementView } from '../../protocols/placement/server.ts';
 import {
   always,
   type CoveragePoint,
-  exposing,
   type Invariant,
   mutualExclusion,
   needlessMove,
@@ -12,8 +12,9 @@ import {
   sometimes,
 } from '../../sim/check/index.ts';
 import type { Check } from '../../sim/engine/index.ts';
+import { madeFor } from '../general/made-for.ts';
 
-const keysOf = select(exposing<ServerView>('keys'), ({ keys }) => keys);
+const keysOf = select(placementView.of, ({ keys }) => keys);
 
 const exclusive: Invariant = mutualExclusion(
   'one-owner',
@@ -48,7 +49,7 @@ interface Placed {
 export const movesOnlyWhereNeeded = always(
   'moves-only-where-needed',
   'A key has one owner in each view, and moves only to a server that joined or from one that left.',
-  exposing<ServerView>('owners'),
+  placementView.of,
   () => {
     const views = new Map<number, Placed>();
     const seen = new Map<string, unknown>();
@@ -94,8 +95,13 @@ export const movesOnlyWhereNeeded = always(
 const keyMoved: CoveragePoint = sometimes(
   'key-moved',
   'A server receives a key from its previous owner.',
-  exposing<ServerView>('received'),
+  placementView.of,
   ({ state }) => state.received > 0,
 );
 
-export const placementChecks: readonly Check[] = [oneOwner, movesOnlyWhereNeeded, keyMoved];
+export const placementChecks: readonly Check[] = madeFor(
+  ['placement/ring', 'placement/rendezvous'],
+  oneOwner,
+  movesOnlyWhereNeeded,
+  keyMoved,
+);

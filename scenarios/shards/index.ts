@@ -1,9 +1,11 @@
 /** A map that is divided among several Raft groups. */
-import type { GroupView } from '../../protocols/shards/group.ts';
+
+import { groupView } from '../../protocols/shards/group.ts';
 import { shards } from '../../protocols/shards/main.ts';
-import { exposing, type Selector, select, sometimes } from '../../sim/check/index.ts';
-import { stateMachine } from '../general/log-servers.ts';
-import { hasChangedMembers, member } from '../general/replicas.ts';
+import { type Selector, select, sometimes } from '../../sim/check/index.ts';
+import { raftServer, stateMachine } from '../building-blocks/log-servers.ts';
+import { hasChangedMembers } from '../building-blocks/replicas.ts';
+import { madeFor } from '../general/made-for.ts';
 import { knownBad } from './known-bad.ts';
 import { moving } from './workload.ts';
 
@@ -11,7 +13,7 @@ export const protocols = [shards, ...knownBad];
 
 export const workloads = [moving];
 
-const shardGroup = select(stateMachine, exposing<GroupView>('adopted', 'split'));
+const shardGroup = select(stateMachine, groupView.of);
 
 /** A coverage point about any group of a server, which exposes its groups under their names. */
 const inSomeGroup = <State>(
@@ -27,7 +29,8 @@ const inSomeGroup = <State>(
     }),
   );
 
-export const checks = [
+export const checks = madeFor(
+  ['shards'],
   inSomeGroup(
     'shard-moved',
     'A group takes over a shard from another one.',
@@ -38,7 +41,7 @@ export const checks = [
   inSomeGroup(
     'servers-replaced',
     "A group gains a server, which receives all of the group's data.",
-    member,
+    raftServer,
     hasChangedMembers,
   ),
-];
+);

@@ -1,11 +1,11 @@
 /** Invariants about reservations that expire: Try-Confirm/Cancel. */
+
 import { commitContract } from '../../protocols/contracts/index.ts';
-import type { AccountsView } from '../../protocols/transactions/bank/accounts.ts';
+import { accountsView } from '../../protocols/transactions/bank/accounts.ts';
 import { getOrCreate } from '../../sim/check/collections.ts';
 import {
   always,
   atTheEnd,
-  exposing,
   type FinalInvariant,
   failed,
   hasAny,
@@ -17,6 +17,7 @@ import {
 } from '../../sim/check/index.ts';
 import type { Check } from '../../sim/engine/index.ts';
 import { fromFacts, ofType } from '../contracts/reading.ts';
+import { madeFor } from '../general/made-for.ts';
 import { committedInPart, committer, moneyGained, turnsOfCommitters } from './selectors.ts';
 
 const cancelledForGood = always(
@@ -99,7 +100,7 @@ const nothingReserved = sumConserved(
   'By the end of the run, every reservation has been confirmed or released, once.',
   'reserved money',
   0,
-  select(exposing<AccountsView>('reserved'), ({ reserved }) => reserved),
+  select(accountsView.of, ({ reserved }) => reserved),
 );
 
 const balanced = sumConserved(
@@ -127,9 +128,11 @@ const confirmedOnce: FinalInvariant = {
 };
 
 export const reservationChecks: readonly Check[] = [
-  ...[cancelledForGood, whole].map((check) =>
-    fromFacts(check, turnsOfCommitters, [commitContract.facts.decided]),
+  ...madeFor(
+    ['transactions/tcc', 'transactions/order-tcc'],
+    ...[cancelledForGood, whole].map((check) =>
+      fromFacts(check, turnsOfCommitters, [commitContract.facts.decided]),
+    ),
   ),
-  nothingReserved,
-  confirmedOnce,
+  ...madeFor(['transactions/tcc'], nothingReserved, confirmedOnce),
 ];
