@@ -220,7 +220,10 @@ createServer(async (_, response) => {
 
 test('a GET that only changes what another GET returns is collided like any write', async () => {
   write('skerry-baseline.yaml', '');
-  write('skerry.yaml', read('skerry.yaml').replace(/requests: \{.*?\}/, 'requests: { hit: GET /hit, show: GET /hits }'));
+  write(
+    'skerry.yaml',
+    read('skerry.yaml').replace(/requests: \{.*?\}/, 'requests: { hit: GET /hit, show: GET /hits }'),
+  );
   write(
     'api.mjs',
     `import { createServer } from 'node:http';

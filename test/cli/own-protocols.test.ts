@@ -1,6 +1,8 @@
 /** What `skerry run` tells the author of a small protocol: about mistakes in it, and about what a pass has shown. */
+
 import { describe, expect, test } from 'vitest';
 import { exitCodes } from '../../sim/cli/exit.ts';
+import { starterProtocol } from '../../sim/cli/init/starter.ts';
 import { scenario, skerryIn, trace, workplace } from './skerry.ts';
 
 const { folder, write, skerry } = workplace();
@@ -151,4 +153,17 @@ describe('the default effort', () => {
     expect(await fingerprints(calm, '--seeds', '20')).toHaveLength(20);
     expect(await fingerprints(calm, '--shard', '1/2')).toHaveLength(10);
   });
+});
+
+test('an exhaustive search tries a crash that loses all unsynced data', async () => {
+  write('unsynced.ts', starterProtocol('unsynced').replace("await host.disk.sync('map.next');", ''));
+  const script = ['put, at: 10ms, value: 1', 'get, at: 100ms', 'get, at: 1500ms'].map(
+    (operation) => `{ client: c1, key: a, f: ${operation} }`,
+  );
+  const file = write(
+    'unsynced.yaml',
+    `{ schema: 1, name: unsynced, protocol: ./unsynced.ts, nodes: 1, duration: 500ms, recovery: 2s, nemesis: { faults: [kill] },
+  workload: { type: kv, clients: 1, script: [${script}] }, checks: [linearizable] }`,
+  );
+  expect((await skerry('run', file, '--exhaustive', '1', '--no-shrink')).code).toBe(exitCodes.violation);
 });

@@ -10,6 +10,8 @@ const at = (processorMs: number, realMs: number) => ({
   realMs,
   progress: 0,
   query: 0,
+  repeats: 0,
+  isInService: false,
 });
 
 test('a thread is not blamed for a slow machine, or for the work of other threads', () => {
@@ -27,6 +29,11 @@ test('an event might end if it makes progress or waits for one query, but not if
     false,
     false,
   ]);
+});
+
+test('in a service, so might one that only computes', () => {
+  const halfway = { ...at(0, 0), isInService: true };
+  expect([0, 1].map((repeats) => mightEnd(halfway, { ...halfway, repeats }))).toEqual([true, false]);
 });
 
 test('changes and questions that are new in their event are progress', () => {

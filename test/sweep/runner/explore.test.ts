@@ -29,7 +29,7 @@ releaseTest('a bug that needs one crash is found, and not looked for with more c
   });
   expect({ verdict, explored }).toEqual({ verdict: 'failed', explored: { changes: 1 } });
   const broken = outcomes.filter((outcome) => outcome.verdict === 'failed');
-  expect(broken.every(({ seed }) => /^1\+fault-free~p\d crashes~\d+~1$/.test(seed))).toBe(true);
+  expect(broken.every(({ seed }) => /^1\+fault-free~p\d crashes~\d+~[13]$/.test(seed))).toBe(true);
 });
 
 test('the correct protocol survives every single change', async () => {

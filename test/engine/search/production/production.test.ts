@@ -246,7 +246,9 @@ describe('by default', () => {
       trace.filter(
         (fault) =>
           fault.type === 'fault' &&
-          trace.some((fact) => fact.type === 'fact' && fact.atUs === fault.atUs - 1 && fault.hosts.includes(fact.host)),
+          trace.some(
+            (fact) => fact.type === 'fact' && fact.atUs === fault.atUs - 1 && fault.hosts.includes(fact.host),
+          ),
       ),
     );
     expect(struck.length).toBeGreaterThan(3);
