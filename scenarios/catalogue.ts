@@ -3,7 +3,7 @@
 import type { Catalogue, Module } from '../sim/engine/index.ts';
 import { createCatalogue } from '../sim/engine/scenario/catalogue/catalogue.ts';
 import { webPlugin } from '../sim/web/plugin.ts';
-import * as buildingBlocks from './building-blocks/index.ts';
+import { checks as buildingBlockChecks } from './building-blocks/index.ts';
 import * as caching from './caching/index.ts';
 import * as clocks from './clocks/index.ts';
 import * as contracts from './contracts/index.ts';
@@ -31,7 +31,7 @@ import * as transactions from './transactions/index.ts';
 export const families: Readonly<Record<string, Module>> = {
   general,
   contracts,
-  'building-blocks': buildingBlocks,
+  'building-blocks': { checks: buildingBlockChecks },
   raft,
   pbft,
   replication,

@@ -84,7 +84,6 @@ export {
   alwaysOver,
   atTheEnd,
   type CoveragePoint,
-  changes,
   type FinalInvariant,
   hasAny,
   type Invariant,

@@ -27,6 +27,7 @@ import {
   progress,
   quorumSizesMeet,
   type ReplicatedLog,
+  type SagaEvents,
   sagaOrder,
   sagasEnd,
   serving,
@@ -39,7 +40,6 @@ import {
   type Violation,
   viewsConverge,
 } from '../../sim/check/index.ts';
-import type { SagaEvents } from '../../sim/check/invariants/saga.ts';
 import { after } from './models/reference.ts';
 import { references } from './models/references.ts';
 import { timeline } from './timeline.ts';

@@ -21,9 +21,11 @@ test('the engine and the checkers compile with nothing but the interface of prot
   const files = lines.map((file) => withSlashes(relative('.', file)));
   expect(files).toContain('sim/engine/kernel/loop.ts');
   expect(files.filter((file) => !/^sim\/(engine|check)\/|node_modules\//.test(file)).sort()).toEqual([
+    'protocols/building-blocks/fact.ts',
     'protocols/building-blocks/message.ts',
     'protocols/building-blocks/shape.ts',
     'protocols/building-blocks/system.ts',
+    'protocols/building-blocks/view-kind.ts',
     'protocols/clients.ts',
     'protocols/host.ts',
     'protocols/options.ts',

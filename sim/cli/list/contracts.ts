@@ -43,9 +43,11 @@ function neededFrom(
 ): string | undefined {
   if (protocols !== undefined) return undefined;
   if (facts === undefined) return isDefault ? 'only clients' : undefined;
-  const own = facts.needs.filter((kinds) => kinds.every((kind) => kind.contract === contract.name));
-  if (own.length === 0) return undefined;
-  return alternatives(own) + (isDefault ? '' : '; applies only if the scenario lists it');
+  const withinContract = facts.needs.filter((kinds) =>
+    kinds.every((kind) => kind.contract === contract.name),
+  );
+  if (withinContract.length === 0) return undefined;
+  return alternatives(withinContract) + (isDefault ? '' : '; applies only if the scenario lists it');
 }
 
 /** What a protocol must do for a check to apply. */
