@@ -23,6 +23,7 @@ test('the engine and the checkers compile with nothing but the interface of prot
   expect(files.filter((file) => !/^sim\/(engine|check)\/|node_modules\//.test(file)).sort()).toEqual([
     'protocols/building-blocks/fact.ts',
     'protocols/building-blocks/message.ts',
+    'protocols/building-blocks/monitor.ts',
     'protocols/building-blocks/shape.ts',
     'protocols/building-blocks/system.ts',
     'protocols/building-blocks/view-kind.ts',
