@@ -5,7 +5,6 @@ import { getOrCreate, groupBy } from '../../sim/check/collections.ts';
 import {
   type CoveragePoint,
   type Invariant,
-  type Observation,
   perMachine,
   type Selector,
   type Watcher,
@@ -73,11 +72,10 @@ export function onEachMount(...rules: readonly [Invariant, ...Invariant[]]): Inv
     start() {
       const watchers = new Map<string, Watcher[]>();
       const create = () => rules.map((rule) => rule.start());
-      const part = {} as { -readonly [Field in keyof Observation]: Observation[Field] };
       return {
-        observe(observation) {
-          for (const [mount, state] of (observation.state ?? []) as Mounts) {
-            Object.assign(part, observation).state = state;
+        observe({ seq, atUs, host, incarnation, up, state: mounts = [] }) {
+          for (const [mount, state] of mounts as Mounts) {
+            const part = { seq, atUs, host, incarnation, up, state };
             for (const watcher of getOrCreate(watchers, mount, create)) {
               const violation = watcher.observe(part);
               if (violation !== undefined) return violation;

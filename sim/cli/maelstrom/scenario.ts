@@ -126,7 +126,7 @@ function checksOf(type: string, timeoutMs: number, given: ParsedArgs): string[] 
   const known = level === undefined ? undefined : nameOf('consistency-models', level, isolationLevels);
   const checks = catalogue.workloads
     .get(type)!
-    .checks.filter((name) => name !== 'progress')
+    .checks.filter((name) => name !== 'progress' && catalogue.checks.get(name)!.facts === undefined)
     .map((name) =>
       name === 'transactions-isolated' && known !== undefined ? `{ ${name}: { level: ${known} } }` : name,
     );

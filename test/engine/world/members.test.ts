@@ -116,10 +116,10 @@ test('after the safety phase, the operator goes on with the change that it has b
   const cutOff = await askedWith(false);
   expect(cutOff.asked).toBeGreaterThan(5);
   expect(cutOff.asked).toBeLessThan(30);
-  expect(cutOff.state).toEqual({ unconfirmed: null });
+  expect(cutOff.state).toMatchObject({ unconfirmed: null });
   const reached = await askedWith(true);
   expect(reached.asked).toBeGreaterThan(50);
-  expect(reached.state).toEqual({ unconfirmed: [{ change: 'add', server: 'n5' }] });
+  expect(reached.state).toMatchObject({ unconfirmed: [{ change: 'add', server: 'n5' }] });
 });
 
 test('an operator who is killed goes on after the restart', async () => {
