@@ -210,8 +210,21 @@ export interface RunRecord {
   readonly states: readonly StateChange[];
   /** How the sketches of machines changed, in order. */
   readonly sketches?: readonly SketchChange[];
+  /** The standing errors of the clocks. Absent if all were right. */
+  readonly clocks?: readonly ClockError[];
   /** The state of every machine at the end of the run. */
   readonly hosts: readonly MachineState[];
+}
+
+/** How wrong the clocks of a machine were from the start, apart from any fault. */
+export interface ClockError {
+  readonly host: HostId;
+  /** How far its wall clock was ahead of the true time; negative if it was behind. */
+  readonly skewUs: number;
+  /** How much faster its clocks ran; negative if they were slow. */
+  readonly driftPpm: number;
+  /** Whether its program has read a clock that was wrong. */
+  readonly wasRead: boolean;
 }
 
 /** How a run has read back. */

@@ -6,6 +6,8 @@ import { withoutMachineFaults } from './machines/spec.ts';
 
 interface Condition {
   readonly name: string;
+  /** The setting that causes it, if a single one does. */
+  readonly path?: string;
   /** The scenario without the condition; undefined if it does not have it. */
   remove(scenario: Scenario): Scenario | undefined;
 }
@@ -20,6 +22,7 @@ const withLinks = (scenario: Scenario, change: Partial<LinkSpec>): Scenario => (
 /** @param path what the condition is about; seeds no longer vary it, either */
 const condition = (name: string, path: string, remove: Condition['remove']): Condition => ({
   name,
+  path,
   remove: (scenario) => {
     const isAbout = (other: string) => other.startsWith(path) || path.startsWith(other);
     const varied = scenario.varied?.filter((setting) => !isAbout(setting.path));
@@ -48,6 +51,7 @@ export const conditions: readonly Condition[] = [
   ),
   {
     name: 'buggify',
+    path: 'buggify',
     remove: ({ buggify, ...scenario }) => (buggify === undefined ? undefined : scenario),
   },
   {

@@ -32,6 +32,8 @@ export interface PacketFacts extends Partial<SocketFacts> {
   readonly to: HostId;
   /** The request or reply, as `contentsOf` shortens it. For a refusal or reset: the reason. */
   readonly body?: unknown;
+  /** Numbers the calls of a run. A request and its answer have the same number. Absent for other packets. */
+  readonly call?: number;
   /** When the packet was sent. Absent if that was during this event. */
   readonly sentUs?: number;
   /** When the packet was due at its machine. It is handled later if it is held back, or the machine is paused or busy. */
@@ -138,7 +140,8 @@ interface HostEvents {
   readonly expiry: { readonly key: string; readonly isEvicted?: true };
   readonly push: PushFacts;
   readonly timer: object;
-  readonly timeout: object;
+  /** The time for an answer was up. */
+  readonly timeout: Pick<PacketFacts, 'call'>;
   /** The program learnt what had happened at one of its sockets. */
   readonly socket: object;
   /** A file operation ended. */

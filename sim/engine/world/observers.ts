@@ -10,7 +10,7 @@ import type {
   WorldEventType,
 } from './events.ts';
 import { actingAs, type HasActor } from './machines/actor.ts';
-import type { Packet } from './network/packet.ts';
+import type { NetworkCall, Packet } from './network/packet.ts';
 
 /** Callbacks of the code that runs a world. */
 export interface RunObserver<M> {
@@ -95,6 +95,8 @@ export class Observers<M extends ObservedMachine = ObservedMachine> {
   #traced = 0;
   /** The last event of the loop that is in the trace. */
   #tracedEvent = -1;
+  readonly #callNumbers = new WeakMap<NetworkCall, number>();
+  #calls = 0;
 
   constructor(world: ObservedWorld<M>, observer: RunObserver<M>) {
     this.#world = world;
@@ -186,6 +188,13 @@ export class Observers<M extends ObservedMachine = ObservedMachine> {
     } catch (error) {
       this.failure ??= { error };
     }
+  }
+
+  /** The number by which the trace connects a request with its answer or its timeout. */
+  numberOf(call: NetworkCall | undefined): Pick<PacketFacts, 'call'> {
+    if (call === undefined) return {};
+    if (!this.#callNumbers.has(call)) this.#callNumbers.set(call, this.#calls++);
+    return { call: this.#callNumbers.get(call)! };
   }
 
   /** Traces that a program handles a socket, unless the current event is in the trace already. */

@@ -180,9 +180,10 @@ export class World implements WorldContext, NetworkContext {
     const around = (limit: number, label: string) =>
       this.choices.stream(`${id} clock ${label}`).around(limit);
     clock.isWallSteady = isWallSteady;
-    clock.offsetUs = around(skewUs, 'skew');
+    clock.standing = { skewUs: around(skewUs, 'skew'), driftPpm: driftPpm > 0 ? around(driftPpm, 'drift') : 0 };
+    clock.offsetUs = clock.standing.skewUs;
     clock.uncertaintyUs = uncertaintyUs ?? uncertaintyUsDefault;
-    if (driftPpm > 0) clock.drift(0, around(driftPpm, 'drift'));
+    if (driftPpm > 0) clock.drift(0, clock.standing.driftPpm);
     if (service === undefined) return;
     const daemon = new TimeService(service, clock, this.choices, id);
     const measure = () => {

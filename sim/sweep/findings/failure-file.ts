@@ -138,6 +138,7 @@ const StoredSmallest = z.object({
   ranOutOfTime: z.boolean().default(false),
   /** `fault` is a line of the scenario's script, from 1. */
   necessity: z.array(z.object({ fault: count, isNeeded: z.boolean() })),
+  neededSettings: z.array(z.looseObject({ type: word, path: word })).optional(),
   /** The values of the draws, by label and ordinal. */
   draws: z.record(word, z.record(word, count)).optional(),
 });

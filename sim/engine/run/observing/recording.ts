@@ -56,6 +56,7 @@ export class Recording {
     known: Pick<RunRecord, 'history' | 'readBack' | 'settings' | 'phases' | 'checks' | 'core'>,
   ): RunRecord {
     const { responseLines } = world.programs.accesses;
+    const clocks = world.machines.map(({ id, clock }) => ({ host: id, ...clock.standing, wasRead: clock.reads > 0 }));
     return {
       ...attributed(withRealLengths(this.trace), known.history, responseLines),
       ...known,
@@ -69,6 +70,7 @@ export class Recording {
       })),
       states: this.#changes,
       sketches: this.#sketchbook.changes,
+      ...(clocks.some(({ skewUs, driftPpm }) => skewUs !== 0 || driftPpm !== 0) && { clocks }),
       hosts: world.machines.map((machine) => machineState(machine, world)),
     };
   }

@@ -22,6 +22,7 @@ import { parseSeed } from '../seed.ts';
 import { retimed } from '../timings.ts';
 import { type ShrinkBudget, Spending, shrinkBudgetDefault } from './budget.ts';
 import { minimal } from './minimal.ts';
+import { type NeededSetting, unusualSettings } from './needed-settings.ts';
 import {
   beginsLater,
   cheap,
@@ -75,6 +76,8 @@ export interface Shrunk {
   readonly ranOutOfTime: boolean;
   /** For each remaining fault, whether the check passes without it. */
   readonly necessity: readonly Necessity[];
+  /** The settings without which the check passes; for a protocol, also with several other timings. Absent if none was found. */
+  readonly neededSettings?: readonly NeededSetting[];
   /**
    * The random choices that matter: the check is also violated if all others are 0. Absent if the budget did not
    * suffice to find them.
@@ -291,6 +294,7 @@ class Search {
     await this.#cutOff();
     const areRunsCheap = hasShortRuns(this.#best) && !isClusterOfPrograms(this.#best);
     const necessity = await (areRunsCheap ? this.#necessityWithTimings() : this.#necessity());
+    const neededSettings = await this.#neededSettings(areRunsCheap ? necessityTimings : 0);
     const outcome = await this.#trial(this.#best, this.#seed, 'full');
 
     // The counterexample of a cluster of programs shows late and lost messages in any case.
@@ -305,6 +309,7 @@ class Search {
       before: this.#before,
       after: sizeOf(this.#best, outcome),
       necessity,
+      ...(neededSettings.length > 0 && { neededSettings }),
       ...(draws !== undefined && { draws }),
       runs,
       wallMs,
@@ -423,13 +428,7 @@ class Search {
       const without = { ...this.#best, faults, seeds: [this.#seed] };
       let passes = 0;
       for (; isNeeded && passes < necessityTimings && !isOver(); passes += 1) {
-        const [shifted, { base }] = retimed(
-          without,
-          parseSeed(`${passes + 1}+timing`),
-          this.#options.catalogue,
-        );
-        // Shifted operations might leave a correct system too little time to recover.
-        const [scenario, seed] = this.#isLiveness ? [without, String(passes + 1)] : [shifted, base];
+        const [scenario, seed] = this.#withTiming(without, passes + 1);
         const outcome = await this.#attempt(scenario, seed);
         if (!this.#isSame(outcome)) continue;
         if (this.#needsFaults && !(await this.#passesWithoutFaults(scenario, seed))) break;
@@ -439,6 +438,30 @@ class Search {
       confirmed.push({ line, isNeeded: passes === necessityTimings });
     }
     return confirmed;
+  }
+
+  /** @param number counts the other timings from 1 */
+  #withTiming(scenario: Scenario, number: number): [scenario: Scenario, seed: string] {
+    // Shifted operations might leave a correct system too little time to recover.
+    if (this.#isLiveness) return [scenario, String(number)];
+    const [shifted, { base }] = retimed(scenario, parseSeed(`${number}+timing`), this.#options.catalogue);
+    return [shifted, base];
+  }
+
+  /** Runs without each unusual setting, with the same timing and with so many others. These few runs do not depend on the budget. */
+  async #neededSettings(timings: number): Promise<NeededSetting[]> {
+    const needed: NeededSetting[] = [];
+    const best = { ...this.#best, seeds: [this.#seed] };
+    for (const [setting, without] of unusualSettings(best, this.#context.system.options)) {
+      let passes = 0;
+      for (; passes <= timings && !this.#options.isStopped?.(); passes += 1) {
+        const [scenario, seed] = passes === 0 ? [without, this.#seed] : this.#withTiming(without, passes);
+        const outcome = await this.#attempt(scenario, seed);
+        if (outcome === undefined || outcome.violations.some(({ check }) => check === this.#check)) break;
+      }
+      if (passes > timings) needed.push(setting);
+    }
+    return needed;
   }
 
   /** Finds the random choices that matter: first by label, then one by one, while all others are 0. */

@@ -35,6 +35,8 @@ export class MachineClock {
   brokenBounds = 0;
   /** Whether the wall clock ignores the drift of the monotonic clock, as if it were corrected all the time. */
   isWallSteady = false;
+  /** The errors with which the clocks began, apart from any fault. */
+  standing = { skewUs: 0, driftPpm: 0 };
 
   #driftPpm = 0;
   #slewPpm = 0;

@@ -229,6 +229,7 @@ export class Wire {
       from: this.#names[packet.from]!,
       to: this.#names[packet.to]!,
       ...(packet.carrier?.describe(packet) ?? { body: contentsOf(packet.body) }),
+      ...this.#context.observers.numberOf(packet.call),
       ...this.#context.observers.journeys?.get(packet),
     };
   }
