@@ -4,15 +4,20 @@
  */
 import { addTo } from '../sim/check/collections.ts';
 import type {
+  Counterexample,
   CounterexampleStep,
   Finding,
   LossReason,
   Operation,
+  Passage,
+  Point,
   RunRecord,
+  SliceStep,
   TraceEvent,
   TraceEventOf,
 } from '../sim/engine/index.ts';
 import type { Contents } from './words/messages.ts';
+import type { Exchange } from './words/slice.ts';
 
 export interface Diagram {
   /** The machines from left to right: clients, then servers. */
@@ -24,13 +29,6 @@ export interface Diagram {
   /** The spans, sorted by their start. */
   readonly spans: readonly ConditionSpan[];
   readonly untilUs: number;
-}
-
-/** A point of the run. Points with the same `event` happened in one step of one machine. */
-interface Point {
-  /** The number of the loop's event: sorts points, even those of the same time, so that causes come first. */
-  readonly event: number;
-  readonly atUs: number;
 }
 
 /** A step of the counterexample on its lanes. An operation has two marks; its step belongs to the second one. */
@@ -45,6 +43,9 @@ export type Mark = Point & {
         readonly event: number;
         readonly step: Extract<CounterexampleStep, { type: 'event' | 'recovery' }>;
       }
+    | { readonly type: 'exchange'; readonly step: Exchange; readonly arrows: readonly Arrow[] }
+    /** Something that a slice shows of one machine, and that is not an event of the trace. */
+    | { readonly type: 'local'; readonly step: Exclude<SliceStep, Exchange> }
     | { readonly type: 'violation'; readonly step: Extract<CounterexampleStep, { type: 'violation' }> }
   );
 
@@ -103,26 +104,33 @@ export function buildDiagram({
   const record = run?.outcome.record;
   const last = counterexample?.steps.at(-1);
   if (record === undefined || counterexample === undefined || last === undefined) return undefined;
-  return diagramOfSteps(record, counterexample.steps);
+  return diagramOfSteps(record, counterexample);
 }
 
-/** @param steps in the order of time; they end when the diagram ends */
+/** A causal slice has chosen its messages. Other steps get those that connect them. They end when the diagram ends. */
 export function diagramOfSteps(
   record: Pick<RunRecord, 'trace' | 'hosts'>,
-  steps: readonly CounterexampleStep[],
+  { steps, widerSteps }: Pick<Counterexample, 'steps' | 'widerSteps'>,
 ): Diagram {
   const untilUs = steps.at(-1)?.atUs ?? 0;
   const flow = new Flow(record.trace.filter(({ atUs }) => atUs <= untilUs));
   const marks = steps
     .flatMap((step) => marksOf(step, flow, untilUs))
     .map((mark) => (mark.hosts.length > hostsMax ? { ...mark, hosts: [] } : mark))
-    .sort(byPoint);
-  const arrows = arrowsOf(steps, marks, flow);
+    .sort((left, right) => byPoint(left, right) || rankOf(left) - rankOf(right));
+  const arrows =
+    widerSteps === undefined
+      ? arrowsOf(steps, marks, flow)
+      : marks.flatMap((mark) => (mark.type === 'exchange' ? mark.arrows : []));
   const lanes = lanesOf(marks, arrows, record);
   return { lanes, marks, arrows, spans: spansOf(flow.trace, marks, lanes, untilUs), untilUs };
 }
 
 const byPoint = (left: Point, right: Point): number => left.event - right.event || left.atUs - right.atUs;
+
+/** Within one turn, the message that has started it comes first, and those that it has sent come last. */
+const rankOf = (mark: Mark): number =>
+  mark.type !== 'exchange' ? 1 : mark.arrows.some(({ sent }) => sent.event === mark.event) ? 2 : 0;
 
 type PacketEvent = TraceEventOf<'deliver' | 'lost'>;
 
@@ -234,7 +242,8 @@ function marksOf(step: CounterexampleStep, { trace }: Flow, untilUs: number): Ma
   switch (step.type) {
     case 'event': {
       const { event } = step;
-      const hosts = event.host !== undefined ? [event.host] : isOfLinks(event) ? [] : event.hosts;
+      const hosts =
+        event.host !== undefined ? [...(step.others ?? []), event.host] : isOfLinks(event) ? [] : event.hosts;
       const { boot } = step;
       const mark = { type: 'event', event: event.event, atUs: event.atUs, hosts, step } as const;
       if (boot === undefined) return [mark];
@@ -269,8 +278,31 @@ function marksOf(step: CounterexampleStep, { trace }: Flow, untilUs: number): Ma
       const event = trace.at(-1)?.event ?? 0;
       return [{ type: 'violation', event, atUs: step.atUs, hosts: [], step }];
     }
+    case 'exchange': {
+      const arrows = [...step.requests, ...step.answers].map(arrowOf);
+      return [{ type: 'exchange', event: step.event, atUs: step.atUs, hosts: [], step, arrows }];
+    }
+    default:
+      return [
+        {
+          type: 'local',
+          event: step.event,
+          atUs: step.atUs,
+          hosts: 'hosts' in step ? step.hosts : [step.host],
+          step,
+        },
+      ];
   }
 }
+
+const arrowOf = ({ from, to, message, role, gist, sent, ended, lost, isLate, isCopy }: Passage): Arrow => ({
+  ...{ from, to, message, sent, ended },
+  ...(lost && { lost }),
+  ...(isLate && { isLate }),
+  ...(isCopy && { isCopy }),
+  contents: { body: gist },
+  ...(role !== 'send' && role !== 'call' && { answer: role }),
+});
 
 const pointOf = ({ event, atUs }: TraceEvent): Point => ({ event, atUs });
 
@@ -312,7 +344,6 @@ function selectedArrows(steps: readonly CounterexampleStep[], marks: readonly Ma
     const sent = type === 'deliver' ? cause : event;
     const packets = [...flow.sentIn(sent), ...flow.sentIn(cause)];
     add(packets.filter((arrow) => arrow.from === from && arrow.to === to && arrow.message === message));
-    if (step.firstAttempt !== undefined) add(flow.arrivals([step.firstAttempt.event]));
   }
   const paths: number[][] = [];
   const calls = marks.filter(({ type }) => type === 'call').length;
@@ -353,8 +384,12 @@ function lanesOf(
   { trace, hosts }: Pick<RunRecord, 'trace' | 'hosts'>,
 ): string[] {
   const clients = new Set(trace.flatMap(({ type, host }) => (type === 'operation' ? [host] : [])));
+  const named = marks.flatMap((mark) =>
+    mark.type === 'violation' ? (mark.step.violation.about.hosts ?? []) : [],
+  );
   const shown = new Set([
     ...marks.flatMap((mark) => mark.hosts),
+    ...(named.length > hostsMax ? [] : named),
     ...arrows.flatMap(({ from, to }) => [from, to]),
   ]);
   const lanes = hosts.map(({ host }) => host).filter((host) => shown.has(host));

@@ -22,7 +22,9 @@ export function mermaidDiagram(run: ShownRun): string | undefined {
   const arrowOf = (arrow: Arrow): string =>
     `${id(arrow.from)}${arrow.lost === undefined ? '->>' : '-x'}${id(arrow.to)}: ${escaped(arrowText(arrow))}`;
   const steps = [
-    ...marks.map((mark) => ({ event: mark.event, order: 0, line: noteOf(mark) })),
+    ...marks
+      .filter(({ type }) => type !== 'exchange')
+      .map((mark) => ({ event: mark.event, order: 0, line: noteOf(mark) })),
     ...arrows.map((arrow) => ({ event: arrow.sent.event, order: 1, line: arrowOf(arrow) })),
   ].sort((left, right) => left.event - right.event || left.order - right.order);
   return [

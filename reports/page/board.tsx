@@ -21,13 +21,33 @@ interface Layout {
 }
 
 export function Board({ run, onOpen }: { readonly run: PageRun; readonly onOpen: (seq: number) => void }) {
-  const recorded = run.run;
-  const diagram = useMemo(
-    () => recorded && buildBoard(buildModel(recorded), run.counterexample?.steps ?? outlineOf(recorded)),
-    [recorded, run.counterexample],
-  );
+  const { run: recorded, counterexample } = run;
+  const [isWide, setWide] = useState(false);
+  const diagram = useMemo(() => {
+    if (recorded === undefined) return undefined;
+    const { steps = outlineOf(recorded), widerSteps } = counterexample ?? {};
+    return buildBoard(buildModel(recorded), {
+      steps: (isWide && widerSteps) || steps,
+      ...(widerSteps && { widerSteps }),
+    });
+  }, [recorded, counterexample, isWide]);
   if (recorded === undefined || diagram === undefined) return null;
-  return <Drawn {...{ diagram, onOpen }} hosts={recorded.hosts.map(({ host }) => host)} />;
+  const canWiden = (counterexample?.widerSteps?.length ?? 0) > (counterexample?.steps.length ?? 0);
+  return (
+    <>
+      {canWiden && (
+        <p class="faint">
+          {isWide
+            ? 'This also shows more distant causes. '
+            : 'This shows only the closest causes of the violation. '}
+          <button type="button" class="plain" onClick={() => setWide(!isWide)}>
+            {isWide ? 'Show less' : 'Show more'}
+          </button>
+        </p>
+      )}
+      <Drawn {...{ diagram, onOpen }} hosts={recorded.hosts.map(({ host }) => host)} />
+    </>
+  );
 }
 
 function Drawn({
@@ -140,7 +160,7 @@ const signTexts: Readonly<Record<Sign, string>> = {
   resume: 'resumed',
   fault: 'a fault begins',
   heal: 'it ends',
-  log: 'logged by the program',
+  log: 'logged or reported by the program',
   violation: 'the guarantee is violated',
   event: 'something else',
 };

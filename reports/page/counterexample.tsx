@@ -9,6 +9,7 @@ import { faultName } from '../words/faults.ts';
 import { packageRelativeText } from '../words/locations.ts';
 import { plainViolation } from '../words/plain.ts';
 import { reasonText } from '../words/reasons.ts';
+import { drawnSettingTexts, neededSettingTexts } from '../words/settings.ts';
 import { Board } from './board.tsx';
 import type { PageRun } from './data.ts';
 import { RequestsView } from './requests.tsx';
@@ -26,6 +27,7 @@ export function CounterexampleView({
 }) {
   const hosts = run.run?.hosts.map(({ host }) => host) ?? [];
   const table = requestTable(run);
+  const drawn = drawnSettingTexts(run);
   return (
     <>
       <Verdict {...{ run, hosts }} />
@@ -38,12 +40,14 @@ export function CounterexampleView({
             {run.shrunk !== undefined && 'This is the smallest run found that violates the guarantee. '}
             Time runs downwards. Every column is a machine: clients on the left, servers on the right.
           </p>
-          {run.settings !== undefined && (
-            <p class="faint">
-              This seed changes settings of the scenario:{' '}
-              {run.settings.map(({ path, value }) => `${path} ${value}`).join(', ')}.
-            </p>
+          {drawn.length > 0 && (
+            <p class="faint">This seed changes settings of the scenario: {drawn.join(', ')}.</p>
           )}
+          {neededSettingTexts(run).map((text) => (
+            <p key={text}>
+              <Named text={`${/^\S+'s /.test(text) ? text : capitalized(text)}.`} names={hosts} />
+            </p>
+          ))}
           <Board run={run} onOpen={onOpen} />
         </section>
       )}

@@ -1,7 +1,8 @@
 /** Arranges a small diagram in rows: everything that happened in one event of the loop is one moment. */
 import { getOrCreate } from '../../sim/check/collections.ts';
-import type { CounterexampleStep, RunRecord } from '../../sim/engine/index.ts';
+import type { Counterexample, CounterexampleStep, RunRecord } from '../../sim/engine/index.ts';
 import { type Arrow, diagramOfSteps, hostsMax, type Mark } from '../diagram.ts';
+import { isImplied } from '../words/slice.ts';
 import type { RunModel } from './model.ts';
 import { type DiagramArrow, type DiagramMark, type DiagramStretch, marksOf, signOfEnd } from './trace.ts';
 
@@ -25,16 +26,20 @@ interface Moment {
 /** Small clusters are shown whole: it matters who is missing from a majority. */
 const serversShown = 5;
 
-export function buildBoard(model: RunModel, steps: readonly CounterexampleStep[]): Board {
+export function buildBoard(
+  model: RunModel,
+  counterexample: Pick<Counterexample, 'steps' | 'widerSteps'>,
+): Board {
   const { run, index } = model;
-  const { marks, arrows, lanes: involved } = diagramOfSteps(run, steps);
+  const { steps } = counterexample;
+  const { marks, arrows, lanes: involved } = diagramOfSteps(run, counterexample);
   const moments = new Map<number, { atUs: number; marks: DiagramMark[]; steps: CounterexampleStep[] }>();
   const at = (event: number, atUs: number) =>
     getOrCreate(moments, event, () => ({ atUs, marks: [], steps: [] }));
   for (const mark of marks) {
     const moment = at(mark.event, mark.atUs);
     moment.marks.push(...signsOf(mark));
-    if ('step' in mark) moment.steps.push(mark.step);
+    if ('step' in mark && !(mark.type === 'exchange' && isImplied(mark.step))) moment.steps.push(mark.step);
   }
   for (const { sent, ended } of arrows) for (const point of [sent, ended]) at(point.event, point.atUs);
   for (const step of steps) {
@@ -42,7 +47,10 @@ export function buildBoard(model: RunModel, steps: readonly CounterexampleStep[]
     if (step.type !== 'operation') continue;
     const { call, end } = index.operation(step.operation);
     const marked = end !== undefined && end.atUs === step.atUs ? end : call;
-    if (marked !== undefined) at(marked.event, marked.atUs).steps.unshift(step);
+    if (marked === undefined) continue;
+    const { steps: told } = at(marked.event, marked.atUs);
+    // An answer comes before the end of its operation.
+    told.splice(marked === end && told[0]?.type === 'exchange' ? 1 : 0, 0, step);
   }
   const order = [...moments.keys()].sort((left, right) => left - right);
   const places = new Map(order.map((event, place) => [event, place]));
@@ -73,7 +81,13 @@ function signsOf(mark: Mark): DiagramMark[] {
     case 'return':
       return mark.hosts.map((host) => ({ host, sign: signOfEnd(mark.operation.type) }));
     case 'event':
-      return marksOf(mark.step.event).filter(({ host }) => mark.hosts.includes(host));
+      return marksOf(mark.step.event)
+        .slice(0, 1)
+        .flatMap(({ sign }) => mark.hosts.map((host) => ({ host, sign })));
+    case 'exchange':
+      return [];
+    case 'local':
+      return mark.hosts.map((host) => ({ host, sign: mark.step.type === 'restart' ? 'boot' : 'event' }));
     case 'violation': {
       const { about, evidence } = mark.step.violation;
       const { hosts = [], operations = [] } = about;

@@ -144,6 +144,7 @@ export function marksOf(event: TraceEvent): DiagramMark[] {
     case 'resume':
     case 'log':
       return [{ host: event.host, sign: event.type }];
+    case 'fact':
     case 'statement':
     case 'expiry':
     case 'push':

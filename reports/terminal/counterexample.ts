@@ -8,6 +8,8 @@ import { indented, type Style, spoken, wrapped } from '../style.ts';
 import { stepText } from '../words/counterexample.ts';
 import { headlineOf } from '../words/crashes.ts';
 import { plainContradiction } from '../words/plain.ts';
+import { drawnSettingTexts, neededSettingTexts } from '../words/settings.ts';
+import { isImplied } from '../words/slice.ts';
 import { diagramLines } from './diagram-text.ts';
 
 /** `mutual exclusion: c2 and c5 both held "orders"`. */
@@ -37,7 +39,10 @@ const isOverlapping = (step: CounterexampleStep, steps: Counterexample['steps'])
   steps.some((other) => {
     const { callUs = step.atUs } = step.operation;
     const begins = other.type === 'operation' ? (other.operation.callUs ?? other.atUs) : other.atUs;
-    const isLog = other.type === 'event' && other.event.type === 'log';
+    const isLog =
+      other.type === 'event'
+        ? ['log', 'fact'].includes(other.event.type)
+        : 'event' in other && typeof other.event === 'number';
     return (
       other !== step && !isLog && other.type !== 'violation' && begins < step.atUs && other.atUs > callUs
     );
@@ -57,7 +62,9 @@ export function counterexampleLines(
   const { steps = [] } = finding.counterexample ?? {};
   const last = steps.at(-1);
   const isKnown = last?.type === 'violation' && last.violation.message === shown?.message;
-  const told = isKnown ? steps.slice(0, -1) : steps;
+  const told = (isKnown ? steps.slice(0, -1) : steps).filter(
+    (step) => step.type !== 'exchange' || !isImplied(step),
+  );
   const width = Math.max(0, ...told.map(({ atUs }) => moment(atUs).length));
   return told.map((step) => {
     const at = `  ${style.palette.faint(moment(step.atUs).padStart(width))}  `;
@@ -65,11 +72,16 @@ export function counterexampleLines(
   });
 }
 
-/** How the settings of the run differ from those that the scenario file gives. */
-export function settingLines({ settings = [] }: Pick<Finding, 'settings'>, style: Style): string[] {
-  if (settings.length === 0) return [];
-  const texts = settings.map(({ path, value }) => `${path} ${value}`);
-  return [indented(`with ${texts.join(', ')}`, style, style.palette.faint)];
+/** The settings that the failure needs, and how the others differ from those that the scenario file gives. */
+export function settingLines(
+  finding: Pick<Finding, 'settings' | 'shrunk' | 'counterexample'>,
+  style: Style,
+): string[] {
+  const drawn = drawnSettingTexts(finding);
+  return [
+    ...(drawn.length === 0 ? [] : [indented(`with ${drawn.join(', ')}`, style, style.palette.faint)]),
+    ...neededSettingTexts(finding).map((text) => indented(text, style)),
+  ];
 }
 
 /** The counterexample as a space-time diagram, followed by the violation. Without a record of the run, its steps alone. */

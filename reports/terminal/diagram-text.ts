@@ -4,12 +4,16 @@ import { moment } from '../numbers.ts';
 import { type Style, wrapped } from '../style.ts';
 import { arrowText, markText } from '../words/diagram.ts';
 import { messageName } from '../words/messages.ts';
+import { type Exchange, exchangeText, isImplied } from '../words/slice.ts';
 
 const columnsDefault = 100;
 /** The words at the right get at least this many columns. */
 const wordsMin = 24;
 const gapMin = 3;
 const gapUsual = 6;
+/** With more lanes than `manyLanes`, a slice needs the room for its words. */
+const gapNarrow = 4;
+const manyLanes = 4;
 const gapMax = 10;
 /** The labels that connect the two parts of an arrow. They are reused when they run out. */
 const labels = '123456789abcdefghijklmnpqrstuvwyz';
@@ -44,19 +48,26 @@ interface Row {
   readonly part?: 'departure' | 'arrival';
   /** The whole arrow is drawn where it arrives, rather than where it leaves. */
   readonly isAtArrival?: true;
+  /** In a causal slice: the exchange that the arrows stand for. It may share its row with the call or the end of an operation. */
+  readonly exchange?: Exchange;
 }
 
 /** The lines of the diagram, without the violation. Empty if nothing but the violation is to be seen. */
 export function diagramLines(diagram: Diagram, style: Style): string[] {
   const columns = style.columns ?? columnsDefault;
-  const rows = rowsOf(diagram);
+  const isSlice = diagram.marks.some(({ type }) => type === 'exchange');
+  const rows = isSlice ? rowsOfSlice(diagram) : rowsOf(diagram);
   if (rows.length === 0) return [];
   const timeWidth = Math.max(...rows.map(({ atUs }) => moment(atUs).length));
   const room = columns - timeWidth - wordsMin - 6;
   const lanes = fitting(diagram, Math.max(2, Math.floor(room / gapMin)));
   // The last name may be longer than its column.
   const longest = Math.max(...lanes.slice(0, -1).map(({ length }) => length));
-  const gap = Math.min(gapMax, Math.max(gapUsual, longest + 1), Math.floor(room / lanes.length));
+  const gap = Math.min(
+    gapMax,
+    Math.max(lanes.length > manyLanes && isSlice ? gapNarrow : gapUsual, longest + 1),
+    Math.floor(room / lanes.length),
+  );
   const canvas = new Canvas(diagram, lanes, gap, style);
   const { faint } = style.palette;
   const indent = 2 + timeWidth + 2 + lanes.length * gap + 1;
@@ -67,7 +78,7 @@ export function diagramLines(diagram: Diagram, style: Style): string[] {
   let before = '';
   for (const row of rows) {
     const shown = row.arrows.every(({ from, to }) => lanes.includes(from) && lanes.includes(to));
-    if (!shown && row.mark === undefined) continue;
+    if (!shown && row.mark === undefined && !isSlice) continue;
     const time = moment(row.atUs);
     const painted = (words: string, paint: (text: string) => string): string[] =>
       wrapped(
@@ -78,10 +89,13 @@ export function diagramLines(diagram: Diagram, style: Style): string[] {
       )
         .split('\n')
         .map((line) => paint(line.trimStart()));
-    const about = shown ? arrowWords(row, diagram) : undefined;
+    const about = shown && !isSlice ? arrowWords(row, diagram) : undefined;
+    const isLost = row.arrows.length > 0 && row.arrows.every(({ lost }) => lost !== undefined);
+    const paint = row.mark ? paintOf(row.mark, diagram, style) : isLost ? style.palette.bad : faint;
+    const own = isSlice ? wordsOfSlice(row, shown) : row.mark && markText(row.mark);
     const [first = '', ...more] = [
-      ...(row.mark === undefined ? [] : painted(markText(row.mark), paintOf(row.mark, diagram, style))),
-      ...(about === undefined ? [] : painted(about, row.arrows[0]!.lost ? style.palette.bad : faint)),
+      ...(own === undefined ? [] : painted(own, paint)),
+      ...(about === undefined ? [] : painted(about, isLost ? style.palette.bad : faint)),
     ];
     const at = faint((time === before ? '' : time).padStart(timeWidth));
     lines.push(`  ${at}  ${canvas.row(shown ? row : { ...row, arrows: [] })} ${first}`);
@@ -109,6 +123,46 @@ function arrowWords({ mark, arrows: [arrow], part }: Row, { arrows }: Diagram): 
   return isPlain ? undefined : arrowText(arrow);
 }
 
+/** @param isDrawn whether all machines of the row have lanes */
+function wordsOfSlice({ mark, exchange }: Row, isDrawn: boolean): string {
+  const isSilent = exchange === undefined || (mark !== undefined && isImplied(exchange));
+  return [...(mark ? [markText(mark)] : []), ...(isSilent ? [] : [exchangeText(exchange, !isDrawn)])].join(
+    '; ',
+  );
+}
+
+/** A row for each step. An operation shares its rows with its first request and its last answer, and needs only one if nothing else happens. */
+function rowsOfSlice({ marks }: Diagram): Row[] {
+  const rows: Row[] = [];
+  for (const mark of marks) {
+    const { event, atUs } = mark;
+    const last = rows.at(-1);
+    if (mark.type === 'exchange') {
+      const { arrows, step: exchange } = mark;
+      const isOfCall =
+        last?.mark?.type === 'call' &&
+        last.exchange === undefined &&
+        exchange.requests[0]?.sent.event === last.event;
+      if (isOfCall && exchange.requests.every(({ isLate }) => !isLate))
+        rows[rows.length - 1] = { ...last, arrows, exchange };
+      else rows.push({ event, atUs, arrows, exchange });
+    } else if (mark.type === 'return' && last?.exchange?.answers.some(({ ended }) => ended.event === event)) {
+      const isOwn =
+        last.mark === undefined || (last.mark.type === 'call' && last.mark.operation === mark.operation);
+      if (isOwn) rows[rows.length - 1] = { ...last, event, atUs, mark };
+      else rows.push({ event, atUs, arrows: [], mark });
+    } else if (
+      mark.type === 'return' &&
+      last?.mark?.type === 'call' &&
+      last.mark.operation === mark.operation &&
+      !last.exchange
+    )
+      rows[rows.length - 1] = { event, atUs, arrows: [], mark };
+    else if (mark.type !== 'violation') rows.push({ event, atUs, arrows: [], mark });
+  }
+  return rows;
+}
+
 function paintOf(mark: Mark, { marks }: Diagram, { palette }: Style) {
   const same = (text: string): string => text;
   switch (mark.type) {
@@ -116,6 +170,9 @@ function paintOf(mark: Mark, { marks }: Diagram, { palette }: Style) {
       return palette.bad;
     case 'event':
       return ['kill', 'halt', 'fault'].includes(mark.step.event.type) ? palette.bad : same;
+    case 'exchange':
+    case 'local':
+      return same;
     default: {
       const last = marks.at(-1);
       const evidence = last?.type === 'violation' ? last.step.violation.about.operations : [];
@@ -268,11 +325,14 @@ class Canvas {
     for (const arrow of [...arrows].sort((left, right) => this.#distance(right) - this.#distance(left))) {
       this.#draw(cells, arrow, part);
     }
-    const type = mark?.type === 'event' ? mark.step.event.type : mark?.type;
+    // The line of an answer has covered the tip of its request.
+    for (const arrow of part === undefined ? arrows : []) cells[this.#tipAt(arrow)] = this.#tip(arrow);
+    const type =
+      mark?.type === 'event' ? mark.step.event.type : mark?.type === 'local' ? mark.step.type : mark?.type;
     const sign =
       type === 'kill' || type === 'halt'
         ? palette.bad(this.sign('end'))
-        : this.sign(type === 'boot' || type === 'call' ? 'start' : 'event');
+        : this.sign(type === 'boot' || type === 'restart' || type === 'call' ? 'start' : 'event');
     for (const host of mark?.hosts ?? []) {
       const at = this.#lanes.indexOf(host);
       if (at >= 0) cells[at * this.#gap] = sign;
@@ -301,11 +361,8 @@ class Canvas {
     const end = this.#lanes.indexOf(arrow.to) * this.#gap;
     const step = end > start ? 1 : -1;
     const { palette } = this.#style;
-    const isLost = arrow.lost !== undefined;
     const line = this.sign(arrow.isLate || arrow.isCopy ? 'slow' : 'line');
-    const tip = isLost ? palette.bad(this.sign('end')) : this.sign(step > 0 ? 'right' : 'left');
-    // A lost message does not touch the lane of its receiver.
-    const tipAt = end - step * (isLost && this.#gap > gapMin ? 2 : 1);
+    const tipAt = this.#tipAt(arrow);
     if (part !== undefined && !this.#split.includes(arrow)) this.#split.push(arrow);
     const number = labels.charAt(this.#split.indexOf(arrow) % labels.length);
     if (part === 'departure') {
@@ -316,7 +373,18 @@ class Canvas {
     const first = part === 'arrival' ? tipAt - step : start + step;
     for (let at = first; at !== tipAt; at += step) cells[at] = line;
     if (part === 'arrival') cells[first] = palette.strong(number);
-    cells[tipAt] = tip;
+    cells[tipAt] = this.#tip(arrow);
+  }
+
+  #tip({ from, to, lost }: Arrow): string {
+    if (lost !== undefined) return this.#style.palette.bad(this.sign('end'));
+    return this.sign(this.#lanes.indexOf(to) > this.#lanes.indexOf(from) ? 'right' : 'left');
+  }
+
+  /** A lost message does not touch the lane of its receiver. */
+  #tipAt({ from, to, lost }: Arrow): number {
+    const [start, end] = [this.#lanes.indexOf(from), this.#lanes.indexOf(to)];
+    return end * this.#gap - Math.sign(end - start) * (lost !== undefined && this.#gap > gapMin ? 2 : 1);
   }
 }
 

@@ -3,6 +3,7 @@ import type { CounterexampleStep, Operation, TraceEventOf } from '../../sim/engi
 import { counted, span } from '../numbers.ts';
 import { faultBegan, faultEnded, listed } from './faults.ts';
 import { bytesText, fieldsText, lossTexts, messageText } from './messages.ts';
+import { repetitionText, sliceStepText } from './slice.ts';
 import { briefly, sessionText, statementText } from './statements.ts';
 import { effectTexts, expiryText, pushText } from './stores.ts';
 import { valueText } from './values.ts';
@@ -11,7 +12,7 @@ import { valueText } from './values.ts';
 export function stepText(step: CounterexampleStep, isOverlapping = true): string {
   switch (step.type) {
     case 'event':
-      return eventText(step);
+      return eventText(step) + repetitionText(step.repetition);
     case 'recovery':
       return recoveryText(step);
     case 'packet':
@@ -20,11 +21,14 @@ export function stepText(step: CounterexampleStep, isOverlapping = true): string
       return operationText(step.operation, isOverlapping);
     case 'violation':
       return step.violation.message;
+    default:
+      return sliceStepText(step);
   }
 }
 
 function eventText(step: Extract<CounterexampleStep, { type: 'event' }>): string {
-  const { event, boot, copies, missed } = step;
+  const { event, boot, copies, missed, others = [] } = step;
+  const hosts = [...others, event.host ?? ''].sort();
   const back = boot && backText(boot.atUs - step.atUs);
   switch (event.type) {
     case 'fault':
@@ -32,11 +36,11 @@ function eventText(step: Extract<CounterexampleStep, { type: 'event' }>): string
     case 'heal':
       return faultEnded(event);
     case 'kill':
-      return `${event.host} ${killText(event, back)}`;
+      return `${listed(hosts)} ${killText(event, back, hosts.length > 1)}`;
     case 'halt':
-      return `${event.host} ${exitText(event)}${back === undefined ? '' : `, and ${back}`}`;
+      return `${listed(hosts)} ${exitText(event)}${back === undefined ? '' : `, and ${back}`}`;
     case 'boot':
-      return `${event.host} restarted`;
+      return `${listed(hosts)} restarted`;
     case 'statement':
       return [`${sessionText(event)}: ${statementText(briefly(event))}`, ...effectTexts(event, missed)].join(
         '; ',
@@ -46,12 +50,16 @@ function eventText(step: Extract<CounterexampleStep, { type: 'event' }>): string
     case 'push':
       return pushText(event, copies);
     case 'log':
-      return `${event.host}: ${logText(event)}`;
+      return `${hosts.join(', ')}: ${logText(event)}`;
+    case 'fact': {
+      const { type: name, ...fields } = event.fact;
+      return `${hosts.join(', ')}: ${logText({ name, fields })}`;
+    }
   }
 }
 
 /** `leader elected (term 3)`; for ordinary programs `GET /notes/a → 200`, `rename /new → /old`, `stdout: ready`. */
-function logText({ name, fields }: TraceEventOf<'log'>): string {
+function logText({ name, fields }: Pick<TraceEventOf<'log'>, 'name' | 'fields'>): string {
   const { method, url, body, status, path, dest, line } = fields;
   // Other programs may use the same names for events with other fields.
   if (name === 'http/request' && url !== undefined) {
@@ -88,9 +96,13 @@ function recoveryText({ unhealed }: Extract<CounterexampleStep, { type: 'recover
  * `was killed`, if only the process died; `was killed by a power failure and lost 2 unsynced writes to map`.
  * @param back when the machine restarted, if it did
  */
-export function killText(kill: TraceEventOf<'kill'>, back?: string): string {
+export function killText(kill: TraceEventOf<'kill'>, back?: string, isOfSeveral = false): string {
   const how = kill.storage === 'keep' || kill.storage === 'wipe' ? '' : ' by a power failure';
-  return listed([`was killed${how}`, ...diskLossTexts(kill), ...(back === undefined ? [] : [back])]);
+  return listed([
+    `${isOfSeveral ? 'were' : 'was'} killed${how}`,
+    ...diskLossTexts(kill),
+    ...(back === undefined ? [] : [back]),
+  ]);
 }
 
 /** At most this many of the files that have lost writes are named. */
@@ -123,7 +135,6 @@ const contentsMax = 200;
 function packetText({
   event,
   underWayUs,
-  firstAttempt,
   isOnTime,
 }: Extract<CounterexampleStep, { type: 'packet' }>): string {
   const { type, message, from, to } = event;
@@ -139,9 +150,7 @@ function packetText({
   }
   const contents = fieldsText(event.body);
   const packet = `the ${message} message${contents === '' ? '' : ` (${contents})`}`;
-  return firstAttempt === undefined
-    ? `${packet} from ${from} to ${to} ${became}`
-    : `${to} received ${from}'s retry of ${packet}`;
+  return `${packet} from ${from} to ${to} ${became}`;
 }
 
 /**

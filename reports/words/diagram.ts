@@ -4,6 +4,7 @@ import type { Arrow, Mark } from '../diagram.ts';
 import { span } from '../numbers.ts';
 import { answerText, invocationText, stepText } from './counterexample.ts';
 import { messageText } from './messages.ts';
+import { briefLossTexts, exchangeText } from './slice.ts';
 
 export function markText(mark: Mark): string {
   switch (mark.type) {
@@ -11,7 +12,10 @@ export function markText(mark: Mark): string {
       return `${mark.operation.client}: ${invocationText(mark.operation)}`;
     case 'return':
       return `${mark.operation.client}: ${invocationText(mark.operation)} → ${resultText(mark.operation)}`;
+    case 'exchange':
+      return exchangeText(mark.step, false);
     case 'event':
+    case 'local':
     case 'violation':
       return stepText(mark.step);
   }
@@ -21,20 +25,11 @@ function resultText(operation: Operation): string {
   return answerText(operation) || (operation.type === 'fail' ? 'refused' : 'ok');
 }
 
-const lossTexts: Readonly<Record<NonNullable<Arrow['lost']>, string>> = {
-  lost: 'lost',
-  cut: 'lost in the partition',
-  killed: 'lost, because a machine was down',
-  corrupted: 'lost, because it was corrupt',
-  overflowed: 'lost in a full queue',
-  reset: 'lost with its connection',
-};
-
 /** `vote (term 3)`, `vote (term 3): lost`, `vote (term 3): arrived after 1.2 s`. */
 export function arrowText({ message, contents, answer, lost, isLate, isCopy, sent, ended }: Arrow): string {
   const failure = answer === 'refusal' ? ', a refusal' : answer === 'reset' ? ', a reset' : '';
   const name = messageText(message, contents) + failure;
-  if (lost !== undefined) return `${name}: ${lossTexts[lost]}`;
+  if (lost !== undefined) return `${name}: ${briefLossTexts[lost]}`;
   const parts = [
     ...(isCopy ? ['duplicated'] : []),
     ...(isLate ? [`arrived after ${span(ended.atUs - sent.atUs)}`] : []),

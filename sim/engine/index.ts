@@ -10,6 +10,7 @@ export {
   type Counterexample,
 } from './explain/counterexample.ts';
 export * from './explain/finding.ts';
+export type * from './explain/steps.ts';
 export { Choices } from './kernel/choices.ts';
 export type { RunReason } from './run/judging/reason.ts';
 export type { Probe } from './run/observing/probe.ts';
@@ -28,6 +29,7 @@ export type * from './search/mutation.ts';
 export { type SeedRequest, seedsBetween } from './search/seeds.ts';
 export type { ShrinkBudget } from './search/shrink/budget.ts';
 export type { Decision, PacketDecision } from './search/shrink/decisions.ts';
+export type { NeededSetting } from './search/shrink/needed-settings.ts';
 export {
   type ShrinkProgress,
   type Shrunk,

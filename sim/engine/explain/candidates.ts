@@ -5,7 +5,9 @@ import type { Tape } from '../kernel/choices.ts';
 import type { SourceLocation } from '../source-location.ts';
 import type { NamedValue, TraceEvent, TraceEventOf } from '../world/events.ts';
 import type { FaultKind, TimedFault } from '../world/spec.ts';
+import { epochFields, fieldsOf } from './notes.ts';
 import type { Scene } from './scene.ts';
+import type { Repetition, SliceStep } from './steps.ts';
 
 /** @public Without `export`, its name in report.schema.json would contain offsets in this file. */
 export type ShownEventType = CounterexampleEventType | 'statement' | 'expiry' | 'push';
@@ -26,6 +28,9 @@ export type CounterexampleStep = { readonly atUs: number } & (
       readonly missed?: { readonly byAll: boolean; readonly by: readonly string[] };
       /** For a kill or exit: the next start of the program, if there was one before the violation. */
       readonly boot?: TraceEventOf<'boot'>;
+      /** The other machines on which the same has happened just before. */
+      readonly others?: readonly string[];
+      readonly repetition?: Repetition;
     }
   /** The recovery phase began. `unhealed`: the servers that were not healed, and in which condition they stayed. */
   | {
@@ -33,15 +38,13 @@ export type CounterexampleStep = { readonly atUs: number } & (
       readonly event: TraceEventOf<'recovery'>;
       readonly unhealed: readonly Unhealed[];
     }
-  /** A packet that was lost, duplicated, late or a client's retry, and that mattered. Between programs, also one that an operation has caused. */
+  /** A packet between programs that was lost, duplicated or late and that mattered, or one that an operation has caused. */
   | {
       readonly type: 'packet';
       readonly event: TraceEventOf<PacketEventType>;
       readonly underWayUs: number;
       /** Set if nothing happened to the packet: it is shown for its contents. */
       readonly isOnTime?: true;
-      /** For a retry: the arrival of the request that it repeats. */
-      readonly firstAttempt?: TraceEventOf<'deliver'>;
     }
   | {
       readonly type: 'operation';
@@ -54,10 +57,11 @@ export type CounterexampleStep = { readonly atUs: number } & (
       /** The line of the program that has answered it. */
       readonly where?: SourceLocation;
     }
+  | SliceStep
   | { readonly type: 'violation'; readonly violation: Violation }
 );
 
-type CounterexampleEventType = 'fault' | 'heal' | 'kill' | 'halt' | 'boot' | 'log';
+type CounterexampleEventType = 'fault' | 'heal' | 'kill' | 'halt' | 'boot' | 'log' | 'fact';
 
 export type StatementRole = StatementRolesBySource[keyof StatementRolesBySource];
 
@@ -113,7 +117,7 @@ export const score = { needed: 100, evidence: 50, near: 4 };
 /** In a run with at most this many operations, every operation that may have had an influence is considered. */
 const fewOperations = 20;
 /** If a shrunk run has at most this many faults, all of them are shown. */
-const fewFaults = 24;
+export const fewFaults = 24;
 
 export const candidatesIn = (scene: Scene): Candidate[] => [
   ...eventCandidates(scene),
@@ -147,6 +151,7 @@ function isCounterexampleEvent(event: TraceEvent): event is TraceEventOf<Counter
     case 'kill':
     case 'halt':
     case 'log':
+    case 'fact':
       return true;
     // The step for the kill mentions the restart.
     default:
@@ -169,6 +174,8 @@ function weightOf(
       return 1.5;
     case 'heal':
       return 0.5;
+    case 'fact':
+      return 2;
     case 'log':
       return 0.5 + 1.5 / (logCounts.get(event.name) ?? 1);
   }
@@ -196,14 +203,18 @@ function eventCandidates(scene: Scene): Candidate[] {
     if (event.event !== loopEvent) [loopEvent, firstSeq] = [event.event, event.seq];
     if (!isCounterexampleEvent(event)) continue;
     const isNeeded = needed.has(event.seq);
-    if (event.type === 'kill' && event.changesLost === 0 && restarts.some((fault) => includes(fault, event)))
+    if (
+      event.type === 'kill' &&
+      event.changesLost === 0 &&
+      restarts.some((fault) => isPartOfRestart(fault, event))
+    )
       continue;
     // What protocols print is shown separately.
     if (event.type === 'log' && event.name === 'console') continue;
     const hasSurvived =
       showsAllFaults && (event.type === 'fault' || (event.type === 'kill' && scripted.has(event.seq)));
     if (event.host !== undefined && !past.has(event.event) && !isNeeded && !hasSurvived) continue;
-    const fields = event.type === 'log' ? event.fields : {};
+    const fields = event.type === 'log' || event.type === 'fact' ? fieldsOf(event) : {};
     // A printed line names things with its words.
     const words =
       scene.options.isClusterOfPrograms && typeof fields.line === 'string'
@@ -228,14 +239,20 @@ function eventCandidates(scene: Scene): Candidate[] {
         (isOfEpoch(fields, scene.about) ? 3 : 0) +
         (isNear(event, scene) ? score.near : 0) +
         scene.recency(event.atUs) +
-        (isNeeded ? score.needed : 0),
+        (isNeeded ? score.needed : 0) +
+        (isNamedFact(event, scene) ? score.evidence : 0),
     });
   }
   return found;
 }
 
+const isNamedFact = ({ type, host, atUs }: TraceEvent, { violation: { evidence } }: Scene): boolean =>
+  type === 'fact' &&
+  evidence?.type === 'states' &&
+  evidence.states.some((state) => state.host === host && state.sinceUs === atUs);
+
 /** Whether a kill is part of a restart fault, whose step then covers it. */
-const includes = (
+export const isPartOfRestart = (
   { hosts, atUs, forUs = Number.POSITIVE_INFINITY }: TraceEventOf<'fault'>,
   kill: TraceEventOf<'kill'>,
 ) => hosts.includes(kill.host) && kill.atUs >= atUs && kill.atUs <= atUs + forUs;
@@ -261,11 +278,9 @@ function groupOf(
 ): { readonly group?: string } {
   if (event.type === 'log')
     return { group: `${event.host} ${(isCluster && lineShapeOf(event)) || event.name}` };
+  if (event.type === 'fact') return { group: `${event.host} ${event.fact.type}` };
   return event.type === 'heal' ? {} : { group: 'fault' };
 }
-
-/** Programs log the epoch that an event belongs to under one of these names. */
-const epochFields = ['term', 'epoch', 'view', 'ballot'];
 
 const isOfEpoch = (fields: Readonly<Record<string, unknown>>, { epoch }: Subject): boolean =>
   epoch !== undefined && epochFields.some((name) => fields[name] === epoch);
@@ -274,7 +289,10 @@ const isOfEpoch = (fields: Readonly<Record<string, unknown>>, { epoch }: Subject
 const killDelayUsMax = 100_000;
 
 /** The numbers of the trace events that show these faults; for kills, the deaths of their machines. */
-function eventsOfFaults(faults: readonly TimedFault[], trace: readonly TraceEvent[]): ReadonlySet<number> {
+export function eventsOfFaults(
+  faults: readonly TimedFault[],
+  trace: readonly TraceEvent[],
+): ReadonlySet<number> {
   const labels = new Set(faults.map(({ label }) => label));
   const needed = new Set<number>();
   for (const began of trace) {
@@ -393,7 +411,7 @@ const visibleDelayFactor = 3;
 const aspects = { lost: 'loss', duplicated: 'duplicate', deliver: 'delay' } as const;
 
 /** @param draws the random choices that matter */
-function decisivePackets(trace: readonly TraceEvent[], draws: Tape): TracedPacket[] {
+export function decisivePackets(trace: readonly TraceEvent[], draws: Tape): TracedPacket[] {
   const packets = packetsOf(trace);
   const delays = packets.flatMap(({ event, underWayUs }) => (event.type === 'deliver' ? underWayUs : []));
   const visibleDelayUs = visibleDelayFactor * upperMedian(delays);
@@ -449,4 +467,4 @@ export const operationStep = (operation: Operation, seq: number, count = 1): Can
 
 /** Whether a step is a fault, or what a fault has done to a machine. */
 export const isAboutFault = ({ step }: Candidate): boolean =>
-  step.type === 'event' && step.event.type !== 'log';
+  step.type === 'event' && step.event.type !== 'log' && step.event.type !== 'fact';

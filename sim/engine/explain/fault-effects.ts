@@ -12,38 +12,52 @@ export function withEffectsOfFaults(chosen: readonly Candidate[], { trace }: Sce
     const { fault, label, seq } = step.event;
     // The step of a pause says how long it lasts, and a change of the members has no end.
     if (fault.kind === 'pause' || fault.kind === 'members') return [candidate];
-    const later = trace.filter((event) => event.seq > seq);
-    if (fault.kind === 'packet' && fault.once) return [packetStep(step.event, later, taken) ?? candidate];
-    const end = later.find((event) => event.type === 'heal' && event.label === label);
+    if (fault.kind === 'packet' && fault.once) return [packetStep(step.event, trace, taken) ?? candidate];
+    const end = trace.find((event) => event.seq > seq && event.type === 'heal' && event.label === label);
     if (end?.type !== 'heal') return [candidate];
     return [candidate, { step: { type: 'event', atUs: end.atUs, event: end }, seq: end.seq, score: 0 }];
   });
 }
 
-/** @param taken the packets that other faults have hit */
 function packetStep(
-  { fault, hosts }: TraceEventOf<'fault'>,
-  later: readonly TraceEvent[],
+  fault: TraceEventOf<'fault'>,
+  trace: readonly TraceEvent[],
   taken: Set<TraceEvent>,
 ): Candidate | undefined {
-  if (fault.kind !== 'packet') return undefined;
-  const packets = later.filter(
-    (event): event is TraceEventOf<'lost' | 'held' | 'duplicated' | 'deliver'> =>
+  const { event: hit, arrival } = packetHitBy(fault, trace, taken) ?? {};
+  if (hit === undefined) return undefined;
+  const { atUs, seq, sentUs = atUs } = arrival ?? hit;
+  const event = hit.type === 'held' ? (arrival ?? hit) : hit;
+  return { step: { type: 'packet', atUs, event, underWayUs: atUs - sentUs }, seq, score: 0 };
+}
+
+type PacketEvent = TraceEventOf<'lost' | 'held' | 'duplicated' | 'deliver'>;
+
+/**
+ * What a fault for a single packet has done. A late packet, or a late copy, matters when it arrives.
+ * @param taken the packets that other faults have hit
+ */
+export function packetHitBy(
+  { fault, hosts, seq }: TraceEventOf<'fault'>,
+  trace: readonly TraceEvent[],
+  taken: Set<TraceEvent>,
+): { readonly event: PacketEvent; readonly arrival: PacketEvent | undefined } | undefined {
+  if (fault.kind !== 'packet' || !fault.once) return undefined;
+  const packets = trace.filter(
+    (event): event is PacketEvent =>
+      event.seq > seq &&
       'message' in event &&
-      event.message === fault.message &&
-      event.from === fault.from &&
+      event.message === (fault.message ?? event.message) &&
+      event.from === (fault.from ?? event.from) &&
       hosts.includes(event.to),
   );
   const fate = fault.loss[0] > 0 ? 'lost' : fault.duplicate[0] > 0 ? 'duplicated' : 'held';
-  const hit = packets.find((event) => event.type === fate && !taken.has(event));
-  if (hit === undefined) return undefined;
-  taken.add(hit);
-  // A late packet, or a late copy, matters when it arrives.
-  const arrivals = packets.filter(
-    ({ type, cause, atUs }) => type === 'deliver' && cause === hit.cause && atUs > hit.atUs,
+  const event = packets.find((packet) => packet.type === fate && !taken.has(packet));
+  if (event === undefined) return undefined;
+  taken.add(event);
+  const arrival = packets.find(
+    ({ type, cause, atUs }) =>
+      fate !== 'lost' && type === 'deliver' && cause === event.cause && atUs > event.atUs,
   );
-  const arrival = fate === 'lost' ? undefined : arrivals[0];
-  const { atUs, seq, sentUs = atUs } = arrival ?? hit;
-  const event = fate === 'held' ? (arrival ?? hit) : hit;
-  return { step: { type: 'packet', atUs, event, underWayUs: atUs - sentUs }, seq, score: 0 };
+  return { event, arrival };
 }

@@ -28,6 +28,7 @@ const recentUs = 4_000_000;
 
 /** What a counterexample is selected from. */
 export class Scene {
+  readonly violation: Violation;
   readonly record: RunRecord;
   readonly options: CounterexampleOptions;
   readonly isShrunk: boolean;
@@ -60,6 +61,7 @@ export class Scene {
     isOfFinalState = false,
   ) {
     const { about = {}, atUs = virtualUs } = violation;
+    this.violation = violation;
     this.record = record;
     this.options = options;
     this.isShrunk = options.necessity !== undefined;

@@ -1,0 +1,176 @@
+/** The steps of a causal slice in words: exchanges of messages, changes of state, timers and writes. */
+import { groupBy } from '../../sim/check/collections.ts';
+import type { LossReason, Passage, Repetition, SliceStep, StateDifference } from '../../sim/engine/index.ts';
+import { grouped, moment, span } from '../numbers.ts';
+import { listed } from './faults.ts';
+import { messageName } from './messages.ts';
+import { valueText } from './values.ts';
+
+export type Exchange = Extract<SliceStep, { type: 'exchange' }>;
+
+export function sliceStepText(step: SliceStep): string {
+  switch (step.type) {
+    case 'exchange':
+      return exchangeText(step, true);
+    case 'change':
+      return `${step.hosts.toSorted().join(', ')}: ${differencesText(step.differences)}`;
+    case 'restart':
+      return `${listed(step.hosts.toSorted())} restarted: ${differencesText(step.differences)}`;
+    case 'timeout':
+      return `${step.host}: ${messageName(step.message, {})} to ${listed(step.awaited)} timed out`;
+    case 'timer':
+      return `${step.host}: a timer fired, ${span(step.atUs - step.setUs)} after it was set`;
+    case 'write':
+      return `${step.host} wrote to ${step.file} (not synced yet)`;
+  }
+}
+
+/** `; 12 times from 1.104s to 5.504s`. */
+export const repetitionText = (repetition: Repetition | undefined): string =>
+  repetition === undefined
+    ? ''
+    : `; ${grouped(repetition.times)} times from ${moment(repetition.fromUs)} to ${moment(repetition.untilUs)}`;
+
+/** Whether an exchange says nothing that its operation does not. */
+export const isImplied = ({ requests, answers, repetition }: Exchange): boolean =>
+  repetition === undefined &&
+  requests.length <= 1 &&
+  answers.length <= 1 &&
+  [...requests, ...answers].every(
+    (passage) => passage.isOfOperation && passage.gist === undefined && fateText(passage) === '',
+  );
+
+/**
+ * `vote (term 3) → n2, n3: granted true; n4: lost`.
+ * @param namesEnds whether to begin with the senders and the receivers, which a diagram draws instead
+ */
+export function exchangeText({ requests, answers, repetition }: Exchange, namesEnds: boolean): string {
+  const passages = requests.length > 0 ? requests : answers;
+  const names = (side: 'from' | 'to') =>
+    [...new Set(passages.map((passage) => passage[side]))].sort().join(', ');
+  const ends = namesEnds ? `${names('from')} → ${names('to')}: ` : '';
+  const name = messageName(passages[0]!.message, {});
+  const common = commonTo(passages.map(({ gist }) => gist));
+  const isFailure = passages.length === 1 && failureText(passages[0]!) !== undefined;
+  const contents = common === undefined || isFailure ? '' : ` (${fieldsText(common)})`;
+  const isToOne = passages.every(({ to }) => to === passages[0]!.to);
+  const outcomes = passages.map((passage) => {
+    const replies = requests.length > 0 ? answers.filter(({ from }) => from === passage.to) : [];
+    const own =
+      failureText(passage) ?? fieldsText(beyond(common, passage.gist, requests.length > 0 && !isToOne));
+    const parts = [own, fateText(passage), ...replies.map((reply) => answerText(reply, passage))];
+    return {
+      host: isToOne ? passage.from : passage.to,
+      text: parts.filter((part) => part !== '').join(', '),
+    };
+  });
+  const groups = [...groupBy(outcomes, ({ text }) => text)];
+  // The arrows of a diagram show who has received a message, but not who has sent each of several.
+  const isUnnamed = groups.length === 1 && (namesEnds || !isToOne || passages.length === 1);
+  const texts = groups.flatMap(([text, alike]) => {
+    const hosts = alike
+      .map(({ host }) => host)
+      .sort()
+      .join(', ');
+    return isUnnamed ? text || [] : text !== '' ? `${hosts}: ${text}` : isToOne ? hosts : [];
+  });
+  const link =
+    texts.length === 0
+      ? ''
+      : requests.length > 0 && answers.length > 0
+        ? ' → '
+        : isUnnamed
+          ? ': '
+          : isToOne
+            ? ' from '
+            : ' to ';
+  return `${ends}${name}${contents}${link}${texts.join('; ')}${repetitionText(repetition)}`;
+}
+
+/** An answer often repeats fields of its request. */
+function answerText(answer: Passage, request: Passage): string {
+  const own = answer.gist === null ? 'null' : fieldsText(beyond(request.gist, answer.gist, false));
+  const contents = failureText(answer) ?? (own || (answer.isOfOperation ? '' : 'answered'));
+  const fate = fateText(answer);
+  return fate === ''
+    ? contents
+    : `${contents || 'answered'}, but ${answer.lost ? 'the answer was ' : ''}${fate}`;
+}
+
+const failureText = ({ role, gist }: Passage): string | undefined =>
+  role === 'refusal' ? `refused (${gist})` : role === 'reset' ? `failed (${gist})` : undefined;
+
+/** Why a message did not arrive. */
+export const briefLossTexts: Readonly<Record<LossReason, string>> = {
+  lost: 'lost',
+  cut: 'lost in the partition',
+  killed: 'lost, because a machine was down',
+  corrupted: 'lost, because it was corrupt',
+  overflowed: 'lost in a full queue',
+  reset: 'lost with its connection',
+};
+
+function fateText({ lost, isLate, isCopy, isTooLate, isUnanswered, sent, ended }: Passage): string {
+  if (lost !== undefined) return lost === 'killed' ? 'lost (receiver down)' : briefLossTexts[lost];
+  return [
+    ...(isCopy ? ['a duplicate'] : []),
+    ...(isLate ? [`sent ${span(ended.atUs - sent.atUs)} earlier`] : []),
+    ...(isTooLate ? ['too late to count'] : []),
+    ...(isUnanswered ? ['never answered'] : []),
+  ].join(', ');
+}
+
+const isMap = (value: unknown): value is Readonly<Record<string, unknown>> =>
+  typeof value === 'object' && value !== null && !Array.isArray(value);
+
+const isSame = (left: unknown, right: unknown) => JSON.stringify(left) === JSON.stringify(right);
+
+/** The fields that all of these contents have, with the same values. Undefined if there are none. */
+function commonTo([first, ...others]: readonly unknown[]): unknown {
+  if (others.every((other) => isSame(first, other))) return first;
+  const fields = Object.entries(isMap(first) ? first : {}).filter(([name, value]) =>
+    others.every((other) => isMap(other) && isSame(other[name], value)),
+  );
+  return fields.some(([name]) => name !== '…') ? Object.fromEntries(fields) : undefined;
+}
+
+/** What `contents` says that `known` does not. */
+function beyond(known: unknown, contents: unknown, isFlat: boolean): unknown {
+  if (!isMap(contents)) return isSame(known, contents) ? undefined : contents;
+  const fields = Object.entries(contents).filter(
+    ([name, value]) =>
+      !(isMap(known) && isSame(known[name], value)) &&
+      !(isFlat && typeof value === 'object' && value !== null),
+  );
+  return fields.some(([name]) => name !== '…') ? Object.fromEntries(fields) : undefined;
+}
+
+/** `key a, stamp {time 1, …}`. */
+export function fieldsText(value: unknown): string {
+  if (value === undefined) return '';
+  if (!isMap(value)) return briefText(value);
+  return Object.entries(value)
+    .map(([name, part]) => (name === '…' ? name : `${name} ${briefText(part)}`))
+    .join(', ');
+}
+
+/** Names and identifiers need no quotes. */
+function briefText(value: unknown): string {
+  if (Array.isArray(value)) return `[${value.map(briefText).join(', ')}]`;
+  if (isMap(value)) return `{${fieldsText(value)}}`;
+  if (typeof value === 'number') return String(Math.round(value * 1000) / 1000);
+  const isName =
+    typeof value === 'string' && /^[\w./:+…-]+$/.test(value) && !/^(\d+|true|false|null)$/.test(value);
+  return isName ? value : valueText(value);
+}
+
+/** `term 1 → 2, locks gained {key a}`. */
+const differencesText = (differences: readonly StateDifference[]): string =>
+  differences
+    .map((difference) => {
+      if (difference.type !== 'set')
+        return `${difference.path} ${difference.type === 'added' ? 'gained' : 'lost'} ${briefText(difference.entry)}`;
+      const before = 'from' in difference ? `${briefText(difference.from)} → ` : '';
+      return `${difference.path} ${before}${briefText(difference.to)}`;
+    })
+    .join(', ');

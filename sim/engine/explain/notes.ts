@@ -1,0 +1,12 @@
+/** What a program says about itself: the events that it logs, and the facts that it reports. */
+import type { TraceEventOf } from '../world/events.ts';
+
+export type Note = TraceEventOf<'log' | 'fact'>;
+
+export const nameOf = (note: Note): string => (note.type === 'log' ? note.name : note.fact.type);
+
+export const fieldsOf = (note: Note): Readonly<Record<string, unknown>> =>
+  note.type === 'log' ? note.fields : note.fact;
+
+/** Programs give the epoch that something belongs to under one of these names. */
+export const epochFields: readonly string[] = ['term', 'epoch', 'view', 'ballot'];

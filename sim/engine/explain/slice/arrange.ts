@@ -1,0 +1,270 @@
+/** Turns the parts of a slice into steps, in the order of time. What belongs together becomes one step, unless that would hide an order. */
+
+import type { Operation } from '../../../check/index.ts';
+import type { CounterexampleStep } from '../candidates.ts';
+import { fieldsOf } from '../notes.ts';
+import type { Passage } from '../steps.ts';
+import { lengthOf } from './gist.ts';
+import type { Part, Place } from './part.ts';
+import type { Reading } from './parts.ts';
+import type { Message } from './turns.ts';
+import { isMap, textOf } from './values.ts';
+
+/** A message is late if it was under way for this many times the median. */
+const lateFactor = 4;
+/** About as many characters fit beside the lanes of a diagram. */
+const lineLength = 62;
+
+/** Rows that are further apart than this stay apart. */
+const foldRowsMax = 16;
+
+type Exchange = Extract<CounterexampleStep, { type: 'exchange' }>;
+
+interface Row {
+  /** Absent for the call of an operation, whose step comes with its end. */
+  readonly step: CounterexampleStep | undefined;
+  readonly place: Place;
+  /** Empty if it concerns all machines. */
+  readonly hosts: readonly string[];
+  /** For an exchange: the requests that it shows or answers. */
+  readonly round?: readonly Message[];
+}
+
+/**
+ * @param room for the contents of a message, in characters
+ * @returns the steps, and about how many lines their diagram has
+ */
+export function arranged(
+  parts: readonly Part[],
+  reading: Reading,
+  room: number,
+): { steps: CounterexampleStep[]; lines: number } {
+  const operations = parts.filter((part) => part.type === 'operation');
+  const single = parts
+    .flatMap((part) => rowsOf(part, (message) => passageOf(message, operations, reading, room)))
+    .sort(({ place: left }, { place: right }) => left.event - right.event || left.seq - right.seq);
+  const rows = [withBoots, withRounds, withAlikeSteps, withAnswers].reduce(folded, single);
+  return {
+    steps: rows.flatMap(({ step }) => step ?? []),
+    lines: rows.reduce((sum, row) => sum + linesOf(row), 0),
+  };
+}
+
+type OperationPart = Extract<Part, { type: 'operation' }>;
+
+function rowsOf(part: Part, describe: (message: Message) => Passage): Row[] {
+  if (part.type === 'step') return [part];
+  if (part.type === 'operation') {
+    const { operation, begin, end } = part;
+    const step = { type: 'operation', atUs: (end ?? begin).atUs, operation } as const;
+    const hosts = [begin.host];
+    return end === undefined
+      ? [{ step, place: begin, hosts }]
+      : [
+          { step: undefined, place: begin, hosts },
+          { step, place: end, hosts },
+        ];
+  }
+  const { message, repetition } = part;
+  const { end, sent, request, round } = message;
+  const passage = describe(message);
+  const isRequest = end.role === 'send' || end.role === 'call';
+  // A message that arrives comes before what it causes, and a lost one after what has caused it.
+  const isLostAtOnce = end.event === sent.event;
+  const { event, atUs } = isLostAtOnce ? sent : passage.ended;
+  const step: Exchange = {
+    type: 'exchange',
+    event,
+    atUs,
+    requests: isRequest ? [passage] : [],
+    answers: isRequest ? [] : [passage],
+    ...(repetition && isRequest && { repetition }),
+  };
+  const place = { event, seq: isLostAtOnce ? Number.MAX_SAFE_INTEGER : -1 };
+  return [{ step, place, hosts: [end.from, end.to], round: request?.round ?? round }];
+}
+
+function passageOf(
+  message: Message,
+  operations: readonly OperationPart[],
+  { turns, gists, scene }: Reading,
+  room: number,
+): Passage {
+  const { end, sent, lost, isCopy, answers } = message;
+  const { from, to, role, event, atUs } = end;
+  const begun = operations.find(
+    ({ begin }) => begin.host === from && begin.event === sent.event && role !== 'reply',
+  );
+  const ended = operations.find((part) => part.end?.host === to && part.end.event === event);
+  const known = ({ key, value }: Operation) => [key, value];
+  const gist = gists.ofMessage(
+    message,
+    begun ? known(begun.operation) : ended ? [ended.operation.output ?? null] : [],
+    room,
+  );
+  const isEmpty =
+    gist === undefined ||
+    (gist === null && role !== 'reply') ||
+    (isMap(gist) && Object.keys(gist).length === 0);
+  return {
+    from,
+    to,
+    message: end.message,
+    role,
+    ...(!isEmpty && { gist }),
+    sent,
+    ended: { event, atUs },
+    ...(lost !== undefined && { lost }),
+    ...(atUs - sent.atUs > lateFactor * turns.latencyUs && { isLate: true }),
+    ...(isCopy && { isCopy }),
+    ...(isTooLate(message) && { isTooLate: true }),
+    ...(role === 'call' &&
+      !lost &&
+      answers.length === 0 &&
+      scene.seenUs - atUs > lateFactor * turns.latencyUs && { isUnanswered: true }),
+    ...((begun ?? ended) !== undefined && { isOfOperation: true }),
+  };
+}
+
+function isTooLate({ request, end, lost }: Message): boolean {
+  const others = lost ? [] : (request?.round ?? []).flatMap(({ answers }) => answers);
+  return others.some(
+    (other) =>
+      other.end.event < end.event &&
+      textOf(other.end.body) !== textOf(end.body) &&
+      other.receiver?.sent.some((sent) => sent.end.role === 'reply'),
+  );
+}
+
+/**
+ * Makes one row of two. It names the machines on which nothing may have happened in between, and whether the new row takes the place of
+ * the later one.
+ */
+type Fold = (
+  earlier: Row,
+  later: Row,
+) => { step: CounterexampleStep; quiet: readonly string[]; isAtLater?: true } | undefined;
+
+function folded(rows: readonly Row[], fold: Fold): Row[] {
+  const result: Row[] = [];
+  for (const row of rows) {
+    const busy = new Set<string>();
+    let isFolded = false;
+    for (let at = result.length - 1; at >= Math.max(0, result.length - foldRowsMax) && !isFolded; at -= 1) {
+      const earlier = result[at]!;
+      const both = fold(earlier, row);
+      isFolded = both !== undefined && !both.quiet.some((host) => busy.has(host));
+      if (both !== undefined && isFolded) {
+        const hosts = [...new Set([...earlier.hosts, ...row.hosts])];
+        if (both.isAtLater) result.splice(at, 1);
+        result[both.isAtLater ? result.length : at] = {
+          ...(both.isAtLater ? row : earlier),
+          step: both.step,
+          hosts,
+        };
+      }
+      if (earlier.hosts.length === 0) break;
+      for (const host of earlier.hosts) busy.add(host);
+    }
+    if (!isFolded) result.push(row);
+  }
+  return result;
+}
+
+const isPlain = ({ isLate, isCopy }: Passage) => !isLate && !isCopy;
+
+/** The requests of a broadcast, and the votes that a machine receives. */
+const withRounds: Fold = ({ step: earlier, round }, { step: later, round: laterRound }) => {
+  if (earlier?.type !== 'exchange' || later?.type !== 'exchange') return undefined;
+  const [first] = [...earlier.requests, ...earlier.answers];
+  const [next] = [...later.requests, ...later.answers];
+  if (first === undefined || next === undefined || earlier.requests.length > 0 !== later.requests.length > 0)
+    return undefined;
+  if (first.message !== next.message || !isPlain(first) || !isPlain(next)) return undefined;
+  const both = {
+    requests: [...earlier.requests, ...later.requests],
+    answers: [...earlier.answers, ...later.answers],
+  };
+  if (round === laterRound && later.requests.length > 0)
+    return { step: { ...earlier, ...both }, quiet: next.lost ? [] : [next.to] };
+  const isVote =
+    next.role === 'send' &&
+    both.requests.every(({ to }) => to === next.to) &&
+    earlier.requests.every(({ from }) => from !== next.from);
+  return round === laterRound || isVote
+    ? { step: { ...later, ...both }, quiet: [next.to], isAtLater: true }
+    : undefined;
+};
+
+/** Requests and their answers. */
+const withAnswers: Fold = ({ step: earlier, round }, { step: later, round: laterRound, hosts }) => {
+  if (earlier?.type !== 'exchange' || later?.type !== 'exchange' || round !== laterRound) return undefined;
+  const isAsked = later.answers.every(({ from }) => earlier.requests.some(({ to }) => to === from));
+  if (later.requests.length > 0 || !isAsked || ![...earlier.requests, ...later.answers].every(isPlain))
+    return undefined;
+  return { step: { ...earlier, answers: [...earlier.answers, ...later.answers] }, quiet: hosts };
+};
+
+/** Steps of several machines that differ in nothing else, such as the kills of a whole cluster. */
+const withAlikeSteps: Fold = ({ step: earlier, hosts }, { step: later, hosts: [host = ''] }) => {
+  if (earlier === undefined || later === undefined || earlier.type !== later.type) return undefined;
+  if (
+    earlier.type === 'timeout' &&
+    later.type === 'timeout' &&
+    earlier.host === later.host &&
+    earlier.message === later.message
+  )
+    return earlier.atUs === later.atUs
+      ? { step: { ...earlier, awaited: [...earlier.awaited, ...later.awaited] }, quiet: [host] }
+      : undefined;
+  if (hosts.includes(host) || later.atUs - earlier.atUs > alikeUsMax) return undefined;
+  if (
+    'differences' in earlier &&
+    'differences' in later &&
+    textOf(earlier.differences) === textOf(later.differences)
+  )
+    return { step: { ...later, hosts: [...hosts, host] }, quiet: hosts, isAtLater: true };
+  if (earlier.type !== 'event' || later.type !== 'event' || later.event.host === undefined) return undefined;
+  const contentsOf = ({ event, repetition }: typeof earlier) =>
+    textOf([{ ...event, seq: 0, event: 0, cause: 0, atUs: 0, host: '', incarnation: 0 }, repetition?.times]);
+  if (contentsOf(earlier) !== contentsOf(later)) return undefined;
+  return { step: { ...later, others: hosts }, quiet: hosts, isAtLater: true };
+};
+
+/** Events of several machines that are further apart than this keep their own times. */
+const alikeUsMax = 20_000;
+
+/** The step that says what a restart has changed makes that of the restart needless. */
+const withBoots: Fold = ({ step: earlier }, { step: later, hosts }) =>
+  earlier?.type === 'event' &&
+  earlier.event.type === 'boot' &&
+  later?.type === 'restart' &&
+  hosts.includes(earlier.event.host)
+    ? { step: later, quiet: hosts, isAtLater: true }
+    : undefined;
+
+function linesOf({ step }: Row): number {
+  const lines = (length: number) => Math.ceil(length / lineLength);
+  switch (step?.type) {
+    case 'exchange': {
+      const { requests, answers, repetition } = step;
+      const passages = [...requests, ...answers];
+      const texts = new Set(passages.map(({ gist, lost, isLate }) => textOf([gist, lost, isLate])));
+      const length = [...texts].reduce(
+        (sum, text) => sum + lengthOf(text) - 8,
+        12 + 3 * passages.length + (repetition ? 32 : 0),
+      );
+      // It shares a line with its operation.
+      return passages.some(({ isOfOperation }) => isOfOperation) ? lines(length + 16) - 1 : lines(length);
+    }
+    case 'event':
+      return step.event.type === 'log' || step.event.type === 'fact'
+        ? lines(20 + lengthOf(fieldsOf(step.event)))
+        : 1;
+    case 'change':
+    case 'restart':
+      return lines(lengthOf(step.differences.map(Object.values)) + 4 * step.hosts.length);
+    default:
+      return 1;
+  }
+}

@@ -1,0 +1,153 @@
+/**
+ * How far each turn and message is from a violation, along the links of cause and effect (Weiser, *Program Slicing*, 1981, applied to
+ * one run). Happened-before alone would not do: it includes everything that a machine has ever done.
+ */
+import { fieldsOf } from '../notes.ts';
+import type { Gists } from './gist.ts';
+import { type Bearing, isOnTopic, type Topic } from './topic.ts';
+import type { Message, Turn, Turns } from './turns.ts';
+import { eachLeaf, textOf } from './values.ts';
+
+/** The length of each kind of link. */
+const links = {
+  /** From a turn to the message that has started it, and from there to the turn that has sent it. */
+  message: 4,
+  /** From a turn to the one that has set its timer. */
+  timer: 10,
+  /** From a turn to the last decision of its machine, on which it may depend. */
+  memory: 20,
+  /** From a turn to what it has sent, and from there to its arrival. Effects explain less than causes. */
+  effect: 14,
+  /** Added for a message about another key or transaction. */
+  detour: 30,
+};
+/** What is further away than this has nothing to do with the violation. */
+const distanceMax = 90;
+/** The votes of a quorum are looked for among this many turns of the machine that counts them. */
+const quorumTurnsMax = 40;
+
+type Node = Turn | Message;
+
+export class Distances {
+  readonly #turns: Turns;
+  readonly #topic: Topic;
+  readonly #distances = new Map<Node, number>();
+  /** By distance: the nodes whose links are still to be followed. */
+  readonly #open: Node[][] = Array.from({ length: distanceMax + 1 }, () => []);
+  /** For each turn, the last one before it in which its machine has decided something. */
+  readonly #decisions = new Map<Turn, Turn>();
+
+  constructor(turns: Turns, topic: Topic, gists: Gists) {
+    this.#turns = turns;
+    this.#topic = topic;
+    const last = new Map<string, Turn>();
+    for (const turn of turns.all) {
+      const { host, notes, differences } = turn;
+      if (last.has(host)) this.#decisions.set(turn, last.get(host)!);
+      const hasDecided =
+        notes.some((note) => topic.bearingOf(fieldsOf(note)) !== 'other') ||
+        differences.some((difference) => gists.weightOf(difference, host) > 0);
+      if (hasDecided) last.set(host, turn);
+    }
+  }
+
+  of(node: Node | undefined): number {
+    return (node && this.#distances.get(node)) ?? Number.POSITIVE_INFINITY;
+  }
+
+  /** Says that something is at most this far away. */
+  put(node: Node | undefined, distance: number): void {
+    if (node === undefined || distance > distanceMax || distance >= this.of(node)) return;
+    this.#distances.set(node, distance);
+    this.#open[distance]!.push(node);
+  }
+
+  /** Follows the links from everything that has been put, closest first. */
+  spread(): void {
+    for (const [distance, nodes] of this.#open.entries()) {
+      for (const node of nodes) {
+        if (this.of(node) < distance) continue;
+        if ('end' in node) this.#followMessage(node, distance);
+        else this.#followTurn(node, distance);
+      }
+      nodes.length = 0;
+    }
+  }
+
+  /** An answer is about whatever its request was about. */
+  bearingOf({ end, request }: Message): Bearing {
+    const own = this.#topic.bearingOf(end.body);
+    const asked = request === undefined ? 'none' : this.#topic.bearingOf(request.end.body);
+    return asked === 'other' || own === 'none' ? asked : own;
+  }
+
+  /** Like `put`, but a message about something else is further away. */
+  link(message: Message | undefined, distance: number): void {
+    if (message !== undefined)
+      this.put(message, distance + (this.bearingOf(message) === 'other' ? links.detour : 0));
+  }
+
+  #followTurn(turn: Turn, distance: number): void {
+    const { first, cause, received } = turn;
+    if (received !== undefined) {
+      for (const vote of [received, ...this.#votesBefore(turn, received)])
+        this.link(vote, distance + links.message);
+    } else if (first.type === 'disk') this.put(cause, distance);
+    else if (first.type === 'timeout') this.link(this.#turns.timedOutIn(turn), distance + links.message);
+    // Most timers only keep a loop going.
+    else if (cause !== undefined && this.isAboutTopic(cause)) this.put(cause, distance + links.timer);
+    this.put(this.#decisions.get(turn), distance + links.memory);
+    for (const next of turn.continuations) this.put(next, distance + links.message);
+    for (const message of turn.sent) this.link(message, distance + links.effect);
+  }
+
+  #followMessage(message: Message, distance: number): void {
+    const { sender, receiver, request, round, answers } = message;
+    // An operation is not caused by the one before it, even if it is called in the turn in which that one returns.
+    const isCalled = sender?.events.some((event) => event.type === 'operation' && event.stage === 'invoke');
+    this.put(sender, distance + (isCalled ? links.detour : links.message));
+    this.put(receiver, distance + links.effect);
+    // A request is never shown without its answer, nor a vote without the others.
+    for (const other of [request, ...round, ...answers]) this.put(other, distance);
+  }
+
+  isAboutTopic({ received, notes, differences }: Turn): boolean {
+    return [
+      ...(received === undefined ? [] : [this.bearingOf(received)]),
+      ...notes.map((note) => this.#topic.bearingOf(fieldsOf(note))),
+      ...differences.map((difference) => this.#topic.bearingOfDifference(difference)),
+    ].some(isOnTopic);
+  }
+
+  /**
+   * Votes that are not answers to calls: the latest message of the same kind from each other machine, if it is about the same
+   * key, transaction, epoch or position.
+   */
+  #votesBefore(turn: Turn, last: Message): Message[] {
+    if (last.end.role !== 'send') return [];
+    const turns = this.#turns.on(turn.host);
+    const at = turns.indexOf(turn);
+    const votes = new Map([[last.end.from, last]]);
+    for (const { received, first } of turns.slice(Math.max(0, at - quorumTurnsMax), at).reverse()) {
+      if (first.type === 'boot') break;
+      if (received?.end.message !== last.end.message || votes.has(received.end.from)) continue;
+      if (isSameBallot(received, last)) votes.set(received.end.from, received);
+    }
+    return [...votes.values()].slice(1);
+  }
+}
+
+/** Whether two messages follow from one broadcast, or say the same apart from who has sent them and whether it agrees. */
+function isSameBallot(left: Message, right: Message): boolean {
+  const occasionOf = ({ sender }: Message) => {
+    while (sender?.first.type === 'disk') sender = sender.cause;
+    return sender?.received?.round;
+  };
+  const subjectOf = ({ end: { body, from } }: Message) => {
+    const parts: unknown[] = [];
+    eachLeaf(body, (field, leaf) => leaf !== from && typeof leaf !== 'boolean' && parts.push(field, leaf));
+    return textOf(parts);
+  };
+  const occasion = occasionOf(left);
+  return (occasion !== undefined && occasion === occasionOf(right)) || subjectOf(left) === subjectOf(right);
+}

@@ -1,0 +1,140 @@
+import { countWhile } from '../../../check/collections.ts';
+import type { TraceEvent, TraceEventOf } from '../../world/events.ts';
+import { decisivePackets, eventsOfFaults, fewFaults, isPartOfRestart, unhealedAt } from '../candidates.ts';
+import { packetHitBy } from '../fault-effects.ts';
+import type { Scene } from '../scene.ts';
+import type { Distances } from './distances.ts';
+import { endOf, type Part, stepPart } from './part.ts';
+import type { Turn, Turns } from './turns.ts';
+
+type Fault = TraceEventOf<'fault'>;
+type Death = TraceEventOf<'kill' | 'halt'>;
+
+/** The distances of a packet that a needed fault or random choice has hit, and of what a machine was doing when it was stopped. */
+const starts = { packet: 6, arrival: 14, otherPacket: 48, lostWrite: 12, interrupted: 34 };
+
+/** Also spreads the distances, since it is those of the turns which tell whether a fault that may not be needed is close. */
+export function faultParts(scene: Scene, turns: Turns, distances: Distances): Part[] {
+  const { trace, record, options, isShrunk, seenUs } = scene;
+  const lines = (options.necessity ?? []).flatMap(({ isNeeded, line }) => (isNeeded ? [line] : []));
+  const needed = eventsOfFaults(lines, trace);
+  const isNeeded = ({ seq }: TraceEvent) =>
+    needed.has(seq) || (isShrunk && record.faults.length <= fewFaults);
+  const faults = trace.filter((event) => event.type === 'fault');
+  const deaths = trace.filter((event) => event.type === 'kill' || event.type === 'halt');
+
+  const taken = new Set<TraceEvent>();
+  const hits = faults.filter(isNeeded).map((fault) => packetHitBy(fault, trace, taken));
+  const ofFaults = new Set<TraceEvent | undefined>(hits.map((hit) => hit?.arrival ?? hit?.event));
+  const ofDraws = new Set<TraceEvent>(
+    decisivePackets(trace, options.draws ?? new Map()).map(({ event }) => event),
+  );
+  for (const message of turns.messages) {
+    if (!ofFaults.has(message.end) && !ofDraws.has(message.end)) continue;
+    const isOfOthers = !ofFaults.has(message.end) && distances.bearingOf(message) === 'other';
+    distances.put(message, isOfOthers ? starts.otherPacket : starts.packet);
+    if (!isOfOthers) distances.put(message.receiver, starts.arrival);
+  }
+  for (const event of [...deaths, ...faults.filter(({ fault }) => fault.kind === 'pause')].filter(isNeeded)) {
+    for (const host of event.type === 'fault' ? event.hosts : [event.host])
+      distances.put(
+        turns.on(host).findLast(({ first }) => first.seq < event.seq),
+        starts.interrupted,
+      );
+  }
+  const writes = deaths.flatMap((death) =>
+    lostWrites(death, scene, turns).map((write) => ({ death, ...write })),
+  );
+  for (const { death, turn } of writes) if (isNeeded(death)) distances.put(turn, starts.lostWrite);
+  distances.spread();
+
+  const close = turns.all.filter((turn) => Number.isFinite(distances.of(turn)));
+  /** A fault matters to the turns during it, and less and less to those after it. */
+  const distanceOf = (event: Fault | Death, hosts: readonly string[], untilUs: number): number => {
+    if (isNeeded(event)) return 0;
+    let least = Number.POSITIVE_INFINITY;
+    for (const turn of close.slice(countWhile(close, ({ atUs }) => atUs < event.atUs))) {
+      if (hosts.length > 0 && !hosts.includes(turn.host)) continue;
+      const afterMs = Math.max(0, turn.atUs - untilUs) / 1000;
+      const weakness = (event.type === 'fault' ? 14 : 4) + Math.round(6 * Math.log2(1 + afterMs / 100));
+      least = Math.min(least, distances.of(turn) + weakness);
+    }
+    return least;
+  };
+  const ends = trace.filter((event) => event.type === 'heal' || event.type === 'boot');
+  const eventPart = (
+    event: Fault | Death | (typeof ends)[number],
+    hosts: readonly string[],
+    distance: number,
+  ) =>
+    // What a fault does at once comes after it.
+    stepPart(
+      { type: 'event', atUs: event.atUs, event },
+      event.type === 'fault' ? { ...event, seq: -1 } : event,
+      hosts,
+      distance,
+    );
+  const restarts = faults.filter(({ fault }) => fault.kind === 'restart');
+  const ofDeaths = new Map<Death, number>();
+  return [
+    ...faults.flatMap((event): Part[] => {
+      const { fault, hosts, label, seq } = event;
+      // A kill is shown when the machine dies, and a fault for one packet by what became of that packet.
+      if (fault.kind === 'kill' || (fault.kind === 'packet' && fault.once)) return [];
+      const end = ends.find((other) => other.type === 'heal' && other.label === label && other.seq > seq);
+      const distance = distanceOf(event, fault.kind === 'partition' ? [] : hosts, end?.atUs ?? seenUs);
+      const lanes = fault.kind === 'partition' ? [] : hosts;
+      // The step of a pause says how long it lasts, and a change of the members has no end.
+      const showsEnd = end !== undefined && !['pause', 'members', 'restart'].includes(fault.kind);
+      return [eventPart(event, lanes, distance), ...(showsEnd ? [eventPart(end, lanes, distance)] : [])];
+    }),
+    ...deaths.flatMap((event): Part[] => {
+      const { host, seq } = event;
+      const boot = ends.find((other) => other.host === host && other.seq > seq);
+      const isCovered =
+        event.type === 'kill' &&
+        event.changesLost === 0 &&
+        restarts.some((fault) => isPartOfRestart(fault, event));
+      const distance = distanceOf(event, [host], boot?.atUs ?? seenUs) + (isCovered ? 30 : 0);
+      ofDeaths.set(event, distance);
+      return [event, ...(boot === undefined ? [] : [boot])].map((shown) =>
+        eventPart(shown, [host], distance),
+      );
+    }),
+    ...writes.map(({ death, turn, file }) => {
+      const { event, atUs, host } = turn;
+      return stepPart(
+        { type: 'write', event, atUs, host, file },
+        endOf(turn),
+        [host],
+        ofDeaths.get(death)! + starts.lostWrite,
+      );
+    }),
+    ...recoveryParts(scene),
+  ];
+}
+
+/** For each file that a power failure has set back, the turn with the first write that had not been synced. */
+function lostWrites(death: Death, { record }: Scene, turns: Turns): { turn: Turn; file: string }[] {
+  if (death.type !== 'kill') return [];
+  return (death.writesLost ?? []).flatMap(({ file }) => {
+    const changes = record.states.filter(
+      ({ host, event, fields, files }) =>
+        host === death.host &&
+        files?.[file] &&
+        (event < death.event || (event === death.event && fields !== null)),
+    );
+    const write = changes[changes.findLastIndex(({ files }) => files![file]!.unsynced === 0) + 1];
+    const turn = write && turns.at(write.event, death.host);
+    return turn === undefined ? [] : [{ turn, file }];
+  });
+}
+
+/** The start of the recovery phase says which machines may be counted on. */
+function recoveryParts({ trace, options, seenUs }: Scene): Part[] {
+  const event = trace.find((candidate) => candidate.type === 'recovery');
+  if (event === undefined || event.atUs >= seenUs || options.isMissing !== true) return [];
+  return [
+    stepPart({ type: 'recovery', atUs: event.atUs, event, unhealed: unhealedAt(event, trace) }, event, [], 0),
+  ];
+}

@@ -1,0 +1,162 @@
+/** Shortens messages and changes of state to their most telling parts, so that each fits on a line. */
+
+import { getOrCreate } from '../../../check/collections.ts';
+import { epochFields } from '../notes.ts';
+import type { StateDifference } from '../steps.ts';
+import { isOnTopic, type Topic } from './topic.ts';
+import type { Message, Turns } from './turns.ts';
+import { isMap, isNested, leavesOf, textOf } from './values.ts';
+
+/** The room for the differences of one step, in characters. */
+const differencesRoom = 64;
+/** Longer words are mostly random identifiers, of which the ends say enough. */
+const wordMax = 20;
+/** Larger numbers are hashes, random identifiers or readings of a clock. */
+const readableMax = 1e8;
+/** A field that changes more often than this on one machine is bookkeeping. */
+const changesMax = 12;
+
+/** About as many characters as a report needs for a value. */
+export const lengthOf = (value: unknown): number =>
+  textOf(value).replaceAll('"', '').replaceAll(',', ', ').length;
+
+const isEmpty = (value: unknown): boolean => leavesOf(value).every((leaf) => !leaf);
+
+const count = (counts: Map<string, number>, key: string) => counts.set(key, (counts.get(key) ?? 0) + 1);
+
+export class Gists {
+  readonly #topic: Topic;
+  /** By kind of message and field: its first value, or undefined once it has had another. */
+  readonly #constants = new Map<string, string | undefined>();
+  /** How often each machine has sent each kind of message, and each large number in a field of it. */
+  readonly #counts = new Map<string, number>();
+  readonly #gists = new Map<string, unknown>();
+  /** By machine and path: how often it has changed. */
+  readonly #changes = new Map<string, number>();
+
+  constructor(turns: Turns, topic: Topic) {
+    this.#topic = topic;
+    for (const { end } of turns.messages) {
+      count(this.#counts, `${end.from} ${end.message}`);
+      for (const [field, value] of isMap(end.body) ? Object.entries(end.body) : []) {
+        if (typeof value === 'number' && value > readableMax)
+          count(this.#counts, `${end.from} ${end.message} ${field} ${value}`);
+        const key = `${end.message} ${field}`;
+        if (!this.#constants.has(key)) this.#constants.set(key, textOf(value));
+        else if (this.#constants.get(key) !== undefined && this.#constants.get(key) !== textOf(value))
+          this.#constants.set(key, undefined);
+      }
+    }
+    for (const { host, differences } of turns.all) {
+      for (const path of new Set(differences.map((difference) => `${host} ${difference.path}`)))
+        count(this.#changes, path);
+    }
+  }
+
+  /**
+   * @param known values that the reader sees anyway
+   * @param room in characters
+   */
+  ofMessage(message: Message, known: readonly unknown[], room: number): unknown {
+    return getOrCreate(this.#gists, `${message.end.seq} ${known.length} ${room}`, () =>
+      this.#gistOf(message, known, room),
+    );
+  }
+
+  #gistOf({ end: { body, message, role, from } }: Message, known: readonly unknown[], room: number): unknown {
+    if (role === 'refusal' || role === 'reset') return body;
+    const texts = new Set(known.map(textOf));
+    if (!isMap(body)) return texts.has(textOf(body)) ? undefined : this.#shortened(body, room);
+    const isConstant = (field: string) => this.#constants.get(`${message} ${field}`) !== undefined;
+    // Such a number only identifies the sender, and would keep equal votes from looking equal.
+    const isSignature = (field: string, value: unknown) =>
+      typeof value === 'number' &&
+      value > readableMax &&
+      this.#counts.get(`${from} ${message} ${field} ${value}`) === this.#counts.get(`${from} ${message}`) &&
+      this.#counts.get(`${from} ${message}`)! > 2 &&
+      role === 'reply';
+    const fields = Object.entries(body).filter(
+      ([field, value]) => !texts.has(textOf(value)) && !isSignature(field, value),
+    );
+    return this.#shortened(Object.fromEntries(fields), room, isConstant);
+  }
+
+  /**
+   * How much a change says: 3 if the violation shows its field, 2 if it is about the same thing, 1 for a rare change of a plain field,
+   * such as a role, and 0 otherwise.
+   */
+  weightOf(difference: StateDifference, host: string): number {
+    const bearing = this.#topic.bearingOfDifference(difference);
+    if (bearing === 'other') return 0;
+    if (this.#topic.shows(difference)) return 3;
+    const isPlain = difference.type === 'set' && !isNested(difference.to);
+    const isNumber = isPlain && typeof difference.to === 'number';
+    const isRare = (this.#changes.get(`${host} ${difference.path}`) ?? 0) <= changesMax;
+    if (isNumber && (!Number.isInteger(difference.to) || Math.abs(Number(difference.to)) > readableMax))
+      return 0;
+    if (isOnTopic(bearing)) return 2;
+    return isRare && !difference.path.includes('.') ? 1 : 0;
+  }
+
+  /** The weightiest differences that fit. Empty if none has that much weight. */
+  ofDifferences(differences: readonly StateDifference[], host: string, weightMin: number): StateDifference[] {
+    const rankOf = (difference: StateDifference) =>
+      2 * this.weightOf(difference, host) + Number(epochFields.includes(difference.path));
+    const ranked = differences
+      .filter((difference) => this.weightOf(difference, host) >= weightMin)
+      .sort((left, right) => rankOf(right) - rankOf(left));
+    let room = differencesRoom;
+    return ranked.flatMap((whole, index) => {
+      const short = (value: unknown) => this.#shortened(value, differencesRoom);
+      const difference: StateDifference =
+        whole.type === 'set'
+          ? { ...whole, ...('from' in whole && { from: short(whole.from) }), to: short(whole.to) }
+          : { ...whole, entry: short(whole.entry) };
+      const length = lengthOf(Object.values(difference));
+      if (index > 0 && length > room) return [];
+      room -= length;
+      return [difference];
+    });
+  }
+
+  #shortened(value: unknown, room: number, isConstant = (_field: string) => false): unknown {
+    if (typeof value === 'string' && !/[\s"]/.test(value) && this.#topic.bearingOf(value) !== 'id') {
+      const short = (word: string) =>
+        word.length > wordMax ? `${word.slice(0, 6)}…${word.slice(-5)}` : word;
+      return value.split('/').map(short).join('/');
+    }
+    if (!isNested(value)) return value;
+    const isList = Array.isArray(value);
+    const rankOf = ([field, part]: readonly [string, unknown]): number => {
+      if (isOnTopic(this.#topic.bearingOf({ [field]: part })) || this.#topic.showsValue(field, part))
+        return isNested(part) ? 7 : 8;
+      if (isList) return 0;
+      if (isConstant(field)) return isEmpty(part) ? 1 : isNested(part) ? 2 : 3;
+      if (typeof part === 'boolean' || epochFields.includes(field)) return 6;
+      if (typeof part === 'string') return /\d{5}/.test(part) || part.length > wordMax ? 0 : 6;
+      return isEmpty(part) ? 3 : isNested(part) ? 5 : 4;
+    };
+    const parts = Object.entries(value).filter(([field, part]) => part !== undefined && field !== '…');
+    const kept = new Map<string, unknown>();
+    let left = room;
+    for (const [field, part] of parts.toSorted((first, second) => rankOf(second) - rankOf(first))) {
+      const label = isList ? 2 : field.length + 3;
+      const isNamed = isOnTopic(this.#topic.bearingOf({ [field]: part }));
+      // Something nested could use up any room.
+      const short = this.#shortened(
+        part,
+        (isNamed || parts.length === 1 ? left : Math.min(left, room / 2)) - label - 2,
+      );
+      const length = label + lengthOf(short);
+      // What the violation is about is worth a longer line.
+      const isNeeded = kept.size === 0 || (!isList && isNamed && (left > 0 || !isNested(part)));
+      if (length > left + 2 && !isNeeded) continue;
+      kept.set(field, short);
+      left -= length;
+    }
+    const entries = parts.flatMap(([field]) => (kept.has(field) ? [[field, kept.get(field)] as const] : []));
+    if (entries.length < Object.values(value).filter((part) => part !== undefined).length)
+      entries.push(['…', '…']);
+    return isList ? entries.map(([, part]) => part) : Object.fromEntries(entries);
+  }
+}

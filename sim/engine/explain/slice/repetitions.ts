@@ -1,0 +1,139 @@
+/** Lets one step stand for the attempts that have all ended in the same way. That is also how a slice shows work that is stuck. */
+
+import { groupBy } from '../../../check/collections.ts';
+import { fieldsOf, nameOf } from '../notes.ts';
+import type { Scene } from '../scene.ts';
+import type { Repetition } from '../steps.ts';
+import type { Distances } from './distances.ts';
+import type { Part } from './part.ts';
+import type { Message } from './turns.ts';
+import { leavesOf, textOf } from './values.ts';
+
+/** Twice may be the very bug. */
+const timesMin = 3;
+/** What is at most this far from the violation is never left out for a repetition. */
+const essential = 8;
+/** The distances of what is still being tried when a check has given up waiting: in vain, or with no sign of failure. */
+const stuck = { failing: 9, other: 19 };
+/** Added for each series that is stuck in the same way, and has been repeated more often. */
+const perRank = 6;
+
+/** One attempt: a request to one or more machines with its answers, or a log event. */
+interface Attempt {
+  readonly parts: readonly Part[];
+  readonly atUs: number;
+  /** The same for all attempts of a machine to do one kind of thing. */
+  readonly kind: string;
+  /** The same for those which also have the same contents and the same outcome. */
+  readonly likeness: string;
+  readonly isFailing: boolean;
+}
+
+export function withoutRepetitions(parts: readonly Part[], scene: Scene, distances: Distances): Part[] {
+  const replaced = new Map<Part, Part | undefined>();
+  const attempts = attemptsIn(parts, scene, distances).sort((left, right) => left.atUs - right.atUs);
+  const all = [...groupBy(attempts, ({ kind }) => kind).values()]
+    .flatMap((ofKind) => seriesIn(ofKind, scene))
+    .filter((series) => series.length >= timesMin)
+    .sort((left, right) => right.length - left.length);
+  const ranks = { failing: 0, other: 0 };
+  for (const series of all) {
+    const repetition: Repetition = {
+      times: series.length,
+      fromUs: series[0]!.atUs,
+      untilUs: series.at(-1)!.atUs,
+    };
+    const closest = series.reduce((best, next) => (distanceOf(next) < distanceOf(best) ? next : best));
+    const isStuck =
+      isWaiting(scene) && scene.seenUs - repetition.untilUs <= (repetition.untilUs - repetition.fromUs) / 2;
+    const way = closest.isFailing ? 'failing' : 'other';
+    const distance = isStuck ? stuck[way] + perRank * ranks[way]++ : distanceOf(closest);
+    const shown = isStuck || distance > essential ? series[0]! : closest;
+    for (const attempt of series) {
+      if (attempt !== shown && !isStuck && distanceOf(attempt) <= essential) continue;
+      for (const part of attempt.parts)
+        replaced.set(part, attempt === shown ? repeated({ ...part, distance }, repetition) : undefined);
+    }
+  }
+  return parts.flatMap((part) => (replaced.has(part) ? (replaced.get(part) ?? []) : [part]));
+}
+
+const distanceOf = ({ parts }: Attempt): number => Math.min(...parts.map(({ distance }) => distance));
+
+function repeated(part: Part, repetition: Repetition): Part {
+  if (part.type === 'message') return { ...part, repetition };
+  return part.type === 'step' && part.step.type === 'event'
+    ? { ...part, step: { ...part.step, repetition } }
+    : part;
+}
+
+/** Whether the violation is that something has not happened: then no machine did anything wrong at the moment when it was seen. */
+const isWaiting = ({ options, evidence, about: { sinceUs }, seenUs }: Scene): boolean =>
+  options.isMissing === true || (evidence.length === 0 && sinceUs?.every((atUs) => atUs < seenUs) === true);
+
+/** Attempts that are alike, with no fault in between that could have changed their outcome. */
+function seriesIn(attempts: readonly Attempt[], { trace }: Scene): Attempt[][] {
+  if (attempts.length < timesMin) return [];
+  const breaks = trace.filter(({ type }) => type === 'heal' || type === 'boot' || type === 'fault');
+  let passed = 0;
+  const keyed = attempts.map((attempt) => {
+    while (passed < breaks.length && breaks[passed]!.atUs <= attempt.atUs) passed += 1;
+    return { attempt, key: `${attempt.isFailing ? '' : passed} ${attempt.likeness}` };
+  });
+  return [...groupBy(keyed, ({ key }) => key).values()].map((series) => series.map(({ attempt }) => attempt));
+}
+
+function attemptsIn(parts: readonly Part[], scene: Scene, distances: Distances): Attempt[] {
+  const calmUs =
+    scene.trace.findLast(({ type }) => type === 'heal' || type === 'boot' || type === 'fault')?.atUs ?? 0;
+  // Retries differ in their counters and random identifiers.
+  const likenessOf = (contents: unknown, isRetry: boolean) =>
+    textOf(contents).replace(isRetry ? /[\w.-]*\d[\w.-]*/g : /"(?=[\w-]*\d)[\w-]{20,}"/g, '#');
+  const isAfterFaults = (atUs: number) => scene.options.isMissing === true && atUs >= calmUs;
+  const clients = new Set(scene.record.history.map(({ client }) => client));
+  const messages = parts.filter((part) => part.type === 'message');
+  const rounds = groupBy(messages, ({ message }) => (message.request ?? message).round);
+  const exchanges = [...rounds].flatMap(([round, own]): Attempt[] => {
+    const [first] = round;
+    if (first === undefined) return [];
+    const { from, message: kind } = first.end;
+    const bearing = distances.bearingOf(first);
+    const isFailing = round.every(hasFailed);
+    const atUs = first.sent.atUs;
+    const sorted = round.toSorted((left, right) => (left.end.to < right.end.to ? -1 : 1));
+    const outcomes = sorted.map(({ end, lost, answers }) => [
+      end.to,
+      lost,
+      answers.map((answer) => [answer.end.body, answer.lost]),
+    ]);
+    // If the system has stalled, it makes no difference which client asks for what.
+    const isAnyRequest = isFailing && scene.options.isMissing === true && scene.about.ids === undefined;
+    const sender = isAnyRequest && clients.has(from) ? '' : from;
+    const contents = isAnyRequest ? outcomes : [sorted.map(({ end }) => end.body), outcomes];
+    const likeness = `${isAnyRequest || bearing} ${likenessOf(contents, isFailing || isAfterFaults(atUs))}`;
+    const kindOfAttempt = `${sender} ${kind} ${sorted.map(({ end }) => end.to)}`;
+    return [{ parts: own, atUs, kind: kindOfAttempt, likeness, isFailing: isFailing || bearing === 'id' }];
+  });
+  const notes = parts.flatMap((part): Attempt[] => {
+    const event = part.type === 'step' && part.step.type === 'event' ? part.step.event : undefined;
+    if (event?.type !== 'log' && event?.type !== 'fact') return [];
+    const likeness = likenessOf(fieldsOf(event), isAfterFaults(event.atUs));
+    return [
+      {
+        parts: [part],
+        atUs: event.atUs,
+        kind: `${event.host} ${nameOf(event)}`,
+        likeness,
+        isFailing: isAfterFaults(event.atUs),
+      },
+    ];
+  });
+  return [...exchanges, ...notes];
+}
+
+/** Whether a request was lost or refused, got no answer, or got one that says no. */
+function hasFailed({ end, lost, answers }: Message): boolean {
+  if (lost !== undefined) return true;
+  const saysNo = ({ end: { role, body } }: Message) => role !== 'reply' || leavesOf(body).includes(false);
+  return end.role === 'call' && answers.every((answer) => answer.lost !== undefined || saysNo(answer));
+}

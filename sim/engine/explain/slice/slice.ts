@@ -1,0 +1,70 @@
+import { groupBy } from '../../../check/collections.ts';
+import type { CounterexampleStep } from '../candidates.ts';
+import type { Scene } from '../scene.ts';
+import { arranged } from './arrange.ts';
+import { Gists } from './gist.ts';
+import type { Part } from './part.ts';
+import { partsOf, type Reading } from './parts.ts';
+import { Topic } from './topic.ts';
+import { Turns } from './turns.ts';
+
+/** How much a slice may show: about so many lines, and nothing that is further from the violation than `distance`. */
+interface Extent {
+  readonly lines: number;
+  readonly distance: number;
+}
+
+/** A slice has the closest causes even if they need a few more lines. */
+const extents = {
+  core: { lines: 30, distance: 20 },
+  usual: { lines: 23, distance: 50 },
+  wide: { lines: 90, distance: Number.POSITIVE_INFINITY },
+} satisfies Record<string, Extent>;
+
+/** The room for the contents of a message, in characters. A short slice can afford more. */
+const rooms = [140, 100, 75, 50];
+/** Longer messages are not worth a slice that is longer than its extent less this many lines. */
+const margin = 3;
+const slack = 10;
+/** Bounds the work for a long run. No slice has room for more. */
+const groupsMax = 200;
+
+interface Slice {
+  readonly steps: CounterexampleStep[];
+  /** The same with causes that are further away. */
+  readonly wider: CounterexampleStep[];
+}
+
+export function sliceOf(scene: Scene): Slice {
+  const turns = new Turns(scene.trace, scene.record.states);
+  const topic = new Topic(scene.violation, scene.evidence, turns);
+  const reading: Reading = { scene, turns, topic, gists: new Gists(turns, topic) };
+  const parts = partsOf(reading).sort((left, right) => left.distance - right.distance);
+  // A quorum is never cut in two, and the end of a fault comes with its beginning.
+  const groups = [
+    ...groupBy(parts, (part) =>
+      part.type === 'message' ? (part.message.request ?? part.message).round : part.distance,
+    ).values(),
+  ];
+  const shown: Part[] = [];
+  const waiting = new Set(groups.slice(0, groupsMax));
+  const linesOf = (some: readonly Part[], room: number) => arranged(some, reading, room).lines;
+  const widenTo = ({ lines, distance }: Extent) => {
+    let distanceMax = distance;
+    for (const group of waiting) {
+      const next = group[0]!.distance;
+      if (next > distanceMax) break;
+      if (next > 0 && linesOf([...shown, ...group], rooms.at(-1)!) > lines) {
+        // Something smaller may still fit, but it must not be much further away than what has been left out.
+        distanceMax = Math.min(distanceMax, next + slack);
+        continue;
+      }
+      shown.push(...group);
+      waiting.delete(group);
+    }
+    const room = rooms.find((larger) => linesOf(shown, larger) <= lines - margin) ?? rooms.at(-1)!;
+    return arranged(shown, reading, room).steps;
+  };
+  widenTo(extents.core);
+  return { steps: widenTo(extents.usual), wider: widenTo(extents.wide) };
+}

@@ -1,0 +1,190 @@
+/** A run as a graph: the turns of its machines, and the messages, timers and file operations that lead from one to another. */
+
+import { addTo, countWhile, getOrCreate, upperMedian } from '../../../check/collections.ts';
+import type { StateChange } from '../../run/outcome.ts';
+import type { TraceEvent, TraceEventOf } from '../../world/events.ts';
+import type { Note } from '../notes.ts';
+import type { Point, StateDifference } from '../steps.ts';
+import { differencesOf } from './values.ts';
+
+/** Everything that one machine did in one event of the loop. */
+export interface Turn extends Point {
+  readonly host: string;
+  /** What has started it. */
+  readonly first: TraceEvent;
+  readonly events: TraceEvent[];
+  readonly notes: Note[];
+  readonly differences: StateDifference[];
+  readonly sent: Message[];
+  /** The turn that has set its timer or begun its file operation. */
+  cause?: Turn | undefined;
+  /** The turns in which its file operations have ended. */
+  readonly continuations: Turn[];
+  received?: Message;
+}
+
+export interface Message {
+  /** Its arrival or its loss. */
+  readonly end: TraceEventOf<'deliver' | 'lost'>;
+  readonly sent: Point;
+  readonly sender: Turn | undefined;
+  /** Absent if no program has seen it. */
+  readonly receiver: Turn | undefined;
+  readonly lost: TraceEventOf<'lost'>['why'] | undefined;
+  readonly isCopy: boolean;
+  readonly answers: Message[];
+  request?: Message | undefined;
+  /** For a request: those of its kind that its sender has sent at the same time, itself included. */
+  round: Message[];
+}
+
+/** A machine that has started again, and the last turn in which it read its disk. */
+export interface Restart {
+  readonly boot: TraceEventOf<'boot'>;
+  readonly ready: Turn;
+  readonly differences: readonly StateDifference[];
+}
+
+type State = Readonly<Record<string, unknown>>;
+
+export class Turns {
+  readonly all: Turn[] = [];
+  /** In the order of their ends. */
+  readonly messages: Message[] = [];
+  readonly restarts: Restart[] = [];
+  /** The median time that messages were under way. */
+  readonly latencyUs: number;
+  readonly #byHost = new Map<string, Turn[]>();
+  readonly #byEvent = new Map<number, Turn[]>();
+  readonly #calls = new Map<number, Message>();
+
+  constructor(trace: readonly TraceEvent[], states: readonly StateChange[]) {
+    for (const event of trace) this.#add(event);
+    this.#connect(trace);
+    this.#compare(states);
+    this.latencyUs = upperMedian(
+      this.messages.flatMap(({ end, sent, lost }) => (lost ? [] : end.atUs - sent.atUs)),
+    );
+  }
+
+  on(host: string): readonly Turn[] {
+    return this.#byHost.get(host) ?? [];
+  }
+
+  at(event: number, host: string): Turn | undefined {
+    return this.#byEvent.get(event)?.find((turn) => turn.host === host);
+  }
+
+  /** The request whose time is up in this turn. */
+  timedOutIn({ first }: Turn): Message | undefined {
+    return first.type === 'timeout' ? this.#calls.get(first.call ?? -1) : undefined;
+  }
+
+  /** What had to wait for a paused or busy machine has lost its cause, but not the time at which it was sent. */
+  #senderOf({ cause, from, sentUs }: TraceEventOf<'deliver' | 'lost'>): Turn | undefined {
+    const turns = this.on(from);
+    const then =
+      sentUs === undefined ? undefined : turns[countWhile(turns, ({ atUs }) => atUs <= sentUs) - 1];
+    return this.at(cause, from) ?? (then?.atUs === sentUs ? then : undefined);
+  }
+
+  #add(event: TraceEvent): void {
+    // What happens to a packet on its way is traced for its sender, which does not run then.
+    if (event.host === undefined || ('role' in event && event.type !== 'deliver')) return;
+    const { host, atUs } = event;
+    let turn = this.at(event.event, host);
+    if (turn === undefined) {
+      const lists = { events: [], notes: [], differences: [], sent: [], continuations: [] };
+      turn = { event: event.event, atUs, host, first: event, ...lists };
+      this.all.push(turn);
+      addTo(this.#byHost, host, turn);
+      addTo(this.#byEvent, event.event, turn);
+      turn.cause = this.at(event.cause, host);
+      if (event.type === 'disk') turn.cause?.continuations.push(turn);
+    }
+    turn.events.push(event);
+    // What protocols print is shown separately.
+    if (event.type === 'fact' || (event.type === 'log' && event.name !== 'console')) turn.notes.push(event);
+  }
+
+  #connect(trace: readonly TraceEvent[]): void {
+    const down = new Set<string>();
+    const bounces = new Set<number>();
+    const duplicated = new Set<string>();
+    const arrived = new Set<string>();
+    const rounds = new Map<string, Message[]>();
+    for (const end of trace) {
+      if (end.type === 'kill' || end.type === 'halt') down.add(end.host);
+      if (end.type === 'boot') down.delete(end.host);
+      if (end.type === 'duplicated') duplicated.add(`${end.from} ${end.to} ${end.message}`);
+      if (end.type !== 'deliver' && end.type !== 'lost') continue;
+      const { from, to, message: kind, role, call, atUs, sentUs = atUs } = end;
+      const own = this.at(end.event, from);
+      // A link loses packets when they are sent; everything else happens on arrival.
+      const sender = end.type === 'lost' && own !== undefined && sentUs === atUs ? own : this.#senderOf(end);
+      // The kernel of a machine that is down refuses a call. The loss of that call says so already.
+      if (from === to || bounces.has(sender?.event ?? -1)) continue;
+      const lost = end.type === 'lost' ? end.why : down.has(to) ? 'killed' : undefined;
+      if (end.type === 'deliver' && lost) bounces.add(end.event);
+      const link = `${from} ${to} ${kind}`;
+      const identity = duplicated.has(link) && `${link} ${call ?? `${sentUs} ${JSON.stringify(end.body)}`}`;
+      const isRequest = role === 'send' || role === 'call';
+      const message: Message = {
+        end,
+        sent: { event: sender?.event ?? end.cause, atUs: sender?.atUs ?? sentUs },
+        sender,
+        receiver: lost ? undefined : this.at(end.event, to),
+        lost,
+        isCopy: identity !== false && !lost && arrived.has(identity),
+        answers: [],
+        round: [],
+      };
+      if (identity !== false && !lost) arrived.add(identity);
+      this.messages.push(message);
+      sender?.sent.push(message);
+      if (message.receiver !== undefined) message.receiver.received = message;
+      if (isRequest) {
+        message.round = getOrCreate(rounds, `${message.sent.atUs} ${from} ${kind}`, () => []);
+        // Two requests to one machine are not votes on the same thing.
+        if (message.round.some((other) => other.end.to === to && other.sender !== sender)) message.round = [];
+        message.round.push(message);
+        if (call !== undefined) this.#calls.set(call, message);
+      } else {
+        message.request = this.#calls.get(call ?? -1);
+        message.request?.answers.push(message);
+      }
+    }
+  }
+
+  /** Gives each turn its changes of state, except those of a start, which only make sense as a whole. */
+  #compare(changes: readonly StateChange[]): void {
+    const starts = new Map<Turn, { boot: TraceEventOf<'boot'>; ready: Turn }>();
+    for (const turn of this.all) {
+      const boot = turn.events.find((event) => event.type === 'boot');
+      if (boot === undefined) continue;
+      const turns = [turn];
+      for (const { continuations } of turns) turns.push(...continuations);
+      const ready = turns.reduce((last, next) => (next.event > last.event ? next : last));
+      for (const part of turns) starts.set(part, { boot, ready });
+    }
+    const states = new Map<string, State>();
+    const beforeCrash = new Map<string, State>();
+    const restarts = new Map<TraceEvent, Restart>();
+    for (const { event, host, fields } of changes) {
+      const before = states.get(host);
+      if (fields === null) {
+        if (before !== undefined) beforeCrash.set(host, before);
+        states.delete(host);
+        continue;
+      }
+      const after = { ...before, ...fields };
+      states.set(host, after);
+      const turn = this.at(event, host);
+      const start = turn && starts.get(turn);
+      if (start === undefined) turn?.differences.push(...differencesOf(before ?? after, after));
+      else if (beforeCrash.has(host))
+        restarts.set(start.boot, { ...start, differences: differencesOf(beforeCrash.get(host), after) });
+    }
+    this.restarts.push(...restarts.values());
+  }
+}

@@ -1,0 +1,82 @@
+/** The kinds of steps that only a causal slice has. */
+import type { LossReason, PacketRole } from '../world/network/packet.ts';
+
+/** A point of a run. Points with the same `event` happened in one turn of one machine. */
+export interface Point {
+  /** The number of the loop's event. It sorts points, even those of the same time, so that causes come first. */
+  readonly event: number;
+  readonly atUs: number;
+}
+
+/** The way of one message. */
+export interface Passage {
+  readonly from: string;
+  readonly to: string;
+  /** The kind of message: `raft/appendEntries`. */
+  readonly message: string;
+  readonly role: PacketRole;
+  /** The most telling parts of its contents. A field or an entry that is `…` stands for the others. */
+  readonly gist?: unknown;
+  readonly sent: Point;
+  /** When it was handled or, if it was lost, when that was decided. */
+  readonly ended: Point;
+  readonly lost?: LossReason;
+  /** Set if it took much longer than most messages of the run. */
+  readonly isLate?: true;
+  /** Set if the network has duplicated it, and this is the second arrival. */
+  readonly isCopy?: true;
+  /** Set for an answer if its receiver had already given its own answer, on the strength of others that say something else. */
+  readonly isTooLate?: true;
+  /** Set for a call that arrived, but was never answered. */
+  readonly isUnanswered?: true;
+  /** Set if it begins or ends an operation that is shown. The gist leaves out what the operation says. */
+  readonly isOfOperation?: true;
+}
+
+/** A difference between two exposed states of a machine. `path` names a field, with dots between nested ones. */
+export type StateDifference = { readonly path: string } & (
+  | { readonly type: 'set'; readonly from?: unknown; readonly to: unknown }
+  /** An entry of a list or a map. */
+  | { readonly type: 'added' | 'removed'; readonly entry: unknown }
+);
+
+/** A step stands for this many of its kind, which have all ended in the same way. */
+export interface Repetition {
+  readonly times: number;
+  readonly fromUs: number;
+  readonly untilUs: number;
+}
+
+export type SliceStep = Point &
+  (
+    | {
+        /**
+         * Messages of one kind, from one machine or to one machine. The answers are in the same step unless something happened
+         * in between, so either list may be empty.
+         */
+        readonly type: 'exchange';
+        readonly requests: readonly Passage[];
+        readonly answers: readonly Passage[];
+        readonly repetition?: Repetition;
+      }
+    | {
+        /** `change`: the exposed state has changed in one turn. `restart`: how the state after a restart differs from that before the crash. */
+        readonly type: 'change' | 'restart';
+        readonly hosts: readonly string[];
+        readonly differences: readonly StateDifference[];
+      }
+    | {
+        /** A machine has given up waiting for answers. */
+        readonly type: 'timeout';
+        readonly host: string;
+        readonly message: string;
+        readonly awaited: readonly string[];
+      }
+    | { readonly type: 'timer'; readonly host: string; readonly setUs: number }
+    | {
+        /** A write that had not been synced when the machine lost power. */
+        readonly type: 'write';
+        readonly host: string;
+        readonly file: string;
+      }
+  );
