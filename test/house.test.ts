@@ -80,6 +80,7 @@ const layers: readonly Layer[] = [
     mayImport: ['protocols', 'node:'],
     isPortable: false,
   },
+  { name: 'starters', at: ['sim/cli/init/starters/'], mayImport: ['packages'], isPortable: false },
   portable('protocols', ['fflate/browser']),
   portable('sim/check', [], ['protocols/options.ts']),
 
@@ -118,7 +119,13 @@ const layers: readonly Layer[] = [
   portable('sim/programs/requests.ts', [], ['sim/engine/world', 'protocols/host.ts']),
   portable(
     'sim/programs/functions',
-    ['sim/check', 'sim/engine/run/judging/programming-errors.ts', 'sim/engine/scenario', ...interfaces],
+    [
+      'sim/check',
+      'sim/engine/run/judging/programming-errors.ts',
+      'sim/engine/scenario',
+      'protocols/contracts/lock.ts',
+      ...interfaces,
+    ],
     ['sim/engine/world'],
   ),
   onNode(
