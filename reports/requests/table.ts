@@ -15,6 +15,7 @@ import type { ReportedFinding, SourceExcerpt } from '../result.ts';
 import { answerText, invocationText, stepText } from '../words/counterexample.ts';
 import { packageRelative, packageRelativeText } from '../words/locations.ts';
 import { crashFix, duplicateFix, remedies } from '../words/patterns.ts';
+import { repetitionText } from '../words/slice.ts';
 import { briefly, outcomeText, placeText, queryText } from '../words/statements.ts';
 import { effectTexts } from '../words/stores.ts';
 import { valueText } from '../words/values.ts';
@@ -252,7 +253,9 @@ export function requestTable({ counterexample, sources = {}, guide }: Explainabl
       kind: 'statement',
       isFailure: (statement.isError ?? statement.unanswered) !== undefined,
       text,
-      outcome: withShortTokens(outcomeText(brief)),
+      outcome:
+        withShortTokens(outcomeText(brief)) +
+        repetitionText(step.type === 'event' ? step.repetition : undefined),
       ...(effects.length > 0 && { effects: effects.map(withShortTokens) }),
       // Transaction control usually comes from a helper, whose line is not informative.
       where:

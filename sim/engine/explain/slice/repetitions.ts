@@ -17,6 +17,8 @@ const essential = 8;
 const stuck = { failing: 9, other: 19 };
 /** Added for each series that is stuck in the same way, and has been repeated more often. */
 const perRank = 6;
+/** Added for routine. */
+const routine = 20;
 
 /** One attempt: a request to one or more machines with its answers, or a log event. */
 interface Attempt {
@@ -27,6 +29,8 @@ interface Attempt {
   /** The same for those which also have the same contents and the same outcome. */
   readonly likeness: string;
   readonly isFailing: boolean;
+  /** Whether it succeeds and is about nothing in particular, like a heartbeat. */
+  readonly isRoutine: boolean;
 }
 
 export function withoutRepetitions(parts: readonly Part[], scene: Scene, distances: Distances): Part[] {
@@ -47,7 +51,9 @@ export function withoutRepetitions(parts: readonly Part[], scene: Scene, distanc
     const isStuck =
       isWaiting(scene) && scene.seenUs - repetition.untilUs <= (repetition.untilUs - repetition.fromUs) / 2;
     const way = closest.isFailing ? 'failing' : 'other';
-    const distance = isStuck ? stuck[way] + perRank * ranks[way]++ : distanceOf(closest);
+    const distance = isStuck
+      ? stuck[way] + perRank * ranks[way]++
+      : distanceOf(closest) + (closest.isRoutine && distanceOf(closest) > essential ? routine : 0);
     const shown = isStuck || distance > essential ? series[0]! : closest;
     for (const attempt of series) {
       if (attempt !== shown && !isStuck && distanceOf(attempt) <= essential) continue;
@@ -112,7 +118,16 @@ function attemptsIn(parts: readonly Part[], scene: Scene, distances: Distances):
     const contents = isAnyRequest ? outcomes : [sorted.map(({ end }) => end.body), outcomes];
     const likeness = `${isAnyRequest || bearing} ${likenessOf(contents, isFailing || isAfterFaults(atUs))}`;
     const kindOfAttempt = `${sender} ${kind} ${sorted.map(({ end }) => end.to)}`;
-    return [{ parts: own, atUs, kind: kindOfAttempt, likeness, isFailing: isFailing || bearing === 'id' }];
+    return [
+      {
+        parts: own,
+        atUs,
+        kind: kindOfAttempt,
+        likeness,
+        isFailing: isFailing || bearing === 'id',
+        isRoutine: !isFailing && bearing === 'none',
+      },
+    ];
   });
   const notes = parts.flatMap((part): Attempt[] => {
     const event = part.type === 'step' && part.step.type === 'event' ? part.step.event : undefined;
@@ -125,6 +140,7 @@ function attemptsIn(parts: readonly Part[], scene: Scene, distances: Distances):
         kind: `${event.host} ${nameOf(event)}`,
         likeness,
         isFailing: isAfterFaults(event.atUs),
+        isRoutine: false,
       },
     ];
   });
