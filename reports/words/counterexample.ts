@@ -3,7 +3,7 @@ import type { CounterexampleStep, Operation, TraceEventOf } from '../../sim/engi
 import { counted, span } from '../numbers.ts';
 import { faultBegan, faultEnded, listed } from './faults.ts';
 import { bytesText, fieldsText, lossTexts, messageText } from './messages.ts';
-import { repetitionText, sliceStepText } from './slice.ts';
+import { briefFieldsText, repetitionText, sliceStepText } from './slice.ts';
 import { briefly, sessionText, statementText } from './statements.ts';
 import { effectTexts, expiryText, pushText } from './stores.ts';
 import { valueText } from './values.ts';
@@ -53,13 +53,13 @@ function eventText(step: Extract<CounterexampleStep, { type: 'event' }>): string
       return `${hosts.join(', ')}: ${logText(event)}`;
     case 'fact': {
       const { type: name, ...fields } = event.fact;
-      return `${hosts.join(', ')}: ${logText({ name, fields })}`;
+      return `${hosts.join(', ')}: ${name}${Object.keys(fields).length === 0 ? '' : ` (${briefFieldsText(fields)})`}`;
     }
   }
 }
 
 /** `leader elected (term 3)`; for ordinary programs `GET /notes/a → 200`, `rename /new → /old`, `stdout: ready`. */
-function logText({ name, fields }: Pick<TraceEventOf<'log'>, 'name' | 'fields'>): string {
+function logText({ name, fields }: TraceEventOf<'log'>): string {
   const { method, url, body, status, path, dest, line } = fields;
   // Other programs may use the same names for events with other fields.
   if (name === 'http/request' && url !== undefined) {

@@ -52,12 +52,12 @@ export function exchangeText({ requests, answers, repetition }: Exchange, namesE
   const name = messageName(passages[0]!.message, {});
   const common = commonTo(passages.map(({ gist }) => gist));
   const isFailure = passages.length === 1 && failureText(passages[0]!) !== undefined;
-  const contents = common === undefined || isFailure ? '' : ` (${fieldsText(common)})`;
+  const contents = common === undefined || isFailure ? '' : ` (${briefFieldsText(common)})`;
   const isToOne = passages.every(({ to }) => to === passages[0]!.to);
   const outcomes = passages.map((passage) => {
     const replies = requests.length > 0 ? answers.filter(({ from }) => from === passage.to) : [];
     const own =
-      failureText(passage) ?? fieldsText(beyond(common, passage.gist, requests.length > 0 && !isToOne));
+      failureText(passage) ?? briefFieldsText(beyond(common, passage.gist, requests.length > 0 && !isToOne));
     const parts = [own, fateText(passage), ...replies.map((reply) => answerText(reply, passage))];
     return {
       host: isToOne ? passage.from : passage.to,
@@ -89,7 +89,7 @@ export function exchangeText({ requests, answers, repetition }: Exchange, namesE
 
 /** An answer often repeats fields of its request. */
 function answerText(answer: Passage, request: Passage): string {
-  const own = answer.gist === null ? 'null' : fieldsText(beyond(request.gist, answer.gist, false));
+  const own = answer.gist === null ? 'null' : briefFieldsText(beyond(request.gist, answer.gist, false));
   const contents = failureText(answer) ?? (own || (answer.isOfOperation ? '' : 'answered'));
   const fate = fateText(answer);
   return fate === ''
@@ -146,7 +146,7 @@ function beyond(known: unknown, contents: unknown, isFlat: boolean): unknown {
 }
 
 /** `key a, stamp {time 1, …}`. */
-export function fieldsText(value: unknown): string {
+export function briefFieldsText(value: unknown): string {
   if (value === undefined) return '';
   if (!isMap(value)) return briefText(value);
   return Object.entries(value)
@@ -157,7 +157,7 @@ export function fieldsText(value: unknown): string {
 /** Names and identifiers need no quotes. */
 function briefText(value: unknown): string {
   if (Array.isArray(value)) return `[${value.map(briefText).join(', ')}]`;
-  if (isMap(value)) return `{${fieldsText(value)}}`;
+  if (isMap(value)) return `{${briefFieldsText(value)}}`;
   if (typeof value === 'number') return String(Math.round(value * 1000) / 1000);
   const isName =
     typeof value === 'string' && /^[\w./:+…-]+$/.test(value) && !/^(\d+|true|false|null)$/.test(value);

@@ -117,7 +117,7 @@ export const score = { needed: 100, evidence: 50, near: 4 };
 /** In a run with at most this many operations, every operation that may have had an influence is considered. */
 const fewOperations = 20;
 /** If a shrunk run has at most this many faults, all of them are shown. */
-export const fewFaults = 24;
+const fewFaults = 24;
 
 export const candidatesIn = (scene: Scene): Candidate[] => [
   ...eventCandidates(scene),
@@ -289,10 +289,7 @@ const isOfEpoch = (fields: Readonly<Record<string, unknown>>, { epoch }: Subject
 const killDelayUsMax = 100_000;
 
 /** The numbers of the trace events that show these faults; for kills, the deaths of their machines. */
-export function eventsOfFaults(
-  faults: readonly TimedFault[],
-  trace: readonly TraceEvent[],
-): ReadonlySet<number> {
+function eventsOfFaults(faults: readonly TimedFault[], trace: readonly TraceEvent[]): ReadonlySet<number> {
   const labels = new Set(faults.map(({ label }) => label));
   const needed = new Set<number>();
   for (const began of trace) {

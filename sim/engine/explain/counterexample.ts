@@ -22,8 +22,8 @@ export interface Counterexample {
   /** The guarantee that the check verifies, taken from its `about` text. */
   readonly guarantee?: string;
   /**
-   * The steps in chronological order, ending with the violation. For a shrunk run, they include every fault, unless there are more
-   * than 24.
+   * The steps in chronological order, ending with the violation. For a shrunk run, they include every fault, unless there are
+   * many.
    *
    * For a protocol, they are a causal slice of about 25 lines: what the violation names, and the messages, log events, facts, changes of
    * state and faults that have led to it.

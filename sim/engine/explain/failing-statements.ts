@@ -19,13 +19,15 @@ export function withFailingStatements(
       event.type === 'statement' && event.stage === 'done' && event.connection !== undefined,
   );
   const endUs = trace.at(-1)?.atUs ?? 0;
-  const series = [...groupBy(done, ({ host, text }) => `${host} ${text}`).values()]
-    .map((attempts) => {
-      const { result } = attempts.at(-1)!;
-      return attempts.slice(
-        attempts.findLastIndex((attempt) => !attempt.isError || attempt.result !== result) + 1,
-      );
-    })
+  const identityOf = ({ host, text, parameters }: TraceEventOf<'statement'>) =>
+    JSON.stringify([host, text, parameters]);
+  const lastSuccesses = new Map(
+    done.filter(({ isError }) => !isError).map((event) => [identityOf(event), event.seq]),
+  );
+  const failures = done.filter(
+    (event) => event.isError && event.seq > (lastSuccesses.get(identityOf(event)) ?? -1),
+  );
+  const series = [...groupBy(failures, ({ host, text, result }) => `${host} ${text} ${result}`).values()]
     .filter((attempts) => attempts.length >= timesMin)
     // A program that has given up, or has long stopped trying, is not stuck on it.
     .filter((attempts) => endUs - attempts.at(-1)!.atUs <= (attempts.at(-1)!.atUs - attempts[0]!.atUs) / 2)

@@ -137,6 +137,8 @@ interface HostEvents {
   /** The program has reported a fact, or one that it reports as a function has changed. Long fields are summarised. */
   readonly fact: {
     readonly contract: string;
+    /** Set if it was reported as a function, so that it replaces the last one of its type. */
+    readonly isStanding?: true;
     readonly fact: { readonly type: string } & Readonly<Record<string, unknown>>;
   };
   /** The machine has carried out a statement, a file operation or a call. */

@@ -90,12 +90,15 @@ function passageOf(
   { turns, gists, scene }: Reading,
   room: number,
 ): Passage {
-  const { end, sent, lost, isCopy, answers } = message;
+  const { end, sent, lost, isCopy, answers, request } = message;
   const { from, to, role, event, atUs } = end;
   const begun = operations.find(
     ({ begin }) => begin.host === from && begin.event === sent.event && role !== 'reply',
   );
-  const ended = operations.find((part) => part.end?.host === to && part.end.event === event);
+  // The votes of a quorum are all shown in full.
+  const ended = operations.find(
+    (part) => part.end?.host === to && part.end.event === event && (request?.round.length ?? 1) === 1,
+  );
   const known = ({ key, value }: Operation) => [key, value];
   const gist = gists.ofMessage(
     message,
@@ -115,13 +118,13 @@ function passageOf(
     sent,
     ended: { event, atUs },
     ...(lost !== undefined && { lost }),
-    ...(atUs - sent.atUs > lateFactor * turns.latencyUs && { isLate: true }),
+    ...(atUs - sent.atUs > lateFactor * turns.usualLatencyUs(message) && { isLate: true }),
     ...(isCopy && { isCopy }),
     ...(isTooLate(message) && { isTooLate: true }),
     ...(role === 'call' &&
       !lost &&
       answers.length === 0 &&
-      scene.seenUs - atUs > lateFactor * turns.latencyUs && { isUnanswered: true }),
+      scene.seenUs - atUs > lateFactor * turns.usualLatencyUs(message) && { isUnanswered: true }),
     ...((begun ?? ended) !== undefined && { isOfOperation: true }),
   };
 }

@@ -78,7 +78,8 @@ export class Distances {
   bearingOf({ end, request }: Message): Bearing {
     const own = this.#topic.bearingOf(end.body);
     const asked = request === undefined ? 'none' : this.#topic.bearingOf(request.end.body);
-    return asked === 'other' || own === 'none' ? asked : own;
+    const bearing = asked === 'other' || own === 'none' ? asked : own;
+    return bearing === 'none' && this.#topic.isAdopted([end.body, request?.end.body]) ? 'key' : bearing;
   }
 
   /** Like `put`, but a message about something else is further away. */

@@ -1,6 +1,6 @@
 import { countWhile } from '../../../check/collections.ts';
 import type { TraceEvent, TraceEventOf } from '../../world/events.ts';
-import { decisivePackets, eventsOfFaults, fewFaults, isPartOfRestart, unhealedAt } from '../candidates.ts';
+import { decisivePackets, isPartOfRestart, unhealedAt } from '../candidates.ts';
 import { packetHitBy } from '../fault-effects.ts';
 import type { Scene } from '../scene.ts';
 import type { Distances } from './distances.ts';
@@ -10,21 +10,24 @@ import type { Turn, Turns } from './turns.ts';
 type Fault = TraceEventOf<'fault'>;
 type Death = TraceEventOf<'kill' | 'halt'>;
 
-/** The distances of a packet that a needed fault or random choice has hit, and of what a machine was doing when it was stopped. */
-const starts = { packet: 6, arrival: 14, otherPacket: 48, lostWrite: 12, interrupted: 34 };
+/**
+ * The distances of a packet that a needed fault or random choice has hit, of its arrival, and of one that is about something else. Then those
+ * of a write that a crash has undone, of what a machine says when it restarts, and of what it was doing when it was stopped.
+ */
+const starts = { packet: 6, arrival: 14, otherPacket: 48, lostWrite: 12, restart: 20, interrupted: 34 };
+
+/** If shrinking leaves more faults than this, most are only needed for the timing. They then compete with everything else. */
+const fewFaults = 8;
 
 /** Also spreads the distances, since it is those of the turns which tell whether a fault that may not be needed is close. */
 export function faultParts(scene: Scene, turns: Turns, distances: Distances): Part[] {
   const { trace, record, options, isShrunk, seenUs } = scene;
-  const lines = (options.necessity ?? []).flatMap(({ isNeeded, line }) => (isNeeded ? [line] : []));
-  const needed = eventsOfFaults(lines, trace);
-  const isNeeded = ({ seq }: TraceEvent) =>
-    needed.has(seq) || (isShrunk && record.faults.length <= fewFaults);
+  const areAllNeeded = isShrunk && record.faults.length <= fewFaults;
   const faults = trace.filter((event) => event.type === 'fault');
   const deaths = trace.filter((event) => event.type === 'kill' || event.type === 'halt');
 
   const taken = new Set<TraceEvent>();
-  const hits = faults.filter(isNeeded).map((fault) => packetHitBy(fault, trace, taken));
+  const hits = (isShrunk ? faults : []).map((fault) => packetHitBy(fault, trace, taken));
   const ofFaults = new Set<TraceEvent | undefined>(hits.map((hit) => hit?.arrival ?? hit?.event));
   const ofDraws = new Set<TraceEvent>(
     decisivePackets(trace, options.draws ?? new Map()).map(({ event }) => event),
@@ -35,7 +38,9 @@ export function faultParts(scene: Scene, turns: Turns, distances: Distances): Pa
     distances.put(message, isOfOthers ? starts.otherPacket : starts.packet);
     if (!isOfOthers) distances.put(message.receiver, starts.arrival);
   }
-  for (const event of [...deaths, ...faults.filter(({ fault }) => fault.kind === 'pause')].filter(isNeeded)) {
+  for (const event of areAllNeeded
+    ? [...deaths, ...faults.filter(({ fault }) => fault.kind === 'pause')]
+    : []) {
     for (const host of event.type === 'fault' ? event.hosts : [event.host])
       distances.put(
         turns.on(host).findLast(({ first }) => first.seq < event.seq),
@@ -45,18 +50,22 @@ export function faultParts(scene: Scene, turns: Turns, distances: Distances): Pa
   const writes = deaths.flatMap((death) =>
     lostWrites(death, scene, turns).map((write) => ({ death, ...write })),
   );
-  for (const { death, turn } of writes) if (isNeeded(death)) distances.put(turn, starts.lostWrite);
+  for (const { turn } of writes) if (areAllNeeded) distances.put(turn, starts.lostWrite);
+  for (const [{ incarnation }, start] of areAllNeeded ? turns.starts : []) {
+    for (const turn of start)
+      if (incarnation > 1 && turn.notes.length > 0) distances.put(turn, starts.restart);
+  }
   distances.spread();
 
   const close = turns.all.filter((turn) => Number.isFinite(distances.of(turn)));
   /** A fault matters to the turns during it, and less and less to those after it. */
   const distanceOf = (event: Fault | Death, hosts: readonly string[], untilUs: number): number => {
-    if (isNeeded(event)) return 0;
+    if (areAllNeeded) return 0;
     let least = Number.POSITIVE_INFINITY;
     for (const turn of close.slice(countWhile(close, ({ atUs }) => atUs < event.atUs))) {
       if (hosts.length > 0 && !hosts.includes(turn.host)) continue;
       const afterMs = Math.max(0, turn.atUs - untilUs) / 1000;
-      const weakness = (event.type === 'fault' ? 14 : 4) + Math.round(6 * Math.log2(1 + afterMs / 100));
+      const weakness = (event.type === 'fault' ? 6 : 2) + Math.round(6 * Math.log2(1 + afterMs / 100));
       least = Math.min(least, distances.of(turn) + weakness);
     }
     return least;

@@ -4,7 +4,7 @@ import { countWhile, groupBy } from '../../../check/collections.ts';
 import type { Operation } from '../../../check/index.ts';
 import type { TraceEventOf } from '../../world/events.ts';
 import type { CounterexampleStep } from '../candidates.ts';
-import { fieldsOf, type Note, nameOf } from '../notes.ts';
+import { epochFields, fieldsOf, type Note, nameOf } from '../notes.ts';
 import type { Scene } from '../scene.ts';
 import { Distances } from './distances.ts';
 import { faultParts } from './faults.ts';
@@ -13,7 +13,7 @@ import { endOf, type Part, stepPart } from './part.ts';
 import { withoutRepetitions } from './repetitions.ts';
 import { isOnTopic, type Topic } from './topic.ts';
 import type { Message, Turn, Turns } from './turns.ts';
-import { leavesOf } from './values.ts';
+import { leavesOf, textOf } from './values.ts';
 
 /** How far from the violation something is at most, whether or not a chain of causes leads there. */
 const starts = {
@@ -25,6 +25,8 @@ const starts = {
   perDoubling: 6,
   /** Added for what has led to it. */
   causeOfNote: 14,
+  /** A kind of message that is sent only once. Doublings add as much as for a log event. */
+  message: 28,
   /** An operation of a shrunk run, which the failure needs even if only for its timing. */
   operation: 20,
   otherOperation: 56,
@@ -49,6 +51,11 @@ export function partsOf(reading: Reading): Part[] {
   for (const turn of named.keys()) distances.put(turn, 0);
   const calls = callsOf(reading);
   for (const call of calls) startAtOperation(call, distances);
+  topic.adopt(
+    calls.flatMap(({ operation, distance }) => (distance <= starts.operation ? [operation] : [])),
+    turns,
+  );
+  startAtRareMessages(distances, reading);
   startAtTopic([...named.keys()], distances, reading);
   const guesses = guessesAmongNotes(reading);
   for (const [{ event, host }, distance] of guesses)
@@ -134,12 +141,20 @@ function callsOf({ scene, turns, topic }: Reading): Call[] {
   const isNeeded = isShrunk && record.history.length <= fewOperations;
   const isAmong = (operations: readonly Operation[], { client, callUs }: Operation) =>
     operations.some((other) => other.client === client && other.callUs === callUs);
+  // A check that waits for the system to settle asks again and again.
+  const likenessOf = ({ client, f, key, value, type, output }: Operation) =>
+    textOf([client, f, key, value, type, output]);
+  const alike = groupBy(isNeeded ? record.history : [], likenessOf);
+  const isRepeated = (operation: Operation) => {
+    const others = alike.get(likenessOf(operation)) ?? [];
+    return others.length > 2 && others[0] !== operation;
+  };
   const distanceOf = (operation: Operation): number => {
     // Operations that have all got stuck say the same.
     if (isAmong(evidence, operation))
       return isStall && !isAmong(evidence.slice(0, 2), operation) ? starts.otherOperation : 0;
     if (isAmong(about.operations ?? [], operation)) return starts.operation;
-    if (!isNeeded) return Number.POSITIVE_INFINITY;
+    if (!isNeeded || isRepeated(operation)) return Number.POSITIVE_INFINITY;
     const isClose = hosts.has(operation.client ?? '') || isOnTopic(topic.bearingOfOperation(operation));
     return isClose || record.history.length <= 3 ? starts.operation : starts.otherOperation;
   };
@@ -155,8 +170,17 @@ function callsOf({ scene, turns, topic }: Reading): Call[] {
       countWhile(own, ({ event }) => event < begin.event),
       countWhile(own, ({ event, atUs }) => (end ? event <= end.event : atUs <= (returnUs ?? atUs))),
     );
-    return [{ operation, begin, end, turns: during, distance: distanceOf(operation) }];
+    return [{ operation, begin, end, turns: ownTurns(during), distance: distanceOf(operation) }];
   });
+}
+
+/** Of the turns of a client during an operation, those that follow from its call, if it has other operations under way. */
+function ownTurns(during: readonly Turn[]): readonly Turn[] {
+  const isOperation = ({ events }: Turn) => events.some(({ type }) => type === 'operation');
+  if (!during.slice(1, -1).some(isOperation)) return during;
+  const own = new Set<Turn | undefined>([during[0]]);
+  for (const turn of during) if (own.has(turn.cause ?? turn.received?.request?.sender ?? turn)) own.add(turn);
+  return during.filter((turn) => own.has(turn) || turn === during.at(-1));
 }
 
 /** An answer is followed back to its causes. Where there is none, the requests are followed forward. */
@@ -216,12 +240,23 @@ function startAtTopic(named: readonly Turn[], distances: Distances, { scene, tur
   }
 }
 
+/** Rare messages are those of the paths that seldom run, where most bugs are. */
+function startAtRareMessages(distances: Distances, { turns }: Reading): void {
+  const requests = turns.messages.filter((message) => message.round[0] === message);
+  for (const alike of groupBy(requests, ({ end }) => end.message).values()) {
+    for (const request of alike)
+      distances.link(request, starts.message + Math.round(starts.perDoubling * Math.log2(alike.length)));
+  }
+}
+
 /** A protocol logs its decisions, and nothing tells which of them was wrong. The rare ones are the best guesses. */
 function guessesAmongNotes({ scene, turns, topic }: Reading): Map<Note, number> {
   const guesses = new Map<Note, number>();
   const notes = turns.all
     .flatMap((turn) => turn.notes)
-    .filter((note) => topic.bearingOf(fieldsOf(note)) !== 'other' && scene.past.has(note.event));
+    .filter(
+      (note) => topic.bearingOf(fieldsOf(note)) !== 'other' && scene.past.has(note.event) && !isBlank(note),
+    );
   const stallUs = scene.options.isMissing === true ? scene.momentsUs.at(-1)! : scene.seenUs;
   for (const alike of groupBy(notes, nameOf).values()) {
     const distance = starts.note + Math.round(starts.perDoubling * Math.log2(alike.length));
@@ -230,6 +265,19 @@ function guessesAmongNotes({ scene, turns, topic }: Reading): Map<Note, number> 
       guesses.set(note, distance + Math.min(10, Math.floor(Math.abs(stallUs - note.atUs) / 1_000_000)));
   }
   return guesses;
+}
+
+/** Whether a fact only says that there is nothing yet. */
+const isBlank = (note: Note): boolean =>
+  note.type === 'fact' && leavesOf({ ...note.fact, type: undefined }).every((leaf) => !leaf);
+
+/** Of a fact that replaces the last one of its type, what has changed and the epoch say enough. */
+function abridged(note: Note, before: Note | undefined): Note {
+  if (note.type !== 'fact' || before?.type !== 'fact' || !note.isStanding) return note;
+  const fields = Object.entries(note.fact).filter(
+    ([field, value]) => epochFields.includes(field) || textOf(value) !== textOf(before.fact[field]),
+  );
+  return { ...note, fact: { type: note.fact.type, ...Object.fromEntries(fields) } };
 }
 
 function noteParts(
@@ -243,6 +291,7 @@ function noteParts(
     turns.all.flatMap(({ notes }) => notes),
     kindOf,
   );
+  const last = new Map<string, Note>();
   const isShown = (note: Note) =>
     Object.entries(fieldsOf(note)).some(([field, value]) => topic.showsValue(field, value));
   return turns.all.flatMap((turn) =>
@@ -250,12 +299,18 @@ function noteParts(
       const bearing = topic.bearingOf(fieldsOf(note));
       const isNamed = named.has(turn) && (isShown(note) || turn.notes.length === 1);
       const isRoutine = !isNamed && !isOnTopic(bearing) && kinds.get(kindOf(note))!.length > notesMax;
-      // A log event next to a fact often says the same in other words.
-      const isSecond = note.type === 'log' && turn.notes.some(({ type }) => type === 'fact');
+      // A log event or a standing fact next to another fact often says the same in other words.
+      const isSecond =
+        (note.type === 'log' || (note.isStanding === true && !isNamed)) &&
+        turn.notes.some(
+          (other) => other !== note && other.type === 'fact' && (note.type === 'log' || !other.isStanding),
+        );
       const extra = bearing === 'other' && !isNamed ? 40 : isRoutine ? 20 : 0;
       const distance = Math.min(distances.of(turn) + extra, guesses.get(note) ?? Number.POSITIVE_INFINITY);
+      const event = named.has(turn) ? note : abridged(note, last.get(kindOf(note)));
+      last.set(kindOf(note), note);
       return stepPart(
-        { type: 'event', atUs: note.atUs, event: note },
+        { type: 'event', atUs: note.atUs, event },
         note,
         [note.host],
         distance + (isSecond ? 12 : 0),
@@ -297,7 +352,7 @@ function partsOfTurn(
   if (shown !== undefined && !isSaid && weight < 2 && leavesOf(shown).length > 0) {
     const fields = Object.entries(shown).filter(([, value]) => value !== host);
     add({ ...change, differences: fields.map(([path, to]) => ({ type: 'set', path, to })) }, last, 0);
-  } else if (weight > (isSaid ? 1 : 0)) {
+  } else if (weight > (isSaid ? 1 : 0) && notes.every(({ type }) => type !== 'fact')) {
     const extra =
       shown !== undefined && !isSaid ? 0 : [0, 22, 8, 6][weight]! + (isSaid ? 26 : isTalkative ? 18 : 0);
     add(

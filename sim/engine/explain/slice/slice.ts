@@ -40,12 +40,7 @@ export function sliceOf(scene: Scene): Slice {
   const topic = new Topic(scene.violation, scene.evidence, turns);
   const reading: Reading = { scene, turns, topic, gists: new Gists(turns, topic) };
   const parts = partsOf(reading).sort((left, right) => left.distance - right.distance);
-  // A quorum is never cut in two, and the end of a fault comes with its beginning.
-  const groups = [
-    ...groupBy(parts, (part) =>
-      part.type === 'message' ? (part.message.request ?? part.message).round : part.distance,
-    ).values(),
-  ];
+  const groups = [...groupBy(parts, groupOf).values()];
   const shown: Part[] = [];
   const waiting = new Set(groups.slice(0, groupsMax));
   const linesOf = (some: readonly Part[], room: number) => arranged(some, reading, room).lines;
@@ -67,4 +62,13 @@ export function sliceOf(scene: Scene): Slice {
   };
   widenTo(extents.core);
   return { steps: widenTo(extents.usual), wider: widenTo(extents.wide) };
+}
+
+/** What is shown together or not at all: a request with all of its votes, a fault with its end, and other parts at the same distance. */
+function groupOf(part: Part): unknown {
+  if (part.type === 'message') return (part.message.request ?? part.message).round;
+  if (part.type === 'operation') return part;
+  const event = part.step.type === 'event' ? part.step.event : undefined;
+  if (event?.type === 'fault' || event?.type === 'heal') return event.label;
+  return event?.type === 'kill' || event?.type === 'boot' ? `${event.host} ${part.distance}` : part.distance;
 }

@@ -20,6 +20,8 @@ export class Topic {
   readonly #values = new Set<string>();
   /** What else appears in the fields in which the identifiers and keys do. */
   readonly #otherNames = new Set<unknown>();
+  /** The identifiers that first appear in the messages of the operations, such as that of a transaction. */
+  readonly #coined = new Set<unknown>();
   /** What the machines in conflict have exposed. */
   readonly #shown: readonly (readonly [field: string, value: unknown])[];
 
@@ -54,6 +56,30 @@ export class Topic {
         if (fields.size <= 2) for (const field of fields) this.#values.add(`${field} ${part}`);
       }
     }
+  }
+
+  /** Takes the identifiers that have been made up for these operations to be about the violation, too. */
+  adopt(operations: readonly Operation[], turns: Turns): void {
+    const seen = new Set<unknown>();
+    for (const { end, sent } of turns.messages) {
+      const isOfOperation = operations.some(
+        ({ client, callUs = 0, returnUs }) =>
+          (client === end.from || client === end.to) &&
+          sent.atUs >= callUs &&
+          sent.atUs <= (returnUs ?? callUs),
+      );
+      eachLeaf(end.body, (_, leaf) => {
+        const isName =
+          typeof leaf === 'string' && leaf.length > 4 && /\d/.test(leaf) && turns.on(leaf).length === 0;
+        if (isName && isOfOperation && !seen.has(leaf)) this.#coined.add(leaf);
+        if (isName) seen.add(leaf);
+      });
+    }
+  }
+
+  /** Whether a value has one of the identifiers that `adopt` has found. */
+  isAdopted(value: unknown): boolean {
+    return this.#coined.size > 0 && leavesOf(value).some((leaf) => this.#coined.has(leaf));
   }
 
   bearingOf(value: unknown): Bearing {

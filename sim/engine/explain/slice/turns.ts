@@ -45,6 +45,9 @@ export interface Restart {
   readonly differences: readonly StateDifference[];
 }
 
+/** The network may be slow for a part of a run, so a message is compared with this many before it, and as many after it. */
+const neighbours = 9;
+
 type State = Readonly<Record<string, unknown>>;
 
 export class Turns {
@@ -52,8 +55,9 @@ export class Turns {
   /** In the order of their ends. */
   readonly messages: Message[] = [];
   readonly restarts: Restart[] = [];
-  /** The median time that messages were under way. */
-  readonly latencyUs: number;
+  /** For each start of a machine: its turn, and those in which it has read its disk. */
+  readonly starts = new Map<TraceEventOf<'boot'>, readonly Turn[]>();
+  readonly #latencies = new Map<Message, number>();
   readonly #byHost = new Map<string, Turn[]>();
   readonly #byEvent = new Map<number, Turn[]>();
   readonly #calls = new Map<number, Message>();
@@ -62,9 +66,21 @@ export class Turns {
     for (const event of trace) this.#add(event);
     this.#connect(trace);
     this.#compare(states);
-    this.latencyUs = upperMedian(
-      this.messages.flatMap(({ end, sent, lost }) => (lost ? [] : end.atUs - sent.atUs)),
-    );
+    const arrived = this.messages
+      .filter(({ lost }) => !lost)
+      .sort((left, right) => left.sent.atUs - right.sent.atUs);
+    const latencies = arrived.map(({ end, sent }) => end.atUs - sent.atUs);
+    const medianFrom = (first: number) => {
+      const start = Math.max(0, Math.min(first, arrived.length - neighbours));
+      return upperMedian(latencies.slice(start, start + neighbours));
+    };
+    for (const [at, message] of arrived.entries())
+      this.#latencies.set(message, Math.max(medianFrom(at - neighbours), medianFrom(at + 1)));
+  }
+
+  /** The median time that the messages around one that has arrived were under way. */
+  usualLatencyUs(message: Message): number {
+    return this.#latencies.get(message) ?? Number.POSITIVE_INFINITY;
   }
 
   on(host: string): readonly Turn[] {
@@ -165,6 +181,7 @@ export class Turns {
       const turns = [turn];
       for (const { continuations } of turns) turns.push(...continuations);
       const ready = turns.reduce((last, next) => (next.event > last.event ? next : last));
+      this.starts.set(boot, turns);
       for (const part of turns) starts.set(part, { boot, ready });
     }
     const states = new Map<string, State>();

@@ -77,7 +77,7 @@ export class Reports {
       const summary = world.observers.isTraced || world.observers.awaitsFacts ? summaryOf(report) : undefined;
       if (summary === undefined || summary === standing.summary) return report;
       standing.summary = summary;
-      this.#trace(report, summary);
+      this.#trace(report, summary, true);
       world.observers.reports(index, report.kind);
       return report;
     } catch (error) {
@@ -87,9 +87,13 @@ export class Reports {
     }
   }
 
-  #trace({ kind }: Report, summary: string): void {
+  #trace({ kind }: Report, summary: string, isStanding = false): void {
     const { world, index } = this.#incarnation.machine;
-    world.observers.record('fact', index, () => ({ contract: kind.contract, fact: JSON.parse(summary) }));
+    world.observers.record('fact', index, () => ({
+      contract: kind.contract,
+      fact: JSON.parse(summary),
+      ...(isStanding && { isStanding }),
+    }));
   }
 }
 
