@@ -81,6 +81,15 @@ export class Gists {
     return this.#shortened(Object.fromEntries(fields), room, isConstant);
   }
 
+  /** A fact keeps its fields, but writes long identifiers as messages do. */
+  ofFact<T extends object>(fact: T): T {
+    const fields = Object.entries(fact).map(([field, value]) => [
+      field,
+      this.#shortened(value, differencesRoom),
+    ]);
+    return Object.fromEntries(fields) as T;
+  }
+
   /**
    * How much a change says: 3 if the violation shows its field, 2 if it is about the same thing, 1 for a rare change of a plain field,
    * such as a role, and 0 otherwise.

@@ -25,6 +25,8 @@ const starts = {
   perDoubling: 6,
   /** Added for what has led to it. */
   causeOfNote: 14,
+  /** The state in which a server has remained, if the system has stalled. */
+  final: 16,
   /** A kind of message that is sent only once. Doublings add as much as for a log event. */
   message: 28,
   /** An operation of a shrunk run, which the failure needs even if only for its timing. */
@@ -170,17 +172,19 @@ function callsOf({ scene, turns, topic }: Reading): Call[] {
       countWhile(own, ({ event }) => event < begin.event),
       countWhile(own, ({ event, atUs }) => (end ? event <= end.event : atUs <= (returnUs ?? atUs))),
     );
-    return [{ operation, begin, end, turns: ownTurns(during), distance: distanceOf(operation) }];
+    return [
+      { operation, begin, end, turns: ownTurns(during, end !== undefined), distance: distanceOf(operation) },
+    ];
   });
 }
 
 /** Of the turns of a client during an operation, those that follow from its call, if it has other operations under way. */
-function ownTurns(during: readonly Turn[]): readonly Turn[] {
+function ownTurns(during: readonly Turn[], hasEnded: boolean): readonly Turn[] {
   const isOperation = ({ events }: Turn) => events.some(({ type }) => type === 'operation');
-  if (!during.slice(1, -1).some(isOperation)) return during;
+  if (!during.slice(1, hasEnded ? -1 : undefined).some(isOperation)) return during;
   const own = new Set<Turn | undefined>([during[0]]);
   for (const turn of during) if (own.has(turn.cause ?? turn.received?.request?.sender ?? turn)) own.add(turn);
-  return during.filter((turn) => own.has(turn) || turn === during.at(-1));
+  return during.filter((turn) => own.has(turn) || (hasEnded && turn === during.at(-1)));
 }
 
 /** An answer is followed back to its causes. Where there is none, the requests are followed forward. */
@@ -241,8 +245,11 @@ function startAtTopic(named: readonly Turn[], distances: Distances, { scene, tur
 }
 
 /** Rare messages are those of the paths that seldom run, where most bugs are. */
-function startAtRareMessages(distances: Distances, { turns }: Reading): void {
-  const requests = turns.messages.filter((message) => message.round[0] === message);
+function startAtRareMessages(distances: Distances, { turns, scene }: Reading): void {
+  const clients = new Set(scene.record.history.map(({ client }) => client));
+  const requests = turns.messages.filter(
+    (message) => message.round[0] === message && !clients.has(message.end.from),
+  );
   for (const alike of groupBy(requests, ({ end }) => end.message).values()) {
     for (const request of alike)
       distances.link(request, starts.message + Math.round(starts.perDoubling * Math.log2(alike.length)));
@@ -284,12 +291,22 @@ function noteParts(
   named: ReadonlyMap<Turn, Shown>,
   guesses: ReadonlyMap<Note, number>,
   distances: Distances,
-  { turns, topic }: Reading,
+  { scene, turns, topic, gists }: Reading,
 ): Part[] {
   const kindOf = (note: Note) => `${note.host} ${nameOf(note)}`;
   const kinds = groupBy(
     turns.all.flatMap(({ notes }) => notes),
     kindOf,
+  );
+  const stalled =
+    scene.options.isMissing === true ? scene.record.hosts.filter(({ isServer }) => isServer) : [];
+  const finals = new Set(
+    stalled.map(({ host }) =>
+      turns
+        .on(host)
+        .flatMap(({ notes }) => notes)
+        .findLast((note) => note.type === 'fact' && note.isStanding),
+    ),
   );
   const last = new Map<string, Note>();
   const isShown = (note: Note) =>
@@ -307,13 +324,21 @@ function noteParts(
         );
       const extra = bearing === 'other' && !isNamed ? 40 : isRoutine ? 20 : 0;
       const distance = Math.min(distances.of(turn) + extra, guesses.get(note) ?? Number.POSITIVE_INFINITY);
-      const event = named.has(turn) ? note : abridged(note, last.get(kindOf(note)));
+      const before = last.get(kindOf(note));
+      const brief = named.has(turn) || finals.has(note) ? note : abridged(note, before);
+      const event = brief.type === 'fact' ? { ...brief, fact: gists.ofFact(brief.fact) } : brief;
+      const own =
+        before === undefined && isBlank(note)
+          ? Number.POSITIVE_INFINITY
+          : finals.has(note)
+            ? Math.min(starts.final, distance)
+            : distance;
       last.set(kindOf(note), note);
       return stepPart(
         { type: 'event', atUs: note.atUs, event },
         note,
         [note.host],
-        distance + (isSecond ? 12 : 0),
+        own + (isSecond ? 12 : 0),
       );
     }),
   );
@@ -348,13 +373,19 @@ function partsOfTurn(
   const differences = gists.ofDifferences(turn.differences, host, 1);
   const weight = differences.length === 0 ? 0 : gists.weightOf(differences[0]!, host);
   const last = endOf(turn).seq;
+  const isNamed =
+    shown !== undefined &&
+    weight === 3 &&
+    !notes.some((note) => Object.keys(shown).every((field) => field in fieldsOf(note)));
   const change = { type: 'change', event, atUs, hosts: [host] } as const;
   if (shown !== undefined && !isSaid && weight < 2 && leavesOf(shown).length > 0) {
     const fields = Object.entries(shown).filter(([, value]) => value !== host);
     add({ ...change, differences: fields.map(([path, to]) => ({ type: 'set', path, to })) }, last, 0);
-  } else if (weight > (isSaid ? 1 : 0) && notes.every(({ type }) => type !== 'fact')) {
+  } else if (weight > (isSaid ? 1 : 0) && (isNamed || notes.every(({ type }) => type !== 'fact'))) {
     const extra =
-      shown !== undefined && !isSaid ? 0 : [0, 22, 8, 6][weight]! + (isSaid ? 26 : isTalkative ? 18 : 0);
+      isNamed || (shown !== undefined && !isSaid)
+        ? 0
+        : [0, 22, 8, 6][weight]! + (isSaid ? 26 : isTalkative ? 18 : 0);
     add(
       { ...change, differences: gists.ofDifferences(turn.differences, host, Math.min(weight, 2)) },
       last,
