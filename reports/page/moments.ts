@@ -102,7 +102,7 @@ function signsOf(mark: Mark): DiagramMark[] {
 /** One mark for each host: the most important one. */
 function distinct(marks: readonly DiagramMark[]): DiagramMark[] {
   const important = ['fault', 'pause', 'kill', 'violation'];
-  const rank = ({ sign }: DiagramMark) => important.indexOf(sign);
+  const rank = ({ sign }: DiagramMark) => (sign === 'event' ? -2 : important.indexOf(sign));
   const best = new Map<string, DiagramMark>();
   for (const mark of [...marks].sort((left, right) => rank(left) - rank(right))) best.set(mark.host, mark);
   return [...best.values()];

@@ -132,7 +132,7 @@ describe.skipIf(browserPath === undefined)('in a browser (skipped without Chromi
       replay: '',
     });
     const run = await failingRun(demo, (variant) => {
-      const { arrows } = diagramOfSteps(variant.record!, findingOf(variant).counterexample!.steps);
+      const { arrows } = diagramOfSteps(variant.record!, findingOf(variant).counterexample!);
       return arrows.some(({ answer }) => answer === 'refusal');
     });
     const { page } = await open(save(await findingPage(demo, findingOf(run))));

@@ -128,7 +128,7 @@ export class Turns {
     const bounces = new Set<number>();
     const duplicated = new Set<string>();
     const arrived = new Set<string>();
-    const rounds = new Map<string, Message[]>();
+    const broadcasts = new Map<string, Message[][]>();
     for (const end of trace) {
       if (end.type === 'kill' || end.type === 'halt') down.add(end.host);
       if (end.type === 'boot') down.delete(end.host);
@@ -160,9 +160,11 @@ export class Turns {
       sender?.sent.push(message);
       if (message.receiver !== undefined) message.receiver.received = message;
       if (isRequest) {
-        message.round = getOrCreate(rounds, `${message.sent.atUs} ${from} ${kind}`, () => []);
+        const rounds = getOrCreate(broadcasts, `${message.sent.atUs} ${from} ${kind}`, () => []);
         // Two requests to one machine are not votes on the same thing.
-        if (message.round.some((other) => other.end.to === to && other.sender !== sender)) message.round = [];
+        const own = rounds.find((round) => round.some((other) => other.end.to === to) === message.isCopy);
+        if (own === undefined) rounds.push(message.round);
+        else message.round = own;
         message.round.push(message);
         if (call !== undefined) this.#calls.set(call, message);
       } else {
