@@ -5,18 +5,25 @@ import { listed } from './faults.ts';
 
 type MissingFacts = Extract<RunReason, { readonly type: 'missing-facts' }>;
 
+type FactDescription = MissingFacts['facts'][number];
+
+export const factNames = (facts: readonly FactDescription[]): string =>
+  listed(facts.map(({ type }) => `'${type}'`));
+
+/** A line of code that reports a fact. */
+export const reportingLine = ({ exportName, example }: FactDescription): string =>
+  `host.report(${exportName}, ${example});`;
+
 export const missingFactsText = ({ check, facts }: MissingFacts): string =>
-  `${check} needs the ${facts.length === 1 ? 'fact' : 'facts'} ${listed(facts.map(({ type }) => `'${type}'`))}, which no machine has reported`;
+  `${check} needs the ${facts.length === 1 ? 'fact' : 'facts'} ${factNames(facts)}, which no machine has reported`;
 
 /** For each fact: its type, who reports it, and a line to write. */
 export function missingFactsAdvice(reasons: readonly RunReason[]): string[] {
   const facts = reasons.flatMap((reason) => (reason.type === 'missing-facts' ? reason.facts : []));
-  return distinctBy(facts, ({ signature }) => signature).flatMap(
-    ({ signature, about, exportName, example }) => [
-      `${signature}: ${about}`,
-      `  host.report(${exportName}, ${example});`,
-    ],
-  );
+  return distinctBy(facts, ({ signature }) => signature).flatMap((fact) => [
+    `${fact.signature}: ${fact.about}`,
+    `  ${reportingLine(fact)}`,
+  ]);
 }
 
 /** The checks that reports would bring. Their facts follow, a line for each, unless it is still open which contract suits the system. */

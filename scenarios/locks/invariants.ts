@@ -1,10 +1,10 @@
 /** Invariants about locks, and about the resource that they protect. */
-import type { ResourceView } from '../../protocols/locks/resource.ts';
+
+import { resourceView } from '../../protocols/locks/resource.ts';
 import { duration } from '../../protocols/options.ts';
 import {
   always,
   type CoveragePoint,
-  exposing,
   hasAny,
   type Pending,
   pendingAtMost,
@@ -15,12 +15,13 @@ import {
 } from '../../sim/check/index.ts';
 import type { Check } from '../../sim/engine/index.ts';
 import { withOptions } from '../../sim/engine/scenario/catalogue/with-options.ts';
-import { ofCurrentLeader } from '../general/current-leader.ts';
+import { ofCurrentLeader } from '../building-blocks/current-leader.ts';
+import { madeFor } from '../general/made-for.ts';
 import { fencingTokens } from './fencing-tokens.ts';
 import { holderNamed, lockKept, lockTaken, lockUsable } from './kept-invariant.ts';
 import { changesStored } from './stored-invariant.ts';
 import { lockTable, tableOf } from './table-of.ts';
-import type { LockHolderView } from './workload.ts';
+import { lockHolderView } from './workload.ts';
 
 /** Without this, locks might end only when their time is over, which makes everything slow and nothing wrong. */
 const lockReleased = sometimesOver(
@@ -52,7 +53,7 @@ const lockReleased = sometimesOver(
 const staleWriteRefused: CoveragePoint = sometimes(
   'stale-write-refused',
   'The resource refuses a write of an earlier holder.',
-  exposing<ResourceView>('refused'),
+  resourceView.of,
   ({ state }) => state.refused > 0,
 );
 
@@ -109,7 +110,7 @@ const lockRenewed: CoveragePoint = sometimes(
   ({ state }) => state.locked.some(({ renewals }) => renewals >= 3),
 );
 
-const worker = exposing<LockHolderView>('working');
+const worker = lockHolderView.of;
 
 const workStops = withOptions(
   { within: duration(50, 'How long work may continue after its lock is lost.') },
@@ -133,7 +134,7 @@ const workStops = withOptions(
 const workStopped: CoveragePoint = sometimes(
   'work-stopped',
   'Work stops because its lock is lost.',
-  exposing<LockHolderView>('stopped'),
+  lockHolderView.of,
   ({ state }) => state.stopped > 0,
 );
 
@@ -155,19 +156,24 @@ const lockFreed: Check = {
     ).start(),
 };
 
+/** The services whose servers keep locks for other machines. */
+const services = [
+  'locks/single-node',
+  'locks/redlock',
+  'locks/replicated',
+  'locks/raft',
+  'locks/coordination',
+];
+
 export const lockChecks: readonly Check[] = [
-  lockKept,
   lockUsable,
   holderNamed,
   fencingTokens,
-  noOvertaking,
-  changesStored,
   workStops,
-  lockFreed,
-  lockReleased,
-  lockTaken,
-  staleWriteRefused,
-  lineFormed,
-  lockRenewed,
   workStopped,
+  ...madeFor(services, lockFreed, staleWriteRefused),
+  ...madeFor([...services, 'locks/local'], noOvertaking, lineFormed, lockRenewed),
+  ...madeFor(['locks/single-node', 'locks/replicated', 'locks/raft'], lockKept, lockTaken),
+  ...madeFor(['locks/single-node', 'locks/redlock', 'locks/replicated'], lockReleased),
+  ...madeFor(['locks/replicated'], changesStored),
 ];

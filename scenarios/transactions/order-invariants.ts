@@ -1,12 +1,12 @@
 /** Invariants about orders. */
+
 import type { Order } from '../../protocols/transactions/main.ts';
 import type { HoldingsView } from '../../protocols/transactions/order/holdings.ts';
 import { identityOf } from '../../protocols/transactions/order/order.ts';
-import type { OrchestratorView } from '../../protocols/transactions/saga/orchestrator.ts';
+import { orchestratorView } from '../../protocols/transactions/saga/orchestrator.ts';
 import {
   always,
   atTheEnd,
-  exposing,
   failed,
   inconclusive,
   passed,
@@ -16,10 +16,11 @@ import {
   where,
 } from '../../sim/check/index.ts';
 import type { Check } from '../../sim/engine/index.ts';
+import { madeFor } from '../general/made-for.ts';
 import { orderIsolation } from './order-isolation.ts';
 import { committedInPart, orderService } from './selectors.ts';
 
-const orchestrator = exposing<OrchestratorView>('parked');
+const orchestrator = orchestratorView.of;
 
 const needed = ['inventory', 'payments', 'orders', 'notifications'] as const;
 
@@ -113,4 +114,19 @@ const parked = sometimes(
   ({ state }) => state.parked.length > 0,
 );
 
-export const orderChecks: readonly Check[] = [whole, once, conserved, parked, orderIsolation];
+export const orderChecks: readonly Check[] = [
+  ...madeFor(
+    [
+      'transactions/order',
+      'transactions/order-2pc',
+      'transactions/order-tcc',
+      'transactions/order-naive',
+      'transactions/shop',
+    ],
+    whole,
+    once,
+    conserved,
+    orderIsolation,
+  ),
+  ...madeFor(['transactions/order', 'transactions/saga', 'transactions/shop'], parked),
+];
