@@ -21,16 +21,16 @@ export function neededSettingTexts({ counterexample, shrunk }: Explained): strin
   if (shrunk === undefined) return [skewText(clocks), driftText(clocks)].filter((text) => text !== undefined);
   const needed = shrunk.neededSettings ?? [];
   const options = needed.filter((setting) => setting.type === 'option');
-  const texts = options.map(
-    ({ path, kind, value, default: usual }) =>
-      `${path.slice(path.indexOf('.') + 1)} was ${optionText(kind, value)} instead of ${optionText(kind, usual)}`,
-  );
+  const texts = options.map(({ path, kind, value, default: usual }, index) => {
+    const name = path.slice(path.indexOf('.') + 1);
+    return `${name} ${index === 0 ? 'was ' : ''}${optionText(kind, value)} (default: ${optionText(kind, usual)})`;
+  });
   return [
     ...needed.flatMap((setting) => (setting.type === 'option' ? [] : conditionText(setting, clocks))),
     ...(texts.length === 0
       ? []
       : [
-          `the option ${listed(texts)}; with the default${texts.length > 1 ? ' of any one' : ''}, the check passes`,
+          `the option ${listed(texts)}; with ${texts.length > 1 ? 'any one at its' : 'the'} default, the check passes`,
         ]),
   ];
 }

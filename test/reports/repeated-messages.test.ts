@@ -1,14 +1,12 @@
 /** A counterexample says why a server has received a request twice. */
 
 import { expect, test } from 'vitest';
-import { diagramOfSteps } from '../../reports/diagram.ts';
 import { stepText } from '../../reports/words/counterexample.ts';
-import { arrowText } from '../../reports/words/diagram.ts';
 import { failed } from '../../sim/check/index.ts';
 import { counterexampleOf } from '../counterexample.ts';
 import { checkOf, runOf } from '../engine/run/fixture.ts';
 
-/** c1 retries a write once. c2 sends so many other messages that the diagram has to choose. */
+/** c1 retries a write once. c2 sends so many other messages that the slice has to choose. */
 async function explained(...faults: string[]) {
   const outcome = await runOf({
     async client(store, { operate }, { id, clock }) {
@@ -24,25 +22,17 @@ async function explained(...faults: string[]) {
     ],
     options: { record: 'full' },
   });
-  const { steps } = counterexampleOf(outcome, { necessity: [] })!;
-  const { arrows } = diagramOfSteps(outcome.record!, steps);
-  return {
-    packets: steps.filter(({ type }) => type === 'packet').map((step) => stepText(step)),
-    requests: arrows.filter(({ from }) => from === 'c1').map(arrowText),
-  };
+  return counterexampleOf(outcome, { necessity: [] })!
+    .steps.map((step) => stepText(step))
+    .join('\n');
 }
 
 test.each(['delay: 600ms', 'held: true'])('a copy with %s is shown as a duplicate', async (lateness) => {
-  const { packets, requests } = await explained(
-    `targets: [n1], from: c1, message: put, duplicate: 100%, ${lateness}`,
-  );
-  expect(packets).toEqual([expect.stringContaining('arrived twice')]);
-  expect(requests[1]).toContain('duplicated, arrived after');
+  const text = await explained(`targets: [n1], from: c1, message: put, duplicate: 100%, ${lateness}`);
+  expect(text).toMatch(/c1 → n1: put.*a duplicate, sent .* earlier/);
 });
 
 test('the retry after a lost answer is shown, even if it gets no answer either', async () => {
   const loss = 'targets: [c1], from: n1, loss: 100%';
-  const { packets, requests } = await explained(loss, loss);
-  expect(packets).toEqual([`n1 received c1's retry of the put message (key "a", value 1)`]);
-  expect(requests).toHaveLength(2);
+  expect((await explained(loss, loss)).match(/put.*answer.* lost/g)).toHaveLength(2);
 });

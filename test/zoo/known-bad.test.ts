@@ -39,10 +39,10 @@ describe.each(knownBadToFind.map((bad) => [bad.name, bad] as const))('%s', (_, b
     }
   });
 
-  test('is explained in at most twelve steps, in chronological order', async () => {
+  test('is explained in at most 32 steps, in chronological order', async () => {
     const { steps } = (await first()).counterexample!;
     expect(steps.length).toBeGreaterThan(1);
-    expect(steps.length).toBeLessThanOrEqual(12);
+    expect(steps.length).toBeLessThanOrEqual(32);
     const times = steps.map(({ atUs }) => atUs);
     expect(times).toEqual([...times].sort((left, right) => left - right));
   });

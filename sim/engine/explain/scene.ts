@@ -51,6 +51,8 @@ export class Scene {
   readonly reach: Reach;
   /** What happened shortly before one of these moments matters most. */
   readonly momentsUs: readonly number[];
+  /** When clients were last served, if the check misses something. Otherwise the same as `seenUs`. */
+  readonly stallUs: number;
 
   /** @param isOfFinalState whether the violation is about the final state, which any earlier event may have changed */
   constructor(
@@ -84,8 +86,8 @@ export class Scene {
       ? new Set(this.trace.map(({ event }) => event))
       : causalPast(this.trace, endsOf(this.trace, judged.length > 0 ? this.evidence : [], this.hosts));
     this.reach = reachOf(this.trace, this.evidence, this.seenUs);
-    const stallUs = options.isMissing === true ? [lastSuccessUs(record.history, this.evidence)] : [];
-    this.momentsUs = [this.seenUs, ...(about.sinceUs ?? []), ...stallUs];
+    this.stallUs = options.isMissing === true ? lastSuccessUs(record.history, this.evidence) : this.seenUs;
+    this.momentsUs = [this.seenUs, ...(about.sinceUs ?? []), this.stallUs];
   }
 
   /** How close a time is to a moment that matters, from 0 (far from all of them) to 3. */

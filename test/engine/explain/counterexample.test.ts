@@ -57,7 +57,7 @@ test.each<[string, RegExp, RegExp, string?]>([
 });
 
 /** Two clients hold a lock that n1 granted to both. n1 was killed in between. */
-describe('if there are more faults than a counterexample can contain', () => {
+describe('if programs suffer more faults than a counterexample can contain', () => {
   const at = (event: number, ms: number, fields: object) =>
     ({ event, seq: event, cause: event - 1, atUs: ms * 1000, ...fields }) as TraceEvent;
   const acquired = (client: string, callMs: number, returnMs: number): Operation => ({
@@ -115,6 +115,7 @@ describe('if there are more faults than a counterexample can contain', () => {
       violations,
       record,
       virtualUs: 1_050_000,
+      processes: 4,
     } as unknown as Outcome)!;
     expect(steps.filter(({ type }) => type === 'operation')).toHaveLength(2);
     const kills = steps.flatMap((step) =>
@@ -124,7 +125,7 @@ describe('if there are more faults than a counterexample can contain', () => {
   });
 });
 
-describe('a stall', () => {
+describe('a stall of programs', () => {
   const at = (event: number, ms: number, fields: object) =>
     ({ event, seq: event, cause: event - 1, atUs: ms * 1000, ...fields }) as TraceEvent;
   const kill = (event: number, ms: number, host: string) =>
@@ -164,7 +165,7 @@ describe('a stall', () => {
   const violation = { check: 'progress', message: '', atUs: 10_000_000, about: { operations: [waiting] } };
   const record = { trace, history: [served, waiting], tape: new Map(), faults: [], states: [], hosts: [] };
   const { steps } = buildCounterexample(
-    { violations: [violation], record, virtualUs: 10_000_000 } as unknown as Outcome,
+    { violations: [violation], record, virtualUs: 10_000_000, processes: 3 } as unknown as Outcome,
     { isMissing: true },
   )!;
 
@@ -211,7 +212,7 @@ test('a stale read after a failover is explained by the crash, the election and 
   const { steps } = buildCounterexample(outcome)!;
   expect(steps.some((step) => step.type === 'event' && step.event.type === 'kill')).toBe(true);
   const elected = logsIn(buildCounterexample(outcome)!).filter(({ name }) => name === 'primary elected');
-  expect(new Set(elected.map(({ host }) => host)).size).toBe(2);
+  expect(elected.at(-1)?.fields).toMatchObject({ epoch: 2 });
   const reads = steps.flatMap((step) =>
     step.type === 'operation' && step.operation.f === 'get' ? [step.operation.returnUs] : [],
   );

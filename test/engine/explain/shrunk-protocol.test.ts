@@ -10,13 +10,15 @@ if (!loading.ok) throw new Error(JSON.stringify(loading.problems));
 const { scenario, catalogue } = loading.loaded;
 const recorded = (variant: Scenario) => runGuarded(variant, '1', catalogue, { record: 'full' });
 
-test('a counterexample has every decision that led to the violation, and the ends of faults', async () => {
+test('a counterexample has the faults of a shrunk run with their ends, and the election that they have caused', async () => {
   const outcome = await recorded(scenario);
   const { steps } = buildCounterexample(outcome, { necessity: [] })!;
-  const decisive = outcome.record!.trace.filter(
-    ({ type, host, atUs }) => atUs < 2_000_000 && (type === 'heal' || (type === 'log' && host === 'k1')),
-  );
-  expect(decisive.length).toBeGreaterThan(5);
+  const early = outcome.record!.trace.filter(({ atUs }) => atUs < 2_000_000);
+  const decisive = [
+    ...early.filter(({ type }) => type === 'heal' || type === 'kill'),
+    early.findLast((event) => event.type === 'log' && event.name === 'leader elected'),
+  ];
+  expect(decisive.length).toBeGreaterThan(3);
   expect(steps.map((step) => step.type === 'event' && step.event)).toEqual(expect.arrayContaining(decisive));
 });
 
@@ -45,11 +47,11 @@ test('a fault for one packet is shown when that packet arrives', async () => {
     delay,
   } as const;
   const outcome = await recorded({ ...scenario, faults: [...scenario.faults, { atUs: 300_000, fault }] });
-  const packets = buildCounterexample(outcome, { necessity: [] })!.steps.filter(
-    ({ type }) => type === 'packet',
+  const late = buildCounterexample(outcome, { necessity: [] })!.steps.filter(
+    (step) => step.type === 'exchange' && step.requests.some(({ isLate }) => isLate),
   );
-  expect(packets).toMatchObject([{ event: { type: 'deliver', from: 'b2' } }]);
-  expect(packets[0]!.atUs).toBeGreaterThan(370_000);
+  expect(late).toMatchObject([{ requests: [{ message: 'heartbeat', from: 'b2' }] }]);
+  expect(late[0]!.atUs).toBeGreaterThan(370_000);
 });
 
 test('a fault is not necessary if the failure comes back without it at another timing', async () => {

@@ -170,7 +170,7 @@ describe('a shrunk failure', () => {
       (step) => step.type === 'event' && ['fault', 'kill'].includes(step.event.type),
     );
     expect(faults.length).toBeGreaterThanOrEqual(shrunk.after.faults);
-    expect(steps.length).toBeLessThanOrEqual(12);
+    expect(steps.length).toBeLessThanOrEqual(32);
     expect(steps.at(-1)).toMatchObject({ type: 'violation' });
     expect(promise).toBe(catalogue.checks.get('election-safety')!.about);
   });

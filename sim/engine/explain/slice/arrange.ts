@@ -6,7 +6,7 @@ import { fieldsOf } from '../notes.ts';
 import type { Passage } from '../steps.ts';
 import { lengthOf } from './gist.ts';
 import type { Part, Place } from './part.ts';
-import type { Reading } from './parts.ts';
+import type { Reading } from './reading.ts';
 import type { Message } from './turns.ts';
 import { isMap, textOf } from './values.ts';
 

@@ -1,4 +1,3 @@
-import { countWhile } from '../../../check/collections.ts';
 import type { TraceEvent, TraceEventOf } from '../../world/events.ts';
 import { decisivePackets, isPartOfRestart, unhealedAt } from '../candidates.ts';
 import { packetHitBy } from '../fault-effects.ts';
@@ -12,22 +11,34 @@ type Death = TraceEventOf<'kill' | 'halt'>;
 
 /**
  * The distances of a packet that a needed fault or random choice has hit, of its arrival, and of one that is about something else. Then those
- * of a write that a crash has undone, of what a machine says when it restarts, and of what it was doing when it was stopped.
+ * of a write that a crash has undone, of what a machine says when it restarts, and of what it was doing when it was stopped. Last, that of a
+ * fault which may have caused a stall.
  */
-const starts = { packet: 6, arrival: 14, otherPacket: 48, lostWrite: 12, restart: 20, interrupted: 34 };
+const starts = {
+  packet: 6,
+  arrival: 14,
+  otherPacket: 48,
+  lostWrite: 12,
+  restart: 20,
+  interrupted: 34,
+  stall: 18,
+};
 
-/** If shrinking leaves more faults than this, most are only needed for the timing. They then compete with everything else. */
-const fewFaults = 8;
+/** A run with at most this many faults shows them all. Of more, most are only needed for the timing, if at all. */
+const fewFaults = { shrunk: 8, original: 4 };
+
+/** Operations that were under way may still succeed for a while after the fault that stalls a system. */
+const stallMarginUs = 500_000;
 
 /** Also spreads the distances, since it is those of the turns which tell whether a fault that may not be needed is close. */
 export function faultParts(scene: Scene, turns: Turns, distances: Distances): Part[] {
   const { trace, record, options, isShrunk, seenUs } = scene;
-  const areAllNeeded = isShrunk && record.faults.length <= fewFaults;
+  const showsAll = record.faults.length <= fewFaults[isShrunk ? 'shrunk' : 'original'];
   const faults = trace.filter((event) => event.type === 'fault');
   const deaths = trace.filter((event) => event.type === 'kill' || event.type === 'halt');
 
   const taken = new Set<TraceEvent>();
-  const hits = (isShrunk ? faults : []).map((fault) => packetHitBy(fault, trace, taken));
+  const hits = (isShrunk || showsAll ? faults : []).map((fault) => packetHitBy(fault, trace, taken));
   const ofFaults = new Set<TraceEvent | undefined>(hits.map((hit) => hit?.arrival ?? hit?.event));
   const ofDraws = new Set<TraceEvent>(
     decisivePackets(trace, options.draws ?? new Map()).map(({ event }) => event),
@@ -38,9 +49,7 @@ export function faultParts(scene: Scene, turns: Turns, distances: Distances): Pa
     distances.put(message, isOfOthers ? starts.otherPacket : starts.packet);
     if (!isOfOthers) distances.put(message.receiver, starts.arrival);
   }
-  for (const event of areAllNeeded
-    ? [...deaths, ...faults.filter(({ fault }) => fault.kind === 'pause')]
-    : []) {
+  for (const event of showsAll ? [...deaths, ...faults.filter(({ fault }) => fault.kind === 'pause')] : []) {
     for (const host of event.type === 'fault' ? event.hosts : [event.host])
       distances.put(
         turns.on(host).findLast(({ first }) => first.seq < event.seq),
@@ -50,23 +59,38 @@ export function faultParts(scene: Scene, turns: Turns, distances: Distances): Pa
   const writes = deaths.flatMap((death) =>
     lostWrites(death, scene, turns).map((write) => ({ death, ...write })),
   );
-  for (const { turn } of writes) if (areAllNeeded) distances.put(turn, starts.lostWrite);
-  for (const [{ incarnation }, start] of areAllNeeded ? turns.starts : []) {
+  for (const { turn } of writes) if (showsAll) distances.put(turn, starts.lostWrite);
+  for (const [{ incarnation }, start] of showsAll ? turns.starts : []) {
     for (const turn of start)
       if (incarnation > 1 && turn.notes.length > 0) distances.put(turn, starts.restart);
   }
   distances.spread();
 
   const close = turns.all.filter((turn) => Number.isFinite(distances.of(turn)));
-  /** A fault matters to the turns during it, and less and less to those after it. */
+  const losses = turns.messages.filter((message) => message.lost && Number.isFinite(distances.of(message)));
+  /** A fault matters to the turns during it, and less and less to those after it. A crash may also undo those just before it. */
   const distanceOf = (event: Fault | Death, hosts: readonly string[], untilUs: number): number => {
-    if (areAllNeeded) return 0;
-    let least = Number.POSITIVE_INFINITY;
-    for (const turn of close.slice(countWhile(close, ({ atUs }) => atUs < event.atUs))) {
-      if (hosts.length > 0 && !hosts.includes(turn.host)) continue;
-      const afterMs = Math.max(0, turn.atUs - untilUs) / 1000;
-      const weakness = (event.type === 'fault' ? 6 : 2) + Math.round(6 * Math.log2(1 + afterMs / 100));
+    if (showsAll) return 0;
+    // Any fault may be the reason why nothing happens, unless the system was seen to work after it.
+    let least =
+      options.isMissing === true && untilUs >= scene.stallUs - stallMarginUs
+        ? starts.stall
+        : Number.POSITIVE_INFINITY;
+    for (const turn of close) {
+      const isBefore = turn.atUs < event.atUs;
+      if ((hosts.length > 0 && !hosts.includes(turn.host)) || (isBefore && event.type === 'fault')) continue;
+      const gapMs = Math.max(0, isBefore ? event.atUs - turn.atUs : turn.atUs - untilUs) / 1000;
+      const weakness =
+        (event.type === 'fault' || isBefore ? 6 : 2) + Math.round(6 * Math.log2(1 + gapMs / 100));
       least = Math.min(least, distances.of(turn) + weakness);
+    }
+    // A message that is shown as lost needs the fault that has lost it.
+    const why = event.type !== 'fault' ? 'killed' : event.fault.kind === 'partition' ? 'cut' : 'lost';
+    for (const message of losses) {
+      const { atUs, from, to } = message.end;
+      const isHit = hosts.length === 0 || hosts.includes(to) || (why !== 'killed' && hosts.includes(from));
+      if (message.lost === why && isHit && atUs >= event.atUs && atUs <= untilUs)
+        least = Math.min(least, distances.of(message));
     }
     return least;
   };

@@ -4,7 +4,8 @@ import type { Scene } from '../scene.ts';
 import { arranged } from './arrange.ts';
 import { Gists } from './gist.ts';
 import type { Part } from './part.ts';
-import { partsOf, type Reading } from './parts.ts';
+import { partsOf } from './parts.ts';
+import type { Reading } from './reading.ts';
 import { Topic } from './topic.ts';
 import { Turns } from './turns.ts';
 

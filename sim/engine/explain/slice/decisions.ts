@@ -1,0 +1,136 @@
+/** The log events and facts of a slice. A protocol logs its decisions, and nothing tells which of them was wrong. */
+import { groupBy } from '../../../check/collections.ts';
+import { epochFields, fieldsOf, type Note, nameOf } from '../notes.ts';
+import type { Distances } from './distances.ts';
+import { type Part, stepPart } from './part.ts';
+import type { Reading } from './reading.ts';
+import { isOnTopic } from './topic.ts';
+import type { Turn } from './turns.ts';
+import { leavesOf, textOf } from './values.ts';
+
+/** The distance of a decision that is made only once. Each doubling of that number adds `perDoubling`, but half as much for the last one. */
+const guess = { once: 11, perDoubling: 6, perSecondMax: 10 };
+/** The distance of the state in which a server has remained, if the system has stalled. */
+const final = 16;
+/** What is added to a distance. */
+const extras = {
+  /** For the causes of a decision that is only a guess. */
+  cause: 20,
+  /** Facts are reported for checks, at every step of a protocol. Log events are written for people. */
+  fact: 9,
+  routine: 20,
+  otherTopic: 40,
+  /** For a second note in a turn, which often says the same in other words. */
+  second: 12,
+};
+/** What a machine logs or reports more often than this is routine. */
+const notesMax = 10;
+
+const kindOf = (note: Note) => `${note.host} ${nameOf(note)}`;
+
+const isStanding = (note: Note): boolean => note.type === 'fact' && note.isStanding === true;
+
+/** For each note, the last one of its kind on its machine. */
+function predecessorsOf(notes: readonly Note[]): Map<Note, Note | undefined> {
+  const kinds = [...groupBy(notes, kindOf).values()];
+  return new Map(kinds.flatMap((alike) => alike.map((note, at) => [note, alike[at - 1]] as const)));
+}
+
+/** Whether a fact only says that there is nothing. */
+const isBlank = (note: Note): boolean =>
+  note.type === 'fact' && leavesOf({ ...note.fact, type: undefined }).every((leaf) => !leaf);
+
+/**
+ * Guesses which decisions matter although no chain of causes leads to them: the rare ones, and the last of each kind.
+ * @returns their distances
+ */
+export function startAtNotes(distances: Distances, { scene, turns, topic }: Reading): Map<Note, number> {
+  const all = turns.all.flatMap((turn) => turn.notes);
+  const predecessors = predecessorsOf(all);
+  // A flag that is raised, as when a server begins to lead, is as good as a log event.
+  const raisedBy = (note: Note) => {
+    const before = isStanding(note) ? predecessors.get(note) : undefined;
+    return (
+      before &&
+      Object.keys(fieldsOf(note)).find((field) => fieldsOf(note)[field] === true && !fieldsOf(before)[field])
+    );
+  };
+  const notes = all.filter(
+    (note) => topic.bearingOf(fieldsOf(note)) !== 'other' && scene.past.has(note.event) && !isBlank(note),
+  );
+  const guesses = new Map<Note, number>();
+  for (const alike of groupBy(notes, (note) => `${nameOf(note)} ${raisedBy(note)}`).values()) {
+    for (const note of alike) {
+      const isDecision = note.type === 'log' || raisedBy(note) !== undefined;
+      const doublings = Math.log2(alike.length) / (isDecision && note === alike.at(-1) ? 2 : 1);
+      // Each second between a decision and the moment at which things went wrong makes it a worse guess.
+      const seconds = Math.min(
+        guess.perSecondMax,
+        Math.floor(Math.abs(scene.stallUs - note.atUs) / 1_000_000),
+      );
+      const distance =
+        guess.once + Math.round(guess.perDoubling * doublings) + seconds + (isDecision ? 0 : extras.fact);
+      guesses.set(note, distance);
+      distances.put(turns.at(note.event, note.host), distance + extras.cause);
+    }
+  }
+  return guesses;
+}
+
+/** @param named the turns that the violation names */
+export function noteParts(
+  named: ReadonlySet<Turn>,
+  guesses: ReadonlyMap<Note, number>,
+  distances: Distances,
+  { scene, turns, topic, gists }: Reading,
+): Part[] {
+  const all = turns.all.flatMap(({ notes }) => notes);
+  const kinds = groupBy(all, kindOf);
+  const predecessors = predecessorsOf(all);
+  const stalled =
+    scene.options.isMissing === true ? scene.record.hosts.filter(({ isServer }) => isServer) : [];
+  const finals = new Set(
+    stalled.map(({ host }) => all.findLast((note) => note.host === host && isStanding(note))),
+  );
+  const isShown = (note: Note) =>
+    Object.entries(fieldsOf(note)).some(([field, value]) => topic.showsValue(field, value));
+  const extraOf = (note: Note): number => {
+    const bearing = topic.bearingOf(fieldsOf(note));
+    if (bearing !== 'none') return isOnTopic(bearing) ? 0 : extras.otherTopic;
+    if (kinds.get(kindOf(note))!.length > notesMax) return extras.routine;
+    return note.type === 'fact' ? extras.fact : 0;
+  };
+  /** Of the notes of one turn, a fact about an event says most, and a standing fact least. */
+  const rankOf = (note: Note) =>
+    isStanding(note) ? 0 : note.type === 'log' ? 1 : isOnTopic(topic.bearingOf(note.fact)) ? 2 : 1;
+  return turns.all.flatMap((turn) =>
+    turn.notes.flatMap((note) => {
+      const before = predecessors.get(note);
+      if (before === undefined && isBlank(note)) return [];
+      const isNamed = named.has(turn) && (isShown(note) || turn.notes.length === 1);
+      const isSecond = !isNamed && turn.notes.some((other) => rankOf(other) > rankOf(note));
+      const distance = Math.min(
+        distances.of(turn) + (isNamed ? 0 : extraOf(note)),
+        guesses.get(note) ?? Number.POSITIVE_INFINITY,
+        finals.has(note) ? final : Number.POSITIVE_INFINITY,
+      );
+      const brief = named.has(turn) || finals.has(note) ? note : abridged(note, before);
+      const event = brief.type === 'fact' ? { ...brief, fact: gists.ofFact(brief.fact) } : brief;
+      return stepPart(
+        { type: 'event', atUs: note.atUs, event },
+        note,
+        [note.host],
+        distance + (isSecond ? extras.second : 0),
+      );
+    }),
+  );
+}
+
+/** Of a fact that replaces the last one of its type, what has changed and the epoch say enough. */
+function abridged(note: Note, before: Note | undefined): Note {
+  if (note.type !== 'fact' || before?.type !== 'fact' || !note.isStanding) return note;
+  const fields = Object.entries(note.fact).filter(
+    ([field, value]) => epochFields.includes(field) || textOf(value) !== textOf(before.fact[field]),
+  );
+  return { ...note, fact: { type: note.fact.type, ...Object.fromEntries(fields) } };
+}

@@ -1,0 +1,117 @@
+/** The operations of a slice: those that the violation names, others that a shrunk run needs, and those whose messages are shown. */
+import { countWhile, groupBy } from '../../../check/collections.ts';
+import type { Operation } from '../../../check/index.ts';
+import type { TraceEventOf } from '../../world/events.ts';
+import type { Distances } from './distances.ts';
+import type { Part } from './part.ts';
+import type { Reading } from './reading.ts';
+import { isOnTopic } from './topic.ts';
+import type { Message, Turn } from './turns.ts';
+import { textOf } from './values.ts';
+
+/** The distance of an operation of a shrunk run that concerns the same key or machines, and of one that may only matter for its timing. */
+export const closeOperation = 20;
+const farOperation = 56;
+/** From an operation to its requests. `context` is added if the violation does not name the operation. */
+const links = { firstRequest: 14, laterRequest: 30, context: 14 };
+/** With at most this many operations, those of a shrunk run are all known to be needed. */
+const fewOperations = 20;
+
+/** An operation, and where it is in the trace. */
+interface Call {
+  readonly operation: Operation;
+  readonly begin: TraceEventOf<'operation'>;
+  /** Absent if its outcome was unknown when the violation became visible. */
+  readonly end: TraceEventOf<'operation'> | undefined;
+  readonly turns: readonly Turn[];
+  readonly distance: number;
+}
+
+export function callsOf({ scene, turns, topic }: Reading): Call[] {
+  const { record, trace, evidence, about, hosts, isShrunk } = scene;
+  const events = groupBy(
+    trace.filter((event) => event.type === 'operation'),
+    ({ host, atUs, f, stage }) => `${host} ${atUs} ${f} ${stage === 'invoke'}`,
+  );
+  const isStall = scene.options.isMissing === true && evidence.every(({ type }) => type !== 'ok');
+  const isNeeded = isShrunk && record.history.length <= fewOperations;
+  const isAmong = (operations: readonly Operation[], { client, callUs }: Operation) =>
+    operations.some((other) => other.client === client && other.callUs === callUs);
+  // A check that waits for the system to settle asks again and again.
+  const likenessOf = ({ client, f, key, value, type, output }: Operation) =>
+    textOf([client, f, key, value, type, output]);
+  const alike = groupBy(isNeeded ? record.history : [], likenessOf);
+  const isRepeated = (operation: Operation) => {
+    const others = alike.get(likenessOf(operation)) ?? [];
+    return others.length > 2 && others[0] !== operation;
+  };
+  const distanceOf = (operation: Operation): number => {
+    // Operations that have all got stuck say the same.
+    if (isAmong(evidence, operation))
+      return isStall && !isAmong(evidence.slice(0, 2), operation) ? farOperation : 0;
+    if (isAmong(about.operations ?? [], operation)) return closeOperation;
+    if (!isNeeded || isRepeated(operation)) return Number.POSITIVE_INFINITY;
+    const isClose = hosts.has(operation.client ?? '') || isOnTopic(topic.bearingOfOperation(operation));
+    return isClose || record.history.length <= 3 ? closeOperation : farOperation;
+  };
+  return record.history.flatMap((listed): Call[] => {
+    // Reports tell the operations in evidence by their identity.
+    const operation = evidence.find((cited) => isAmong([cited], listed) && cited.f === listed.f) ?? listed;
+    const { client = '', callUs, returnUs, f, type } = operation;
+    const begin = events.get(`${client} ${callUs} ${f} true`)?.shift();
+    if (begin === undefined) return [];
+    const end = type === 'info' ? undefined : events.get(`${client} ${returnUs} ${f} false`)?.shift();
+    const own = turns.on(client);
+    const during = own.slice(
+      countWhile(own, ({ event }) => event < begin.event),
+      countWhile(own, ({ event, atUs }) => (end ? event <= end.event : atUs <= (returnUs ?? atUs))),
+    );
+    return [
+      { operation, begin, end, turns: ownTurns(during, end !== undefined), distance: distanceOf(operation) },
+    ];
+  });
+}
+
+/** Of the turns of a client during an operation, those that follow from its call, if it has other operations under way. */
+function ownTurns(during: readonly Turn[], hasEnded: boolean): readonly Turn[] {
+  const isOperation = ({ events }: Turn) => events.some(({ type }) => type === 'operation');
+  if (!during.slice(1, hasEnded ? -1 : undefined).some(isOperation)) return during;
+  const own = new Set<Turn | undefined>([during[0]]);
+  for (const turn of during) if (own.has(turn.cause ?? turn.received?.request?.sender ?? turn)) own.add(turn);
+  return during.filter((turn) => own.has(turn) || (hasEnded && turn === during.at(-1)));
+}
+
+/** An answer is followed back to its causes. Where there is none, the requests are followed forward. */
+export function startAtOperation({ end, turns, distance }: Call, distances: Distances): void {
+  const step = distance === 0 ? 0 : links.context;
+  if (end !== undefined) distances.put(turns.at(-1), distance + step);
+  const requests = turns
+    .slice(0, end === undefined || turns.length === 1 ? undefined : -1)
+    .flatMap(({ sent }) => sent);
+  for (const [index, request] of requests.entries())
+    distances.put(
+      request,
+      distance +
+        step +
+        (index === 0 && (requests.length <= 2 || end === undefined)
+          ? links.firstRequest
+          : links.laterRequest),
+    );
+}
+
+/** @param distances of the messages that stand for themselves alone */
+export function operationPart(
+  { operation, begin, end, turns, distance: own }: Call,
+  distances: ReadonlyMap<Message, number>,
+): Part {
+  // The last turn of an operation may be the first of the next one.
+  const last = end === undefined ? undefined : turns.at(-1);
+  const sending = turns.length > 1 && last !== undefined ? turns.slice(0, -1) : turns;
+  const messages = [
+    ...sending.flatMap(({ sent }) => sent),
+    ...turns.slice(1).flatMap(({ received }) => received ?? []),
+  ];
+  // A message of a client makes no sense without the operation for which it was sent.
+  const distance = messages.reduce((least, message) => Math.min(least, distances.get(message) ?? least), own);
+  return { type: 'operation', operation, begin, end, distance };
+}

@@ -1,0 +1,44 @@
+/** The counterexample of a user's protocol shows the cause of its failure. */
+import { expect, test } from 'vitest';
+import { fixture, scenario, workplace } from './skerry.ts';
+
+const { write, skerry } = workplace();
+const slow = { timeout: 60_000 };
+
+test('machines that disagree have columns, with the answers that made them disagree', slow, async () => {
+  write(
+    'commit.yaml',
+    `schema: 1
+name: two participants learn different outcomes
+protocol: ${fixture('forgets-decision')}
+duration: 3s
+recovery: 1s
+faults: [{ at: 1s, kill: { targets: [t1], storage: keep }, restartAfter: 100ms }]
+checks: [{ agrees: decided }]
+`,
+  );
+  const { out } = await skerry('replay', 'commit.yaml', '--seed', '1');
+  expect(out).toMatch(/^ +t1 +p1 +p2$/m);
+  expect(out).toMatch(
+    /outcome → decision commit.*p1: decided null → commit.*t1 was killed.*outcome → decision abort.*p2: decided null → abort/s,
+  );
+  expect(out).not.toContain('ping');
+});
+
+test('a failure that needs skew says how the clocks differed, and so does its replay', slow, async () => {
+  const workload = '{ type: kv, cas: 0, deletes: 0, clients: 2, keys: 1 }';
+  write(
+    'skew.yaml',
+    scenario(fixture('last-write-wins'), {
+      nodes: '1',
+      duration: '2s',
+      clocks: '{ skew: 100ms }',
+      faults: '[]',
+      workload,
+    }),
+  );
+  const sentence = /c\d's clock was \d+ ms behind c\d's; without the skew \(clocks.skew\), the check passes/;
+  const { out } = await skerry('run', 'skew.yaml', '--seed', '1');
+  expect(out).toMatch(sentence);
+  expect((await skerry('replay', /skerry replay (\S+\.json)/.exec(out)![1]!)).out).toMatch(sentence);
+});

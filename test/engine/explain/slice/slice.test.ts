@@ -1,0 +1,246 @@
+/** What a causal slice shows of a run, and what it leaves out. */
+import { describe, expect, test } from 'vitest';
+import { Story, shownIn, type Turn } from './story.ts';
+
+/** Makes a kind of message common, so that it is not shown for being rare. */
+function chatter(story: Story, message: string, body: (round: number) => unknown = () => null): void {
+  for (let round = 0; round < 40; round += 1) story.send(story.timer('n8'), 'n9', message, body(round));
+}
+
+describe('causes', () => {
+  test('a state is followed back through the disk and the messages that have led to it', () => {
+    const story = new Story();
+    story.timer('n3');
+    story.expose({ decided: null });
+    for (const message of ['propose', 'accept']) chatter(story, message);
+    const proposed = story.send(story.timer('n1'), 'n2', 'propose', { value: 7 });
+    const decided = story.send(story.turn('n2', 'disk', proposed), 'n3', 'accept', { value: 7 });
+    story.expose({ decided: 7 });
+    expect(story.lines(shownIn([decided], { decided: 7 }))).toEqual([
+      'n1 → n2: propose (value 7)',
+      'n2 → n3: accept (value 7)',
+      'n3: decided null → 7',
+    ]);
+  });
+
+  test('a message that had to wait for a paused machine still leads to its sender', () => {
+    const story = new Story();
+    for (const message of ['go', 'stop']) chatter(story, message);
+    const sender = story.send(story.timer('n3'), 'n1', 'go');
+    const resumed = story.turn('n2', 'resume');
+    const last = story.turn('n2', 'deliver', resumed, {
+      role: 'send',
+      from: 'n1',
+      to: 'n2',
+      message: 'stop',
+      sentUs: sender.atUs,
+    });
+    expect(story.lines(shownIn([last]))).toEqual(['n3 → n1: go', 'n1 → n2: stop']);
+  });
+
+  test('a timer is followed back if it was set for the same thing', () => {
+    const story = new Story();
+    const granted = story.timer('n1');
+    story.log('granted', { lease: 'x1' });
+    story.wait(199);
+    const expired = story.timer('n1', granted);
+    story.log('expired');
+    expect(story.lines(shownIn([expired], {}, ['x1']))).toEqual([
+      'n1: granted (lease x1)',
+      'n1: a timer fired, 200 ms after it was set',
+      'n1: expired',
+    ]);
+  });
+
+  test('a timeout names the request that got no answer', () => {
+    const story = new Story();
+    chatter(story, 'other');
+    const asking = story.timer('n1');
+    const { request } = story.call(asking, 'n2', 'prepare');
+    story.wait(100);
+    const aborted = story.turn('n1', 'timeout', asking, { call: request!.call });
+    story.log('aborted');
+    expect(story.lines(shownIn([aborted]))).toEqual([
+      'n1 → n2: prepare: never answered',
+      'n1: prepare to n2 timed out',
+      'n1: aborted',
+    ]);
+  });
+
+  test('work on other transactions is left out, and work on the same one is not', () => {
+    const story = new Story();
+    for (let number = 1; number <= 40; number += 1) {
+      const transaction = `t${number}`;
+      story.send(story.timer('n1'), 'n2', 'prepare', { transaction });
+      story.log('prepared', { transaction });
+    }
+    story.wait(10);
+    const last = story.timer('n3');
+    expect(story.lines(shownIn([last], {}, ['t7']))).toEqual([
+      'n1 → n2: prepare (transaction t7)',
+      'n2: prepared (transaction t7)',
+    ]);
+  });
+
+  test('a rare message is shown although no chain of causes leads to it', () => {
+    const story = new Story();
+    chatter(story, 'ping');
+    story.send(story.timer('n2'), 'n3', 'inquire');
+    expect(story.lines(shownIn([story.timer('n1')]))).toEqual(['n2 → n3: inquire']);
+  });
+
+  test('an identifier that is made up for an operation leads to the work that follows its answer', () => {
+    const story = new Story();
+    chatter(story, 'apply', (round) => ({ id: `other-${round}` }));
+    const operation = story.operate('c1', { f: 'order' }, (called) =>
+      story.answer(story.call(called, 'n1', 'order', { id: 'order-1' }), null),
+    );
+    story.send(story.timer('n1'), 'n2', 'apply', { id: 'order-1' });
+    expect(story.lines({ about: { operations: [operation] } })).toContain('n1 → n2: apply (id order-1)');
+  });
+});
+
+describe('a quorum shows all of its votes', () => {
+  test('if they answer calls', () => {
+    const story = new Story();
+    const asking = story.timer('n1');
+    const [n2, n3, n4] = ['n2', 'n3', 'n4'].map((to) => story.call(asking, to, 'vote', { term: 2 }));
+    story.answer(n2!, { granted: false });
+    story.answer(n3!, { granted: true });
+    const elected = story.answer(n4!, { granted: true });
+    story.log('elected');
+    expect(story.lines(shownIn([elected]))).toEqual([
+      'n1 → n2, n3, n4: vote (term 2) → n2: granted false; n3, n4: granted true',
+      'n1: elected',
+    ]);
+  });
+
+  test('if they are messages of their own, but not the votes of another term', () => {
+    const story = new Story();
+    chatter(story, 'vote');
+    story.send(story.timer('n4'), 'n1', 'vote', { term: 1 });
+    story.send(story.timer('n2'), 'n1', 'vote', { term: 2 });
+    const elected = story.send(story.timer('n3'), 'n1', 'vote', { term: 2 });
+    expect(story.lines(shownIn([elected]))).toEqual(['n2, n3 → n1: vote (term 2)']);
+  });
+
+  test('and says which of them came too late', () => {
+    const story = new Story();
+    const operation = story.operate('c1', { f: 'get', key: 'a', output: null }, (called) => {
+      const asked = story.call(called, 'n1', 'get', { key: 'a' });
+      const [n2, n3] = ['n2', 'n3'].map((to) => story.call(asked, to, 'read', { key: 'a' }));
+      const first = story.answer(n2!, { value: null });
+      story.answer(n3!, { value: 5 });
+      story.answer({ ...first, request: asked.request! }, null);
+    });
+    expect(story.lines({ about: { operations: [operation] } })).toContain(
+      'n1 → n2, n3: read (key a) → n2: value null; n3: value 5, but too late to count',
+    );
+  });
+});
+
+describe('a crash', () => {
+  test('shows what the machine has forgotten', () => {
+    const story = new Story();
+    story.boot('n1', 1);
+    story.expose({ term: 2, name: 'one' });
+    story.kill('n1');
+    const read = story.turn('n1', 'disk', story.boot('n1'));
+    story.expose({ term: 0, name: 'one' });
+    expect(story.lines({ about: { hosts: [read.host] } })).toEqual([
+      'n1 was killed',
+      'n1 restarted: term 2 → 0',
+    ]);
+  });
+
+  test('shows the write that it has undone', () => {
+    const story = new Story();
+    story.timer('n1');
+    story.expose({}, { log: { bytes: 1, unsynced: 0, end: '' } });
+    story.timer('n1');
+    story.expose({}, { log: { bytes: 2, unsynced: 1, end: '' } });
+    story.kill('n1', { storage: 'lose-unsynced', changesLost: 1, writesLost: [{ file: 'log', count: 1 }] });
+    expect(story.lines({ about: { hosts: ['n2'] } })[0]).toBe('n1 wrote to log (not synced yet)');
+  });
+
+  test('of several machines is one step', () => {
+    const story = new Story();
+    for (const host of ['n1', 'n2']) story.kill(host);
+    expect(story.lines({ about: { hosts: ['n3'] } })).toEqual(['n1 and n2 were killed']);
+  });
+
+  test('among many is shown if it has lost a message that is shown', () => {
+    const story = new Story();
+    for (const host of ['n2', 'n3', 'n4', 'n5', 'n6']) {
+      story.kill(host);
+      story.wait(10_000);
+    }
+    const asking = story.timer('n1');
+    story.call(asking, 'n3', 'prepare');
+    expect(story.lines(shownIn([asking]))).toEqual([
+      'n3 was killed',
+      'n1 → n3: prepare: lost (receiver down)',
+    ]);
+  });
+});
+
+test('work that is stuck shows what keeps being tried, and the error that it gets', () => {
+  const story = new Story();
+  for (let attempt = 1; attempt <= 30; attempt += 1) {
+    story.wait(97);
+    story.answer(story.call(story.timer('n1'), 'n2', 'install', { attempt }), 'the disk is full', 'refusal');
+  }
+  expect(story.lines({ about: { hosts: ['n3'] } }, { isMissing: true })).toEqual([
+    'n1 → n2: install (attempt 1) → refused (the disk is full); 30 times from 0.098s to 2.998s',
+  ]);
+});
+
+describe('facts', () => {
+  const state = (story: Story, fields: object) =>
+    story.add('fact', {
+      contract: 'log',
+      isStanding: true,
+      fact: { type: 'state', term: 1, commitIndex: 0, lastIndex: 0, ...fields },
+    });
+
+  test('that replace each other show what has changed, unless the violation names them', () => {
+    const story = new Story();
+    story.timer('n1');
+    state(story, {});
+    const appended = story.timer('n1');
+    state(story, { lastIndex: 1 });
+    const committed = story.timer('n1', appended);
+    state(story, { lastIndex: 1, commitIndex: 1 });
+    expect(story.lines(shownIn([committed])).slice(-2)).toEqual([
+      'n1: state (term 1, lastIndex 1)',
+      'n1: state (term 1, commitIndex 1, lastIndex 1)',
+    ]);
+  });
+
+  test('that only say that there is nothing yet are left out', () => {
+    const story = new Story();
+    story.timer('n1');
+    story.add('fact', { contract: 'lock', fact: { type: 'holds', locks: [] } });
+    expect(story.lines(shownIn([story.timer('n1')]))).toEqual([]);
+  });
+});
+
+describe('the size of a slice', () => {
+  const story = new Story();
+  let last: Turn = story.timer('n0');
+  for (let hop = 1; hop <= 60; hop += 1) {
+    last = story.send(last, `n${hop}`, `hop${hop}`, { transaction: 't1', padding: 'and so on '.repeat(20) });
+  }
+  const { steps, widerSteps = [] } = story.counterexample(shownIn([last], {}, ['t1']));
+
+  test('is about a screen, and a wider one has more', () => {
+    expect(steps.length).toBeLessThanOrEqual(31);
+    expect(widerSteps.length).toBeGreaterThan(50);
+  });
+
+  test('leaves room for what a message says about the violation, but not for all that it says', () => {
+    expect(steps.at(-2)).toMatchObject({ requests: [{ message: 'hop60' }] });
+    const [step] = steps;
+    expect(step?.type === 'exchange' && step.requests[0]!.gist).toEqual({ transaction: 't1', '…': '…' });
+  });
+});

@@ -1,0 +1,142 @@
+/** Writes the record of a run by hand, turn by turn, and reads its slice as lines. */
+import { stepText } from '../../../../reports/words/counterexample.ts';
+import type { CounterexampleOptions } from '../../../../sim/engine/explain/scene.ts';
+import {
+  buildCounterexample,
+  type Operation,
+  type Outcome,
+  type StateChange,
+  type TraceEvent,
+  type Violation,
+} from '../../../../sim/engine/index.ts';
+
+/** A turn that has been written, to which more can be added as long as it is the last one. */
+export interface Turn {
+  readonly event: number;
+  readonly cause: number;
+  readonly atUs: number;
+  readonly host: string;
+  /** The call that has started it. */
+  readonly request?: { readonly from: string; readonly message: string; readonly call: number };
+}
+
+/** Each turn comes a millisecond after the one before, unless `wait` is called. */
+export class Story {
+  readonly #trace: TraceEvent[] = [];
+  readonly #states: StateChange[] = [];
+  readonly #history: Operation[] = [];
+  readonly #faults: object[] = [];
+  #last: Turn = { event: 0, cause: -1, atUs: 0, host: '' };
+  #waitUs = 0;
+
+  wait(ms: number): void {
+    this.#waitUs += ms * 1000;
+  }
+
+  turn(host: string, type: string, cause?: Turn, fields: object = {}): Turn {
+    const { event, atUs } = this.#last;
+    this.#last = { event: event + 1, cause: cause?.event ?? -1, atUs: atUs + 1000 + this.#waitUs, host };
+    this.#waitUs = 0;
+    this.add(type, fields);
+    return this.#last;
+  }
+
+  /** Adds an event to the last turn. */
+  add(type: string, fields: object): void {
+    this.#trace.push({ seq: this.#trace.length, ...this.#last, type, ...fields } as TraceEvent);
+  }
+
+  timer = (host: string, cause?: Turn) => this.turn(host, 'timer', cause);
+
+  log = (name: string, fields: object = {}) => this.add('log', { name, fields });
+
+  expose(fields: StateChange['fields'], files?: StateChange['files']): void {
+    this.#states.push({ ...this.#last, fields, ...(files && { files }) });
+  }
+
+  send(sender: Turn, to: string, message: string, body: unknown = null, more: object = {}): Turn {
+    const packet = { role: 'send', from: sender.host, to, message, body, sentUs: sender.atUs, ...more };
+    return this.turn(to, 'deliver', sender, packet);
+  }
+
+  call(sender: Turn, to: string, message: string, body: unknown = null, more: object = {}): Turn {
+    const call = this.#trace.length;
+    const turn = this.send(sender, to, message, body, { role: 'call', call, ...more });
+    return { ...turn, request: { from: sender.host, message, call } };
+  }
+
+  answer(callee: Turn, body: unknown, role = 'reply'): Turn {
+    const { from, message, call } = callee.request!;
+    return this.send(callee, from, `${message} answer`, body, { role, call });
+  }
+
+  /** @param work gets the turn of the call, and ends in that of the return */
+  operate(
+    client: string,
+    request: Pick<Operation, 'f' | 'key' | 'value' | 'output'>,
+    work: (called: Turn) => void,
+  ): Operation {
+    const called = this.timer(client);
+    this.add('operation', { stage: 'invoke', f: request.f });
+    work(called);
+    this.add('operation', { stage: 'ok', f: request.f });
+    const times = {
+      call: called.event,
+      return: this.#last.event,
+      callUs: called.atUs,
+      returnUs: this.#last.atUs,
+    };
+    this.#history.push({ ...request, ...times, client, process: 1, type: 'ok' });
+    return this.#history.at(-1)!;
+  }
+
+  kill(host: string, fields: object = {}): void {
+    this.#faults.push({});
+    this.turn(host, 'kill', undefined, { storage: 'keep', changesLost: 0, incarnation: 1, ...fields });
+    this.expose(null);
+  }
+
+  boot = (host: string, incarnation = 2) => this.turn(host, 'boot', undefined, { incarnation });
+
+  counterexample(violation: Pick<Violation, 'about' | 'evidence'>, options?: CounterexampleOptions) {
+    const hosts = [...new Set(this.#trace.map(({ host }) => host))].map((host) => ({
+      host,
+      isServer: !host?.startsWith('c'),
+    }));
+    const record = {
+      trace: this.#trace,
+      states: this.#states,
+      history: this.#history,
+      faults: this.#faults,
+      hosts,
+    };
+    const violations = [{ check: 'wrong', message: 'wrong', ...violation }];
+    return buildCounterexample(
+      { violations, record, virtualUs: this.#last.atUs } as unknown as Outcome,
+      options,
+    )!;
+  }
+
+  /** The steps before the violation. */
+  lines(violation: Pick<Violation, 'about' | 'evidence'>, options?: CounterexampleOptions): string[] {
+    return this.counterexample(violation, options)
+      .steps.slice(0, -1)
+      .map((step) => stepText(step, false));
+  }
+}
+
+/** A violation that names what machines have shown since these turns. */
+export function shownIn(
+  turns: readonly Turn[],
+  shows = {},
+  ids?: readonly string[],
+): Pick<Violation, 'about' | 'evidence'> {
+  return {
+    about: {
+      hosts: turns.map(({ host }) => host),
+      sinceUs: turns.map(({ atUs }) => atUs),
+      ...(ids && { ids }),
+    },
+    evidence: { type: 'states', states: turns.map(({ host, atUs }) => ({ host, sinceUs: atUs, shows })) },
+  };
+}
