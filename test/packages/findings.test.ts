@@ -153,6 +153,19 @@ describe.runIf(hasPackages && hasServers)(`findings (${withoutPackages}; ${witho
     expect(text).toMatch(/has 2 connections to db.*select 2 … never returns/s);
   });
 
+  releaseTest('a queue that is stuck shows the error that its worker swallows', async () => {
+    const { text } = await once({
+      machines: {
+        db: { service: 'postgres', init: inPackages('patterns/schema.sql') },
+        worker: { run: inPackages('patterns/stuck-worker.js') },
+      },
+      duration: '3s',
+      recovery: '2s',
+      invariants: { 'the queue drains': { sql: 'select id from note', when: 'after-recovery' } },
+    } as ScenarioValue);
+    expect(text).toMatch(/insert into account.*ERROR 23505: duplicate key.*; \d+ times from/s);
+  });
+
   releaseTest('a hang does not hide a race of the same run, which comes first', async () => {
     const { findings } = await once(
       scenarioOf([...twice('POST /deposit/1'), ['POST /silent/1', { at: '2s', client: 'c2' }]]),

@@ -120,7 +120,7 @@ function passageOf(
     ...(lost !== undefined && { lost }),
     ...(atUs - sent.atUs > lateFactor * turns.usualLatencyUs(message) && { isLate: true }),
     ...(isCopy && { isCopy }),
-    ...(isTooLate(message) && { isTooLate: true }),
+    ...(isTooLate(message, (answer) => textOf(gists.ofMessage(answer, [], room))) && { isTooLate: true }),
     ...(role === 'call' &&
       !lost &&
       answers.length === 0 &&
@@ -129,12 +129,13 @@ function passageOf(
   };
 }
 
-function isTooLate({ request, end, lost }: Message): boolean {
+function isTooLate(message: Message, contentsOf: (answer: Message) => string): boolean {
+  const { request, end, lost } = message;
   const others = lost ? [] : (request?.round ?? []).flatMap(({ answers }) => answers);
   return others.some(
     (other) =>
       other.end.event < end.event &&
-      textOf(other.end.body) !== textOf(end.body) &&
+      contentsOf(other) !== contentsOf(message) &&
       other.receiver?.sent.some((sent) => sent.end.role === 'reply'),
   );
 }

@@ -92,8 +92,6 @@ export function noteParts(
   const finals = new Set(
     stalled.map(({ host }) => all.findLast((note) => note.host === host && isStanding(note))),
   );
-  const isShown = (note: Note) =>
-    Object.entries(fieldsOf(note)).some(([field, value]) => topic.showsValue(field, value));
   const extraOf = (note: Note): number => {
     const bearing = topic.bearingOf(fieldsOf(note));
     if (bearing !== 'none') return isOnTopic(bearing) ? 0 : extras.otherTopic;
@@ -107,7 +105,7 @@ export function noteParts(
     turn.notes.flatMap((note) => {
       const before = predecessors.get(note);
       if (before === undefined && isBlank(note)) return [];
-      const isNamed = named.has(turn) && (isShown(note) || turn.notes.length === 1);
+      const isNamed = named.has(turn) && (topic.showsPartOf(fieldsOf(note)) || turn.notes.length === 1);
       const isSecond = !isNamed && turn.notes.some((other) => rankOf(other) > rankOf(note));
       const distance = Math.min(
         distances.of(turn) + (isNamed ? 0 : extraOf(note)),

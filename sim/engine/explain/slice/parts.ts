@@ -163,7 +163,7 @@ function partsOfTurn(
   distances: Distances,
   reading: Reading,
 ): Part[] {
-  const { turns, gists } = reading;
+  const { turns, topic, gists } = reading;
   const { event, atUs, host, first, cause, notes } = turn;
   const distance = distances.of(turn);
   if (!Number.isFinite(distance)) return [];
@@ -181,10 +181,8 @@ function partsOfTurn(
   const differences = gists.ofDifferences(turn.differences, host, 1);
   const weight = differences.length === 0 ? 0 : gists.weightOf(differences[0]!, host);
   const last = endOf(turn).seq;
-  const isNamed =
-    shown !== undefined &&
-    weight === 3 &&
-    !notes.some((note) => Object.keys(shown).every((field) => field in fieldsOf(note)));
+  const isReported = notes.some((note) => note.type === 'fact' && topic.showsPartOf(note.fact));
+  const isNamed = shown !== undefined && weight === 3 && !isReported;
   const change = { type: 'change', event, atUs, hosts: [host] } as const;
   if (shown !== undefined && !isSaid && weight < 2 && leavesOf(shown).length > 0) {
     const fields = Object.entries(shown).filter(([, value]) => value !== host);

@@ -4,7 +4,7 @@ import type { Operation, Violation } from '../../../check/index.ts';
 import { fieldsOf } from '../notes.ts';
 import type { StateDifference } from '../steps.ts';
 import type { Turns } from './turns.ts';
-import { eachLeaf, isMap, leavesOf, textOf } from './values.ts';
+import { eachLeaf, isMap, isNested, leavesOf, textOf } from './values.ts';
 
 /**
  * - `id`: it names an identifier of the violation, or a value that its operations have written or read.
@@ -22,6 +22,7 @@ export class Topic {
   readonly #otherNames = new Set<unknown>();
   /** The identifiers that first appear in the messages of the operations, such as that of a transaction. */
   readonly #coined = new Set<unknown>();
+  readonly #bearings = new WeakMap<object, Bearing>();
   /** What the machines in conflict have exposed. */
   readonly #shown: readonly (readonly [field: string, value: unknown])[];
 
@@ -83,6 +84,12 @@ export class Topic {
   }
 
   bearingOf(value: unknown): Bearing {
+    if (!isNested(value)) return this.#bearingOf(value);
+    if (!this.#bearings.has(value)) this.#bearings.set(value, this.#bearingOf(value));
+    return this.#bearings.get(value)!;
+  }
+
+  #bearingOf(value: unknown): Bearing {
     const found = new Set<Bearing>();
     eachLeaf(value, (field, leaf) => {
       if (this.#isId(leaf) || this.#ids.has(field) || this.#values.has(`${field} ${String(leaf)}`))
@@ -101,9 +108,13 @@ export class Topic {
   }
 
   bearingOfDifference(difference: StateDifference): Bearing {
-    const names = difference.path.split('.');
-    const value = difference.type === 'set' ? [difference.from, difference.to] : difference.entry;
-    return this.bearingOf([names, isMap(value) ? Object.keys(value) : [], { [names.at(-1)!]: value }]);
+    if (!this.#bearings.has(difference)) {
+      const names = difference.path.split('.');
+      const value = difference.type === 'set' ? [difference.from, difference.to] : difference.entry;
+      const parts = [names, isMap(value) ? Object.keys(value) : [], { [names.at(-1)!]: value }];
+      this.#bearings.set(difference, this.#bearingOf(parts));
+    }
+    return this.#bearings.get(difference)!;
   }
 
   /** Whether the violation shows this field. */
@@ -114,6 +125,11 @@ export class Topic {
   /** Whether the violation shows this value of this field. */
   showsValue(field: string, value: unknown): boolean {
     return this.#shown.some(([name, shown]) => name === field && textOf(shown) === textOf(value));
+  }
+
+  /** Whether the violation shows the value of one of these fields. */
+  showsPartOf(fields: object): boolean {
+    return Object.entries(fields).some(([field, value]) => this.showsValue(field, value));
   }
 
   #isId(leaf: unknown): boolean {

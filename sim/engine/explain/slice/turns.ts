@@ -69,7 +69,7 @@ export class Turns {
     const arrived = this.messages
       .filter(({ lost }) => !lost)
       .sort((left, right) => left.sent.atUs - right.sent.atUs);
-    const latencies = arrived.map(({ end, sent }) => end.atUs - sent.atUs);
+    const latencies = arrived.map(({ end, sent }) => (end.dueUs ?? end.atUs) - sent.atUs);
     const medianFrom = (first: number) => {
       const start = Math.max(0, Math.min(first, arrived.length - neighbours));
       return upperMedian(latencies.slice(start, start + neighbours));
@@ -78,7 +78,7 @@ export class Turns {
       this.#latencies.set(message, Math.max(medianFrom(at - neighbours), medianFrom(at + 1)));
   }
 
-  /** The median time that the messages around one that has arrived were under way. */
+  /** The median time that the messages around one that has arrived have spent on their links. */
   usualLatencyUs(message: Message): number {
     return this.#latencies.get(message) ?? Number.POSITIVE_INFINITY;
   }
