@@ -63,6 +63,16 @@ export function latestFacts<F extends Fact, Kept>(
   };
 }
 
+/** The fields of an observation may be inherited, so spreading it would lose them. */
+const withState = ({ seq, atUs, host, incarnation, up }: Observation, state: unknown): Observation => ({
+  seq,
+  atUs,
+  host,
+  incarnation,
+  up,
+  state,
+});
+
 /** Watches each mount of a `byMount` reader with all of these invariants, which have the same name. */
 export function onEachMount(...rules: readonly [Invariant, ...Invariant[]]): Invariant {
   return {
@@ -73,9 +83,9 @@ export function onEachMount(...rules: readonly [Invariant, ...Invariant[]]): Inv
       const watchers = new Map<string, Watcher[]>();
       const create = () => rules.map((rule) => rule.start());
       return {
-        observe({ seq, atUs, host, incarnation, up, state: mounts = [] }) {
-          for (const [mount, state] of mounts as Mounts) {
-            const part = { seq, atUs, host, incarnation, up, state };
+        observe(observation) {
+          for (const [mount, state] of (observation.state ?? []) as Mounts) {
+            const part = withState(observation, state);
             for (const watcher of getOrCreate(watchers, mount, create)) {
               const violation = watcher.observe(part);
               if (violation !== undefined) return violation;
@@ -97,7 +107,7 @@ export const onSomeMount = (point: CoveragePoint): CoveragePoint => ({
     return {
       observe(observation) {
         for (const [mount, state] of (observation.state ?? []) as Mounts)
-          isTrue ||= getOrCreate(watchers, mount, point.start).observe({ ...observation, state });
+          isTrue ||= getOrCreate(watchers, mount, point.start).observe(withState(observation, state));
         return isTrue;
       },
     };
