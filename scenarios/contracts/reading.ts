@@ -5,7 +5,6 @@ import { getOrCreate, groupBy } from '../../sim/check/collections.ts';
 import {
   type CoveragePoint,
   type Invariant,
-  type Observation,
   perMachine,
   type Selector,
   type Watcher,
@@ -64,6 +63,16 @@ export function latestFacts<F extends Fact, Kept>(
   };
 }
 
+/** The fields of an observation may be inherited, so spreading it would lose them. */
+const withState = ({ seq, atUs, host, incarnation, up }: Observation, state: unknown): Observation => ({
+  seq,
+  atUs,
+  host,
+  incarnation,
+  up,
+  state,
+});
+
 /** Watches each mount of a `byMount` reader with all of these invariants, which have the same name. */
 export function onEachMount(...rules: readonly [Invariant, ...Invariant[]]): Invariant {
   return {
@@ -73,11 +82,10 @@ export function onEachMount(...rules: readonly [Invariant, ...Invariant[]]): Inv
     start() {
       const watchers = new Map<string, Watcher[]>();
       const create = () => rules.map((rule) => rule.start());
-      const part = {} as { -readonly [Field in keyof Observation]: Observation[Field] };
       return {
         observe(observation) {
           for (const [mount, state] of (observation.state ?? []) as Mounts) {
-            Object.assign(part, observation).state = state;
+            const part = withState(observation, state);
             for (const watcher of getOrCreate(watchers, mount, create)) {
               const violation = watcher.observe(part);
               if (violation !== undefined) return violation;
@@ -99,7 +107,7 @@ export const onSomeMount = (point: CoveragePoint): CoveragePoint => ({
     return {
       observe(observation) {
         for (const [mount, state] of (observation.state ?? []) as Mounts)
-          isTrue ||= getOrCreate(watchers, mount, point.start).observe({ ...observation, state });
+          isTrue ||= getOrCreate(watchers, mount, point.start).observe(withState(observation, state));
         return isTrue;
       },
     };
