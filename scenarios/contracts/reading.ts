@@ -5,6 +5,7 @@ import { getOrCreate, groupBy } from '../../sim/check/collections.ts';
 import {
   type CoveragePoint,
   type Invariant,
+  type Observation,
   perMachine,
   type Selector,
   type Watcher,
