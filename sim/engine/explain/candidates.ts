@@ -1,11 +1,11 @@
 /** The steps that a counterexample could have, each with a score: events, operations, packets, and the start of the recovery phase. */
 import { addTo, upperMedian } from '../../check/collections.ts';
-import type { Operation, Subject, Violation } from '../../check/index.ts';
+import type { Operation, Violation } from '../../check/index.ts';
 import type { Tape } from '../kernel/choices.ts';
 import type { SourceLocation } from '../source-location.ts';
 import type { NamedValue, TraceEvent, TraceEventOf } from '../world/events.ts';
 import type { FaultKind, TimedFault } from '../world/spec.ts';
-import { epochFields, fieldsOf } from './notes.ts';
+import { fieldsOf, isOfEpoch } from './notes.ts';
 import type { Scene } from './scene.ts';
 import type { Repetition, SliceStep } from './steps.ts';
 
@@ -281,9 +281,6 @@ function groupOf(
   if (event.type === 'fact') return { group: `${event.host} ${event.fact.type}` };
   return event.type === 'heal' ? {} : { group: 'fault' };
 }
-
-const isOfEpoch = (fields: Readonly<Record<string, unknown>>, { epoch }: Subject): boolean =>
-  epoch !== undefined && epochFields.some((name) => fields[name] === epoch);
 
 /** A kill may take effect up to this long after its fault began, between two effects of the machine. */
 const killDelayUsMax = 100_000;

@@ -1,4 +1,5 @@
 /** What a program says about itself: the events that it logs, and the facts that it reports. */
+import type { Subject } from '../../check/index.ts';
 import type { TraceEventOf } from '../world/events.ts';
 
 export type Note = TraceEventOf<'log' | 'fact'>;
@@ -10,3 +11,6 @@ export const fieldsOf = (note: Note): Readonly<Record<string, unknown>> =>
 
 /** Programs give the epoch that something belongs to under one of these names. */
 export const epochFields: readonly string[] = ['term', 'epoch', 'view', 'ballot'];
+
+export const isOfEpoch = (fields: Readonly<Record<string, unknown>>, { epoch }: Subject): boolean =>
+  epoch !== undefined && epochFields.some((name) => fields[name] === epoch);

@@ -1,6 +1,6 @@
 /** The log events and facts of a slice. A protocol logs its decisions, and nothing tells which of them was wrong. */
 import { groupBy } from '../../../check/collections.ts';
-import { epochFields, fieldsOf, type Note, nameOf } from '../notes.ts';
+import { epochFields, fieldsOf, isOfEpoch, type Note, nameOf } from '../notes.ts';
 import type { Distances } from './distances.ts';
 import { type Part, stepPart } from './part.ts';
 import type { Reading } from './reading.ts';
@@ -8,7 +8,10 @@ import { isOnTopic } from './topic.ts';
 import type { Turn } from './turns.ts';
 import { leavesOf, textOf } from './values.ts';
 
-/** The distance of a decision that is made only once. Each doubling of that number adds `perDoubling`, but half as much for the last one. */
+/**
+ * The distance of a decision that is made only once. Each doubling of that number adds `perDoubling`, but half as much for the last one,
+ * and for those in the epoch of the violation.
+ */
 const guess = { once: 11, perDoubling: 6, perSecondMax: 10 };
 /** The distance of the state in which a server has remained, if the system has stalled. */
 const final = 16;
@@ -62,7 +65,9 @@ export function startAtNotes(distances: Distances, { scene, turns, topic }: Read
   for (const alike of groupBy(notes, (note) => `${nameOf(note)} ${raisedBy(note)}`).values()) {
     for (const note of alike) {
       const isDecision = note.type === 'log' || raisedBy(note) !== undefined;
-      const doublings = Math.log2(alike.length) / (isDecision && note === alike.at(-1) ? 2 : 1);
+      const doublings =
+        Math.log2(alike.length) /
+        (isDecision && (note === alike.at(-1) || isOfEpoch(fieldsOf(note), scene.about)) ? 2 : 1);
       // Each second between a decision and the moment at which things went wrong makes it a worse guess.
       const seconds = Math.min(
         guess.perSecondMax,

@@ -56,7 +56,7 @@ export class Turns {
   readonly messages: Message[] = [];
   readonly restarts: Restart[] = [];
   /** For each start of a machine: its turn, and those in which it has read its disk. */
-  readonly starts = new Map<TraceEventOf<'boot'>, readonly Turn[]>();
+  readonly starts: Map<TraceEventOf<'boot'>, readonly Turn[]> = new Map();
   readonly #latencies = new Map<Message, number>();
   readonly #byHost = new Map<string, Turn[]>();
   readonly #byEvent = new Map<number, Turn[]>();

@@ -82,6 +82,19 @@ describe('causes', () => {
     ]);
   });
 
+  test('of many decisions of one kind, the last one is shown, and that in the epoch of the violation', () => {
+    const story = new Story();
+    for (let term = 1; term <= 200; term += 1) {
+      story.timer('n1');
+      story.log('elected', { term });
+    }
+    story.send(story.timer('n1'), 'n2', 'append');
+    story.log('wrong');
+    const lines = story.lines({ about: { hosts: ['n2'], epoch: 7 } });
+    expect(lines).toEqual(expect.arrayContaining(['n1: elected (term 7)', 'n1: elected (term 200)']));
+    expect(lines).not.toContain('n1: elected (term 8)');
+  });
+
   test('a rare message is shown although no chain of causes leads to it', () => {
     const story = new Story();
     chatter(story, 'ping');
