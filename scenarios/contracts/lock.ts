@@ -4,6 +4,7 @@ import {
   always,
   hasAny,
   mutualExclusion,
+  perMachine,
   select,
   shownByStates,
   sometimesOver,
@@ -55,6 +56,41 @@ const leasesDoNotOverlap = mutualExclusion(
     })),
 );
 
+type Accepted = Write & { readonly sinceUs: number };
+
+/** The writes that one machine has accepted. */
+class Resource {
+  /** By key. */
+  readonly #last = new Map<string, Accepted>();
+  /** By key and owner: the first write of the next holder. */
+  readonly #followers = new Map<string, Accepted>();
+  #incarnation: number | undefined;
+
+  /** A machine that replays its journal after a restart reports old writes again. Only the last one of each key says where it stands. */
+  withoutReplay(writes: readonly Write[], incarnation: number): readonly Write[] {
+    if (writes.length === 0) return writes;
+    const hasRestarted = (this.#incarnation ?? incarnation) !== incarnation;
+    this.#incarnation = incarnation;
+    return hasRestarted ? [...new Map(writes.map((write) => [write.key, write])).values()] : writes;
+  }
+
+  /** Returns what is wrong with a write, and the earlier one that shows it. */
+  accept(write: Accepted): readonly [words: string, other: Accepted] | undefined {
+    const { key, owner, token } = write;
+    const last = this.#last.get(key);
+    if (last?.owner === owner && last.token === token) return undefined;
+    this.#last.set(key, write);
+    if (last === undefined) return undefined;
+    if (last.token !== null && (token === null || token < last.token))
+      return [`token ${token} of ${owner} for "${key}" after token ${last.token} of ${last.owner}`, last];
+    const follower = this.#followers.get(`${key} ${owner}`);
+    if (follower)
+      return [`${owner} for "${key}" again, although ${follower.owner} had followed it`, follower];
+    this.#followers.set(`${key} ${last.owner}`, write);
+    return undefined;
+  }
+}
+
 /**
  * The holders of a lock write to the resource one after another (Kleppmann, *How to do distributed locking*, 2016): tokens
  * never decrease, and no holder writes again after a later one, even if the lock has no tokens.
@@ -64,37 +100,17 @@ const fencing = always(
   'The resource accepts no write of a holder after it has accepted one of a later holder.',
   acceptedWrites,
   () => {
-    const lastOf = new Map<string, Write>();
-    const followed = new Map<string, Write>();
-    const problem = (write: Write): { message: string; other: Write } | undefined => {
-      const { key, owner: holder, token } = write;
-      const last = lastOf.get(key);
-      lastOf.set(key, { ...write });
-      if (last === undefined || (last.owner === holder && last.token === token)) return undefined;
-      if (last.token !== null && (token === null || token < last.token)) {
-        const message = `token ${token} of ${holder} for "${key}" after token ${last.token} of ${last.owner}`;
-        return { message, other: last };
-      }
-      const follower = followed.get(`${key} ${holder}`);
-      if (follower !== undefined) {
-        const message = `${holder} for "${key}" again, although ${follower.owner} had followed it`;
-        return { message, other: follower };
-      }
-      followed.set(`${key} ${last.owner}`, { ...write });
-      return undefined;
-    };
-    return ({ host, state: writes, atUs }) => {
-      for (const write of writes) {
-        const found = problem(write);
-        if (found === undefined) continue;
-        const { message, other } = found;
-        return {
-          message: `${host} accepted ${message}`,
-          ...shownByStates([{ host, sinceUs: atUs, shows: { accepted: write, before: other } }], {
-            key: write.key,
-            ids: [other.owner, write.owner],
-          }),
-        };
+    // The replicas of a resource may lag behind each other.
+    const resourceOf = perMachine(() => new Resource());
+    return ({ host, incarnation, state: writes, atUs }) => {
+      const resource = resourceOf(host);
+      for (const write of resource.withoutReplay(writes, incarnation)) {
+        const accepted = { ...write, sinceUs: atUs };
+        const [words, other] = resource.accept(accepted) ?? [];
+        if (other === undefined) continue;
+        const states = [other, accepted].map(({ sinceUs, ...shows }) => ({ host, sinceUs, shows }));
+        const about = { key: write.key, ids: [other.owner, write.owner] };
+        return { message: `${host} accepted ${words}`, ...shownByStates(states, about) };
       }
       return undefined;
     };

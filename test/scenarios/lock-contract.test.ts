@@ -82,6 +82,18 @@ describe('fencing', () => {
     ]);
   });
 
+  test('each replica of a resource is judged by itself', () => {
+    expect(judged('fencing', ['r1', accepts('y', 2)], ['r2', accepts('x', 1)])).toEqual([]);
+  });
+
+  test('a resource may replay its writes after a restart, but must not have lost the last holder', () => {
+    const [first, second] = [accepts('x', 1), accepts('y', 2)];
+    const replaying = (writes: object[]) =>
+      judged('fencing', ['r1', first], ['r1', second], ['r1', writes, 2, 2]);
+    expect(replaying([...first, ...second])).toEqual([]);
+    expect(replaying(first)).toHaveLength(1);
+  });
+
   test('a write without a token after one with a token is a violation', () => {
     expect(accepting(accepts('y', 34), accepts('x', null))).toHaveLength(1);
   });

@@ -1,15 +1,10 @@
 /** The checks that a system would get if it reported the facts of its contract. */
+
 import type { Outcome } from '../run/outcome.ts';
 import { isBuiltIn } from '../scenario/catalogue/catalogue.ts';
 import { type FactDescription, lackOf } from '../scenario/catalogue/facts.ts';
 import type { Searchable } from './method.ts';
-
-/** An optional check that no run had the facts for. */
-export interface UnusedCheck {
-  readonly check: string;
-  /** What would have to be reported. Empty if there is no point in saying so. */
-  readonly needs: readonly FactDescription[];
-}
+import type { UnusedCheck } from './sweep-result.ts';
 
 /** A workload may serve several contracts. A system that reports to one of them is not told about the others, and ours about none. */
 export function unusedChecks(

@@ -3,10 +3,10 @@
 import type { Availability } from '../../check/index.ts';
 import type { RunReason } from '../run/judging/reason.ts';
 import type { GapInRun, Outcome } from '../run/outcome.ts';
+import type { FactDescription } from '../scenario/catalogue/facts.ts';
 import type { UndeliveredMessage } from '../world/machines/undelivered.ts';
 import type { FaultKind } from '../world/spec.ts';
 import type { Coverage } from './coverage.ts';
-import type { UnusedCheck } from './offers.ts';
 
 /** How far an exhaustive exploration got. */
 export interface Explored {
@@ -47,6 +47,13 @@ export interface Sweep {
    * and numbers that servers exposed at the end of a run (`exposed.…`).
    */
   readonly metrics: Readonly<Record<string, Percentiles>>;
+}
+
+/** An optional check that no run had the facts for. */
+export interface UnusedCheck {
+  readonly check: string;
+  /** What would have to be reported. Empty if there is no point in saying so. */
+  readonly needs: readonly FactDescription[];
 }
 
 /** What a verdict depends on besides the outcomes. A plug-in adds its own facts by declaration merging. */

@@ -38,10 +38,10 @@ export class FactWatch {
     for (const { kind } of reports) this.reported.add(kind.id);
     if (this.reported.size === 0) return;
     for (const source of this.#sources.values()) {
-      const own = reports.filter(({ kind }) => source.ids.has(kind.id));
-      if (source.observation === undefined && own.length === 0) continue;
+      const wanted = reports.filter(({ kind }) => source.ids.has(kind.id));
+      if (source.observation === undefined && wanted.length === 0) continue;
       source.observation = Object.assign(source.observation ?? {}, exposed);
-      source.observation.state = exposed.up ? source.read(own, exposed) : undefined;
+      source.observation.state = exposed.up ? source.read(wanted, exposed) : undefined;
     }
   }
 }

@@ -1,7 +1,7 @@
 /** How a check gets at the facts of a contract, and what it cannot do without. */
 import type { FactKind } from '../../../../protocols/building-blocks/fact.ts';
 import type { Observation } from '../../../check/index.ts';
-import type { Report } from '../../world/machines/reports.ts';
+import type { ReportedFact } from '../../world/machines/reports.ts';
 
 /** Turns the facts of each turn into the state that checks observe. Checks that have the same reader share its work. */
 export interface FactReader<State = unknown> {
@@ -10,7 +10,7 @@ export interface FactReader<State = unknown> {
    * Returns a function for one run. From the first fact on, that is called after every turn of every machine that is up, with the
    * machine's exposed state.
    */
-  start(): (reports: readonly Report[], observation: Observation) => State;
+  start(): (reports: readonly ReportedFact[], observation: Observation) => State;
 }
 
 export interface FactUse {

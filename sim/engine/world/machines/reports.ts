@@ -4,7 +4,7 @@ import { actingAs } from './actor.ts';
 import type { MachineContext } from './context.ts';
 
 /** A valid fact. It is live data, so a check must copy what it keeps. */
-export interface Report<F extends Fact = Fact> {
+export interface ReportedFact<F extends Fact = Fact> {
   readonly kind: FactKind;
   readonly fact: F;
   /** The names of the mounts of the host that has reported it: '' or `outer/inner/`. */
@@ -20,11 +20,11 @@ interface StandingFact {
   summary?: string;
 }
 
-const none: readonly Report[] = [];
+const none: readonly ReportedFact[] = [];
 
 export class Reports {
   readonly #incarnation: { readonly alive: boolean; readonly machine: MachineContext };
-  #queued: Report[] = [];
+  #queued: ReportedFact[] = [];
   readonly #standing: StandingFact[] = [];
 
   constructor(incarnation: { readonly alive: boolean; readonly machine: MachineContext }) {
@@ -55,7 +55,7 @@ export class Reports {
   }
 
   /** The facts since the last call, followed by the current values of the standing ones. */
-  take(): readonly Report[] {
+  take(): readonly ReportedFact[] {
     if (this.#queued.length + this.#standing.length === 0) return none;
     const reports = this.#queued;
     this.#queued = [];
@@ -68,7 +68,7 @@ export class Reports {
     return reports;
   }
 
-  #read(standing: StandingFact): Report | undefined {
+  #read(standing: StandingFact): ReportedFact | undefined {
     const { world, index } = this.#incarnation.machine;
     try {
       const fact = standing.read();
@@ -87,7 +87,7 @@ export class Reports {
     }
   }
 
-  #trace({ kind }: Report, summary: string, isStanding = false): void {
+  #trace({ kind }: ReportedFact, summary: string, isStanding = false): void {
     const { world, index } = this.#incarnation.machine;
     world.observers.record('fact', index, () => ({
       contract: kind.contract,
@@ -98,13 +98,13 @@ export class Reports {
 }
 
 /** What a fact says, in short and as JSON. */
-const summaryOf = ({ kind, fact }: Report): string =>
+const summaryOf = ({ kind, fact }: ReportedFact): string =>
   JSON.stringify(kind.summaryOf?.(fact) ?? fact, (_, value) =>
     typeof value === 'bigint' ? `${value}` : value,
   );
 
 /** @throws TypeError the contract has no such fact */
-function validated({ name, facts }: FactTable, fact: Fact, mount: string): Report {
+function validated({ name, facts }: FactTable, fact: Fact, mount: string): ReportedFact {
   const kind = Object.hasOwn(facts, fact?.type) ? facts[fact.type] : undefined;
   if (kind === undefined) {
     const types = Object.keys(facts).map((type) => `'${type}'`);
