@@ -62,7 +62,15 @@ export function object(fields: Readonly<Record<string, Field>>): Field {
     name.endsWith('?') ? [name.slice(0, -1), shape.optional(fits)] : [name, fits],
   );
   const text = entries.map(([name, [type]]) => `${name}: ${type}`).join(', ');
-  return [`{ ${text} }`, shape.object(Object.fromEntries(shapes))];
+  const known = new Set(shapes.map(([name]) => name));
+  const fits = shape.object(Object.fromEntries(shapes));
+  // A misspelt optional field would silently weaken a check.
+  const problemOf = (value: unknown) => {
+    if (typeof value === 'object')
+      for (const name in value) if (!known.has(name)) return `.${name} is not one of its fields`;
+    return fits(value);
+  };
+  return [`{ ${text} }`, problemOf];
 }
 
 interface Description<F extends Fact> {

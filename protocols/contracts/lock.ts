@@ -79,7 +79,8 @@ export const lockContract: Contract<LeaseClient, LockFact> = {
   ...factTable<LockFact>('lock', 'lockContract', {
     holds: {
       isCritical: true,
-      about: 'The workload reports it for its clients. Any other holder reports it as a function.',
+      about:
+        'The workload reports what locks.held returns for its clients. Any other holder reports it as a function.',
       fields: { locks: [`${heldType}[]`, list(held)] },
       example: "locks: [{ key: 'orders', remainingMs: 8000 }]",
       summaryOf: ({ type, locks }) => ({

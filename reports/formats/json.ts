@@ -45,7 +45,10 @@ export interface JsonReport {
 
 /** A failure with everything that it takes to explain it. */
 export interface JsonFinding
-  extends Pick<Finding, 'settings' | 'excludedBy' | 'decisions' | 'counterexample' | 'repeatedAs'>,
+  extends Pick<
+      Finding,
+      'settings' | 'excludedBy' | 'contract' | 'decisions' | 'counterexample' | 'repeatedAs'
+    >,
     Pick<ReportedFinding, 'cause' | 'seeds' | 'unexamined' | 'accepted' | 'sources' | 'guide'> {
   readonly scenario: string;
   readonly seed: string;
@@ -190,7 +193,7 @@ export function jsonFinding(scenario: string, finding: ReportedFinding): JsonFin
     ...pick(outcome, 'seed', 'violations'),
     ...pick(finding, 'replay', 'cause', 'seeds', 'unexamined', 'accepted', 'repeatedAs', 'sources', 'guide'),
     ...(shrunk !== undefined && { shrunk: jsonShrunk(shrunk) }),
-    ...pick(finding, 'settings', 'excludedBy', 'counterexample', 'decisions'),
+    ...pick(finding, 'settings', 'excludedBy', 'contract', 'counterexample', 'decisions'),
     ...(run?.outcome.record !== undefined && { run: jsonRun(run, run.outcome.record) }),
   };
 }

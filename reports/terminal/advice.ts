@@ -39,6 +39,8 @@ export function adviceOn(
   { sweep, scenario: { regression } }: Pick<Result, 'sweep' | 'scenario'>,
 ): string | undefined {
   if (reason.type === 'undelivered') return undeliveredAdvice(reason, sweep);
+  if (reason.type === 'never-judged')
+    return reason.facts.map(({ type, about }) => `'${type}': ${about}`).join(' ');
   if (reason.type === 'untested-routes') return untestedAdvice(reason.routes, sweep);
   if (reason.type === 'stale-baseline')
     return `Delete ${reason.findings.length === 1 ? 'that entry' : 'those entries'} from ${reason.baseline}. Otherwise, a bug that comes back would be accepted again.`;

@@ -1,8 +1,10 @@
 /** How small a failure became, and which faults it needs. */
+
 import type { Finding, NotShrunkReason, Shrunk } from '../../sim/engine/index.ts';
 import { counted, grouped, moment, virtual } from '../numbers.ts';
 import { indented, type Style } from '../style.ts';
 import { exclusionTexts } from '../words/assumptions.ts';
+import { relianceTexts } from '../words/facts.ts';
 import { faultName } from '../words/faults.ts';
 
 /** `shrunk: 9 faults → 1, 150 operations → 3, 5 servers → 3`. */
@@ -37,10 +39,12 @@ const change = (before: number, after: number, noun: string): string | undefined
 /** More faults than this are only counted. */
 const namedMax = 6;
 
-/** Which faults a shrunk failure needs, and how to rule them out. */
+/** Which faults a shrunk failure needs, how to rule them out, and whether it relies on reported facts. */
 export const neededFaultLines = (finding: Finding, style: Style): string[] => [
   ...(finding.shrunk === undefined ? [] : necessityLines(finding.shrunk, style)),
-  ...exclusionTexts(finding).map((text) => indented(text, style, style.palette.faint)),
+  ...[...exclusionTexts(finding), ...relianceTexts(finding)].map((text) =>
+    indented(text, style, style.palette.faint),
+  ),
 ];
 
 /** For each remaining fault, whether the failure needs it: `without the pause of c2 at 5.1 s, the check passes`. */

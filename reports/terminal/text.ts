@@ -320,9 +320,8 @@ function counterexample(finding: ReportedFinding, style: Style): string[] {
   return [
     ...settingLines(finding, style),
     counterexampleLines(finding, shown, style).join('\n'),
-    ...(shrunk === undefined
-      ? []
-      : [...neededFaultLines(finding, style), style.palette.faint(shrunkLine(shrunk))]),
+    ...neededFaultLines(finding, style),
+    ...(shrunk === undefined ? [] : [style.palette.faint(shrunkLine(shrunk))]),
   ];
 }
 

@@ -1,6 +1,6 @@
 /** The facts that checks need and have not got. */
 import { distinctBy, groupBy } from '../../sim/check/collections.ts';
-import type { RunReason, Sweep } from '../../sim/engine/index.ts';
+import type { Finding, RunReason, Sweep } from '../../sim/engine/index.ts';
 import { listed } from './faults.ts';
 
 type MissingFacts = Extract<RunReason, { readonly type: 'missing-facts' }>;
@@ -40,3 +40,11 @@ export function offerLines({ unusedChecks = [] }: Pick<Sweep, 'unusedChecks'>): 
     ];
   });
 }
+
+/** A mistake in the reports looks just like a bug. */
+export const relianceTexts = ({ contract }: Pick<Finding, 'contract'>): string[] =>
+  contract === undefined
+    ? []
+    : [
+        `this rests on what machines reported; if they did something else, skerry list ${contract} says when to report each fact`,
+      ];

@@ -6,6 +6,7 @@ import { locationText } from '../../sim/engine/source-location.ts';
 import { counted, duration, grouped, moment, percent, virtual } from '../numbers.ts';
 import { idleFieldsText } from './covered.ts';
 import { missingFactsText } from './facts.ts';
+import { listed } from './faults.ts';
 import { abridged, untestedText } from './routes.ts';
 
 export function reasonText(reason: RunReason | SweepReason): string {
@@ -39,6 +40,8 @@ export function reasonText(reason: RunReason | SweepReason): string {
       return `${reason.check}: ${reason.text}${reason.where === undefined ? '' : ` (${reason.where})`}`;
     case 'missing-facts':
       return missingFactsText(reason);
+    case 'never-judged':
+      return `${reason.check} never had anything to judge in the ${listed(reason.facts.map(({ type }) => `'${type}'`))} that machines reported`;
     case 'set-up': {
       const { message, hint } = reason.failure;
       return `the set-up failed: ${message}${hint === undefined ? '' : ` (${hint})`}`;

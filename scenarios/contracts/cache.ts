@@ -9,7 +9,7 @@ import {
   select,
 } from '../../sim/check/index.ts';
 import type { Check } from '../../sim/engine/index.ts';
-import { fromFacts, latestFacts, ofType, reading } from './reading.ts';
+import { fromFacts, latestFacts, mayBeIdle, ofType, reading } from './reading.ts';
 import { atRest } from './settling.ts';
 
 const { stores, caches, promises } = cacheContract.facts;
@@ -53,6 +53,6 @@ const freshAsPromised = atTheEnd(
 
 export const cacheChecks: readonly Check[] = [
   // A time to live is often minutes long.
-  fromFacts(atRest(coherent, 600_000), contents, [stores, caches]),
+  mayBeIdle(fromFacts(atRest(coherent, 600_000), contents, [stores, caches])),
   fromFacts(freshAsPromised, contents, [promises]),
 ];

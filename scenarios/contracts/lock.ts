@@ -10,7 +10,7 @@ import {
   sometimesOver,
 } from '../../sim/check/index.ts';
 import type { Check } from '../../sim/engine/index.ts';
-import { factsOf, fromFacts, latestFacts, ofType, reading } from './reading.ts';
+import { factsOf, fromFacts, latestFacts, mayBeIdle, ofType, reading } from './reading.ts';
 
 type Holding = Extract<LockFact, { readonly type: 'holds' }>;
 type Write = Extract<LockFact, { readonly type: 'accepted' }>;
@@ -181,6 +181,7 @@ const tokensUnique = always(
 );
 
 export const lockChecks: readonly Check[] = [
-  ...[leasesDoNotOverlap, tokensUnique, lockShared].map((check) => fromFacts(check, holdings, [holds])),
+  ...[leasesDoNotOverlap, lockShared].map((check) => fromFacts(check, holdings, [holds])),
+  mayBeIdle(fromFacts(tokensUnique, holdings, [holds])),
   ...[fencing, lockPassedOn].map((check) => fromFacts(check, writes, [accepted])),
 ];

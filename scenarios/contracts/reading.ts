@@ -133,3 +133,6 @@ export const fromFacts = (check: Check, reader: FactReader, ...needs: readonly F
   options: { ...check.options, optional },
   facts: { reader, needs },
 });
+
+/** Lets a sweep pass although a check that it has by default never had anything to judge. */
+export const mayBeIdle = (check: Check): Check => ({ ...check, facts: { ...check.facts!, mayBeIdle: true } });

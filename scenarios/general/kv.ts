@@ -46,6 +46,8 @@ export const kv = createWorkload({
     concurrency,
   },
   preserving: preservingWrites,
+  // If every value is written once, linearizability needs no search.
+  inBulk: { cas: 0, deletes: 0 },
   operations: ['get', 'put', 'cas', 'delete'],
   checks: ['linearizable', ...replicationChecks, 'progress'],
   readBack: readingKeys('get'),

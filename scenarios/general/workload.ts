@@ -47,6 +47,7 @@ interface Definition<Client, Table extends OptionTable, Name extends string>
     | 'checkOptions'
     | 'isTimed'
     | 'preserving'
+    | 'inBulk'
   > {
   readonly options: Table;
   readonly operations: readonly Name[];

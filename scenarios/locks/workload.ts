@@ -6,7 +6,7 @@ import { notFair } from '../../protocols/locks/lock.ts';
 import { type Lock, type LockOptions, lockClients } from '../../protocols/locks/main.ts';
 import { duration, flag, integer } from '../../protocols/options.ts';
 import type { Reply } from '../../sim/engine/index.ts';
-import { isImplemented } from '../../sim/engine/scenario/catalogue/implemented.ts';
+import { isImplemented, missingMethod } from '../../sim/engine/scenario/catalogue/implemented.ts';
 import { createWorkload, inUse, percentage } from '../general/workload.ts';
 
 /** The state that a client exposes: its locks, and its work under them. */
@@ -135,6 +135,10 @@ export const lock = createWorkload({
     let late: LockHolderView['late'] = null;
     const held = () =>
       locks.held().map((lock) => {
+        if (typeof lock?.remaining !== 'function')
+          throw missingMethod(
+            'the workload "lock" needs the method remaining of each lock that locks.held returns',
+          );
         const { key, owner, token } = lock;
         return { key, owner, token, isShared: lock.isShared, limit, remainingMs: lock.remaining() };
       });

@@ -14,10 +14,17 @@ export function same(left: unknown, right: unknown): boolean {
 /** JSON with sorted keys: the same text exactly for values that are deeply equal. */
 export function canonical(value: unknown): string {
   if (value === undefined || value === null) return 'null';
-  if (typeof value !== 'object') return JSON.stringify(value);
+  if (typeof value !== 'object') return typeof value === 'bigint' ? `${value}` : JSON.stringify(value);
   if (Array.isArray(value)) return `[${value.map(canonical).join(',')}]`;
+  if (Symbol.iterator in value) return canonicalItems(value as Iterable<unknown>);
   const fields = Object.entries(value).sort(([left], [right]) => (left < right ? -1 : 1));
   return `{${fields.map(([key, field]) => `${JSON.stringify(key)}:${canonical(field)}`).join(',')}}`;
+}
+
+/** The order of a map or a set does not matter. They may come from another realm, where `instanceof` fails. */
+function canonicalItems(collection: Iterable<unknown>): string {
+  const items = Array.from(collection, canonical);
+  return `[${('size' in collection ? items.sort() : items).join(',')}]`;
 }
 
 /** A value as an identifier: a string as it is, anything else as canonical JSON. */

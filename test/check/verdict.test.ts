@@ -61,6 +61,7 @@ test('plain values are compared deeply, and objects by key', () => {
   expect(same(null, 0)).toBe(false);
   expect(same('1', 1)).toBe(false);
   expect(canonical({ b: 1, a: '"' })).toBe('{"a":"\\"","b":1}');
+  expect(canonical(new Map(Object.entries({ b: 1n, a: new Set([2, 1]) })))).toBe('[["a",[1,2]],["b",1]]');
 });
 
 test('long values are shortened, and times are in seconds', () => {

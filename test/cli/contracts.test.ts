@@ -137,12 +137,49 @@ test.each([
     "report({ type: 'voted', transaction, vote: true });",
     "in the fact 'voted', vote is not yes or no; a valid one is",
   ],
+  [
+    "report({ type: 'voted', transaction, vote: 'yes', Participant: 'n1' });",
+    "in the fact 'voted', Participant is not one of its fields",
+  ],
   ["report(() => ({ type: 'gained' }));", "in the fact 'gained', amount is not a number"],
   ["try { report({ type: 'vote' }); } catch {}", "has no fact of type \"vote\"; it has 'begun', 'voted'"],
   ["host.report({ type: 'voted' });", "report needs a contract from 'skerry/contracts'"],
 ])('the wrong fact in %s fails the run', async (line, message) => {
   const { report } = await reported('run', bank(`wrong-${line.length}`, line), '--seed', '1', '--no-shrink');
   expect(report.results[0]!.violations[0]!.message).toContain(message);
+});
+
+test('a finding says that it rests on reports', async () => {
+  const { out } = await skerry('run', bank('hasty', begun + decided + voted), '--seed', '1', '--no-shrink');
+  expect(inOneLine(out)).toMatch(
+    /n1 had not voted.*rests on what machines reported.*skerry list atomic-commit/,
+  );
+});
+
+describe('a lock', () => {
+  async function runWith(name: string, correct: string, wrong: string) {
+    await skerry('init', name, '--from', 'lock');
+    write(`${name}.ts`, read(`${name}.ts`).replace(correct, wrong));
+    const { code, out } = await skerry('run', `${name}.yaml`, '--seeds', '3', '--set', 'faults=[]');
+    return [code, inOneLine(out)];
+  }
+
+  test('whose clients never say that they hold it does not pass', async () => {
+    expect(await runWith('unheld', '[...held].filter', '[].filter')).toEqual([
+      exitCodes.inconclusive,
+      expect.stringContaining("mutual-exclusion never had anything to judge in the 'holds'"),
+    ]);
+  });
+
+  test('without the method remaining is told so', async () => {
+    expect(
+      await runWith(
+        'timeless',
+        '[...held].filter((lease) => lease.remaining() > 0)',
+        '[...held].map(({ key }) => ({ key }))',
+      ),
+    ).toEqual([exitCodes.usage, expect.stringContaining('needs the method remaining')]);
+  });
 });
 
 test('an ordinary program reports from a file beside it', async () => {

@@ -31,6 +31,15 @@ describe('atomic-commitment', () => {
     expect(hostsIn(invariant, ['p1', [voted('yes', 'stock'), voted('no', 'stock')]])).toHaveLength(1);
   });
 
+  test('a participant that has forgotten a finished transaction may refuse a late copy of its request', () => {
+    const finished: Shown[] = [
+      ['t1', [begun('p1')]],
+      ['p1', [yes]],
+      ['t1', [commit]],
+    ];
+    expect(hostsIn(invariant, ...finished, ['p1', [voted('no')]])).toEqual([]);
+  });
+
   test('a coordinator that crosses participants off its list still needs their votes', () => {
     const participants = ['p1'];
     const watcher = invariant.start();

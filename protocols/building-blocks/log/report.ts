@@ -18,5 +18,8 @@ export function reportReplica(
     index: replica.lastApplied,
     value: replica.state.hash,
   }));
-  host.report(logContract, () => ({ type: 'members', ...replica.configuration }));
+  host.report(logContract, () => {
+    const { index, term, voters } = replica.configuration;
+    return { type: 'members', index, term, voters };
+  });
 }

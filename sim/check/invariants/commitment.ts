@@ -47,7 +47,7 @@ interface Transaction {
 
 /**
  * - AC1: all processes that reach a decision reach the same one.
- * - AC2: no process reverses its decision or its vote, not even after a restart.
+ * - AC2: no process reverses its decision, not even after a restart, or its vote before there is a decision.
  * - AC3: commit requires a yes vote of every participant. A vote counts once it has been reported, even if it is
  *   forgotten.
  * - AC4: if there are no failures and all vote yes, the decision is to commit. Judged only if `isFailureFree` is set.
@@ -76,7 +76,8 @@ export function atomicCommitment(
         transaction.participants ??= ballot.participants?.slice();
         const { participant = host } = ballot;
         const voted = votes.get(participant);
-        if (ballot.vote !== undefined && voted?.vote !== ballot.vote) {
+        // A participant that has forgotten a finished transaction may well refuse a late copy of its request.
+        if (ballot.vote !== undefined && voted?.vote !== ballot.vote && decisions.size === 0) {
           const vote: Vote = { host, vote: ballot.vote, atUs };
           if (voted !== undefined) return reversal(id, voted, vote);
           votes.set(participant, vote);

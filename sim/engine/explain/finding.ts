@@ -5,6 +5,7 @@ import type { Outcome } from '../run/outcome.ts';
 import { type ChosenSetting, hasSetting, isAboutPhases } from '../run/settings/chosen.ts';
 import type { Assumptions } from '../scenario/assumptions.ts';
 import type { Catalogue } from '../scenario/catalogue/catalogue.ts';
+import { isBuiltIn } from '../scenario/catalogue/catalogue.ts';
 import { isClusterOfPrograms } from '../scenario/cluster.ts';
 import type { Scenario } from '../scenario/index.ts';
 import { type Decision, decisionsOf } from '../search/shrink/decisions.ts';
@@ -29,6 +30,8 @@ export interface Finding {
   readonly settings?: readonly ChosenSetting[];
   /** The entries of `assumes` that would rule out a fault which the shrunk run needs. Their bounds are examples. */
   readonly excludedBy?: Assumptions;
+  /** The contract of the violated check, if the verdict rests on facts that a user's code has reported. */
+  readonly contract?: string;
   /** Everything in the shrunk run that would not happen in a fault-free run. */
   readonly decisions?: readonly Decision[];
   /** The steps that explain the failure in `run`. Absent if no check was violated. */
@@ -69,9 +72,11 @@ export function buildFinding(
     shrunk ? hasSetting(shrunk.scenario, setting) : !isShownAnyway(setting),
   );
   const excludedBy = shrunk === undefined ? {} : exclusionsFor(scenario, shrunk.scenario);
+  const contract = isBuiltIn(scenario, catalogue) ? undefined : check?.facts?.needs[0]?.[0]?.contract;
   return {
     outcome: withoutRecord(outcome),
     ...(Object.keys(excludedBy).length > 0 && { excludedBy }),
+    ...(contract !== undefined && { contract }),
     ...(settings.length > 0 && { settings }),
     run: { scenario: run.scenario, seed: run.seed, outcome: run.outcome },
     ...(shrunk !== undefined && { shrunk, decisions: decisionsOf(shrunk) }),

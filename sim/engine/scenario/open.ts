@@ -97,7 +97,7 @@ export function drawableSettings(scenario: Scenario, catalogue: Catalogue): stri
   const allowsPackets = (variant: string) => allowsFault(scenario.nemesis!, 'packet', variant);
   const allowsClocks = (variant: string) =>
     allowsFault(scenario.nemesis!, 'clock', variant) && !scenario.without?.includes('clock');
-  const { preserving, operations, options: workloadOptions } = workloadOf(workload, catalogue);
+  const { preserving, inBulk = {}, operations, options: workloadOptions } = workloadOf(workload, catalogue);
   const mayBeSlow = !assumes?.synchrony;
   const hasClients = workload.clients > 0 && operations?.length !== 0;
   const mayOverlap = runsClientCode(scenario) && !assumes?.sequentialClients;
@@ -118,7 +118,7 @@ export function drawableSettings(scenario: Scenario, catalogue: Catalogue): stri
     ]),
     ...(mayBeSlow ? ['disk.sync'] : []),
     ...(hasClients ? ['workload.rate', 'workload.keys'] : []),
-    ...names('workload', varying(workloadOptions)),
+    ...names('workload', [...new Set([...varying(workloadOptions), ...Object.keys(inBulk)])]),
     ...(isClusterOfPrograms(scenario) && 'timeout' in workloadOptions ? ['workload.timeout'] : []),
     ...names('workload', preserving ? [preserving.option] : []),
     ...swarmPaths,

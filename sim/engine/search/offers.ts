@@ -1,17 +1,17 @@
-/** The checks that a system would get if it reported the facts of its contract. */
+/** What has become of the checks that a scenario gets by default if the facts of a contract are reported. */
 
 import type { Outcome } from '../run/outcome.ts';
 import { isBuiltIn } from '../scenario/catalogue/catalogue.ts';
-import { type FactDescription, lackOf } from '../scenario/catalogue/facts.ts';
+import { described, type FactDescription, lackOf } from '../scenario/catalogue/facts.ts';
 import type { Searchable } from './method.ts';
-import type { UnusedCheck } from './sweep-result.ts';
+import type { SweepReason, UnusedCheck } from './sweep-result.ts';
 
 /** A workload may serve several contracts. A system that reports to one of them is not told about the others, and ours about none. */
 export function unusedChecks(
   { scenario, catalogue }: Searchable,
   outcomes: readonly Outcome[],
 ): UnusedCheck[] {
-  const reported = new Set(outcomes.flatMap(({ reportedFacts = [] }) => reportedFacts));
+  const reported = reportedIn(outcomes);
   const optional = scenario.checks.flatMap(({ name, options }) => {
     const facts = options.optional ? catalogue.checks.get(name)?.facts : undefined;
     return facts === undefined ? [] : [{ name, facts }];
@@ -25,3 +25,30 @@ export function unusedChecks(
     return lack === undefined ? [] : [{ check: name, needs: lack.facts.filter(isWorthSaying) }];
   });
 }
+
+/** The optional checks that have got their facts, and still had nothing to judge in any run. Those facts are probably reported wrongly. */
+export function neverJudged(
+  { scenario, catalogue }: Searchable,
+  outcomes: readonly Outcome[],
+): SweepReason[] {
+  if (scenario.workload.script !== undefined) return [];
+  const reported = reportedIn(outcomes);
+  return scenario.checks.flatMap(({ name: check, options }): SweepReason[] => {
+    const facts = options.optional ? catalogue.checks.get(check)?.facts : undefined;
+    if (facts === undefined || facts.mayBeIdle || lackOf(facts, reported) !== undefined) return [];
+    if (!outcomes.every(({ skippedChecks }) => skippedChecks?.includes(check))) return [];
+    return [
+      {
+        type: 'never-judged',
+        check,
+        facts: facts.needs
+          .flat()
+          .filter(({ id }) => reported.has(id))
+          .map(described),
+      },
+    ];
+  });
+}
+
+const reportedIn = (outcomes: readonly Outcome[]) =>
+  new Set(outcomes.flatMap(({ reportedFacts = [] }) => reportedFacts));

@@ -173,6 +173,8 @@ type EngineReason =
   | NeverSucceeded
   /** The workload writes, but no answer in any run showed what it had written. */
   | { readonly type: 'never-read' }
+  /** A check has got these facts, and never found anything to judge in them. */
+  | { readonly type: 'never-judged'; readonly check: string; readonly facts: readonly FactDescription[] }
   /** A coverage point was true in no run. */
   | { readonly type: 'never-true'; readonly check: string; readonly seeds: number }
   /** The scenario has random faults, but none of them had an effect in any run. */

@@ -11,7 +11,7 @@ import { isMaelstromNode, protocolsOf } from '../scenario/machines/spec.ts';
 import { isOpen } from '../scenario/open.ts';
 import type { Searchable } from './method.ts';
 import { methodOf } from './method.ts';
-import { unusedChecks } from './offers.ts';
+import { neverJudged, unusedChecks } from './offers.ts';
 import { combinedAvailability, median, metricsOf } from './statistics.ts';
 import type { Medians, Sweep, SweepFacts, SweepReason } from './sweep-result.ts';
 import { unproven } from './unproven.ts';
@@ -35,6 +35,7 @@ export const hasOnlyWarnings = (scenario: Scenario, { violations }: Outcome): bo
  * - the baseline accepts a bug that it has shown to be gone;
  * - too few runs had anything to judge (`haveSeenTooLittle`), or the median run did less than the scenario requires (`busyRunsMin`);
  * - together they do not show that the system works (`unproven`);
+ * - a check has got its facts, and never had anything to judge;
  * - it asks for random faults, and no fault had an effect;
  * - it has at least 20 seeds, and a coverage point was never true.
  *
@@ -100,6 +101,7 @@ export function lacksEvidence(
       : [
           'too-few',
           'never-true',
+          'never-judged',
           'idle-nemesis',
           'never-succeeded',
           'never-read',
@@ -165,6 +167,7 @@ function inconclusiveReasons(
   const neverTrue = Object.keys(sometimes).filter((check) => sometimes[check] === 0);
   return [
     ...notShown,
+    ...(notShown.length > 0 || seeds === 1 ? [] : neverJudged(searched, outcomes)),
     ...(['operations', 'overlapping', 'faults'] as const)
       .filter(
         (of) =>

@@ -3,8 +3,8 @@
 import type { HostId } from '../../../protocols/host.ts';
 import type { Outcome, RunReason, Violation } from '../../engine/index.ts';
 import { settingsOf } from '../../engine/run/build.ts';
-import { missingMethodError } from '../../engine/run/drivers/missing-methods.ts';
 import { withSettings } from '../../engine/run/settings/chosen.ts';
+import { missingMethodError } from '../../engine/scenario/catalogue/implemented.ts';
 import { hostsOf } from '../../engine/scenario/hosts.ts';
 import { runsProcesses } from '../../engine/scenario/machines/spec.ts';
 import { systemOf } from '../../engine/scenario/machines/system.ts';

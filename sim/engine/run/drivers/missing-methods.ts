@@ -1,11 +1,9 @@
 /** Names a method that a workload calls and the client library of a protocol lacks. That is a mistake in the scenario, not a bug to shrink. */
 
 import type { Workload } from '../../scenario/catalogue/content.ts';
+import { missingMethod } from '../../scenario/catalogue/implemented.ts';
 import { listed } from '../../scenario/nearest.ts';
 import type { World } from '../../world/world.ts';
-
-/** The name of the error with which such a run ends. It survives the way from a worker, which its class would not. */
-export const missingMethodError = 'MissingMethod';
 
 /**
  * Gives a client a stand-in for each method that it lacks, which ends the run when it is called.
@@ -21,7 +19,7 @@ export function withStandIns<Client>(
   const refuse = (paths: readonly string[]) => {
     const uses = paths.map((path) => (calls.includes(path) ? `the method ${path}` : `the property ${path}`));
     const message = `the workload "${name}" needs ${listed(uses)}, which the protocol's ${needs.name} client does not have`;
-    const error = Object.assign(new Error(message), { name: missingMethodError });
+    const error = missingMethod(message);
     // The workload or the protocol might catch what is only thrown.
     world.observers.failure ??= { error };
     throw error;

@@ -236,6 +236,9 @@ class Draws {
     const { rate, durationUs, shortRunEvents } = volume;
     this.#setTemporarily('workload.rate', rate, { workload: { rate } });
     this.#set('duration', `${shortRunEvents} events`, { durationUs, shortRunEvents });
+    for (const [name, value] of Object.entries(this.#workload.inBulk ?? {}))
+      if (this.#settings.every(({ path }) => path !== `workload.${name}`))
+        this.#set(`workload.${name}`, value, { workload: { options: { [name]: value } } });
   }
 
   #usualPace(): Pace {

@@ -21,7 +21,14 @@ export interface Timescales {
   readonly operationEvents: number;
 }
 
-const timedSettings = ['duration', 'network.latency', 'workload.rate', 'nemesis.every', 'nemesis.lasts'];
+const timedSettings = [
+  'duration',
+  'recovery',
+  'network.latency',
+  'workload.rate',
+  'nemesis.every',
+  'nemesis.lasts',
+];
 
 /** Whether the scenario leaves a setting open that depends on the timescales. */
 export const needsTimescales = (scenario: Scenario): boolean =>

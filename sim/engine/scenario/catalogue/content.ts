@@ -61,6 +61,8 @@ export interface Workload<Client = unknown> {
    * values unless the scenario sets this option, `keys` or `duration`.
    */
   readonly preserving?: { readonly option: string; readonly values: readonly string[] };
+  /** Options with which a history of thousands of operations is still quick to check. Such runs use those that the scenario leaves open. */
+  readonly inBulk?: Readonly<Record<string, number>>;
   /** Defines extra scenario keys for a workload whose operations are described in the scenario. Experimental. */
   readonly notation?: WorkloadNotation;
   /** Returns the program that each client runs. */

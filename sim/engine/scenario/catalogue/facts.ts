@@ -17,6 +17,8 @@ export interface FactUse {
   readonly reader: FactReader;
   /** Alternatives: the check needs all facts of any one list. */
   readonly needs: readonly (readonly FactKind[])[];
+  /** Whether a correct report may give it nothing to judge in any run, as with a lock that has no tokens. */
+  readonly mayBeIdle?: boolean;
 }
 
 /** A fact as messages describe it. */
@@ -24,6 +26,15 @@ export type FactDescription = Pick<
   FactKind,
   'contract' | 'exportName' | 'type' | 'about' | 'signature' | 'example'
 >;
+
+export const described = ({
+  contract,
+  exportName,
+  type,
+  about,
+  signature,
+  example,
+}: FactKind): FactDescription => ({ contract, exportName, type, about, signature, example });
 
 /** What a check still needs. */
 export interface Lack {
@@ -40,15 +51,6 @@ export function lackOf({ needs }: FactUse, reported: ReadonlySet<string>): Lack 
   const isThere = ({ id }: FactKind) => reported.has(id);
   if (needs.some((kinds) => kinds.every(isThere))) return undefined;
   const begun = needs.find((kinds) => kinds.some(isThere));
-  const facts = (begun ?? needs[0]!)
-    .filter((kind) => !isThere(kind))
-    .map(({ contract, exportName, type, about, signature, example }) => ({
-      contract,
-      exportName,
-      type,
-      about,
-      signature,
-      example,
-    }));
+  const facts = (begun ?? needs[0]!).filter((kind) => !isThere(kind)).map(described);
   return { facts, isPartial: begun !== undefined };
 }

@@ -156,6 +156,13 @@ describe('by default', () => {
     expect(await boundOf(raft)).toBeLessThan(20_000);
   });
 
+  test('that of a user gets its time to recover even if its scenario gives all other times', async () => {
+    const times =
+      'duration: 1s\nnetwork: { latency: 1ms }\nworkload: { rate: 5 }\nnemesis: { every: 1s, lasts: 1s }';
+    const [outcome] = await subject({ ...raft }, `checks: [progress]\n${times}`).runs('events', 1);
+    expect(outcome!.record!.checks[0]!.options.within).toBe(70_000);
+  });
+
   test('a check whose option settle says which reads to ignore keeps its value', async () => {
     const [outcome] = await subject({ ...raft }, 'checks: [writes-kept]').runs('events', 1);
     expect(outcome!.record!.checks[0]!.options.settle).toBe(2000);
@@ -207,6 +214,13 @@ describe('by default', () => {
       );
     const busy = Array.from({ length: 1000 }, (_, at) => at + 1).filter(isBusy);
     expect(busy.length).toBeLessThan(15);
+    const store = subject({ ...raft }, '');
+    const ofStore = settingsOf(store.scenario, parseSeed(`${busy[0]}+events`), store.catalogue, {
+      timescales,
+    });
+    expect(ofStore.filter(({ value }) => value === '0').map(({ path }) => path)).toEqual(
+      expect.arrayContaining(['workload.cas', 'workload.deletes']),
+    );
     const [outcome] = await runs('events', 1, busy[0]);
     expect(outcome!.violations[0]?.check).toBe('unique-ids');
   });
