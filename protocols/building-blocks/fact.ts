@@ -25,6 +25,8 @@ export interface FactKind {
   readonly problemOf: shape.Shape<unknown>;
   /** Whether a fault does special harm right after it, or after it has changed. */
   readonly isCritical?: boolean;
+  /** Whether it says how things are now, and so is best reported as a function. */
+  readonly isState?: boolean;
   /** What a trace shows of a fact whose fields are long, or change all the time. */
   summaryOf?(fact: Fact): object;
 }
@@ -79,6 +81,7 @@ interface Description<F extends Fact> {
   /** The fields of an example, as code. */
   readonly example: string;
   readonly isCritical?: boolean;
+  readonly isState?: boolean;
   summaryOf?(fact: F): object;
 }
 

@@ -26,12 +26,16 @@ export type CacheFact =
 
 const entries: Field = [
   'Map<string, unknown>',
-  // An iterator could be read only once, by the trace or by a check.
-  (value) =>
-    typeof value === 'object' && value !== null && Symbol.iterator in value && !('next' in value)
-      ? undefined
-      : ' is not a Map or an array of pairs',
+  (value) => (hasPairs(value) ? undefined : ' is not a Map or an array of pairs'),
 ];
+
+function hasPairs(value: unknown): boolean {
+  // An iterator could be read only once, by the trace or by a check.
+  if (typeof value !== 'object' || value === null || !(Symbol.iterator in value) || 'next' in value)
+    return false;
+  const [first = []] = value as Iterable<unknown>;
+  return Array.isArray(first);
+}
 
 const summaryOf = ({ type, entries }: { readonly type: string; readonly entries: Contents }) => ({
   type,
@@ -53,6 +57,7 @@ const summaryOf = ({ type, entries }: { readonly type: string; readonly entries:
 export const cacheContract: Contract<CachingClient, CacheFact> = {
   ...factTable<CacheFact>('cache', 'cacheContract', {
     stores: {
+      isState: true,
       isCritical: true,
       about: 'The store reports everything that it holds, as a function.',
       fields: { entries },
@@ -60,6 +65,7 @@ export const cacheContract: Contract<CachingClient, CacheFact> = {
       summaryOf,
     },
     caches: {
+      isState: true,
       isCritical: true,
       about: 'A cache reports everything that it would serve now, as a function.',
       fields: { entries },

@@ -66,11 +66,13 @@ export const commitContract: Contract<BankClient, CommitFact> = {
     },
     decided: {
       isCritical: true,
-      about: 'The coordinator and each participant report it when they act on the decision.',
+      about:
+        'The coordinator and each participant report it when they act on the decision, and again if they recover it after a restart.',
       fields: { transaction: string, decision: oneOf('commit', 'abort') },
       example: "transaction: 't7', decision: 'commit'",
     },
     gained: {
+      isState: true,
       about:
         'A participant reports what all its accounts together have gained since the start, best as a function.',
       fields: { amount: number },

@@ -78,6 +78,7 @@ const [heldType, held] = object({
 export const lockContract: Contract<LeaseClient, LockFact> = {
   ...factTable<LockFact>('lock', 'lockContract', {
     holds: {
+      isState: true,
       isCritical: true,
       about:
         'The workload reports what locks.held returns for its clients. Any other holder reports it as a function.',

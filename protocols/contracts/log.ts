@@ -58,6 +58,7 @@ export type LogFact =
 export const logContract: Contract<StoreClient, LogFact> = {
   ...factTable<LogFact>('replicated-log', 'logContract', {
     state: {
+      isState: true,
       isCritical: true,
       about: 'A server reports it as a function, once it has read its disk.',
       fields: {
@@ -98,6 +99,7 @@ export const logContract: Contract<StoreClient, LogFact> = {
       example: "index: 1, value: 'x = 1'",
     },
     members: {
+      isState: true,
       about:
         'A server whose cluster can change reports the voters that it uses and the entry that names them, as a function.',
       fields: { index: count, term: count, voters: strings },

@@ -44,7 +44,8 @@ export const storeContract: Contract<StoreClient, StoreFact> = {
       example: "access: 'write', members: ['n1', 'n3']",
     },
     sizes: {
-      about: 'A machine reports the sizes of its quorums when it starts, and whenever they change.',
+      about:
+        'A machine reports the sizes of its quorums when it starts, and whenever they change. R + W > N and W > N/2 must hold.',
       fields: { replicas: count, read: count, write: count },
       example: 'replicas: 5, read: 3, write: 3',
     },

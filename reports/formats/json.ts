@@ -47,7 +47,7 @@ export interface JsonReport {
 export interface JsonFinding
   extends Pick<
       Finding,
-      'settings' | 'excludedBy' | 'contract' | 'decisions' | 'counterexample' | 'repeatedAs'
+      'settings' | 'excludedBy' | 'reliance' | 'decisions' | 'counterexample' | 'repeatedAs'
     >,
     Pick<ReportedFinding, 'cause' | 'seeds' | 'unexamined' | 'accepted' | 'sources' | 'guide'> {
   readonly scenario: string;
@@ -193,7 +193,7 @@ export function jsonFinding(scenario: string, finding: ReportedFinding): JsonFin
     ...pick(outcome, 'seed', 'violations'),
     ...pick(finding, 'replay', 'cause', 'seeds', 'unexamined', 'accepted', 'repeatedAs', 'sources', 'guide'),
     ...(shrunk !== undefined && { shrunk: jsonShrunk(shrunk) }),
-    ...pick(finding, 'settings', 'excludedBy', 'contract', 'counterexample', 'decisions'),
+    ...pick(finding, 'settings', 'excludedBy', 'reliance', 'counterexample', 'decisions'),
     ...(run?.outcome.record !== undefined && { run: jsonRun(run, run.outcome.record) }),
   };
 }

@@ -1,6 +1,7 @@
 /** Advice for scenarios that proved nothing, or did not fail as expected. */
 
 import type { Outcome, SweepReason, UndeliveredMessage } from '../../sim/engine/index.ts';
+import { protocolsOf } from '../../sim/engine/scenario/machines/spec.ts';
 import type { Result } from '../result.ts';
 import { varyingAdvice } from '../words/covered.ts';
 import { missingFactsAdvice } from '../words/facts.ts';
@@ -83,7 +84,8 @@ export function adviceFor(result: Result): string[] {
     return [
       `Add it to the client. If only some operations need it, you can leave those out instead; see skerry list ${scenario.workload.type}.`,
     ];
-  if (first?.reasons.some(({ type }) => type === 'missing-facts')) return missingFactsAdvice(first.reasons);
+  if (first?.reasons.some(({ type }) => type === 'missing-facts'))
+    return missingFactsAdvice(first.reasons, protocolsOf(scenario.machines).length > 0);
   if (first?.reasons[0]?.type === 'long-event')
     return [
       'Give it less data, or raise the limit, as in --budget event=30s. If it never ends on real Node either, it is an endless loop.',

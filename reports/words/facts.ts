@@ -10,19 +10,19 @@ type FactDescription = MissingFacts['facts'][number];
 export const factNames = (facts: readonly FactDescription[]): string =>
   listed(facts.map(({ type }) => `'${type}'`));
 
-/** A line of code that reports a fact. */
-export const reportingLine = ({ exportName, example }: FactDescription): string =>
-  `host.report(${exportName}, ${example});`;
+/** A line of code that reports a fact. Ordinary programs have no host. */
+export const reportingLine = ({ exportName, example, isState }: FactDescription, hasHost = true): string =>
+  `${hasHost ? 'host.' : ''}report(${exportName}, ${isState ? `() => (${example})` : example});`;
 
 export const missingFactsText = ({ check, facts }: MissingFacts): string =>
   `${check} needs the ${facts.length === 1 ? 'fact' : 'facts'} ${factNames(facts)}, which no machine has reported`;
 
 /** For each fact: its type, who reports it, and a line to write. */
-export function missingFactsAdvice(reasons: readonly RunReason[]): string[] {
+export function missingFactsAdvice(reasons: readonly RunReason[], hasHost: boolean): string[] {
   const facts = reasons.flatMap((reason) => (reason.type === 'missing-facts' ? reason.facts : []));
   return distinctBy(facts, ({ signature }) => signature).flatMap((fact) => [
     `${fact.signature}: ${fact.about}`,
-    `  ${reportingLine(fact)}`,
+    `  ${reportingLine(fact, hasHost)}`,
   ]);
 }
 
@@ -42,9 +42,11 @@ export function offerLines({ unusedChecks = [] }: Pick<Sweep, 'unusedChecks'>): 
 }
 
 /** A mistake in the reports looks just like a bug. */
-export const relianceTexts = ({ contract }: Pick<Finding, 'contract'>): string[] =>
-  contract === undefined
-    ? []
-    : [
-        `this rests on what machines reported; if they did something else, skerry list ${contract} says when to report each fact`,
-      ];
+export function relianceTexts({ reliance }: Pick<Finding, 'reliance'>): string[] {
+  if (reliance === undefined) return [];
+  const { contract, unreported } = reliance;
+  const absence = unreported === undefined ? '' : `, and none reported '${unreported}'`;
+  return [
+    `this rests on what machines reported${absence}; if they did something else, skerry list ${contract} says when to report each fact`,
+  ];
+}

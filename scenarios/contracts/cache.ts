@@ -6,6 +6,7 @@ import {
   type CacheView,
   cacheCoherent,
   inconclusive,
+  passed,
   select,
 } from '../../sim/check/index.ts';
 import type { Check } from '../../sim/engine/index.ts';
@@ -35,12 +36,14 @@ const freshAsPromised = atTheEnd(
   'No read returns a value that was overwritten longer ago than the cache has promised.',
   contents.state,
   () => {
-    let staleMs = 0;
+    let staleMs: number | undefined;
     return {
       observe({ state }) {
-        for (const promise of ofType(state, 'promises')) staleMs = Math.max(staleMs, promise.staleMs);
+        for (const promise of ofType(state, 'promises')) staleMs = Math.max(staleMs ?? 0, promise.staleMs);
       },
       judge(_, __, { history = [] }) {
+        // In a scenario with several protocols, the promise may be that of another one.
+        if (staleMs === undefined) return passed;
         // An invalidation neither reads nor writes.
         const operations = history.filter(({ f }) => f !== 'invalidate');
         if (!operations.every(({ f }) => ['get', 'put', 'cas', 'delete'].includes(f)))

@@ -65,13 +65,15 @@ class Resource {
   /** By key and owner: the first write of the next holder. */
   readonly #followers = new Map<string, Accepted>();
   #incarnation: number | undefined;
+  /** Whether the last writes were the first ones after a restart. */
+  isReplaying = false;
 
   /** A machine that replays its journal after a restart reports old writes again. Only the last one of each key says where it stands. */
   withoutReplay(writes: readonly Write[], incarnation: number): readonly Write[] {
     if (writes.length === 0) return writes;
-    const hasRestarted = (this.#incarnation ?? incarnation) !== incarnation;
+    this.isReplaying = (this.#incarnation ?? incarnation) !== incarnation;
     this.#incarnation = incarnation;
-    return hasRestarted ? [...new Map(writes.map((write) => [write.key, write])).values()] : writes;
+    return this.isReplaying ? [...new Map(writes.map((write) => [write.key, write])).values()] : writes;
   }
 
   /** Returns what is wrong with a write, and the earlier one that shows it. */
@@ -110,7 +112,12 @@ const fencing = always(
         if (other === undefined) continue;
         const states = [other, accepted].map(({ sinceUs, ...shows }) => ({ host, sinceUs, shows }));
         const about = { key: write.key, ids: [other.owner, write.owner] };
-        return { message: `${host} accepted ${words}`, ...shownByStates(states, about) };
+        const doubt = `this is the first write that ${host} reported after its restart; if it only replays its journal, report that in one go, or not at all`;
+        return {
+          message: `${host} accepted ${words}`,
+          ...shownByStates(states, about),
+          ...(resource.isReplaying && { explanation: [doubt] }),
+        };
       }
       return undefined;
     };

@@ -136,3 +136,9 @@ export const fromFacts = (check: Check, reader: FactReader, ...needs: readonly F
 
 /** Lets a sweep pass although a check that it has by default never had anything to judge. */
 export const mayBeIdle = (check: Check): Check => ({ ...check, facts: { ...check.facts!, mayBeIdle: true } });
+
+/** Makes the findings of a check say so if no machine has reported this fact. */
+export const exoneratedBy = (exonerating: FactKind, check: Check): Check => ({
+  ...check,
+  facts: { ...check.facts!, exonerating },
+});

@@ -2,11 +2,11 @@
 import { sagaContract } from '../../protocols/contracts/index.ts';
 import { sagaOrder, sagasEnd } from '../../sim/check/index.ts';
 import type { Check } from '../../sim/engine/index.ts';
-import { factsOf, fromFacts } from './reading.ts';
+import { exoneratedBy, factsOf, fromFacts } from './reading.ts';
 import { atRest } from './settling.ts';
 
 const sagas = factsOf(sagaContract);
-const { begun, done } = sagaContract.facts;
+const { begun, done, compensated } = sagaContract.facts;
 
 const order = sagaOrder(
   'saga-order',
@@ -20,6 +20,7 @@ const ends = sagasEnd(
   sagas.state,
 );
 
-export const sagaChecks: readonly Check[] = [order, atRest(ends, 100_000)].map((check) =>
-  fromFacts(check, sagas, [begun, done]),
-);
+export const sagaChecks: readonly Check[] = [
+  fromFacts(order, sagas, [begun, done]),
+  exoneratedBy(compensated, fromFacts(atRest(ends, 100_000), sagas, [begun, done])),
+];

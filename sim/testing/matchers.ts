@@ -116,7 +116,10 @@ const breaks = ({ violations }: Outcome, check: string): boolean =>
 /** A run ends at the first violation, so other checks of that run are inconclusive. */
 function verdictOf(outcome: Outcome, check: string | undefined): Verdict {
   const { verdict, violations, reasons } = outcome;
-  if (verdict === 'passed') return { verdict };
+  if (verdict === 'passed')
+    return check !== undefined && outcome.skippedChecks?.includes(check)
+      ? { verdict: 'inconclusive', reason: 'it had nothing to judge in this run' }
+      : { verdict };
   if (verdict === 'inconclusive') return { verdict, reason: reasonsText(reasons) };
   const matching =
     check === undefined ? violations : violations.filter((violation) => violation.check === check);

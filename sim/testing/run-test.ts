@@ -172,7 +172,9 @@ export async function runTest(
     failing: failing.map(({ seed }) => seed),
     findings: groupFailures([result]),
     nondeterministic,
-    checks: scenario.checks.map((check) => check.name),
+    checks: scenario.checks
+      .map((check) => check.name)
+      .filter((name) => !sweep.unusedChecks?.some(({ check }) => check === name)),
   };
   const hasCrashed = sweep.outcomes.some(({ faults }) => (faults.kill ?? 0) + (faults.restart ?? 0) > 0);
   if (common.ok && hasCrashed && loaded.sharesVariables !== undefined)

@@ -156,6 +156,35 @@ test('a finding says that it rests on reports', async () => {
   );
 });
 
+test('a wrong fact in a function is reported with the line that passed it', async () => {
+  const { out } = await skerry('run', bank('standing', "report(() => ({ type: 'gained' }));"), '--seed', '1');
+  expect(out).toMatch(/standing\.ts:\d+/);
+});
+
+test('a fact says what was true when it was reported', async () => {
+  const lines = `const participants = ['n1', 'n2'];
+    report({ type: 'begun', transaction, participants });
+    participants.pop();`;
+  const { out } = await skerry('run', bank('live', lines + voted + decided), '--seed', '1', '--no-shrink');
+  expect(inOneLine(out)).toContain('n2 had not voted');
+});
+
+test('a regression test is inconclusive once its facts are no longer reported', async () => {
+  const scenario = 'regression: atomic-commitment\nchecks: [atomic-commitment]';
+  const { code, out } = await skerry('run', bank('muted', '', { scenario }), '--seeds', '2');
+  expect([code, inOneLine(out)]).toEqual([
+    exitCodes.inconclusive,
+    expect.stringContaining("needs the facts 'begun'"),
+  ]);
+});
+
+test('a saga that looks half done says if no compensation was reported', async () => {
+  await skerry('init', 'mute', '--from', 'saga');
+  write('mute.ts', read('mute.ts').replace("(status !== 'refused') host", "(status === 'done') host"));
+  const { out } = await skerry('run', 'mute.yaml', '--seeds', '8', '--bail', '--no-shrink');
+  expect(inOneLine(out)).toContain("and none reported 'compensated'");
+});
+
 describe('a lock', () => {
   async function runWith(name: string, correct: string, wrong: string) {
     await skerry('init', name, '--from', 'lock');

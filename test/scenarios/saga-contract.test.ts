@@ -84,6 +84,16 @@ describe('after a restart', () => {
     ]);
   });
 
+  test('a step whose compensation it has recovered may not be done again', () => {
+    const late = [...before, restarted('n1', 2, undone(1)), restarted('n1', 2, done(1))];
+    expect(hostsIn(order, ...late)).toEqual([['n1']]);
+  });
+
+  test('a step is in effect again if the service has forgotten its compensation', () => {
+    expect(endOf(ends, ...before, restarted('n1', 2, done(1)))).toBe('failed');
+    expect(endOf(ends, ...before, restarted('n1', 2, done(1)), restarted('n1', 2, undone(1)))).toBe('passed');
+  });
+
   test('the effect of another service is no repetition', () => {
     expect(hostsIn(order, begun(), ['n1', [done(1)]], restarted('n2', 2, done(1)))).toEqual([['n1', 'n2']]);
   });

@@ -288,6 +288,13 @@ describe('toHold', () => {
     expect(() => expect(17).toHold()).toThrow(TypeError);
   });
 
+  test('a default check that has not got its facts does not hold', async () => {
+    const result = await check({ protocol: forgetfulPair, faults: [] }, { seeds: 1 });
+    expect(result).toHold('linearizable');
+    expect(() => expect(result).toHold('election-safety')).toThrow('was not checked');
+    expect(result.outcomes[0]).not.toHold('election-safety');
+  });
+
   test('a run that ended early is inconclusive and does not pass', async () => {
     const [outcome] = (await check(partitioned, { seeds: 1, shrink: false })).outcomes;
     expect(outcome).not.toHold('progress');

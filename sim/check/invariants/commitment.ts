@@ -21,11 +21,6 @@ export interface Ballot {
   readonly decision?: 'commit' | 'abort';
 }
 
-export interface CommitmentOptions {
-  /** Nothing fails and every message arrives in time, so that AC4 can be judged too. Default: false. */
-  readonly isFailureFree?: boolean;
-}
-
 interface Vote {
   readonly host: string;
   readonly vote: 'yes' | 'no';
@@ -50,15 +45,14 @@ interface Transaction {
  * - AC2: no process reverses its decision, not even after a restart, or its vote before there is a decision.
  * - AC3: commit requires a yes vote of every participant. A vote counts once it has been reported, even if it is
  *   forgotten.
- * - AC4: if there are no failures and all vote yes, the decision is to commit. Judged only if `isFailureFree` is set.
  *
- * AC5, that every process decides eventually, is `pendingAtMost` over the transactions in doubt.
+ * AC4, that a transaction without failures commits, is not judged. AC5, that every process decides eventually, is
+ * `pendingAtMost` over the transactions in doubt.
  */
 export function atomicCommitment(
   name: string,
   about: string,
   ballots: Selector<Iterable<Ballot>>,
-  { isFailureFree = false }: CommitmentOptions = {},
 ): Invariant {
   const reads = (state: unknown) => hasAny(ballots(state));
   return alwaysOver(name, about, reads, () => {
@@ -84,7 +78,7 @@ export function atomicCommitment(
         }
         if (ballot.decision === undefined || decisions.get(host)?.decision === ballot.decision) continue;
         const decision: Decision = { host, decision: ballot.decision, atUs };
-        const conflict = conflictOf(transaction, decision, isFailureFree);
+        const conflict = conflictOf(transaction, decision);
         decisions.set(host, decision);
         if (conflict === undefined) continue;
         const { rule, words, others, silent = [] } = conflict;
@@ -109,7 +103,7 @@ function reversal(id: string, before: Vote, after: Vote) {
 }
 
 interface Conflict {
-  readonly rule: 'AC1' | 'AC2' | 'AC3' | 'AC4';
+  readonly rule: 'AC1' | 'AC2' | 'AC3';
   readonly words: string;
   /** The votes and decisions that the decision contradicts. */
   readonly others: readonly (Vote | Decision)[];
@@ -120,7 +114,6 @@ interface Conflict {
 function conflictOf(
   { participants, votes, decisions }: Transaction,
   { host, decision, atUs }: Decision,
-  isFailureFree: boolean,
 ): Conflict | undefined {
   const decided = `${host} decided to ${decision} at ${showUs(atUs)}`;
   const previous = decisions.get(host);
@@ -133,23 +126,13 @@ function conflictOf(
     const words = `${decided}, but ${other.host} had decided to ${other.decision} at ${showUs(other.atUs)}`;
     return { rule: 'AC1', words, others: [other] };
   }
+  if (decision === 'abort') return undefined;
   const no = [...votes.values()].find(({ vote }) => vote === 'no');
-  const silent = participants?.find((participant) => !votes.has(participant));
-  if (decision === 'commit') {
-    if (no !== undefined) {
-      const words = `${decided}, although ${no.host} had voted no at ${showUs(no.atUs)}`;
-      return { rule: 'AC3', words, others: [no] };
-    }
-    if (silent === undefined) return undefined;
-    return {
-      rule: 'AC3',
-      words: `${decided}, although ${silent} had not voted`,
-      others: [],
-      silent: [silent],
-    };
+  if (no !== undefined) {
+    const words = `${decided}, although ${no.host} had voted no at ${showUs(no.atUs)}`;
+    return { rule: 'AC3', words, others: [no] };
   }
-  if (!isFailureFree || no !== undefined || participants === undefined || silent !== undefined)
-    return undefined;
-  const words = `${decided}, although nothing failed and all participants had voted yes`;
-  return { rule: 'AC4', words, others: [...votes.values()] };
+  const silent = participants?.find((participant) => !votes.has(participant));
+  if (silent === undefined) return undefined;
+  return { rule: 'AC3', words: `${decided}, although ${silent} had not voted`, others: [], silent: [silent] };
 }

@@ -39,6 +39,8 @@ interface Sighting {
   readonly atUs: number;
   /** The last one that has reported the effect. */
   incarnation: number;
+  /** The turn in which it did. */
+  seq: number;
 }
 
 class Saga {
@@ -51,6 +53,14 @@ class Saga {
   get inEffect(): Sighting[] {
     const left = [...this.done.values()].filter(({ effect }) => !this.compensated.has(effect.step));
     return left.sort((a, b) => a.effect.step - b.effect.step);
+  }
+
+  /** The steps that a restarted machine has reported as done, without recovering their compensation. */
+  get redone(): Sighting[] {
+    return [...this.done.values()].filter(({ effect, host, incarnation }) => {
+      const compensation = this.compensated.get(effect.step);
+      return compensation?.host === host && compensation.incarnation < incarnation;
+    });
   }
 
   stageOf(step: number): number {
@@ -88,14 +98,14 @@ class Progress {
   readonly #repeaters = new Set<string>();
 
   /** Returns what is wrong with the first event that is out of order. */
-  read({ host, incarnation, state: events, atUs }: Observation<SagaEvents>): Contradiction | undefined {
+  read({ host, incarnation, state: events, atUs, seq }: Observation<SagaEvents>): Contradiction | undefined {
     if (incarnation > (this.#reporters.get(host) ?? incarnation)) this.#restarted.add(host);
     let first: Contradiction | undefined;
     for (const event of events) {
       const saga = getOrCreate(this.sagas, event.saga, () => new Saga());
       if (event.type === 'begun') saga.stages = stagesOf(event);
       else {
-        const found = this.#add(saga, { effect: { ...event }, host, atUs, incarnation });
+        const found = this.#add(saga, { effect: { ...event }, host, atUs, incarnation, seq });
         first ??= found;
       }
     }
@@ -103,11 +113,13 @@ class Progress {
   }
 
   #add(saga: Saga, sighting: Sighting): Contradiction | undefined {
-    const { effect, host, atUs, incarnation } = sighting;
+    const { effect, host, atUs, incarnation, seq } = sighting;
     const { type, step } = effect;
     const before = saga[type].get(step);
-    if (before?.host === host && before.incarnation < incarnation) {
-      before.incarnation = incarnation;
+    const undoing = type === 'done' ? saga.compensated.get(step) : undefined;
+    const isUndone = undoing?.host === host && undoing.incarnation === incarnation && undoing.seq < seq;
+    if (before?.host === host && before.incarnation < incarnation && !isUndone) {
+      Object.assign(before, { incarnation, seq });
       this.#repeaters.add(host);
       return undefined;
     }
@@ -164,9 +176,15 @@ export function sagasEnd(name: string, about: string, events: Selector<SagaEvent
     return {
       // Effects in a wrong order violate `sagaOrder`; here they only have to be read.
       observe: (observation) => void progress.read(observation),
-      judge(endUs) {
+      judge(endUs, healed) {
         const begun = [...progress.sagas].filter(([, { done }]) => done.size > 0);
-        const violations = begun.flatMap(([id, { inEffect, stages }]): Violation[] => {
+        const violations = begun.flatMap(([id, { inEffect, redone, stages }]): Violation[] => {
+          // A machine that has not recovered may have been stopped in the middle of its replay.
+          const again = redone.find(({ host }) => healed?.has(host) !== false);
+          if (again !== undefined) {
+            const message = `saga ${show(id)}: step ${again.effect.step} was compensated, but after a restart, ${again.host} reported only that it is done`;
+            return [{ check: name, message, ...shownByStates([stateOf(again)], { ids: [id] }), atUs: endUs }];
+          }
           if (stages === undefined || inEffect.length === 0) return [];
           if ([...stages.keys()].every((step) => inEffect.some(({ effect }) => effect.step === step)))
             return [];

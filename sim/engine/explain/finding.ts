@@ -6,6 +6,7 @@ import { type ChosenSetting, hasSetting, isAboutPhases } from '../run/settings/c
 import type { Assumptions } from '../scenario/assumptions.ts';
 import type { Catalogue } from '../scenario/catalogue/catalogue.ts';
 import { isBuiltIn } from '../scenario/catalogue/catalogue.ts';
+import { type Reliance, relianceOn } from '../scenario/catalogue/facts.ts';
 import { isClusterOfPrograms } from '../scenario/cluster.ts';
 import type { Scenario } from '../scenario/index.ts';
 import { type Decision, decisionsOf } from '../search/shrink/decisions.ts';
@@ -30,8 +31,8 @@ export interface Finding {
   readonly settings?: readonly ChosenSetting[];
   /** The entries of `assumes` that would rule out a fault which the shrunk run needs. Their bounds are examples. */
   readonly excludedBy?: Assumptions;
-  /** The contract of the violated check, if the verdict rests on facts that a user's code has reported. */
-  readonly contract?: string;
+  /** Present if the verdict rests on facts that a user's code has reported. */
+  readonly reliance?: Reliance;
   /** Everything in the shrunk run that would not happen in a fault-free run. */
   readonly decisions?: readonly Decision[];
   /** The steps that explain the failure in `run`. Absent if no check was violated. */
@@ -72,11 +73,11 @@ export function buildFinding(
     shrunk ? hasSetting(shrunk.scenario, setting) : !isShownAnyway(setting),
   );
   const excludedBy = shrunk === undefined ? {} : exclusionsFor(scenario, shrunk.scenario);
-  const contract = isBuiltIn(scenario, catalogue) ? undefined : check?.facts?.needs[0]?.[0]?.contract;
+  const facts = isBuiltIn(scenario, catalogue) ? undefined : check?.facts;
   return {
     outcome: withoutRecord(outcome),
     ...(Object.keys(excludedBy).length > 0 && { excludedBy }),
-    ...(contract !== undefined && { contract }),
+    ...(facts !== undefined && { reliance: relianceOn(facts, outcome.reportedFacts ?? []) }),
     ...(settings.length > 0 && { settings }),
     run: { scenario: run.scenario, seed: run.seed, outcome: run.outcome },
     ...(shrunk !== undefined && { shrunk, decisions: decisionsOf(shrunk) }),

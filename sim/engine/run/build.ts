@@ -115,6 +115,7 @@ export function buildRun(given: Scenario, seed: Seed, catalogue: Catalogue, opti
   const world: World = World.build(worldSpec(scenario, catalogue), machines, choices, observer, membership);
   const followsRequests = driver.followsRequests === true || needsAccesses(scenario);
   world.programs.accesses.isFollowing = world.observers.isTraced || followsRequests;
+  world.programs.accesses.judgesRequests = followsRequests;
   world.programs.absences.trustsTasks = followsRequests;
   world.programs.exported.areCalled = callsFunctions(scenario);
   checks.watch(world);

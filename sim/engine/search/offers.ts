@@ -50,5 +50,16 @@ export function neverJudged(
   });
 }
 
+/** A regression test shows nothing once the facts that its check needs are no longer reported. */
+export function unobserved(
+  { catalogue }: Searchable,
+  check: string,
+  outcomes: readonly Outcome[],
+): SweepReason[] {
+  const facts = catalogue.checks.get(check)?.facts;
+  const lack = facts && lackOf(facts, reportedIn(outcomes));
+  return lack === undefined ? [] : [{ type: 'missing-facts', check, facts: lack.facts, isCertain: true }];
+}
+
 const reportedIn = (outcomes: readonly Outcome[]) =>
   new Set(outcomes.flatMap(({ reportedFacts = [] }) => reportedFacts));

@@ -1,7 +1,7 @@
 /** The results of sweeps, as plain data. */
 
 import type { Availability } from '../../check/index.ts';
-import type { RunReason } from '../run/judging/reason.ts';
+import type { MissingFacts, RunReason } from '../run/judging/reason.ts';
 import type { GapInRun, Outcome } from '../run/outcome.ts';
 import type { FactDescription } from '../scenario/catalogue/facts.ts';
 import type { UndeliveredMessage } from '../world/machines/undelivered.ts';
@@ -173,6 +173,8 @@ type EngineReason =
   | NeverSucceeded
   /** The workload writes, but no answer in any run showed what it had written. */
   | { readonly type: 'never-read' }
+  /** The check of a regression test has not got its facts. */
+  | MissingFacts
   /** A check has got these facts, and never found anything to judge in them. */
   | { readonly type: 'never-judged'; readonly check: string; readonly facts: readonly FactDescription[] }
   /** A coverage point was true in no run. */

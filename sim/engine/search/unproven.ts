@@ -5,6 +5,7 @@ import type { KindCounts, Outcome } from '../run/outcome.ts';
 import type { ScriptedOperation } from '../scenario/scenario.ts';
 import type { Searchable } from './method.ts';
 import { methodOf } from './method.ts';
+import { unobserved } from './offers.ts';
 import type { SweepReason } from './sweep-result.ts';
 import { neverDelivered } from './undelivered.ts';
 
@@ -17,7 +18,7 @@ export function unproven(searched: Searchable, outcomes: readonly Outcome[]): Sw
   const method = methodOf(searched);
   const { workload, regression, atLeast } = scenario;
   if (regression !== undefined) {
-    const gone = outdated(searched, outcomes);
+    const gone = [...unobserved(searched, regression, outcomes), ...outdated(searched, outcomes)];
     return gone.length > 0 ? gone : method.unproven(outcomes);
   }
   if (workload.script !== undefined || atLeast.operations === 0) return [];

@@ -182,6 +182,9 @@ export class CheckRunner {
     const spec = this.#scenario.checks.find((check) => check.name === name);
     if (spec === undefined) return undefined;
     const check = this.#check(name);
+    const lacking = this.#lackOf(name)?.facts.map(({ type }) => `'${type}'`);
+    if (lacking !== undefined && check.kind !== 'sometimes')
+      return inconclusive(`no machine has reported ${lacking.join(' or ')}`);
     if (check.kind === 'always') {
       return this.violations.length === 0 ? this.#unviolated(name) : failed(...this.violations);
     }

@@ -19,12 +19,14 @@ export interface FactUse {
   readonly needs: readonly (readonly FactKind[])[];
   /** Whether a correct report may give it nothing to judge in any run, as with a lock that has no tokens. */
   readonly mayBeIdle?: boolean;
+  /** A fact that not every run has, but whose absence can look like a violation. */
+  readonly exonerating?: FactKind;
 }
 
 /** A fact as messages describe it. */
 export type FactDescription = Pick<
   FactKind,
-  'contract' | 'exportName' | 'type' | 'about' | 'signature' | 'example'
+  'contract' | 'exportName' | 'type' | 'about' | 'signature' | 'example' | 'isState'
 >;
 
 export const described = ({
@@ -34,7 +36,8 @@ export const described = ({
   about,
   signature,
   example,
-}: FactKind): FactDescription => ({ contract, exportName, type, about, signature, example });
+  isState = false,
+}: FactKind): FactDescription => ({ contract, exportName, type, about, signature, example, isState });
 
 /** What a check still needs. */
 export interface Lack {
@@ -54,3 +57,16 @@ export function lackOf({ needs }: FactUse, reported: ReadonlySet<string>): Lack 
   const facts = (begun ?? needs[0]!).filter((kind) => !isThere(kind)).map(described);
   return { facts, isPartial: begun !== undefined };
 }
+
+/** The reports on which a violation rests. */
+export interface Reliance {
+  readonly contract: string;
+  /** The type of a fact that could have averted the violation, and that no machine has reported in the whole run. */
+  readonly unreported?: string;
+}
+
+/** @param reported the ids of the kinds of facts that were reported */
+export const relianceOn = ({ needs, exonerating }: FactUse, reported: readonly string[]): Reliance => ({
+  contract: needs[0]![0]!.contract,
+  ...(exonerating !== undefined && !reported.includes(exonerating.id) && { unreported: exonerating.type }),
+});

@@ -1,9 +1,10 @@
 /** The facts that one incarnation of a program reports to the checks of contracts. */
 import type { Fact, FactKind, FactTable, Reportable } from '../../../../protocols/building-blocks/fact.ts';
+import { snapshotOf } from '../../../check/invariants/fields/snapshot.ts';
 import { actingAs } from './actor.ts';
 import type { MachineContext } from './context.ts';
 
-/** A valid fact. It is live data, so a check must copy what it keeps. */
+/** A valid fact. It may be live data, so a check must copy what it keeps. */
 export interface ReportedFact<F extends Fact = Fact> {
   readonly kind: FactKind;
   readonly fact: F;
@@ -15,6 +16,8 @@ export interface ReportedFact<F extends Fact = Fact> {
 interface StandingFact {
   readonly contract: FactTable;
   readonly mount: string;
+  /** Has the stack of the call that reported it. */
+  readonly origin: Error;
   read(): Fact | undefined;
   /** Its last value in short, if anybody wants to know when that changes. */
   summary?: string;
@@ -41,13 +44,14 @@ export class Reports {
         throw new TypeError("report needs a contract from 'skerry/contracts', and then a fact");
       const isChecked = checkedContracts.has(contract.name);
       if (typeof fact === 'function') {
-        if (isChecked) this.#standing.push({ contract, mount, read: fact });
+        if (isChecked) this.#standing.push({ contract, mount, origin: new Error(), read: fact });
         return;
       }
       const report = validated(contract, fact, mount);
       if (observers.isTraced) this.#trace(report, summaryOf(report));
       if (!isChecked) return;
-      this.#queued.push(report);
+      // Checks read it at the end of the turn. Only facts that describe the current state may have changed by then.
+      this.#queued.push(report.kind.isState ? report : { ...report, fact: snapshotOf(fact) as Fact });
       observers.reports(machine.index, report.kind);
     } catch (error) {
       observers.uncaught(machine.index, error);
@@ -73,7 +77,7 @@ export class Reports {
     try {
       const fact = standing.read();
       if (fact === undefined) return undefined;
-      const report = validated(standing.contract, fact, standing.mount);
+      const report = validated(standing.contract, fact, standing.mount, standing.origin);
       const summary = world.observers.isTraced || world.observers.awaitsFacts ? summaryOf(report) : undefined;
       if (summary === undefined || summary === standing.summary) return report;
       standing.summary = summary;
@@ -97,22 +101,31 @@ export class Reports {
   }
 }
 
-/** What a fact says, in short and as JSON. */
-const summaryOf = ({ kind, fact }: ReportedFact): string =>
-  JSON.stringify(kind.summaryOf?.(fact) ?? fact, (_, value) =>
-    typeof value === 'bigint' ? `${value}` : value,
-  );
-
-/** @throws TypeError the contract has no such fact */
-function validated({ name, facts }: FactTable, fact: Fact, mount: string): ReportedFact {
-  const kind = Object.hasOwn(facts, fact?.type) ? facts[fact.type] : undefined;
-  if (kind === undefined) {
-    const types = Object.keys(facts).map((type) => `'${type}'`);
-    throw new TypeError(
-      `the contract ${name} has no fact of type ${JSON.stringify(fact?.type)}; it has ${types.join(', ')}`,
+/** What a fact says, in short and as JSON. Never throws, since recording a run may not change it. */
+function summaryOf({ kind, fact }: ReportedFact): string {
+  try {
+    return JSON.stringify(kind.summaryOf?.(fact) ?? fact, (_, value) =>
+      typeof value === 'bigint' ? `${value}` : value,
     );
+  } catch {
+    return JSON.stringify({ type: kind.type });
   }
-  const problem = kind.problemOf(fact);
-  if (problem === undefined) return { kind, fact, mount };
-  throw new TypeError(`in the fact '${kind.type}', ${problem.slice(1)}; a valid one is ${kind.example}`);
+}
+
+/**
+ * @param origin gives the error its stack, if the program's call is over
+ * @throws TypeError the contract has no such fact
+ */
+function validated({ name, facts }: FactTable, fact: Fact, mount: string, origin?: Error): ReportedFact {
+  const kind = Object.hasOwn(facts, fact?.type) ? facts[fact.type] : undefined;
+  const problem = kind?.problemOf(fact);
+  if (kind !== undefined && problem === undefined) return { kind, fact, mount };
+  const types = Object.keys(facts).map((type) => `'${type}'`);
+  const error = new TypeError(
+    kind === undefined
+      ? `the contract ${name} has no fact of type ${JSON.stringify(fact?.type)}; it has ${types.join(', ')}`
+      : `in the fact '${kind.type}', ${problem!.slice(1)}; a valid one is ${kind.example}`,
+  );
+  if (origin?.stack !== undefined) error.stack = origin.stack.replace(/^.*/, () => `${error}`);
+  throw error;
 }

@@ -221,6 +221,8 @@ export type AccessListener = (access: Access, result: PendingResult) => void;
 export class Accesses {
   /** Following requests takes time, so runs whose log nobody reads switch it off before their first event. That does not change a run. */
   isFollowing = true;
+  /** Whether the run judges single requests. Unlike `isFollowing`, this does not depend on whether it is traced. */
+  judgesRequests = false;
   /** In the order in which they were carried out. */
   readonly log: Access[] = [];
   /** For each operation: the machine that has answered its client, and whether it did so at the instant of its arrival. */
