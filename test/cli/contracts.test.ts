@@ -147,6 +147,7 @@ test.each([
 ])('the wrong fact in %s fails the run', async (line, message) => {
   const { report } = await reported('run', bank(`wrong-${line.length}`, line), '--seed', '1', '--no-shrink');
   expect(report.results[0]!.violations[0]!.message).toContain(message);
+  expect(report.results[0]!.violations[0]!.message).toMatch(/wrong-\d+\.ts:\d+/);
 });
 
 test('a finding says that it rests on reports', async () => {
@@ -154,11 +155,6 @@ test('a finding says that it rests on reports', async () => {
   expect(inOneLine(out)).toMatch(
     /n1 had not voted.*rests on what machines reported.*skerry list atomic-commit/,
   );
-});
-
-test('a wrong fact in a function is reported with the line that passed it', async () => {
-  const { out } = await skerry('run', bank('standing', "report(() => ({ type: 'gained' }));"), '--seed', '1');
-  expect(out).toMatch(/standing\.ts:\d+/);
 });
 
 test('a fact says what was true when it was reported', async () => {
@@ -189,8 +185,8 @@ describe('a lock', () => {
   async function runWith(name: string, correct: string, wrong: string) {
     await skerry('init', name, '--from', 'lock');
     write(`${name}.ts`, read(`${name}.ts`).replace(correct, wrong));
-    const { code, out } = await skerry('run', `${name}.yaml`, '--seeds', '3', '--set', 'faults=[]');
-    return [code, inOneLine(out)];
+    const { code, out, error } = await skerry('run', `${name}.yaml`, '--seeds', '3', '--set', 'faults=[]');
+    return [code, inOneLine(out + error)];
   }
 
   test('whose clients never say that they hold it does not pass', async () => {

@@ -289,7 +289,10 @@ describe('toHold', () => {
   });
 
   test('a default check that has not got its facts does not hold', async () => {
-    const result = await check({ protocol: forgetfulPair, faults: [] }, { seeds: 1 });
+    const result = await check(
+      { protocol: forgetfulPair, workload: { cas: 0, deletes: 0 }, faults: [] },
+      { seeds: 1 },
+    );
     expect(result).toHold('linearizable');
     expect(() => expect(result).toHold('election-safety')).toThrow('was not checked');
     expect(result.outcomes[0]).not.toHold('election-safety');

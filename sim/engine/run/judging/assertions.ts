@@ -43,7 +43,7 @@ export class Assertions {
     if (incarnation === undefined) return;
     if (call[0] === 'expose') incarnation.exposeProgram(call[1]);
     if (call[0] === 'log') incarnation.log(call[1], call[2]);
-    if (call[0] === 'report') incarnation.reports.add(call[1], call[2], '');
+    if (call[0] === 'report') incarnation.reports.add(call[1], call[2], '', 3);
     if (call[0] === 'expose' || call[0] === 'log' || call[0] === 'report') return;
     const [kind, isTrue, name] = call;
     this.hasAsserted = true;

@@ -172,7 +172,7 @@ class SimulatedHost<W extends Wire> implements Host<W>, Omit<ProcessHost, keyof 
   }
 
   report(contract: FactTable, fact: Reportable): void {
-    this.#incarnation.reports.add(contract, fact, this.#prefix);
+    this.#incarnation.reports.add(contract, fact, this.#prefix, 1);
   }
 
   buggify(label: string): boolean {

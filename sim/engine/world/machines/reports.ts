@@ -16,11 +16,16 @@ export interface ReportedFact<F extends Fact = Fact> {
 interface StandingFact {
   readonly contract: FactTable;
   readonly mount: string;
-  /** Has the stack of the call that reported it. */
-  readonly origin: Error;
+  readonly caller: Caller;
   read(): Fact | undefined;
   /** Its last value in short, if anybody wants to know when that changes. */
   summary?: string;
+}
+
+/** Where a program has called `report`: a stack, and how many of its first frames are skerry's. */
+interface Caller {
+  readonly trace: Error;
+  readonly ownFrames: number;
 }
 
 const none: readonly ReportedFact[] = [];
@@ -34,20 +39,24 @@ export class Reports {
     this.#incarnation = incarnation;
   }
 
-  /** See `Host.report`. A mistake goes to the world, so that no handler of the program can hide it. */
-  add(contract: FactTable, fact: Reportable, mount: string): void {
+  /**
+   * See `Host.report`. A mistake goes to the world, so that no handler of the program can hide it.
+   * @param depth the number of calls between the program and this one
+   */
+  add(contract: FactTable, fact: Reportable, mount: string, depth: number): void {
     const { alive, machine } = this.#incarnation;
     const { observers, checkedContracts } = machine.world;
     if (!alive) return;
     try {
-      if (contract?.facts === undefined)
-        throw new TypeError("report needs a contract from 'skerry/contracts', and then a fact");
+      const problem = problemOf(contract, fact);
+      if (problem !== undefined) throw mistake(problem, { trace: new Error(), ownFrames: depth + 1 });
       const isChecked = checkedContracts.has(contract.name);
       if (typeof fact === 'function') {
-        if (isChecked) this.#standing.push({ contract, mount, origin: new Error(), read: fact });
+        const caller = { trace: new Error(), ownFrames: depth + 1 };
+        if (isChecked) this.#standing.push({ contract, mount, caller, read: fact });
         return;
       }
-      const report = validated(contract, fact, mount);
+      const report = { kind: contract.facts[fact.type]!, fact, mount };
       if (observers.isTraced) this.#trace(report, summaryOf(report));
       if (!isChecked) return;
       // Checks read it at the end of the turn. Only facts that describe the current state may have changed by then.
@@ -77,7 +86,10 @@ export class Reports {
     try {
       const fact = standing.read();
       if (fact === undefined) return undefined;
-      const report = validated(standing.contract, fact, standing.mount, standing.origin);
+      const { contract, mount, caller } = standing;
+      const problem = problemOfFact(contract, fact);
+      if (problem !== undefined) throw mistake(problem, caller);
+      const report = { kind: contract.facts[fact.type]!, fact, mount };
       const summary = world.observers.isTraced || world.observers.awaitsFacts ? summaryOf(report) : undefined;
       if (summary === undefined || summary === standing.summary) return report;
       standing.summary = summary;
@@ -112,20 +124,26 @@ function summaryOf({ kind, fact }: ReportedFact): string {
   }
 }
 
-/**
- * @param origin gives the error its stack, if the program's call is over
- * @throws TypeError the contract has no such fact
- */
-function validated({ name, facts }: FactTable, fact: Fact, mount: string, origin?: Error): ReportedFact {
+function problemOf(contract: FactTable, fact: Reportable): string | undefined {
+  if (contract?.facts === undefined)
+    return "report needs a contract from 'skerry/contracts', and then a fact";
+  return typeof fact === 'function' ? undefined : problemOfFact(contract, fact);
+}
+
+function problemOfFact({ name, facts }: FactTable, fact: Fact): string | undefined {
   const kind = Object.hasOwn(facts, fact?.type) ? facts[fact.type] : undefined;
-  const problem = kind?.problemOf(fact);
-  if (kind !== undefined && problem === undefined) return { kind, fact, mount };
-  const types = Object.keys(facts).map((type) => `'${type}'`);
-  const error = new TypeError(
-    kind === undefined
-      ? `the contract ${name} has no fact of type ${JSON.stringify(fact?.type)}; it has ${types.join(', ')}`
-      : `in the fact '${kind.type}', ${problem!.slice(1)}; a valid one is ${kind.example}`,
-  );
-  if (origin?.stack !== undefined) error.stack = origin.stack.replace(/^.*/, () => `${error}`);
-  throw error;
+  if (kind === undefined) {
+    const types = Object.keys(facts).map((type) => `'${type}'`);
+    return `the contract ${name} has no fact of type ${JSON.stringify(fact?.type)}; it has ${types.join(', ')}`;
+  }
+  const problem = kind.problemOf(fact);
+  return problem && `in the fact '${kind.type}', ${problem.slice(1)}; a valid one is ${kind.example}`;
+}
+
+/** An error that points to the line of the program. */
+function mistake(problem: string, { trace, ownFrames }: Caller): TypeError {
+  const error = new TypeError(problem);
+  const frames = (trace.stack ?? '').split('\n').slice(1 + ownFrames);
+  error.stack = [`${error}`, ...frames].join('\n');
+  return error;
 }
