@@ -79,6 +79,9 @@ const extras = {
 /** A restart is at most this far away, even if the machine does nothing afterwards: that may be the bug. */
 const restartDistanceMax = 40;
 
+/** A violation may name every machine of a large cluster. So many of them say enough. */
+const namedMax = 12;
+
 type Shown = Readonly<Record<string, unknown>>;
 
 /** The turns in which the machines of the violation got into their states, and that in which it became visible. */
@@ -96,7 +99,7 @@ function namedTurns({ scene, turns, topic }: Reading): Map<Turn, Shown> {
     ...(stated ?? []),
   ];
   const named = new Map<Turn, Shown>();
-  for (const { host, sinceUs, shows } of moments) {
+  for (const { host, sinceUs, shows } of moments.slice(-namedMax)) {
     const then = turns.on(host).filter(({ atUs }) => atUs === sinceUs);
     const turn =
       then.findLast(({ differences }) => differences.some((difference) => topic.shows(difference))) ??
@@ -106,7 +109,7 @@ function namedTurns({ scene, turns, topic }: Reading): Map<Turn, Shown> {
   }
   // A check of the final state may only name machines.
   if (named.size === 0 && scene.evidence.length === 0) {
-    for (const host of hosts) {
+    for (const host of [...hosts].slice(0, namedMax)) {
       const last = turns.on(host).findLast(({ notes, differences }) => notes.length + differences.length > 0);
       if (last !== undefined) named.set(last, {});
     }

@@ -1,3 +1,7 @@
+/**
+ * The counterexample of a protocol: a causal slice of its run. It starts from the operations and states that the violation names, follows
+ * them back to their causes, and keeps the closest of those that fit on a screen.
+ */
 import { groupBy } from '../../../check/collections.ts';
 import type { CounterexampleStep } from '../candidates.ts';
 import type { Scene } from '../scene.ts';
@@ -26,6 +30,7 @@ const extents = {
 const rooms = [140, 100, 75, 50];
 /** Longer messages are not worth a slice that is longer than its extent less this many lines. */
 const margin = 3;
+/** When something does not fit, a smaller part may take its place if it is at most this much further away. */
 const slack = 10;
 /** Bounds the work for a long run. No slice has room for more. */
 const groupsMax = 200;
@@ -51,7 +56,6 @@ export function sliceOf(scene: Scene): Slice {
       const next = group[0]!.distance;
       if (next > distanceMax) break;
       if (next > 0 && linesOf([...shown, ...group], rooms.at(-1)!) > lines) {
-        // Something smaller may still fit, but it must not be much further away than what has been left out.
         distanceMax = Math.min(distanceMax, next + slack);
         continue;
       }
