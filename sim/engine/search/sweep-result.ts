@@ -3,10 +3,10 @@
 import type { Availability } from '../../check/index.ts';
 import type { RunReason } from '../run/judging/reason.ts';
 import type { GapInRun, Outcome } from '../run/outcome.ts';
+import type { FactDescription } from '../scenario/catalogue/facts.ts';
 import type { UndeliveredMessage } from '../world/machines/undelivered.ts';
 import type { FaultKind } from '../world/spec.ts';
 import type { Coverage } from './coverage.ts';
-import type { UnusedCheck } from './offers.ts';
 
 /** How far an exhaustive exploration got. */
 export interface Explored {
@@ -47,6 +47,13 @@ export interface Sweep {
    * and numbers that servers exposed at the end of a run (`exposed.…`).
    */
   readonly metrics: Readonly<Record<string, Percentiles>>;
+}
+
+/** An optional check that no run had the facts for. */
+export interface UnusedCheck {
+  readonly check: string;
+  /** What would have to be reported. Empty if there is no point in saying so. */
+  readonly needs: readonly FactDescription[];
 }
 
 /** What a verdict depends on besides the outcomes. A plug-in adds its own facts by declaration merging. */
@@ -166,6 +173,8 @@ type EngineReason =
   | NeverSucceeded
   /** The workload writes, but no answer in any run showed what it had written. */
   | { readonly type: 'never-read' }
+  /** A check has got these facts, and never found anything to judge in them. */
+  | { readonly type: 'never-judged'; readonly check: string; readonly facts: readonly FactDescription[] }
   /** A coverage point was true in no run. */
   | { readonly type: 'never-true'; readonly check: string; readonly seeds: number }
   /** The scenario has random faults, but none of them had an effect in any run. */
