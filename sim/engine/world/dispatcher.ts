@@ -77,7 +77,9 @@ export class Dispatcher implements EventHandler, PacketDispatcher {
         this.#world.observers.record('timer', index, noFields);
         return this.#fire(machine, payload as SimulatedTimer);
       case eventKind.callTimeout:
-        this.#world.observers.record('timeout', index, () => this.#world.observers.numberOf(payload as PendingCall));
+        this.#world.observers.record('timeout', index, () =>
+          this.#world.observers.numberOf(payload as PendingCall),
+        );
         return (payload as PendingCall).timeOut();
       case eventKind.disk: {
         this.#world.observers.record('disk', index, noFields);

@@ -181,7 +181,10 @@ export class World implements WorldContext, NetworkContext {
     const around = (limit: number, label: string) =>
       this.choices.stream(`${id} clock ${label}`).around(limit);
     clock.isWallSteady = isWallSteady;
-    clock.standing = { skewUs: around(skewUs, 'skew'), driftPpm: driftPpm > 0 ? around(driftPpm, 'drift') : 0 };
+    clock.standing = {
+      skewUs: around(skewUs, 'skew'),
+      driftPpm: driftPpm > 0 ? around(driftPpm, 'drift') : 0,
+    };
     clock.offsetUs = clock.standing.skewUs;
     clock.uncertaintyUs = uncertaintyUs ?? uncertaintyUsDefault;
     if (driftPpm > 0) clock.drift(0, clock.standing.driftPpm);

@@ -191,11 +191,17 @@ export const runOnce: typeof runFully = (loaded, seed, options) =>
   });
 
 /** The stored shrunk run with its new outcome; undefined if it no longer fails. Keeps what it is known to need if the run is identical. */
-function withOutcome({ draws, necessity, neededSettings, ...kept }: KeptShrunk, outcome: Outcome): Shrunk | undefined {
+function withOutcome(
+  { draws, necessity, neededSettings, ...kept }: KeptShrunk,
+  outcome: Outcome,
+): Shrunk | undefined {
   const check = outcome.violations[0]?.check;
   if (check === undefined || outcome.record === undefined) return undefined;
   const { violations: _, events: __, fingerprint, ...sizes } = kept;
-  const learned = fingerprint === outcome.fingerprint ? { necessity, ...(neededSettings && { neededSettings }), ...(draws && { draws }) } : {};
+  const learned =
+    fingerprint === outcome.fingerprint
+      ? { necessity, ...(neededSettings && { neededSettings }), ...(draws && { draws }) }
+      : {};
   return { ...sizes, check, outcome, necessity: [], ...learned };
 }
 

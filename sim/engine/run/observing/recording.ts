@@ -56,7 +56,11 @@ export class Recording {
     known: Pick<RunRecord, 'history' | 'readBack' | 'settings' | 'phases' | 'checks' | 'core'>,
   ): RunRecord {
     const { responseLines } = world.programs.accesses;
-    const clocks = world.machines.map(({ id, clock }) => ({ host: id, ...clock.standing, wasRead: clock.reads > 0 }));
+    const clocks = world.machines.map(({ id, clock }) => ({
+      host: id,
+      ...clock.standing,
+      wasRead: clock.reads > 0,
+    }));
     return {
       ...attributed(withRealLengths(this.trace), known.history, responseLines),
       ...known,
