@@ -8,9 +8,9 @@ import type {
   CounterexampleStep,
   Finding,
   LossReason,
+  MessagePassage,
   Operation,
-  Passage,
-  Point,
+  RunPoint,
   RunRecord,
   SliceStep,
   TraceEvent,
@@ -32,7 +32,7 @@ export interface Diagram {
 }
 
 /** A step of the counterexample on its lanes. An operation has two marks; its step belongs to the second one. */
-export type Mark = Point & {
+export type Mark = RunPoint & {
   /** The machines of the step; empty if it concerns the network or the whole run. */
   readonly hosts: readonly string[];
 } & (
@@ -60,9 +60,9 @@ export interface Arrow {
    * unknown (`reset`).
    */
   readonly answer?: 'reply' | 'refusal' | 'reset';
-  readonly sent: Point;
+  readonly sent: RunPoint;
   /** When the message arrived or, if it was lost, when that was decided. */
-  readonly ended: Point;
+  readonly ended: RunPoint;
   /** Why the message did not arrive. */
   readonly lost?: LossReason;
   /** Set if the message took much longer than most messages of the run. */
@@ -126,7 +126,8 @@ export function diagramOfSteps(
   return { lanes, marks, arrows, spans: spansOf(flow.trace, marks, lanes, untilUs), untilUs };
 }
 
-const byPoint = (left: Point, right: Point): number => left.event - right.event || left.atUs - right.atUs;
+const byPoint = (left: RunPoint, right: RunPoint): number =>
+  left.event - right.event || left.atUs - right.atUs;
 
 /** Within one turn, the message that has started it comes first, and those that it has sent come last. */
 const rankOf = (mark: Mark): number =>
@@ -188,7 +189,7 @@ class Flow {
   }
 
   /** A link loses packets when they are sent; everything else happens on arrival. */
-  #sentBy(event: PacketEvent): Point {
+  #sentBy(event: PacketEvent): RunPoint {
     const isAtOnce = event.type === 'lost' && event.why === 'lost';
     const sent = isAtOnce ? event.event : event.cause;
     return { event: sent, atUs: this.#times.get(sent) ?? event.atUs };
@@ -295,7 +296,18 @@ function marksOf(step: CounterexampleStep, { trace }: Flow, untilUs: number): Ma
   }
 }
 
-const arrowOf = ({ from, to, message, role, gist, sent, ended, lost, isLate, isCopy }: Passage): Arrow => ({
+const arrowOf = ({
+  from,
+  to,
+  message,
+  role,
+  gist,
+  sent,
+  ended,
+  lost,
+  isLate,
+  isCopy,
+}: MessagePassage): Arrow => ({
   ...{ from, to, message, sent, ended },
   ...(lost && { lost }),
   ...(isLate && { isLate }),
@@ -304,7 +316,7 @@ const arrowOf = ({ from, to, message, role, gist, sent, ended, lost, isLate, isC
   ...(role !== 'send' && role !== 'call' && { answer: role }),
 });
 
-const pointOf = ({ event, atUs }: TraceEvent): Point => ({ event, atUs });
+const pointOf = ({ event, atUs }: TraceEvent): RunPoint => ({ event, atUs });
 
 /** Faults of links concern the network, and not the machines by themselves. */
 const isOfLinks = (event: TraceEventOf<'fault' | 'heal'>): boolean =>

@@ -92,9 +92,9 @@ export function diagramLines(diagram: Diagram, style: Style): string[] {
     const about = shown && !isSlice ? arrowWords(row, diagram) : undefined;
     const isLost = row.arrows.length > 0 && row.arrows.every(({ lost }) => lost !== undefined);
     const paint = row.mark ? paintOf(row.mark, diagram, style) : isLost ? style.palette.bad : faint;
-    const own = isSlice ? wordsOfSlice(row, shown) : row.mark && markText(row.mark);
+    const words = isSlice ? wordsOfSlice(row, shown) : row.mark && markText(row.mark);
     const [first = '', ...more] = [
-      ...(own === undefined ? [] : painted(own, paint)),
+      ...(words === undefined ? [] : painted(words, paint)),
       ...(about === undefined ? [] : painted(about, isLost ? style.palette.bad : faint)),
     ];
     const at = faint((time === before ? '' : time).padStart(timeWidth));

@@ -1,6 +1,12 @@
 /** The steps of a causal slice in words: exchanges of messages, changes of state, timers and writes. */
 import { groupBy } from '../../sim/check/collections.ts';
-import type { LossReason, Passage, Repetition, SliceStep, StateDifference } from '../../sim/engine/index.ts';
+import type {
+  LossReason,
+  MessagePassage,
+  Repetition,
+  SliceStep,
+  StateDifference,
+} from '../../sim/engine/index.ts';
 import { grouped, moment, span } from '../numbers.ts';
 import { listed } from './faults.ts';
 import { messageName } from './messages.ts';
@@ -56,9 +62,9 @@ export function exchangeText({ requests, answers, repetition }: Exchange, namesE
   const isToOne = passages.every(({ to }) => to === passages[0]!.to);
   const outcomes = passages.map((passage) => {
     const replies = requests.length > 0 ? answers.filter(({ from }) => from === passage.to) : [];
-    const own =
+    const particulars =
       failureText(passage) ?? briefFieldsText(beyond(common, passage.gist, requests.length > 0 && !isToOne));
-    const parts = [own, fateText(passage), ...replies.map((reply) => answerText(reply, passage))];
+    const parts = [particulars, fateText(passage), ...replies.map((reply) => answerText(reply, passage))];
     return {
       host: isToOne ? passage.from : passage.to,
       text: parts.filter((part) => part !== '').join(', '),
@@ -88,16 +94,16 @@ export function exchangeText({ requests, answers, repetition }: Exchange, namesE
 }
 
 /** An answer often repeats fields of its request. */
-function answerText(answer: Passage, request: Passage): string {
-  const own = answer.gist === null ? 'null' : briefFieldsText(beyond(request.gist, answer.gist, false));
-  const contents = failureText(answer) ?? (own || (answer.isOfOperation ? '' : 'answered'));
+function answerText(answer: MessagePassage, request: MessagePassage): string {
+  const news = answer.gist === null ? 'null' : briefFieldsText(beyond(request.gist, answer.gist, false));
+  const contents = failureText(answer) ?? (news || (answer.isOfOperation ? '' : 'answered'));
   const fate = fateText(answer);
   return fate === ''
     ? contents
     : `${contents || 'answered'}, but ${answer.lost ? 'the answer was ' : ''}${fate}`;
 }
 
-const failureText = ({ role, gist }: Passage): string | undefined =>
+const failureText = ({ role, gist }: MessagePassage): string | undefined =>
   role === 'refusal' ? `refused (${gist})` : role === 'reset' ? `failed (${gist})` : undefined;
 
 /** Why a message did not arrive. */
@@ -110,7 +116,7 @@ export const briefLossTexts: Readonly<Record<LossReason, string>> = {
   reset: 'lost with its connection',
 };
 
-function fateText({ lost, isLate, isCopy, isTooLate, isUnanswered, sent, ended }: Passage): string {
+function fateText({ lost, isLate, isCopy, isTooLate, isUnanswered, sent, ended }: MessagePassage): string {
   if (lost !== undefined) return lost === 'killed' ? 'lost (receiver down)' : briefLossTexts[lost];
   return [
     ...(isCopy ? ['a duplicate'] : []),

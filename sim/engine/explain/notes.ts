@@ -2,11 +2,11 @@
 import type { Subject } from '../../check/index.ts';
 import type { TraceEventOf } from '../world/events.ts';
 
-export type Note = TraceEventOf<'log' | 'fact'>;
+export type ProgramNote = TraceEventOf<'log' | 'fact'>;
 
-export const nameOf = (note: Note): string => (note.type === 'log' ? note.name : note.fact.type);
+export const nameOf = (note: ProgramNote): string => (note.type === 'log' ? note.name : note.fact.type);
 
-export const fieldsOf = (note: Note): Readonly<Record<string, unknown>> =>
+export const fieldsOf = (note: ProgramNote): Readonly<Record<string, unknown>> =>
   note.type === 'log' ? note.fields : note.fact;
 
 /** Programs give the epoch that something belongs to under one of these names. */

@@ -2,14 +2,14 @@
 import type { LossReason, PacketRole } from '../world/network/packet.ts';
 
 /** A point of a run. Points with the same `event` happened in one turn of one machine. */
-export interface Point {
+export interface RunPoint {
   /** The number of the loop's event. It sorts points, even those of the same time, so that causes come first. */
   readonly event: number;
   readonly atUs: number;
 }
 
 /** The way of one message. */
-export interface Passage {
+export interface MessagePassage {
   readonly from: string;
   readonly to: string;
   /** The kind of message: `raft/appendEntries`. */
@@ -17,9 +17,9 @@ export interface Passage {
   readonly role: PacketRole;
   /** The most telling parts of its contents. A field or an entry that is `…` stands for the others. */
   readonly gist?: unknown;
-  readonly sent: Point;
+  readonly sent: RunPoint;
   /** When it was handled or, if it was lost, when that was decided. */
-  readonly ended: Point;
+  readonly ended: RunPoint;
   readonly lost?: LossReason;
   /** Set if it took much longer than most messages of the run. */
   readonly isLate?: true;
@@ -47,7 +47,7 @@ export interface Repetition {
   readonly untilUs: number;
 }
 
-export type SliceStep = Point &
+export type SliceStep = RunPoint &
   (
     | {
         /**
@@ -55,8 +55,8 @@ export type SliceStep = Point &
          * in between, so either list may be empty.
          */
         readonly type: 'exchange';
-        readonly requests: readonly Passage[];
-        readonly answers: readonly Passage[];
+        readonly requests: readonly MessagePassage[];
+        readonly answers: readonly MessagePassage[];
         readonly repetition?: Repetition;
       }
     | {

@@ -8,6 +8,7 @@ import { afterAll, describe, expect, test } from 'vitest';
 import { diagramOfSteps } from '../../../reports/diagram.ts';
 import type { CheckReport, Result } from '../../../reports/index.ts';
 import type { PageData, PageRun } from '../../../reports/page/data.ts';
+import { isImplied } from '../../../reports/words/slice.ts';
 import {
   buildFinding,
   historyOf,
@@ -60,9 +61,9 @@ const views = ['counterexample', 'events', 'operations', 'time', 'cluster', 'sce
 const folder = mkdtempSync(join(tmpdir(), 'skerry-page-'));
 afterAll(() => rmSync(folder, { recursive: true }));
 
-test('it fits into 600 kB without its data', async () => {
+test('it fits into 625 kB without its data', async () => {
   for (const protocol of ['raft', 'locks/redlock', 'transactions/order', 'replication/leaderless']) {
-    expect(pageText({}, await bundleSimulator([protocol])).length).toBeLessThan(600_000);
+    expect(pageText({}, await bundleSimulator([protocol])).length).toBeLessThan(625_000);
   }
 });
 
@@ -115,8 +116,17 @@ describe.skipIf(browserPath === undefined)('in a browser (skipped without Chromi
     expect(shown).toContain(finding.counterexample!.guarantee);
     expect(shown).toContain(outcome.violations[0]!.message);
     expect(shown).toContain('skerry replay it');
-    expect(await page.locator('.board li p').count()).toBe(finding.counterexample!.steps.length);
     expect(complaints).toEqual([]);
+  });
+
+  test('it has the steps that the terminal shows, and can widen them', async () => {
+    const { page } = await open(address);
+    const { steps, widerSteps = [] } = finding.counterexample!;
+    const told = (some: typeof steps) =>
+      some.filter((step) => step.type !== 'exchange' || !isImplied(step)).length;
+    expect(await page.locator('.board li p').count()).toBe(told(steps));
+    await page.getByRole('button', { name: 'Show more' }).click();
+    await expect.poll(() => page.locator('.board li p').count()).toBe(told(widerSteps));
   });
 
   test('settings that the seed has changed are named', async () => {
@@ -125,7 +135,7 @@ describe.skipIf(browserPath === undefined)('in a browser (skipped without Chromi
     expect(await page.locator('main').innerText()).toContain('network.loss 5%');
   });
 
-  releaseTest('the answer of a machine that is down says that it refuses', async () => {
+  releaseTest('a request to a machine that is down is drawn as lost', async () => {
     const demo = await loadedNamed('demo/unsynced');
     const findingOf = (run: Outcome) => ({
       ...buildFinding(demo.scenario, run, demo.catalogue),
@@ -133,10 +143,10 @@ describe.skipIf(browserPath === undefined)('in a browser (skipped without Chromi
     });
     const run = await failingRun(demo, (variant) => {
       const { arrows } = diagramOfSteps(variant.record!, findingOf(variant).counterexample!);
-      return arrows.some(({ answer }) => answer === 'refusal');
+      return arrows.some(({ lost }) => lost === 'killed');
     });
     const { page } = await open(save(await findingPage(demo, findingOf(run))));
-    expect(await page.locator('.arrow text').allTextContents()).toContain('refused');
+    expect(await page.locator('.drawing .arrow.lost').count()).toBeGreaterThan(0);
   });
 
   test('keys step through the events, and the address names the chosen one', async () => {

@@ -3,11 +3,11 @@
 import type { Operation } from '../../../check/index.ts';
 import type { CounterexampleStep } from '../candidates.ts';
 import { fieldsOf } from '../notes.ts';
-import type { Passage } from '../steps.ts';
+import type { MessagePassage } from '../steps.ts';
 import { lengthOf } from './gist.ts';
-import type { Part, Place } from './part.ts';
-import type { Reading } from './reading.ts';
-import type { Message } from './turns.ts';
+import type { Part, TracePlace } from './part.ts';
+import type { ReadableRun } from './reading.ts';
+import type { TracedMessage } from './turns.ts';
 import { isMap, textOf } from './values.ts';
 
 /** A message is late if it was under way for this many times the median. */
@@ -23,11 +23,11 @@ type Exchange = Extract<CounterexampleStep, { type: 'exchange' }>;
 interface Row {
   /** Absent for the call of an operation, whose step comes with its end. */
   readonly step: CounterexampleStep | undefined;
-  readonly place: Place;
+  readonly place: TracePlace;
   /** Empty if it concerns all machines. */
   readonly hosts: readonly string[];
   /** For an exchange: the requests that it shows or answers. */
-  readonly round?: readonly Message[];
+  readonly round?: readonly TracedMessage[];
 }
 
 /**
@@ -36,7 +36,7 @@ interface Row {
  */
 export function arranged(
   parts: readonly Part[],
-  reading: Reading,
+  reading: ReadableRun,
   room: number,
 ): { steps: CounterexampleStep[]; lines: number } {
   const operations = parts.filter((part) => part.type === 'operation');
@@ -52,7 +52,7 @@ export function arranged(
 
 type OperationPart = Extract<Part, { type: 'operation' }>;
 
-function rowsOf(part: Part, describe: (message: Message) => Passage): Row[] {
+function rowsOf(part: Part, describe: (message: TracedMessage) => MessagePassage): Row[] {
   if (part.type === 'step') return [part];
   if (part.type === 'operation') {
     const { operation, begin, end } = part;
@@ -85,11 +85,11 @@ function rowsOf(part: Part, describe: (message: Message) => Passage): Row[] {
 }
 
 function passageOf(
-  message: Message,
+  message: TracedMessage,
   operations: readonly OperationPart[],
-  { turns, gists, scene }: Reading,
+  { turns, gists, scene }: ReadableRun,
   room: number,
-): Passage {
+): MessagePassage {
   const { end, sent, lost, isCopy, answers, request } = message;
   const { from, to, role, event, atUs } = end;
   const begun = operations.find(
@@ -129,7 +129,7 @@ function passageOf(
   };
 }
 
-function isTooLate(message: Message, contentsOf: (answer: Message) => string): boolean {
+function isTooLate(message: TracedMessage, contentsOf: (answer: TracedMessage) => string): boolean {
   const { request, end, lost } = message;
   const others = lost ? [] : (request?.round ?? []).flatMap(({ answers }) => answers);
   return others.some(
@@ -175,7 +175,7 @@ function folded(rows: readonly Row[], fold: Fold): Row[] {
   return result;
 }
 
-const isPlain = ({ isLate, isCopy }: Passage) => !isLate && !isCopy;
+const isPlain = ({ isLate, isCopy }: MessagePassage) => !isLate && !isCopy;
 
 /** The requests of a broadcast, and the votes that a machine receives. */
 const withRounds: Fold = ({ step: earlier, round }, { step: later, round: laterRound }) => {

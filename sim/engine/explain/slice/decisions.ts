@@ -1,9 +1,9 @@
 /** The log events and facts of a slice. A protocol logs its decisions, and nothing tells which of them was wrong. */
 import { groupBy } from '../../../check/collections.ts';
-import { epochFields, fieldsOf, isOfEpoch, type Note, nameOf } from '../notes.ts';
+import { epochFields, fieldsOf, isOfEpoch, nameOf, type ProgramNote } from '../notes.ts';
 import type { Distances } from './distances.ts';
 import { type Part, stepPart } from './part.ts';
-import type { Reading } from './reading.ts';
+import type { ReadableRun } from './reading.ts';
 import { isOnTopic } from './topic.ts';
 import type { Turn } from './turns.ts';
 import { leavesOf, textOf } from './values.ts';
@@ -29,29 +29,32 @@ const extras = {
 /** What a machine logs or reports more often than this is routine. */
 const notesMax = 10;
 
-const kindOf = (note: Note) => `${note.host} ${nameOf(note)}`;
+const kindOf = (note: ProgramNote) => `${note.host} ${nameOf(note)}`;
 
-const isStanding = (note: Note): boolean => note.type === 'fact' && note.isStanding === true;
+const isStanding = (note: ProgramNote): boolean => note.type === 'fact' && note.isStanding === true;
 
 /** For each note, the last one of its kind on its machine. */
-function predecessorsOf(notes: readonly Note[]): Map<Note, Note | undefined> {
+function predecessorsOf(notes: readonly ProgramNote[]): Map<ProgramNote, ProgramNote | undefined> {
   const kinds = [...groupBy(notes, kindOf).values()];
   return new Map(kinds.flatMap((alike) => alike.map((note, at) => [note, alike[at - 1]] as const)));
 }
 
 /** Whether a fact only says that there is nothing. */
-const isBlank = (note: Note): boolean =>
+const isBlank = (note: ProgramNote): boolean =>
   note.type === 'fact' && leavesOf({ ...note.fact, type: undefined }).every((leaf) => !leaf);
 
 /**
  * Guesses which decisions matter although no chain of causes leads to them: the rare ones, and the last of each kind.
  * @returns their distances
  */
-export function startAtNotes(distances: Distances, { scene, turns, topic }: Reading): Map<Note, number> {
+export function startAtNotes(
+  distances: Distances,
+  { scene, turns, topic }: ReadableRun,
+): Map<ProgramNote, number> {
   const all = turns.all.flatMap((turn) => turn.notes);
   const predecessors = predecessorsOf(all);
   // A flag that is raised, as when a server begins to lead, is as good as a log event.
-  const raisedBy = (note: Note) => {
+  const raisedBy = (note: ProgramNote) => {
     const before = isStanding(note) ? predecessors.get(note) : undefined;
     return (
       before &&
@@ -61,7 +64,7 @@ export function startAtNotes(distances: Distances, { scene, turns, topic }: Read
   const notes = all.filter(
     (note) => topic.bearingOf(fieldsOf(note)) !== 'other' && scene.past.has(note.event) && !isBlank(note),
   );
-  const guesses = new Map<Note, number>();
+  const guesses = new Map<ProgramNote, number>();
   for (const alike of groupBy(notes, (note) => `${nameOf(note)} ${raisedBy(note)}`).values()) {
     for (const note of alike) {
       const isDecision = note.type === 'log' || raisedBy(note) !== undefined;
@@ -85,9 +88,9 @@ export function startAtNotes(distances: Distances, { scene, turns, topic }: Read
 /** @param named the turns that the violation names */
 export function noteParts(
   named: ReadonlySet<Turn>,
-  guesses: ReadonlyMap<Note, number>,
+  guesses: ReadonlyMap<ProgramNote, number>,
   distances: Distances,
-  { scene, turns, topic, gists }: Reading,
+  { scene, turns, topic, gists }: ReadableRun,
 ): Part[] {
   const all = turns.all.flatMap(({ notes }) => notes);
   const kinds = groupBy(all, kindOf);
@@ -97,14 +100,14 @@ export function noteParts(
   const finals = new Set(
     stalled.map(({ host }) => all.findLast((note) => note.host === host && isStanding(note))),
   );
-  const extraOf = (note: Note): number => {
+  const extraOf = (note: ProgramNote): number => {
     const bearing = topic.bearingOf(fieldsOf(note));
     if (bearing !== 'none') return isOnTopic(bearing) ? 0 : extras.otherTopic;
     if (kinds.get(kindOf(note))!.length > notesMax) return extras.routine;
     return note.type === 'fact' ? extras.fact : 0;
   };
   /** Of the notes of one turn, a fact about an event says most, and a standing fact least. */
-  const rankOf = (note: Note) =>
+  const rankOf = (note: ProgramNote) =>
     isStanding(note) ? 0 : note.type === 'log' ? 1 : isOnTopic(topic.bearingOf(note.fact)) ? 2 : 1;
   return turns.all.flatMap((turn) =>
     turn.notes.flatMap((note) => {
@@ -130,7 +133,7 @@ export function noteParts(
 }
 
 /** Of a fact that replaces the last one of its type, what has changed and the epoch say enough. */
-function abridged(note: Note, before: Note | undefined): Note {
+function abridged(note: ProgramNote, before: ProgramNote | undefined): ProgramNote {
   if (note.type !== 'fact' || before?.type !== 'fact' || !note.isStanding) return note;
   const fields = Object.entries(note.fact).filter(
     ([field, value]) => epochFields.includes(field) || textOf(value) !== textOf(before.fact[field]),

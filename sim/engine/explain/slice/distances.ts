@@ -5,7 +5,7 @@
 import { fieldsOf } from '../notes.ts';
 import type { Gists } from './gist.ts';
 import { type Bearing, isOnTopic, type Topic } from './topic.ts';
-import type { Message, Turn, Turns } from './turns.ts';
+import type { TracedMessage, Turn, Turns } from './turns.ts';
 import { eachLeaf, textOf } from './values.ts';
 
 /** The length of each kind of link. */
@@ -26,7 +26,7 @@ const distanceMax = 90;
 /** The votes of a quorum are looked for among this many turns of the machine that counts them. */
 const quorumTurnsMax = 40;
 
-type Node = Turn | Message;
+type Node = Turn | TracedMessage;
 
 export class Distances {
   readonly #turns: Turns;
@@ -75,15 +75,15 @@ export class Distances {
   }
 
   /** An answer is about whatever its request was about. */
-  bearingOf({ end, request }: Message): Bearing {
-    const own = this.#topic.bearingOf(end.body);
+  bearingOf({ end, request }: TracedMessage): Bearing {
+    const stated = this.#topic.bearingOf(end.body);
     const asked = request === undefined ? 'none' : this.#topic.bearingOf(request.end.body);
-    const bearing = asked === 'other' || own === 'none' ? asked : own;
+    const bearing = asked === 'other' || stated === 'none' ? asked : stated;
     return bearing === 'none' && this.#topic.isAdopted([end.body, request?.end.body]) ? 'key' : bearing;
   }
 
   /** Like `put`, but a message about something else is further away. */
-  link(message: Message | undefined, distance: number): void {
+  link(message: TracedMessage | undefined, distance: number): void {
     if (message !== undefined)
       this.put(message, distance + (this.bearingOf(message) === 'other' ? links.detour : 0));
   }
@@ -102,7 +102,7 @@ export class Distances {
     for (const message of turn.sent) this.link(message, distance + links.effect);
   }
 
-  #followMessage(message: Message, distance: number): void {
+  #followMessage(message: TracedMessage, distance: number): void {
     const { sender, receiver, request, round, answers } = message;
     // An operation is not caused by the one before it, even if it is called in the turn in which that one returns.
     const isCalled = sender?.events.some((event) => event.type === 'operation' && event.stage === 'invoke');
@@ -124,7 +124,7 @@ export class Distances {
    * Votes that are not answers to calls: the latest message of the same kind from each other machine, if it is about the same
    * key, transaction, epoch or position.
    */
-  #votesBefore(turn: Turn, last: Message): Message[] {
+  #votesBefore(turn: Turn, last: TracedMessage): TracedMessage[] {
     if (last.end.role !== 'send') return [];
     const turns = this.#turns.on(turn.host);
     const at = turns.indexOf(turn);
@@ -139,12 +139,12 @@ export class Distances {
 }
 
 /** Whether two messages follow from one broadcast, or say the same apart from who has sent them and whether it agrees. */
-function isSameBallot(left: Message, right: Message): boolean {
-  const occasionOf = ({ sender }: Message) => {
+function isSameBallot(left: TracedMessage, right: TracedMessage): boolean {
+  const occasionOf = ({ sender }: TracedMessage) => {
     while (sender?.first.type === 'disk') sender = sender.cause;
     return sender?.received?.round;
   };
-  const subjectOf = ({ end: { body, from } }: Message) => {
+  const subjectOf = ({ end: { body, from } }: TracedMessage) => {
     const parts: unknown[] = [];
     eachLeaf(body, (field, leaf) => leaf !== from && typeof leaf !== 'boolean' && parts.push(field, leaf));
     return textOf(parts);

@@ -4,7 +4,7 @@ import { getOrCreate } from '../../../check/collections.ts';
 import { epochFields } from '../notes.ts';
 import type { StateDifference } from '../steps.ts';
 import { isOnTopic, type Topic } from './topic.ts';
-import type { Message, Turns } from './turns.ts';
+import type { TracedMessage, Turns } from './turns.ts';
 import { isMap, isNested, leavesOf, textOf } from './values.ts';
 
 /** The room for the differences of one step, in characters. */
@@ -57,13 +57,17 @@ export class Gists {
    * @param known values that the reader sees anyway
    * @param room in characters
    */
-  ofMessage(message: Message, known: readonly unknown[], room: number): unknown {
+  ofMessage(message: TracedMessage, known: readonly unknown[], room: number): unknown {
     return getOrCreate(this.#gists, `${message.end.seq} ${known.length} ${room}`, () =>
       this.#gistOf(message, known, room),
     );
   }
 
-  #gistOf({ end: { body, message, role, from } }: Message, known: readonly unknown[], room: number): unknown {
+  #gistOf(
+    { end: { body, message, role, from } }: TracedMessage,
+    known: readonly unknown[],
+    room: number,
+  ): unknown {
     if (role === 'refusal' || role === 'reset') return body;
     const texts = new Set(known.map(textOf));
     if (!isMap(body)) return texts.has(textOf(body)) ? undefined : this.#shortened(body, room);

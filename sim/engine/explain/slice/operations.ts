@@ -4,9 +4,9 @@ import type { Operation } from '../../../check/index.ts';
 import type { TraceEventOf } from '../../world/events.ts';
 import type { Distances } from './distances.ts';
 import type { Part } from './part.ts';
-import type { Reading } from './reading.ts';
+import type { ReadableRun } from './reading.ts';
 import { isOnTopic } from './topic.ts';
-import type { Message, Turn } from './turns.ts';
+import type { TracedMessage, Turn } from './turns.ts';
 import { textOf } from './values.ts';
 
 /** The distance of an operation of a shrunk run that concerns the same key or machines, and of one that may only matter for its timing. */
@@ -27,7 +27,7 @@ interface Call {
   readonly distance: number;
 }
 
-export function callsOf({ scene, turns, topic }: Reading): Call[] {
+export function callsOf({ scene, turns, topic }: ReadableRun): Call[] {
   const { record, trace, evidence, about, hosts, isShrunk } = scene;
   const events = groupBy(
     trace.filter((event) => event.type === 'operation'),
@@ -61,10 +61,10 @@ export function callsOf({ scene, turns, topic }: Reading): Call[] {
     const begin = events.get(`${client} ${callUs} ${f} true`)?.shift();
     if (begin === undefined) return [];
     const end = type === 'info' ? undefined : events.get(`${client} ${returnUs} ${f} false`)?.shift();
-    const own = turns.on(client);
-    const during = own.slice(
-      countWhile(own, ({ event }) => event < begin.event),
-      countWhile(own, ({ event, atUs }) => (end ? event <= end.event : atUs <= (returnUs ?? atUs))),
+    const ofClient = turns.on(client);
+    const during = ofClient.slice(
+      countWhile(ofClient, ({ event }) => event < begin.event),
+      countWhile(ofClient, ({ event, atUs }) => (end ? event <= end.event : atUs <= (returnUs ?? atUs))),
     );
     return [
       { operation, begin, end, turns: ownTurns(during, end !== undefined), distance: distanceOf(operation) },
@@ -76,9 +76,10 @@ export function callsOf({ scene, turns, topic }: Reading): Call[] {
 function ownTurns(during: readonly Turn[], hasEnded: boolean): readonly Turn[] {
   const isOperation = ({ events }: Turn) => events.some(({ type }) => type === 'operation');
   if (!during.slice(1, hasEnded ? -1 : undefined).some(isOperation)) return during;
-  const own = new Set<Turn | undefined>([during[0]]);
-  for (const turn of during) if (own.has(turn.cause ?? turn.received?.request?.sender ?? turn)) own.add(turn);
-  return during.filter((turn) => own.has(turn) || (hasEnded && turn === during.at(-1)));
+  const following = new Set<Turn | undefined>([during[0]]);
+  for (const turn of during)
+    if (following.has(turn.cause ?? turn.received?.request?.sender ?? turn)) following.add(turn);
+  return during.filter((turn) => following.has(turn) || (hasEnded && turn === during.at(-1)));
 }
 
 /** An answer is followed back to its causes. Where there is none, the requests are followed forward. */
@@ -101,8 +102,8 @@ export function startAtOperation({ end, turns, distance }: Call, distances: Dist
 
 /** @param distances of the messages that stand for themselves alone */
 export function operationPart(
-  { operation, begin, end, turns, distance: own }: Call,
-  distances: ReadonlyMap<Message, number>,
+  { operation, begin, end, turns, distance: start }: Call,
+  distances: ReadonlyMap<TracedMessage, number>,
 ): Part {
   // The last turn of an operation may be the first of the next one.
   const last = end === undefined ? undefined : turns.at(-1);
@@ -112,6 +113,9 @@ export function operationPart(
     ...turns.slice(1).flatMap(({ received }) => received ?? []),
   ];
   // A message of a client makes no sense without the operation for which it was sent.
-  const distance = messages.reduce((least, message) => Math.min(least, distances.get(message) ?? least), own);
+  const distance = messages.reduce(
+    (least, message) => Math.min(least, distances.get(message) ?? least),
+    start,
+  );
   return { type: 'operation', operation, begin, end, distance };
 }

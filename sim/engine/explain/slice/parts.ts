@@ -8,7 +8,7 @@ import { Distances } from './distances.ts';
 import { faultParts } from './faults.ts';
 import { callsOf, closeOperation, operationPart, startAtOperation } from './operations.ts';
 import { endOf, type Part, stepPart } from './part.ts';
-import type { Reading } from './reading.ts';
+import type { ReadableRun } from './reading.ts';
 import { withoutRepetitions } from './repetitions.ts';
 import { isOnTopic } from './topic.ts';
 import type { Turn } from './turns.ts';
@@ -24,7 +24,7 @@ const starts = {
   perDoubling: 6,
 };
 
-export function partsOf(reading: Reading): Part[] {
+export function partsOf(reading: ReadableRun): Part[] {
   const { scene, turns, topic, gists } = reading;
   const distances = new Distances(turns, topic, gists);
   const named = namedTurns(reading);
@@ -85,7 +85,7 @@ const namedMax = 12;
 type Shown = Readonly<Record<string, unknown>>;
 
 /** The turns in which the machines of the violation got into their states, and that in which it became visible. */
-function namedTurns({ scene, turns, topic }: Reading): Map<Turn, Shown> {
+function namedTurns({ scene, turns, topic }: ReadableRun): Map<Turn, Shown> {
   const { about, violation, hosts, seenUs } = scene;
   const stated = violation.evidence?.type === 'states' ? violation.evidence.states : undefined;
   const moments = [
@@ -118,7 +118,11 @@ function namedTurns({ scene, turns, topic }: Reading): Map<Turn, Shown> {
 }
 
 /** In a long run, much is about the same key. The more of it lies between something and the violation, the less it counts. */
-function startAtTopic(named: readonly Turn[], distances: Distances, { scene, turns, topic }: Reading): void {
+function startAtTopic(
+  named: readonly Turn[],
+  distances: Distances,
+  { scene, turns, topic }: ReadableRun,
+): void {
   const mentions = [
     ...turns.messages.map((node) => ({ node, atUs: node.end.atUs, bearings: [distances.bearingOf(node)] })),
     ...turns.all.map((node) => ({
@@ -144,7 +148,7 @@ function startAtTopic(named: readonly Turn[], distances: Distances, { scene, tur
 }
 
 /** Rare messages are those of the paths that seldom run, where most bugs are. */
-function startAtRareMessages(distances: Distances, { turns, scene }: Reading): void {
+function startAtRareMessages(distances: Distances, { turns, scene }: ReadableRun): void {
   const clients = new Set(scene.record.history.map(({ client }) => client));
   const requests = turns.messages.filter(
     (message) => message.round[0] === message && !clients.has(message.end.from),
@@ -164,7 +168,7 @@ function partsOfTurn(
   shown: Shown | undefined,
   isTalkative: boolean,
   distances: Distances,
-  reading: Reading,
+  reading: ReadableRun,
 ): Part[] {
   const { turns, topic, gists } = reading;
   const { event, atUs, host, first, cause, notes } = turn;
@@ -213,7 +217,7 @@ function partsOfTurn(
 }
 
 /** What a machine no longer knows after a restart. */
-function restartParts(faults: readonly Part[], distances: Distances, { turns, gists }: Reading): Part[] {
+function restartParts(faults: readonly Part[], distances: Distances, { turns, gists }: ReadableRun): Part[] {
   return turns.restarts.flatMap(({ boot, ready, differences: all }) => {
     const { host } = boot;
     const differences = gists.ofDifferences(all, host, 1);

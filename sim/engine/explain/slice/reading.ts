@@ -4,7 +4,7 @@ import type { Topic } from './topic.ts';
 import type { Turns } from './turns.ts';
 
 /** A recorded run, with what is needed to read it. */
-export interface Reading {
+export interface ReadableRun {
   readonly scene: Scene;
   readonly turns: Turns;
   readonly topic: Topic;

@@ -6,7 +6,7 @@ import type { Scene } from '../scene.ts';
 import type { Repetition } from '../steps.ts';
 import type { Distances } from './distances.ts';
 import type { Part } from './part.ts';
-import type { Message } from './turns.ts';
+import type { TracedMessage } from './turns.ts';
 import { leavesOf, textOf } from './values.ts';
 
 /** Twice may be the very bug. */
@@ -99,7 +99,7 @@ function attemptsIn(parts: readonly Part[], scene: Scene, distances: Distances):
   const clients = new Set(scene.record.history.map(({ client }) => client));
   const messages = parts.filter((part) => part.type === 'message');
   const rounds = groupBy(messages, ({ message }) => (message.request ?? message).round);
-  const exchanges = [...rounds].flatMap(([round, own]): Attempt[] => {
+  const exchanges = [...rounds].flatMap(([round, ofRound]): Attempt[] => {
     const [first] = round;
     if (first === undefined) return [];
     const { from, message: kind } = first.end;
@@ -120,7 +120,7 @@ function attemptsIn(parts: readonly Part[], scene: Scene, distances: Distances):
     const kindOfAttempt = `${sender} ${kind} ${sorted.map(({ end }) => end.to)}`;
     return [
       {
-        parts: own,
+        parts: ofRound,
         atUs,
         kind: kindOfAttempt,
         likeness,
@@ -148,8 +148,9 @@ function attemptsIn(parts: readonly Part[], scene: Scene, distances: Distances):
 }
 
 /** Whether a request was lost or refused, got no answer, or got one that says no. */
-function hasFailed({ end, lost, answers }: Message): boolean {
+function hasFailed({ end, lost, answers }: TracedMessage): boolean {
   if (lost !== undefined) return true;
-  const saysNo = ({ end: { role, body } }: Message) => role !== 'reply' || leavesOf(body).includes(false);
+  const saysNo = ({ end: { role, body } }: TracedMessage) =>
+    role !== 'reply' || leavesOf(body).includes(false);
   return end.role === 'call' && answers.every((answer) => answer.lost !== undefined || saysNo(answer));
 }

@@ -9,7 +9,7 @@ import { arranged } from './arrange.ts';
 import { Gists } from './gist.ts';
 import type { Part } from './part.ts';
 import { partsOf } from './parts.ts';
-import type { Reading } from './reading.ts';
+import type { ReadableRun } from './reading.ts';
 import { Topic } from './topic.ts';
 import { Turns } from './turns.ts';
 
@@ -44,7 +44,7 @@ interface Slice {
 export function sliceOf(scene: Scene): Slice {
   const turns = new Turns(scene.trace, scene.record.states);
   const topic = new Topic(scene.violation, scene.evidence, turns);
-  const reading: Reading = { scene, turns, topic, gists: new Gists(turns, topic) };
+  const reading: ReadableRun = { scene, turns, topic, gists: new Gists(turns, topic) };
   const parts = partsOf(reading).sort((left, right) => left.distance - right.distance);
   const groups = [...groupBy(parts, groupOf).values()];
   const shown: Part[] = [];

@@ -3,39 +3,39 @@
 import { addTo, countWhile, getOrCreate, upperMedian } from '../../../check/collections.ts';
 import type { StateChange } from '../../run/outcome.ts';
 import type { TraceEvent, TraceEventOf } from '../../world/events.ts';
-import type { Note } from '../notes.ts';
-import type { Point, StateDifference } from '../steps.ts';
+import type { ProgramNote } from '../notes.ts';
+import type { RunPoint, StateDifference } from '../steps.ts';
 import { differencesOf } from './values.ts';
 
 /** Everything that one machine did in one event of the loop. */
-export interface Turn extends Point {
+export interface Turn extends RunPoint {
   readonly host: string;
   /** What has started it. */
   readonly first: TraceEvent;
   readonly events: TraceEvent[];
-  readonly notes: Note[];
+  readonly notes: ProgramNote[];
   readonly differences: StateDifference[];
-  readonly sent: Message[];
+  readonly sent: TracedMessage[];
   /** The turn that has set its timer or begun its file operation. */
   cause?: Turn | undefined;
   /** The turns in which its file operations have ended. */
   readonly continuations: Turn[];
-  received?: Message;
+  received?: TracedMessage;
 }
 
-export interface Message {
+export interface TracedMessage {
   /** Its arrival or its loss. */
   readonly end: TraceEventOf<'deliver' | 'lost'>;
-  readonly sent: Point;
+  readonly sent: RunPoint;
   readonly sender: Turn | undefined;
   /** Absent if no program has seen it. */
   readonly receiver: Turn | undefined;
   readonly lost: TraceEventOf<'lost'>['why'] | undefined;
   readonly isCopy: boolean;
-  readonly answers: Message[];
-  request?: Message | undefined;
+  readonly answers: TracedMessage[];
+  request?: TracedMessage | undefined;
   /** For a request: those of its kind that its sender has sent at the same time, itself included. */
-  round: Message[];
+  round: TracedMessage[];
 }
 
 /** A machine that has started again, and the last turn in which it read its disk. */
@@ -53,14 +53,14 @@ type State = Readonly<Record<string, unknown>>;
 export class Turns {
   readonly all: Turn[] = [];
   /** In the order of their ends. */
-  readonly messages: Message[] = [];
+  readonly messages: TracedMessage[] = [];
   readonly restarts: Restart[] = [];
   /** For each start of a machine: its turn, and those in which it has read its disk. */
   readonly starts: Map<TraceEventOf<'boot'>, readonly Turn[]> = new Map();
-  readonly #latencies = new Map<Message, number>();
+  readonly #latencies = new Map<TracedMessage, number>();
   readonly #byHost = new Map<string, Turn[]>();
   readonly #byEvent = new Map<number, Turn[]>();
-  readonly #calls = new Map<number, Message>();
+  readonly #calls = new Map<number, TracedMessage>();
 
   constructor(trace: readonly TraceEvent[], states: readonly StateChange[]) {
     for (const event of trace) this.#add(event);
@@ -79,7 +79,7 @@ export class Turns {
   }
 
   /** The median time that the messages around one that has arrived have spent on their links. */
-  usualLatencyUs(message: Message): number {
+  usualLatencyUs(message: TracedMessage): number {
     return this.#latencies.get(message) ?? Number.POSITIVE_INFINITY;
   }
 
@@ -92,7 +92,7 @@ export class Turns {
   }
 
   /** The request whose time is up in this turn. */
-  timedOutIn({ first }: Turn): Message | undefined {
+  timedOutIn({ first }: Turn): TracedMessage | undefined {
     return first.type === 'timeout' ? this.#calls.get(first.call ?? -1) : undefined;
   }
 
@@ -128,16 +128,17 @@ export class Turns {
     const bounces = new Set<number>();
     const duplicated = new Set<string>();
     const arrived = new Set<string>();
-    const broadcasts = new Map<string, Message[][]>();
+    const broadcasts = new Map<string, TracedMessage[][]>();
     for (const end of trace) {
       if (end.type === 'kill' || end.type === 'halt') down.add(end.host);
       if (end.type === 'boot') down.delete(end.host);
       if (end.type === 'duplicated') duplicated.add(`${end.from} ${end.to} ${end.message}`);
       if (end.type !== 'deliver' && end.type !== 'lost') continue;
       const { from, to, message: kind, role, call, atUs, sentUs = atUs } = end;
-      const own = this.at(end.event, from);
+      const current = this.at(end.event, from);
       // A link loses packets when they are sent; everything else happens on arrival.
-      const sender = end.type === 'lost' && own !== undefined && sentUs === atUs ? own : this.#senderOf(end);
+      const sender =
+        end.type === 'lost' && current !== undefined && sentUs === atUs ? current : this.#senderOf(end);
       // The kernel of a machine that is down refuses a call. The loss of that call says so already.
       if (from === to || bounces.has(sender?.event ?? -1)) continue;
       const lost = end.type === 'lost' ? end.why : down.has(to) ? 'killed' : undefined;
@@ -145,7 +146,7 @@ export class Turns {
       const link = `${from} ${to} ${kind}`;
       const identity = duplicated.has(link) && `${link} ${call ?? `${sentUs} ${JSON.stringify(end.body)}`}`;
       const isRequest = role === 'send' || role === 'call';
-      const message: Message = {
+      const message: TracedMessage = {
         end,
         sent: { event: sender?.event ?? end.cause, atUs: sender?.atUs ?? sentUs },
         sender,
@@ -162,9 +163,9 @@ export class Turns {
       if (isRequest) {
         const rounds = getOrCreate(broadcasts, `${message.sent.atUs} ${from} ${kind}`, () => []);
         // Two requests to one machine are not votes on the same thing.
-        const own = rounds.find((round) => round.some((other) => other.end.to === to) === message.isCopy);
-        if (own === undefined) rounds.push(message.round);
-        else message.round = own;
+        const joined = rounds.find((round) => round.some((other) => other.end.to === to) === message.isCopy);
+        if (joined === undefined) rounds.push(message.round);
+        else message.round = joined;
         message.round.push(message);
         if (call !== undefined) this.#calls.set(call, message);
       } else {
