@@ -163,7 +163,7 @@ describe.runIf(hasPackages && hasServers)(`findings (${withoutPackages}; ${witho
       recovery: '2s',
       invariants: { 'the queue drains': { sql: 'select id from note', when: 'after-recovery' } },
     } as ScenarioValue);
-    expect(text).toMatch(/insert into account.*ERROR 23505: duplicate key.*; \d+ times from/s);
+    expect(text).toMatch(/insert into account.*ERROR 23505: duplicate\s+key.*; \d+ times from/s);
   });
 
   releaseTest('a hang does not hide a race of the same run, which comes first', async () => {
