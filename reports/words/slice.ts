@@ -32,10 +32,12 @@ export function sliceStepText(step: SliceStep): string {
 }
 
 /** `; 12 times from 1.104s to 5.504s`. */
-export const repetitionText = (repetition: Repetition | undefined): string =>
-  repetition === undefined
-    ? ''
-    : `; ${grouped(repetition.times)} times from ${moment(repetition.fromUs)} to ${moment(repetition.untilUs)}`;
+export function repetitionText(repetition: Repetition | undefined): string {
+  if (repetition === undefined) return '';
+  const { times, fromUs, untilUs, varies } = repetition;
+  const count = varies ? `one of ${grouped(times)} like it` : `${grouped(times)} times`;
+  return `; ${count} from ${moment(fromUs)} to ${moment(untilUs)}`;
+}
 
 /** Whether an exchange says nothing that its operation does not. */
 export const isImplied = ({ requests, answers, repetition }: Exchange): boolean =>
@@ -122,31 +124,39 @@ function fateText({ lost, isLate, isCopy, isTooLate, isUnanswered, sent, ended }
     ...(isCopy ? ['a duplicate'] : []),
     ...(isLate ? [`sent ${span(ended.atUs - sent.atUs)} earlier`] : []),
     ...(isTooLate ? ['too late to count'] : []),
-    ...(isUnanswered ? ['never answered'] : []),
+    ...(isUnanswered ? ['got no answer'] : []),
   ].join(', ');
 }
 
+const isNested = (value: unknown): value is object => typeof value === 'object' && value !== null;
+
 const isMap = (value: unknown): value is Readonly<Record<string, unknown>> =>
-  typeof value === 'object' && value !== null && !Array.isArray(value);
+  isNested(value) && !Array.isArray(value);
 
 const isSame = (left: unknown, right: unknown) => JSON.stringify(left) === JSON.stringify(right);
 
-/** The fields that all of these contents have, with the same values. Undefined if there are none. */
+/** The fields that all of these contents have, with the same values, and `…` if nested ones differ. Undefined if there are none. */
 function commonTo([first, ...others]: readonly unknown[]): unknown {
   if (others.every((other) => isSame(first, other))) return first;
   const fields = Object.entries(isMap(first) ? first : {}).filter(([name, value]) =>
     others.every((other) => isMap(other) && isSame(other[name], value)),
   );
-  return fields.some(([name]) => name !== '…') ? Object.fromEntries(fields) : undefined;
+  const hasMore = [first, ...others].some(
+    (contents) =>
+      isMap(contents) &&
+      Object.entries(contents).some(
+        ([name, value]) => isNested(value) && !fields.some(([known]) => known === name),
+      ),
+  );
+  if (!fields.some(([name]) => name !== '…')) return undefined;
+  return { ...Object.fromEntries(fields), ...(hasMore && { '…': '…' }) };
 }
 
 /** What `contents` says that `known` does not. */
 function beyond(known: unknown, contents: unknown, isFlat: boolean): unknown {
   if (!isMap(contents)) return isSame(known, contents) ? undefined : contents;
   const fields = Object.entries(contents).filter(
-    ([name, value]) =>
-      !(isMap(known) && isSame(known[name], value)) &&
-      !(isFlat && typeof value === 'object' && value !== null),
+    ([name, value]) => !(isMap(known) && isSame(known[name], value)) && !(isFlat && isNested(value)),
   );
   return fields.some(([name]) => name !== '…') ? Object.fromEntries(fields) : undefined;
 }

@@ -43,15 +43,19 @@ export const soundRules: DeadlockRules = {
   victim: (cycle, all) => all.findLast((transaction) => cycle.includes(transaction))!,
 };
 
+type OnDeadlock = (cycle: readonly string[], victim: string) => void;
+
 export class RowLocks {
   readonly #rules: DeadlockRules;
+  readonly #onDeadlock: OnDeadlock;
   readonly #rows = new Map<string, Row>();
   /** Transactions by age, the oldest first. */
   readonly #transactions = new Set<string>();
   deadlocks = 0;
 
-  constructor(rules: DeadlockRules) {
+  constructor(rules: DeadlockRules, onDeadlock: OnDeadlock = () => {}) {
     this.#rules = rules;
+    this.#onDeadlock = onDeadlock;
   }
 
   begin(transaction: string): void {
@@ -89,7 +93,9 @@ export class RowLocks {
       const cycle = this.#rules.cycleFrom(transaction, this.waitingFor);
       if (cycle === undefined) return;
       this.deadlocks += 1;
-      this.end(this.#rules.victim(cycle, [...this.#transactions]), 'rolled back because of a deadlock');
+      const victim = this.#rules.victim(cycle, [...this.#transactions]);
+      this.#onDeadlock(cycle, victim);
+      this.end(victim, 'rolled back because of a deadlock');
     });
   }
 

@@ -37,7 +37,9 @@ export async function databaseServer(
   rules: DeadlockRules,
 ): Promise<void> {
   const rows = await DurableValue.open<Rows>(host.disk, 'rows', {}, writeJson);
-  const locks = new RowLocks(rules);
+  const locks = new RowLocks(rules, (cycle, victim) =>
+    host.log('deadlock found', { cycle, rolledBack: victim }),
+  );
   /** The transactions of former lives are over. */
   const life = host.random.below(2 ** 32, 'life').toString(36);
   let begun = 0;

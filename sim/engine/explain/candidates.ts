@@ -443,7 +443,8 @@ function packetsOf(trace: readonly TraceEvent[]): TracedPacket[] {
   }
   return [...links.values()].flatMap((packets) => {
     const order = [...new Set(packets.map(({ sent }) => sent))].sort((left, right) => left - right);
-    return packets.map((packet) => ({ ...packet, ordinal: order.indexOf(packet.sent) }));
+    const ordinals = new Map(order.map((sent, ordinal) => [sent, ordinal]));
+    return packets.map((packet) => ({ ...packet, ordinal: ordinals.get(packet.sent)! }));
   });
 }
 

@@ -12,26 +12,29 @@ export function withEffectsOfFaults(chosen: readonly Candidate[], { trace }: Sce
     const { fault, label, seq } = step.event;
     // The step of a pause says how long it lasts, and a change of the members has no end.
     if (fault.kind === 'pause' || fault.kind === 'members') return [candidate];
-    if (fault.kind === 'packet' && fault.once) return [packetStep(step.event, trace, taken) ?? candidate];
+    if (fault.kind === 'packet' && fault.once) {
+      const hit = packetHitBy(step.event, trace, taken);
+      return [hit === undefined ? candidate : packetStep(hit)];
+    }
     const end = trace.find((event) => event.seq > seq && event.type === 'heal' && event.label === label);
     if (end?.type !== 'heal') return [candidate];
     return [candidate, { step: { type: 'event', atUs: end.atUs, event: end }, seq: end.seq, score: 0 }];
   });
 }
 
-function packetStep(
-  fault: TraceEventOf<'fault'>,
-  trace: readonly TraceEvent[],
-  taken: Set<TraceEvent>,
-): Candidate | undefined {
-  const { event: hit, arrival } = packetHitBy(fault, trace, taken) ?? {};
-  if (hit === undefined) return undefined;
+/** What has become of a packet that a fault has hit. */
+export function packetStep({ event: hit, arrival }: PacketHit): Candidate {
   const { atUs, seq, sentUs = atUs } = arrival ?? hit;
   const event = hit.type === 'held' ? (arrival ?? hit) : hit;
   return { step: { type: 'packet', atUs, event, underWayUs: atUs - sentUs }, seq, score: 0 };
 }
 
 type PacketEvent = TraceEventOf<'lost' | 'held' | 'duplicated' | 'deliver'>;
+
+interface PacketHit {
+  readonly event: PacketEvent;
+  readonly arrival: PacketEvent | undefined;
+}
 
 /**
  * What a fault for a single packet has done. A late packet, or a late copy, matters when it arrives.
@@ -41,7 +44,7 @@ export function packetHitBy(
   { fault, hosts, seq }: TraceEventOf<'fault'>,
   trace: readonly TraceEvent[],
   taken: Set<TraceEvent>,
-): { readonly event: PacketEvent; readonly arrival: PacketEvent | undefined } | undefined {
+): PacketHit | undefined {
   if (fault.kind !== 'packet' || !fault.once) return undefined;
   const packets = trace.filter(
     (event): event is PacketEvent =>

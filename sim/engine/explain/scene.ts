@@ -8,11 +8,11 @@ import { causalPast } from './causes.ts';
 
 export interface CounterexampleOptions {
   readonly guarantee?: string;
-  /** For a shrunk run: which faults are necessary. These are always part of the counterexample. */
+  /** For a shrunk run: which faults are necessary. A slice of a run with many faults shows only those close to the violation. */
   readonly necessity?: readonly Necessity[];
   /**
-   * For a shrunk run: the random choices that matter. Packets that they lose, duplicate or delay are part of the
-   * counterexample.
+   * For a shrunk run: the random choices that matter. Packets that they lose, duplicate or delay are likely to be
+   * shown.
    */
   readonly draws?: Tape;
   /** Whether the check expects something to happen, such as an answer: then what matters is when it began to be missing. */

@@ -27,7 +27,7 @@ export interface MessagePassage {
   readonly isCopy?: true;
   /** Set for an answer if its receiver had already given its own answer, on the strength of others that say something else. */
   readonly isTooLate?: true;
-  /** Set for a call that arrived, but was never answered. */
+  /** Set for a call that arrived, if no answer had come back by the time of the violation. */
   readonly isUnanswered?: true;
   /** Set if it begins or ends an operation that is shown. The gist leaves out what the operation says. */
   readonly isOfOperation?: true;
@@ -45,6 +45,8 @@ export interface Repetition {
   readonly times: number;
   readonly fromUs: number;
   readonly untilUs: number;
+  /** Set if they differ in their senders, counters or identifiers. */
+  readonly varies?: true;
 }
 
 export type SliceStep = RunPoint &

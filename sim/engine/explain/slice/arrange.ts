@@ -175,6 +175,9 @@ function folded(rows: readonly Row[], fold: Fold): Row[] {
   return result;
 }
 
+/** Votes that arrive further apart than this keep their own times. */
+const votesUsMax = 100_000;
+
 const isPlain = ({ isLate, isCopy }: MessagePassage) => !isLate && !isCopy;
 
 /** The requests of a broadcast, and the votes that a machine receives. */
@@ -194,9 +197,12 @@ const withRounds: Fold = ({ step: earlier, round }, { step: later, round: laterR
   const isVote =
     next.role === 'send' &&
     both.requests.every(({ to }) => to === next.to) &&
-    earlier.requests.every(({ from }) => from !== next.from);
+    earlier.requests.every(({ from }) => from !== next.from) &&
+    earlier.repetition?.times === later.repetition?.times &&
+    next.ended.atUs - first.ended.atUs <= votesUsMax;
+  const senders = isVote ? earlier.requests.map(({ from }) => from) : [];
   return round === laterRound || isVote
-    ? { step: { ...later, ...both }, quiet: [next.to], isAtLater: true }
+    ? { step: { ...later, ...both }, quiet: [next.to, ...senders], isAtLater: true }
     : undefined;
 };
 
@@ -225,15 +231,18 @@ const withAlikeSteps: Fold = ({ step: earlier, hosts }, { step: later, hosts: [h
   if (
     'differences' in earlier &&
     'differences' in later &&
-    textOf(earlier.differences) === textOf(later.differences)
+    areEqual(textOf(earlier.differences), textOf(later.differences))
   )
     return { step: { ...later, hosts: [...hosts, host] }, quiet: hosts, isAtLater: true };
   if (earlier.type !== 'event' || later.type !== 'event' || later.event.host === undefined) return undefined;
   const contentsOf = ({ event, repetition }: typeof earlier) =>
     textOf([{ ...event, seq: 0, event: 0, cause: 0, atUs: 0, host: '', incarnation: 0 }, repetition?.times]);
-  if (contentsOf(earlier) !== contentsOf(later)) return undefined;
+  if (!areEqual(contentsOf(earlier), contentsOf(later))) return undefined;
   return { step: { ...later, others: hosts }, quiet: hosts, isAtLater: true };
 };
+
+/** Values that have been shortened may differ in what is left out. */
+const areEqual = (left: string, right: string): boolean => left === right && !left.includes('…');
 
 /** Events of several machines that are further apart than this keep their own times. */
 const alikeUsMax = 20_000;

@@ -109,12 +109,13 @@ export function noteParts(
   /** Of the notes of one turn, a fact about an event says most, and a standing fact least. */
   const rankOf = (note: ProgramNote) =>
     isStanding(note) ? 0 : note.type === 'log' ? 1 : isOnTopic(topic.bearingOf(note.fact)) ? 2 : 1;
-  return turns.all.flatMap((turn) =>
-    turn.notes.flatMap((note) => {
+  return turns.all.flatMap((turn) => {
+    const rankMax = turn.notes.reduce((highest, note) => Math.max(highest, rankOf(note)), 0);
+    return turn.notes.flatMap((note) => {
       const before = predecessors.get(note);
       if (before === undefined && isBlank(note)) return [];
       const isNamed = named.has(turn) && (topic.showsPartOf(fieldsOf(note)) || turn.notes.length === 1);
-      const isSecond = !isNamed && turn.notes.some((other) => rankOf(other) > rankOf(note));
+      const isSecond = !isNamed && rankOf(note) < rankMax;
       const distance = Math.min(
         distances.of(turn) + (isNamed ? 0 : extraOf(note)),
         guesses.get(note) ?? Number.POSITIVE_INFINITY,
@@ -128,8 +129,8 @@ export function noteParts(
         [note.host],
         distance + (isSecond ? extras.second : 0),
       );
-    }),
-  );
+    });
+  });
 }
 
 /** Of a fact that replaces the last one of its type, what has changed and the epoch say enough. */

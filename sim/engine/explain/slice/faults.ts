@@ -1,6 +1,6 @@
 import type { TraceEvent, TraceEventOf } from '../../world/events.ts';
 import { decisivePackets, isPartOfRestart, unhealedAt } from '../candidates.ts';
-import { packetHitBy } from '../fault-effects.ts';
+import { packetHitBy, packetStep } from '../fault-effects.ts';
 import type { Scene } from '../scene.ts';
 import type { Distances } from './distances.ts';
 import { endOf, type Part, stepPart } from './part.ts';
@@ -143,6 +143,12 @@ export function faultParts(scene: Scene, turns: Turns, distances: Distances): Pa
         ofDeaths.get(death)! + starts.lostWrite,
       );
     }),
+    // A packet that is still under way is no message yet.
+    ...hits.flatMap((hit) =>
+      hit?.event.type === 'held' && hit.arrival === undefined
+        ? [stepPart(packetStep(hit).step, hit.event, [hit.event.from, hit.event.to], starts.packet)]
+        : [],
+    ),
     ...recoveryParts(scene),
   ];
 }

@@ -1,6 +1,7 @@
 /** Lets one step stand for the attempts that have all ended in the same way. That is also how a slice shows work that is stuck. */
 
 import { groupBy } from '../../../check/collections.ts';
+import type { TraceEvent } from '../../world/events.ts';
 import { fieldsOf, nameOf } from '../notes.ts';
 import type { Scene } from '../scene.ts';
 import type { Repetition } from '../steps.ts';
@@ -28,6 +29,8 @@ interface Attempt {
   readonly kind: string;
   /** The same for those which also have the same contents and the same outcome. */
   readonly likeness: string;
+  /** The same only for those which do not differ at all. */
+  readonly contents: string;
   readonly isFailing: boolean;
   /** Whether it succeeds and is about nothing in particular, like a heartbeat. */
   readonly isRoutine: boolean;
@@ -35,9 +38,12 @@ interface Attempt {
 
 export function withoutRepetitions(parts: readonly Part[], scene: Scene, distances: Distances): Part[] {
   const replaced = new Map<Part, Part | undefined>();
-  const attempts = attemptsIn(parts, scene, distances).sort((left, right) => left.atUs - right.atUs);
+  const breaks = scene.trace.filter(({ type }) => type === 'heal' || type === 'boot' || type === 'fault');
+  const attempts = attemptsIn(parts, scene, distances, breaks.at(-1)?.atUs ?? 0).sort(
+    (left, right) => left.atUs - right.atUs,
+  );
   const all = [...groupBy(attempts, ({ kind }) => kind).values()]
-    .flatMap((ofKind) => seriesIn(ofKind, scene))
+    .flatMap((ofKind) => seriesIn(ofKind, breaks))
     .filter((series) => series.length >= timesMin)
     .sort((left, right) => right.length - left.length);
   const ranks = { failing: 0, other: 0 };
@@ -46,6 +52,7 @@ export function withoutRepetitions(parts: readonly Part[], scene: Scene, distanc
       times: series.length,
       fromUs: series[0]!.atUs,
       untilUs: series.at(-1)!.atUs,
+      ...(series.some(({ contents }) => contents !== series[0]!.contents) && { varies: true }),
     };
     const closest = series.reduce((best, next) => (distanceOf(next) < distanceOf(best) ? next : best));
     const isStuck =
@@ -78,9 +85,8 @@ const isWaiting = ({ options, evidence, about: { sinceUs }, seenUs }: Scene): bo
   options.isMissing === true || (evidence.length === 0 && sinceUs?.every((atUs) => atUs < seenUs) === true);
 
 /** Attempts that are alike, with no fault in between that could have changed their outcome. */
-function seriesIn(attempts: readonly Attempt[], { trace }: Scene): Attempt[][] {
+function seriesIn(attempts: readonly Attempt[], breaks: readonly TraceEvent[]): Attempt[][] {
   if (attempts.length < timesMin) return [];
-  const breaks = trace.filter(({ type }) => type === 'heal' || type === 'boot' || type === 'fault');
   let passed = 0;
   const keyed = attempts.map((attempt) => {
     while (passed < breaks.length && breaks[passed]!.atUs <= attempt.atUs) passed += 1;
@@ -89,9 +95,8 @@ function seriesIn(attempts: readonly Attempt[], { trace }: Scene): Attempt[][] {
   return [...groupBy(keyed, ({ key }) => key).values()].map((series) => series.map(({ attempt }) => attempt));
 }
 
-function attemptsIn(parts: readonly Part[], scene: Scene, distances: Distances): Attempt[] {
-  const calmUs =
-    scene.trace.findLast(({ type }) => type === 'heal' || type === 'boot' || type === 'fault')?.atUs ?? 0;
+/** @param calmUs when the last fault began or ended */
+function attemptsIn(parts: readonly Part[], scene: Scene, distances: Distances, calmUs: number): Attempt[] {
   // Retries differ in their counters and random identifiers.
   const likenessOf = (contents: unknown, isRetry: boolean) =>
     textOf(contents).replace(isRetry ? /[\w.-]*\d[\w.-]*/g : /"(?=[\w-]*\d)[\w-]{20,}"/g, '#');
@@ -123,6 +128,7 @@ function attemptsIn(parts: readonly Part[], scene: Scene, distances: Distances):
         parts: ofRound,
         atUs,
         kind: kindOfAttempt,
+        contents: textOf([from, sorted.map(({ end }) => end.body), outcomes]),
         likeness,
         isFailing: isFailing || bearing === 'id',
         isRoutine: !isFailing && bearing === 'none',
@@ -139,6 +145,7 @@ function attemptsIn(parts: readonly Part[], scene: Scene, distances: Distances):
         atUs: event.atUs,
         kind: `${event.host} ${nameOf(event)}`,
         likeness,
+        contents: textOf(fieldsOf(event)),
         isFailing: isAfterFaults(event.atUs),
         isRoutine: false,
       },

@@ -129,6 +129,7 @@ export class Turns {
     const duplicated = new Set<string>();
     const arrived = new Set<string>();
     const broadcasts = new Map<string, TracedMessage[][]>();
+    const requestsTo = new Map<string, number>();
     for (const end of trace) {
       if (end.type === 'kill' || end.type === 'halt') down.add(end.host);
       if (end.type === 'boot') down.delete(end.host);
@@ -163,9 +164,10 @@ export class Turns {
       if (isRequest) {
         const rounds = getOrCreate(broadcasts, `${message.sent.atUs} ${from} ${kind}`, () => []);
         // Two requests to one machine are not votes on the same thing.
-        const joined = rounds.find((round) => round.some((other) => other.end.to === to) === message.isCopy);
-        if (joined === undefined) rounds.push(message.round);
-        else message.round = joined;
+        const receiver = `${message.sent.atUs} ${link}`;
+        const at = message.isCopy ? 0 : (requestsTo.get(receiver) ?? 0);
+        if (!message.isCopy) requestsTo.set(receiver, at + 1);
+        message.round = rounds[at] ??= [];
         message.round.push(message);
         if (call !== undefined) this.#calls.set(call, message);
       } else {

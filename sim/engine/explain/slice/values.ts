@@ -1,3 +1,4 @@
+import { groupBy } from '../../../check/collections.ts';
 import type { StateDifference } from '../steps.ts';
 
 export const isNested = (value: unknown): value is object => typeof value === 'object' && value !== null;
@@ -5,9 +6,14 @@ export const isNested = (value: unknown): value is object => typeof value === 'o
 export const isMap = (value: unknown): value is Readonly<Record<string, unknown>> =>
   isNested(value) && !Array.isArray(value);
 
-/** Like JSON, but also for what a log event may contain. */
-export const textOf = (value: unknown): string =>
-  JSON.stringify(value, (_, part) => (typeof part === 'bigint' ? String(part) : part)) ?? '';
+/** Like JSON, but also for what a log event may contain, such as the instance of a class with a cycle. */
+export function textOf(value: unknown): string {
+  try {
+    return JSON.stringify(value, (_, part) => (typeof part === 'bigint' ? String(part) : part)) ?? '';
+  } catch {
+    return '…';
+  }
+}
 
 /** Log events may contain live objects, with cycles. */
 const depthMax = 8;
@@ -31,7 +37,7 @@ export function leavesOf(value: unknown): unknown[] {
   return leaves;
 }
 
-/** The smallest parts in which two values differ. The order of the entries of a list is ignored. */
+/** The smallest parts in which two values differ. The order of the entries of a list is ignored, but not how often each occurs. */
 export function differencesOf(from: unknown, to: unknown, path = ''): StateDifference[] {
   if (from === to) return [];
   if (isMap(from) && isMap(to)) {
@@ -46,8 +52,8 @@ export function differencesOf(from: unknown, to: unknown, path = ''): StateDiffe
 
 function differencesOfLists(from: unknown[], to: unknown[], path: string): StateDifference[] {
   const without = (list: unknown[], other: unknown[]) => {
-    const texts = new Set(other.map(textOf));
-    return list.filter((entry) => !texts.has(textOf(entry)));
+    const unmatched = groupBy(other, textOf);
+    return list.filter((entry) => !unmatched.get(textOf(entry))?.splice(-1).length);
   };
   // The first part of an entry is usually its name. An entry that keeps its name has changed rather than been replaced.
   const nameOf = (entry: unknown) => (isNested(entry) ? Object.values(entry)[0] : undefined);

@@ -45,6 +45,7 @@ export class Recording {
       fields ??= {};
       fields[name] = JSON.parse(json);
     }
+    for (const name of last?.keys() ?? []) if (!now.has(name)) fields = { ...fields, [name]: null };
     if (fields === undefined && last !== undefined && files === undefined) return;
     this.#last.set(host, now);
     this.#changes.push({ ...position, fields: fields ?? {} });

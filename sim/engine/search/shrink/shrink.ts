@@ -19,6 +19,7 @@ import type { TimedFault } from '../../world/spec.ts';
 import type { SearchPlugin } from '../method.ts';
 import { methodOf } from '../method.ts';
 import { parseSeed } from '../seed.ts';
+import { mayHideViolation } from '../sweep.ts';
 import { retimed } from '../timings.ts';
 import { type ShrinkBudget, Spending, shrinkBudgetDefault } from './budget.ts';
 import { minimal } from './minimal.ts';
@@ -457,7 +458,8 @@ class Search {
       for (; passes <= timings && !this.#options.isStopped?.(); passes += 1) {
         const [scenario, seed] = passes === 0 ? [without, this.#seed] : this.#withTiming(without, passes);
         const outcome = await this.#attempt(scenario, seed);
-        if (outcome === undefined || outcome.violations.some(({ check }) => check === this.#check)) break;
+        // A run that has ended early for another reason says nothing about the check.
+        if (outcome === undefined || outcome.violations.length > 0 || mayHideViolation(outcome)) break;
       }
       if (passes > timings) needed.push(setting);
     }

@@ -6,6 +6,7 @@ import type { ListeningPlace } from '../programs/process-host.ts';
 import type { Sockets } from '../sockets/api.ts';
 import type { Storage } from '../spec.ts';
 import type { MachineContext } from './context.ts';
+import { loggedCopyOf } from './logged.ts';
 import { Reports } from './reports.ts';
 import type { ShutdownPolicy, Stopping } from './shutdown.ts';
 
@@ -123,7 +124,11 @@ export class Incarnation {
 
   log(name: string, detail: object | undefined): void {
     const { world, index } = this.machine;
-    if (this.alive) world.observers.trace('log', index, () => ({ name, fields: { ...detail } }));
+    if (this.alive)
+      world.observers.trace('log', index, () => ({
+        name,
+        fields: loggedCopyOf({ ...detail }) as Record<string, unknown>,
+      }));
   }
 
   get hasProgramView(): boolean {

@@ -61,7 +61,7 @@ describe('causes', () => {
     const aborted = story.turn('n1', 'timeout', asking, { call: request!.call });
     story.log('aborted');
     expect(story.lines(shownIn([aborted]))).toEqual([
-      'n1 → n2: prepare: never answered',
+      'n1 → n2: prepare: got no answer',
       'n1: prepare to n2 timed out',
       'n1: aborted',
     ]);
@@ -204,8 +204,55 @@ test('work that is stuck shows what keeps being tried, and the error that it get
     story.answer(story.call(story.timer('n1'), 'n2', 'install', { attempt }), 'the disk is full', 'refusal');
   }
   expect(story.lines({ about: { hosts: ['n3'] } }, { isMissing: true })).toEqual([
-    'n1 → n2: install (attempt 1) → refused (the disk is full); 30 times from 0.098s to 2.998s',
+    'n1 → n2: install (attempt 1) → refused (the disk is full); one of 30 like it from 0.098s to 2.998s',
   ]);
+});
+
+describe('steps stay apart', () => {
+  test('if values only look equal because they were shortened', () => {
+    const story = new Story();
+    const turns = ['n1', 'n2'].map((host) => {
+      story.timer(host);
+      story.expose({ value: null });
+      const turn = story.timer(host);
+      story.expose({ value: `client-${host}-request-0007-attempt-1` });
+      return turn;
+    });
+    expect(story.lines(shownIn(turns, { value: null }))).toHaveLength(2);
+  });
+
+  test('if votes arrive at very different times', () => {
+    const story = new Story();
+    story.send(story.timer('n2'), 'n1', 'ack');
+    story.wait(4000);
+    const last = story.send(story.timer('n3'), 'n1', 'ack');
+    expect(story.lines(shownIn([last]))).toEqual(['n2 → n1: ack', 'n3 → n1: ack']);
+  });
+});
+
+test('a broadcast says that its nested contents differ', () => {
+  const story = new Story();
+  const sender = story.timer('n1');
+  const turns = ['n2', 'n3'].map((to) => story.send(sender, to, 'append', { term: 2, entries: [to] }));
+  expect(story.lines(shownIn(turns))).toEqual(['n1 → n2, n3: append (term 2, …)']);
+});
+
+test('an entry that a list gets for the second time is a change', () => {
+  const story = new Story();
+  story.timer('n1');
+  story.expose({ applied: ['a'] });
+  const again = story.timer('n1');
+  story.expose({ applied: ['a', 'a'] });
+  expect(story.lines(shownIn([again], { applied: 2 }))).toEqual(['n1: applied gained a']);
+});
+
+test('a message that a fault has delayed beyond the violation is shown', () => {
+  const story = new Story();
+  const fault = { kind: 'packet', once: true, loss: [0, 1], duplicate: [0, 1] };
+  story.turn('n2', 'fault', undefined, { fault, hosts: ['n2'], label: 'late' });
+  story.timer('n1');
+  story.add('held', { role: 'send', from: 'n1', to: 'n2', message: 'invalidate' });
+  expect(story.lines(shownIn([story.timer('n2')]))).toEqual([expect.stringContaining('invalidate')]);
 });
 
 describe('facts', () => {
