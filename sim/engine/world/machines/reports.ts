@@ -1,8 +1,8 @@
 /** The facts that one incarnation of a program reports to the checks of contracts. */
 import type { Fact, FactKind, FactTable, Reportable } from '../../../../protocols/building-blocks/fact.ts';
-import { snapshotOf } from '../../../check/invariants/fields/snapshot.ts';
 import { actingAs } from './actor.ts';
 import type { MachineContext } from './context.ts';
+import { deepCopyOf } from './copy.ts';
 
 /** A valid fact. It may be live data, so a check must copy what it keeps. */
 export interface ReportedFact<F extends Fact = Fact> {
@@ -60,7 +60,7 @@ export class Reports {
       if (observers.isTraced) this.#trace(report, summaryOf(report));
       if (!isChecked) return;
       // Checks read it at the end of the turn. Only facts that describe the current state may have changed by then.
-      this.#queued.push(report.kind.isState ? report : { ...report, fact: snapshotOf(fact) as Fact });
+      this.#queued.push(report.kind.isState ? report : { ...report, fact: deepCopyOf(fact) as Fact });
       observers.reports(machine.index, report.kind);
     } catch (error) {
       observers.uncaught(machine.index, error);
