@@ -90,7 +90,7 @@ describe('after a restart', () => {
   });
 
   test('a step is in effect again if the service has forgotten its compensation', () => {
-    expect(endOf(ends, ...before, restarted('n1', 2, done(1)))).toBe('failed');
+    expect(endOf(ends, ...before, restarted('n1', 2, done(1)))).toEqual(['n1']);
     expect(endOf(ends, ...before, restarted('n1', 2, done(1)), restarted('n1', 2, undone(1)))).toBe('passed');
   });
 
