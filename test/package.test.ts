@@ -154,7 +154,10 @@ describe('in an empty project', () => {
     // It is compiled on first use.
     for (const name of ['real/preload.c', 'real/preload.h', 'postgres/hooks.c', 'redis/module.c'])
       expect(files).toContain(join('sim', 'programs', 'databases', name));
-    expect(files.filter((name) => /^(?!examples).*(?<!\.d)\.ts$/.test(name))).toEqual([]);
+    // Examples and starters are there to be copied.
+    expect(files.filter((name) => /^(?!examples|sim.cli.init.starters).*(?<!\.d)\.ts$/.test(name))).toEqual(
+      [],
+    );
     for (const name of ['guides/agents.md', 'races/lost-update.md'])
       expect(files).toContain(join('docs', name));
     expect(files).toContain(join('scenarios', 'raft', 'partition.yaml'));

@@ -23,7 +23,7 @@ const kinds = {
     types: ['fault', 'heal', 'recovery', 'kill', 'boot', 'halt', 'pause', 'resume', 'disk error'],
   },
   operations: { title: 'Operations', types: ['operation'] },
-  log: { title: 'Log', types: ['log', 'statement', 'expiry', 'push'] },
+  log: { title: 'Log', types: ['log', 'fact', 'statement', 'expiry', 'push'] },
   messages: { title: 'Messages', types: ['deliver', 'lost', 'duplicated', 'held', 'reset'] },
   others: { title: 'Timers and disks', types: ['timer', 'timeout', 'disk', 'socket'] },
 } satisfies Readonly<Record<string, { title: string; types: readonly TraceEvent['type'][] }>>;

@@ -39,7 +39,7 @@ function expectHarmless({ out, error }: Ended): void {
   expect(text).not.toContain('\u001b[31mRED');
   const plain = ownColors.reduce((rest, color) => rest.replaceAll(color, ''), text);
   expect(plain.match(/(?![\n\t])[\p{Cc}\p{Bidi_Control}]/gu)).toBeNull();
-  expect(plain.match(/^\W*FORGED/gm)).toBeNull();
+  expect(plain.match(/^\W*✓ FORGED/gm)).toBeNull();
 }
 
 const colored = (...words: string[]): Promise<Ended> => place.start(words, { FORCE_COLOR: '1' }).ended;

@@ -7,7 +7,7 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { onTestFinished } from 'vitest';
-import type { AnyProgram, HostId } from '../../protocols/host.ts';
+import type { AnyProgram, Host, HostId } from '../../protocols/host.ts';
 import { type NodeHost, nodeHost } from '../../protocols/node-host.ts';
 import { catalogue } from '../../scenarios/catalogue.ts';
 import { combined } from '../../sim/check/verdict.ts';
@@ -27,9 +27,12 @@ import {
   type Violation,
   type WorkloadContext,
 } from '../../sim/engine/index.ts';
+import { FactWatch } from '../../sim/engine/run/judging/fact-watch.ts';
+import { lackOf } from '../../sim/engine/scenario/catalogue/facts.ts';
 import { idsOf } from '../cli/cluster.ts';
 import { freePorts } from '../contract/node.ts';
 import { startPacedClock } from '../contract/paced-clock.ts';
+import { RealReports } from './real-facts.ts';
 
 export interface Plan {
   readonly protocol: string;
@@ -76,7 +79,7 @@ class RealHosts {
   readonly #folder: string;
   readonly #protocol: Protocol;
   readonly #addresses: Readonly<Record<HostId, string>>;
-  readonly #nodes = new Map<HostId, { node: NodeHost; boots: number; up: boolean }>();
+  readonly #nodes = new Map<HostId, { node: NodeHost; reports: RealReports; boots: number; up: boolean }>();
   readonly #uncaught: unknown[] = [];
   readonly #judges: Judges;
 
@@ -160,12 +163,12 @@ class RealHosts {
   }
 
   #observe(host: HostId): void {
-    const { node, boots, up } = this.#nodes.get(host)!;
+    const { node, reports, boots, up } = this.#nodes.get(host)!;
     const view = up ? node.view() : {};
     const state = Object.keys(view).length === 0 ? undefined : view;
     // Relative to the epoch of simulations.
     const atUs = Math.round((performance.timeOrigin + performance.now()) * 1000) - epochUs;
-    this.#judges.observe({ seq: 0, atUs, host, incarnation: boots, up, state });
+    this.#judges.observe({ seq: 0, atUs, host, incarnation: boots, up, state }, up ? reports : undefined);
   }
 
   #context(load: Load): WorkloadContext {
@@ -217,8 +220,9 @@ class RealHosts {
         ...listen,
       }),
     );
-    this.#nodes.set(id, { node, boots: (this.#nodes.get(id)?.boots ?? 0) + 1, up: true });
-    return { done: node.run(program) };
+    const reports = new RealReports();
+    this.#nodes.set(id, { node, reports, boots: (this.#nodes.get(id)?.boots ?? 0) + 1, up: true });
+    return { done: node.run((host: Host<never>) => program(reports.listeningTo(host))) };
   }
 
   async #kill(id: HostId): Promise<void> {
@@ -236,6 +240,7 @@ class Judges {
   readonly #always: { observe(observation: Observation): Violation | undefined }[] = [];
   readonly #finally: { observe(observation: Observation): void; judge(): Verdict }[] = [];
   readonly #sometimes = new Map<string, { observe(observation: Observation): boolean }>();
+  readonly #facts = new FactWatch();
   readonly #came = new Set<string>();
   readonly #violations: Violation[] = [];
 
@@ -243,10 +248,18 @@ class Judges {
     this.#checks = names.map((name) => catalogue.checks.get(name.split(' ')[0]!)!);
     for (const [at, check] of this.#checks.entries()) {
       const options = valuesOf(names[at]!.split(' ').slice(1), check.options ?? {});
-      if (check.kind === 'always') this.#always.push(check.start(options));
-      else if (check.kind === 'finally') this.#finally.push(check.start(options));
-      else if (check.kind === 'sometimes') this.#sometimes.set(check.name, check.start(options));
+      if (check.kind === 'always') this.#always.push(this.#fed(check, check.start(options)));
+      else if (check.kind === 'finally') this.#finally.push(this.#fed(check, check.start(options)));
+      else if (check.kind === 'sometimes')
+        this.#sometimes.set(check.name, this.#fed(check, check.start(options)));
     }
+  }
+
+  /** Lets a check of a contract observe facts instead of the exposed state. */
+  #fed<Fold extends { observe(observation: Observation): unknown }>({ facts }: Check, fold: Fold): Fold {
+    if (facts === undefined) return fold;
+    const source = this.#facts.sourceOf(facts.reader);
+    return { ...fold, observe: () => source.observation && fold.observe(source.observation) };
   }
 
   /** Whether the verdict can no longer change. */
@@ -254,7 +267,8 @@ class Judges {
     return this.#violations.length > 0 || this.#finally.every((fold) => fold.judge().verdict === 'passed');
   }
 
-  observe(observation: Observation): void {
+  observe(observation: Observation, reports: RealReports | undefined): void {
+    this.#facts.read(reports, observation);
     for (const fold of this.#always) {
       const violation = fold.observe(observation);
       if (violation !== undefined) this.#violations.push(violation);
@@ -267,6 +281,8 @@ class Judges {
 
   judge(run: FinishedRun): Verdict {
     if (this.#violations.length > 0) return { verdict: 'failed', violations: this.#violations };
+    const idle = this.#checks.find(({ facts }) => facts && lackOf(facts, this.#facts.reported));
+    if (idle !== undefined) throw new Error(`${idle.name} has not got its facts`);
     const verdicts = this.#checks.map((check) =>
       check.kind === 'history'
         ? check.judge(run, valuesOf([], check.options ?? {}))

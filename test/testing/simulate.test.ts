@@ -174,7 +174,7 @@ describe('a failing test body', () => {
     const { seed } = result.failure!.outcome;
     expect(result).toMatchObject({ ok: false, verdict: 'failed' });
     expect(result.outcomes.at(-1)!.seed).toBe(seed);
-    const { steps } = result.failure!.counterexample!;
+    const steps = result.failure!.counterexample!.steps.filter(({ type }) => type !== 'exchange');
     expect(steps.map(({ type }) => type)).toEqual(['operation', 'event', 'operation', 'violation']);
     expect(steps).toMatchObject([
       { operation: { client: 'c1', f: 'put' } },

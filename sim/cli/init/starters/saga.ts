@@ -47,7 +47,7 @@ async function orchestrator(host: Host<Wire>) {
   }
 
   host.on('book', ({ saga, steps }) => run(saga, steps));
-  // To break it, replace `Object.entries(open.state)` with `[]`.
+  // To break it, replace `Object.entries(open.state)` with `Object.entries<never>({})`.
   await Promise.all(Object.entries(open.state).map(([saga, steps]) => run(saga, steps)));
 }
 

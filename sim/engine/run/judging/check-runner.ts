@@ -119,7 +119,7 @@ export class CheckRunner {
   observe(machine: Machine, world: World): boolean {
     if (this.#always.length + this.#sometimes.length + this.#finally.size === 0) return false;
     const exposed = this.#observationOf(machine, world);
-    this.#facts.read(machine, exposed);
+    this.#facts.read(machine.incarnation?.reports, exposed);
     const before = this.violations.length;
     for (const invariant of this.#always) {
       const observation = seenBy(invariant, exposed);
@@ -407,7 +407,7 @@ export class CheckRunner {
     const world = this.#world!;
     for (const machine of world.machines.filter(({ up }) => up)) {
       this.#facts.read(
-        machine,
+        machine.incarnation?.reports,
         actingAs(world, undefined, () => this.#observationOf(machine, world)),
       );
       for (const { fold, source } of this.#finally.values())

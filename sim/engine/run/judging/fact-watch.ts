@@ -1,7 +1,7 @@
 /** Passes the facts that machines report to the readers of the checks that need them. */
 import type { Observation } from '../../../check/index.ts';
 import type { FactReader } from '../../scenario/catalogue/facts.ts';
-import type { Machine } from '../../world/machines/machine.ts';
+import type { Reports } from '../../world/machines/reports.ts';
 
 /** What one reader has made of the last turn. */
 export class FactSource {
@@ -32,9 +32,9 @@ export class FactWatch {
   }
 
   /** Updates the observations of all sources after a turn of a machine. */
-  read(machine: Machine, exposed: Observation): void {
+  read(reporter: Pick<Reports, 'take'> | undefined, exposed: Observation): void {
     if (this.#sources.size === 0) return;
-    const reports = machine.incarnation?.reports.take() ?? [];
+    const reports = reporter?.take() ?? [];
     for (const { kind } of reports) this.reported.add(kind.id);
     if (this.reported.size === 0) return;
     for (const source of this.#sources.values()) {
