@@ -102,7 +102,7 @@ export async function endingOf({ servers, execute, checks }: Transaction, crash?
         }
         const state = machine.state();
         const observation = { seq: world.loop.event, atUs: world.nowUs, host, incarnation, up, state };
-        facts.read(machine, observation);
+        facts.read(machine.incarnation?.reports, observation);
         for (const { fold, source } of [...always, ...end]) {
           const seen = source === undefined ? observation : source.observation;
           const violation = seen && fold.observe(seen);
