@@ -152,6 +152,10 @@ describe.skipIf(browserPath === undefined)('in a browser (skipped without Chromi
   test('keys step through the events, and the address names the chosen one', async () => {
     const { page } = await open(address, { at: '1/events/40' });
     const chosen = page.locator('[aria-selected=true]');
+    // The filters may hide the event of the address, and keys skip hidden events.
+    expect(await chosen.getAttribute('id')).toBe('event-40');
+    await page.keyboard.press('j');
+    await expect.poll(() => chosen.getAttribute('id')).not.toBe('event-40');
     const first = await chosen.getAttribute('id');
     await page.keyboard.press('j');
     await expect.poll(() => chosen.getAttribute('id')).not.toBe(first);
