@@ -285,7 +285,9 @@ const layers: readonly Layer[] = [
     at: ['reports/'],
     mayImport: [
       'sim/check/collections.ts',
+      'sim/check/plain.ts',
       'sim/check/with-texts.ts',
+      'sim/engine/explain/notes.ts',
       'sim/engine/search/undelivered.ts',
       'sim/web/races/results.ts',
       'sim/engine/source-location.ts',

@@ -1,4 +1,5 @@
 /** The steps of a counterexample in words. */
+import { isFileCall } from '../../sim/engine/explain/notes.ts';
 import type { CounterexampleStep, Operation, TraceEventOf } from '../../sim/engine/index.ts';
 import { counted, span } from '../numbers.ts';
 import { faultBegan, faultEnded, listed } from './faults.ts';
@@ -59,21 +60,20 @@ function eventText(step: Extract<CounterexampleStep, { type: 'event' }>): string
 }
 
 /** `leader elected (term 3)`; for ordinary programs `GET /notes/a → 200`, `rename /new → /old`, `stdout: ready`. */
-function logText({ name, fields }: TraceEventOf<'log'>): string {
+function logText(event: TraceEventOf<'log'>): string {
+  const { name, fields } = event;
   const { method, url, body, status, path, dest, line } = fields;
   // Other programs may use the same names for events with other fields.
   if (name === 'http/request' && url !== undefined) {
     return `${method} ${url}${typeof body === 'string' ? ` ${bytesText(body)}` : ''} → ${status}`;
   }
   if ((name === 'stdout' || name === 'stderr') && line !== undefined) return `${name}: ${line}`;
-  if (path !== undefined && fileCalls.has(name)) {
+  if (isFileCall(event)) {
     return `${name} ${path}${dest === undefined ? '' : ` → ${dest}`}`;
   }
   const parts = Object.entries(fields).map(([field, value]) => `${field} ${fieldText(value)}`);
   return parts.length === 0 ? name : `${name} (${parts.join(', ')})`;
 }
-
-const fileCalls = new Set(['open', 'rename', 'unlink', 'mkdir', 'rmdir', 'link', 'symlink', 'fsync']);
 
 /** `exited with status 1`. */
 export const exitText = ({ code }: Pick<TraceEventOf<'halt'>, 'code'>): string =>
@@ -132,11 +132,7 @@ function nameChangeText({ kind, name, to }: NonNullable<TraceEventOf<'kill'>['na
 const contentsMax = 200;
 
 /** `the expire message (key "a") from c3 to n1 was lost`; for sockets `n1 → n2 (dropped by a partition): {type: "vote"}`. */
-function packetText({
-  event,
-  underWayUs,
-  isOnTime,
-}: Extract<CounterexampleStep, { type: 'packet' }>): string {
+function packetText({ event, underWayUs }: Extract<CounterexampleStep, { type: 'packet' }>): string {
   const { type, message, from, to } = event;
   const became = {
     lost: 'was lost',
@@ -146,7 +142,7 @@ function packetText({
   }[type];
   if (event.content !== undefined) {
     const fate = type === 'lost' ? lossTexts[event.why] : became;
-    return `${from} → ${to}${isOnTime ? '' : ` (${fate.replace(/^was /, '')})`}: ${messageText(message, event, contentsMax)}`;
+    return `${from} → ${to} (${fate.replace(/^was /, '')}): ${messageText(message, event, contentsMax)}`;
   }
   const contents = fieldsText(event.body);
   const packet = `the ${message} message${contents === '' ? '' : ` (${contents})`}`;

@@ -25,7 +25,8 @@ const signals: ReadonlyMap<string, string> = new Map([
 
 /** A message without its contents, as far as it has a name: `prepare`, `POST /webhook`. */
 export function messageName(message: string, { content, bytes }: Contents): string {
-  if (content === undefined) return signals.get(message) ?? message.slice(message.lastIndexOf('/') + 1);
+  if (content === undefined)
+    return signals.get(message) ?? guessedKind(message) ?? message.slice(message.lastIndexOf('/') + 1);
   const text = dataText(content, bytes);
   const isNameless = /^[[{]|^\d+ bytes?$/.test(text);
   const guessed = isNameless ? guessedKind(message)?.replace(/^(\d+)( \d+)?$/, 'type $1') : undefined;
@@ -82,7 +83,10 @@ function dataText(data: string, bytes = data.length): string {
 /** Data of any kind, with one character for each byte. */
 export const bytesText = (data: string, bytes?: number): string => cut(dataText(data, bytes));
 
-function httpText(content: string): string | undefined {
+/** An HTTP/1 message, or its beginning. `request` is `GET /a`, and `status` is `200 OK`. */
+export function httpParts(
+  content: string,
+): { request?: string; status?: string; head: string; body: string } | undefined {
   const [, request, status] =
     /^(?:([A-Z]+ \S+) HTTP\/1\.[01]|HTTP\/1\.[01] (\d{3}.*))\r\n/.exec(content) ?? [];
   if (request === undefined && status === undefined) return undefined;
@@ -91,7 +95,14 @@ function httpText(content: string): string | undefined {
   const body = /^transfer-encoding: *chunked/im.test(head)
     ? sent.replace(/(^|\r\n)[\da-f]+(\r\n|$)/gi, '')
     : sent;
-  return `${request ?? status} ${plainText(body) ?? `(${counted(body.length, 'byte')})`}`;
+  return { ...(request === undefined ? { status: status! } : { request }), head, body };
+}
+
+function httpText(content: string): string | undefined {
+  const { request, status, body } = httpParts(content) ?? {};
+  return body === undefined
+    ? undefined
+    : `${request ?? status} ${plainText(body) ?? `(${counted(body.length, 'byte')})`}`;
 }
 
 /** The Redis serialization protocol: lengths and the signs of types are left out. */
@@ -111,8 +122,8 @@ function sqlText(content: string): string | undefined {
   return statement && plainText(statement);
 }
 
-/** Undefined for binary data. */
-function plainText(content: string): string | undefined {
+/** Data with one character for each byte as UTF-8. Undefined for binary data. */
+export function plainText(content: string): string | undefined {
   const text = new TextDecoder().decode(Uint8Array.from(content, (character) => character.charCodeAt(0)));
   // The last character may have been cut in two.
   return /[^\P{Cc}\t\n\r]|\uFFFD./u.test(text) ? undefined : text;

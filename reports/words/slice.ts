@@ -1,5 +1,7 @@
 /** The steps of a causal slice in words: exchanges of messages, changes of state, timers and writes. */
+
 import { groupBy } from '../../sim/check/collections.ts';
+import { isMap, isObject } from '../../sim/check/plain.ts';
 import type {
   LossReason,
   MessagePassage,
@@ -98,7 +100,11 @@ export function exchangeText({ requests, answers, repetition }: Exchange, namesE
 /** An answer often repeats fields of its request. */
 function answerText(answer: MessagePassage, request: MessagePassage): string {
   const news = answer.gist === null ? 'null' : briefFieldsText(beyond(request.gist, answer.gist, false));
-  const contents = failureText(answer) ?? (news || (answer.isOfOperation ? '' : 'answered'));
+  const name = messageName(answer.message, {});
+  // Programs may have several kinds of answers to one request.
+  const isTelling = name !== 'response' && !name.startsWith(messageName(request.message, {}));
+  const said = isTelling ? `${name}${news && ` (${news})`}` : news;
+  const contents = failureText(answer) ?? (said || (answer.isOfOperation ? '' : 'answered'));
   const fate = fateText(answer);
   return fate === ''
     ? contents
@@ -128,11 +134,6 @@ function fateText({ lost, isLate, isCopy, isTooLate, isUnanswered, sent, ended }
   ].join(', ');
 }
 
-const isNested = (value: unknown): value is object => typeof value === 'object' && value !== null;
-
-const isMap = (value: unknown): value is Readonly<Record<string, unknown>> =>
-  isNested(value) && !Array.isArray(value);
-
 const isSame = (left: unknown, right: unknown) => JSON.stringify(left) === JSON.stringify(right);
 
 /** The fields that all of these contents have, with the same values, and `…` if nested ones differ. Undefined if there are none. */
@@ -145,7 +146,7 @@ function commonTo([first, ...others]: readonly unknown[]): unknown {
     (contents) =>
       isMap(contents) &&
       Object.entries(contents).some(
-        ([name, value]) => isNested(value) && !fields.some(([known]) => known === name),
+        ([name, value]) => isObject(value) && !fields.some(([known]) => known === name),
       ),
   );
   if (!fields.some(([name]) => name !== '…')) return undefined;
@@ -156,7 +157,7 @@ function commonTo([first, ...others]: readonly unknown[]): unknown {
 function beyond(known: unknown, contents: unknown, isFlat: boolean): unknown {
   if (!isMap(contents)) return isSame(known, contents) ? undefined : contents;
   const fields = Object.entries(contents).filter(
-    ([name, value]) => !(isMap(known) && isSame(known[name], value)) && !(isFlat && isNested(value)),
+    ([name, value]) => !(isMap(known) && isSame(known[name], value)) && !(isFlat && isObject(value)),
   );
   return fields.some(([name]) => name !== '…') ? Object.fromEntries(fields) : undefined;
 }

@@ -3,6 +3,9 @@
 export const isObject = (value: unknown): value is Readonly<Record<string, unknown>> =>
   typeof value === 'object' && value !== null;
 
+export const isMap = (value: unknown): value is Readonly<Record<string, unknown>> =>
+  isObject(value) && !Array.isArray(value);
+
 /** Deep equality; the order of an object's keys does not matter. */
 export function same(left: unknown, right: unknown): boolean {
   if (left === right) return true;

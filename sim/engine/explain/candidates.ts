@@ -5,7 +5,7 @@ import type { Tape } from '../kernel/choices.ts';
 import type { SourceLocation } from '../source-location.ts';
 import type { NamedValue, TraceEvent, TraceEventOf } from '../world/events.ts';
 import type { FaultKind, TimedFault } from '../world/spec.ts';
-import { fieldsOf, isOfEpoch } from './notes.ts';
+import { isOfEpoch } from './notes.ts';
 import type { Scene } from './scene.ts';
 import type { Repetition, SliceStep } from './steps.ts';
 
@@ -38,13 +38,11 @@ export type CounterexampleStep = { readonly atUs: number } & (
       readonly event: TraceEventOf<'recovery'>;
       readonly unhealed: readonly Unhealed[];
     }
-  /** A packet between programs that was lost, duplicated or late and that mattered, or one that an operation has caused. */
+  /** A packet that was lost, duplicated or late and that mattered. */
   | {
       readonly type: 'packet';
       readonly event: TraceEventOf<PacketEventType>;
       readonly underWayUs: number;
-      /** Set if nothing happened to the packet: it is shown for its contents. */
-      readonly isOnTime?: true;
     }
   | {
       readonly type: 'operation';
@@ -151,7 +149,6 @@ function isCounterexampleEvent(event: TraceEvent): event is TraceEventOf<Counter
     case 'kill':
     case 'halt':
     case 'log':
-    case 'fact':
       return true;
     // The step for the kill mentions the restart.
     default:
@@ -214,13 +211,8 @@ function eventCandidates(scene: Scene): Candidate[] {
     const hasSurvived =
       showsAllFaults && (event.type === 'fault' || (event.type === 'kill' && scripted.has(event.seq)));
     if (event.host !== undefined && !past.has(event.event) && !isNeeded && !hasSurvived) continue;
-    const fields = event.type === 'log' || event.type === 'fact' ? fieldsOf(event) : {};
-    // A printed line names things with its words.
-    const words =
-      scene.options.isClusterOfPrograms && typeof fields.line === 'string'
-        ? fields.line.split(/[^\w-]+/)
-        : [];
-    const values = [...Object.values(fields).flat(), ...words];
+    const fields = event.type === 'log' ? event.fields : {};
+    const values = Object.values(fields).flat();
     const isOfHosts =
       hostsOf(event).some((host) => hosts.has(host)) || values.some((value) => hosts.has(value as string));
     const isNamed = values.some((value) => scene.names.has(value));
@@ -228,7 +220,7 @@ function eventCandidates(scene: Scene): Candidate[] {
     if (!isNamed && Object.keys(fields).some((field) => scene.nameFields.has(field))) continue;
     found.push({
       step: { type: 'event', atUs: event.atUs, event, ...bootAfter(event, boots) },
-      ...groupOf(event, scene.options.isClusterOfPrograms),
+      ...groupOf(event),
       hasSurvived,
       // What a fault does at once comes after it.
       seq: event.type === 'fault' ? firstSeq - 0.5 : event.seq,
@@ -239,17 +231,11 @@ function eventCandidates(scene: Scene): Candidate[] {
         (isOfEpoch(fields, scene.about) ? 3 : 0) +
         (isNear(event, scene) ? score.near : 0) +
         scene.recency(event.atUs) +
-        (isNeeded ? score.needed : 0) +
-        (isNamedFact(event, scene) ? score.evidence : 0),
+        (isNeeded ? score.needed : 0),
     });
   }
   return found;
 }
-
-const isNamedFact = ({ type, host, atUs }: TraceEvent, { violation: { evidence } }: Scene): boolean =>
-  type === 'fact' &&
-  evidence?.type === 'states' &&
-  evidence.states.some((state) => state.host === host && state.sinceUs === atUs);
 
 /** Whether a kill is part of a restart fault, whose step then covers it. */
 export const isPartOfRestart = (
@@ -263,22 +249,8 @@ function bootAfter(event: TraceEvent, boots: readonly TraceEventOf<'boot'>[]) {
   return boot === undefined ? {} : { boot };
 }
 
-/** What a printed line has in common with similar ones: its first words. Undefined for other events. */
-const lineShapeOf = ({ name, fields: { line } }: TraceEventOf<'log'>): string | undefined =>
-  (name === 'stdout' || name === 'stderr') && typeof line === 'string'
-    ? line
-        .match(/(?<![\w"-])[a-z]{3,}(?![\w-])/gi)
-        ?.slice(0, 3)
-        .join(' ')
-    : undefined;
-
-function groupOf(
-  event: TraceEventOf<CounterexampleEventType>,
-  isCluster = false,
-): { readonly group?: string } {
-  if (event.type === 'log')
-    return { group: `${event.host} ${(isCluster && lineShapeOf(event)) || event.name}` };
-  if (event.type === 'fact') return { group: `${event.host} ${event.fact.type}` };
+function groupOf(event: TraceEventOf<CounterexampleEventType>): { readonly group?: string } {
+  if (event.type === 'log') return { group: `${event.host} ${event.name}` };
   return event.type === 'heal' ? {} : { group: 'fault' };
 }
 
@@ -398,7 +370,7 @@ const packetCandidates = (scene: Scene): Candidate[] =>
     score: (event.type === 'deliver' ? 1 : 4) + scene.recency(event.atUs),
   }));
 
-/** A delay that is known to matter is shown from this many times the median latency. Without that knowledge, `cluster.ts` asks for more. */
+/** A delay that is known to matter is shown from this many times the median latency. */
 const visibleDelayFactor = 3;
 
 /** Which aspect of a packet a random choice decided, by the event that shows it. */

@@ -2,16 +2,16 @@
 
 import { addTo } from '../../check/collections.ts';
 import type { ClockError, Outcome, RunRecord } from '../run/outcome.ts';
-import type { TraceEvent } from '../world/events.ts';
+import type { TraceEventOf } from '../world/events.ts';
 import { type Candidate, type CounterexampleStep, candidatesIn, isAboutFault, score } from './candidates.ts';
-import { isRoutine, messageCandidates, withoutStrays } from './cluster.ts';
 import { withSidesOfDeadlock } from './deadlock.ts';
 import { withFailingStatements } from './failing-statements.ts';
-import { withEffectsOfFaults } from './fault-effects.ts';
+import { isFileCall } from './notes.ts';
 import type { Explainer } from './plugin.ts';
 import { rowSteps } from './rows.ts';
 import { type CounterexampleOptions, Scene } from './scene.ts';
-import { sliceOf } from './slice/slice.ts';
+import { asProtocolTrace } from './slice/program-trace.ts';
+import { type Slice, sliceOf } from './slice/slice.ts';
 import { statementsAround } from './statements.ts';
 import { withEventsInStores } from './stores.ts';
 
@@ -25,13 +25,12 @@ export interface Counterexample {
    * The steps in chronological order, ending with the violation. For a shrunk run, they include every fault, unless there are
    * many.
    *
-   * For a protocol, they are a causal slice of about 25 lines: what the violation names, and the messages, log events, facts, changes of
-   * state and faults that have led to it.
+   * For a protocol or a cluster of programs, they are a causal slice of about 25 lines: what the violation names, and the messages, log
+   * events, facts, changes of state and faults that have led to it. For a service, there are about 12, which include all operations of a
+   * shrunk run, unless it has more than 20.
    *
-   * For ordinary programs, there are about 12, plus up to 16 statements executed by databases. With these come the keys of theirs that
-   * have expired, and the arrivals of the messages that they have published. A shrunk run has all of its operations, unless there are
-   * more than 20. For a cluster, they also include the end of each fault, up to 36 facts or printed lines, the messages that the
-   * operations have caused, and some that faults have lost or delayed.
+   * Either may come with up to 16 statements executed by databases, the keys of theirs that have expired, and the arrivals of the
+   * messages that they have published.
    */
   readonly steps: readonly CounterexampleStep[];
   /** Only for a causal slice: the steps of a wider one, which also has causes that are further from the violation. */
@@ -45,9 +44,6 @@ const stepsMax = 12;
 const othersMin = 5;
 /** Up to this many of the necessary faults are chosen before everything else. */
 const faultsMax = 6;
-/** The most logged events of a cluster, and the most with one name from one machine. */
-const logsMax = 36;
-const similarLogsMax = 6;
 /** Equal log lines that are closer together than this are shown once. */
 const repeatedUs = 50_000;
 
@@ -66,20 +62,15 @@ export function buildCounterexample(
   const { guarantee } = options;
   const about = { check: violation.check, ...(guarantee !== undefined && { guarantee }) };
   const last = { type: 'violation', atUs: scene.seenUs, violation } as const;
-  const isOfProtocol =
-    processes === undefined &&
-    explainer?.tellsStoryOf(violation) !== true &&
-    !scene.trace.some((event) => event.type === 'statement' || 'content' in event);
-  if (isOfProtocol) {
-    const { steps, wider } = sliceOf(scene);
-    return {
-      ...about,
-      steps: [...steps, last],
-      widerSteps: [...wider, last],
-      ...clocksOf([...steps, last], record),
-    };
+  const slice =
+    explainer?.tellsStoryOf(violation) === true
+      ? undefined
+      : sliceIfPossible(scene, processes !== undefined, explainer);
+  if (slice !== undefined) {
+    const steps = [...slice.steps, last];
+    return { ...about, steps, widerSteps: [...slice.wider, last], ...clocksOf(steps, record) };
   }
-  const steps = stepsOfPrograms(scene, explainer);
+  const steps = stepsOfService(scene, explainer);
   return {
     ...about,
     ...explainer?.describe(violation, steps),
@@ -119,64 +110,58 @@ function hostsIn(step: CounterexampleStep): readonly (string | undefined)[] {
   }
 }
 
+/** Undefined for a service, whose state is in its databases, so that statements tell its story. */
+function sliceIfPossible(
+  scene: Scene,
+  runsProcesses: boolean,
+  explainer: Explainer | undefined,
+): Slice | undefined {
+  const {
+    trace,
+    options: { isClusterOfPrograms, messageReader },
+  } = scene;
+  if (!runsProcesses && !trace.some((event) => event.type === 'statement' || 'content' in event))
+    return sliceOf(scene);
+  const isAboutFacts =
+    scene.violation.evidence?.type === 'states' && trace.some(({ type }) => type === 'fact');
+  if (messageReader === undefined || !(isClusterOfPrograms || isAboutFacts)) return undefined;
+  // Where a call of its own file system matters, the step of a power failure says what it has undone.
+  const isRoutine = (event: TraceEventOf<'log'>) =>
+    explainer?.repeatsOperation(event) === true || (isFileCall(event) && !scene.options.sharesDisk);
+  const { steps, wider } = sliceOf(scene, asProtocolTrace(trace, messageReader, isRoutine));
+  return { steps: withStatements(steps, scene), wider: withStatements(wider, scene) };
+}
+
+/** Adds what the programs of a cluster have asked of their databases. */
+function withStatements(steps: readonly CounterexampleStep[], scene: Scene): CounterexampleStep[] {
+  const sliced = steps.map((step, at) => ({ step, seq: at - steps.length, score: 0 }));
+  const statements = withSidesOfDeadlock(statementsAround(sliced, scene), scene);
+  const all = [...sliced, ...withFailingStatements(statements, scene.trace)];
+  return withEventsInStores(all, scene).map(({ step }) => step);
+}
+
 /**
- * Ordinary programs exchange bytes and keep their state in databases, so the trace does not say what has caused what. These are their
- * steps, in this order of preference: the operations in evidence, the faults known to be necessary, and whatever else happened before
- * the violation, above all what concerns the same machines, key and epoch.
+ * The steps of a service, in this order of preference: the operations in evidence, the faults known to be necessary, and whatever else
+ * happened before the violation, above all what concerns the same machines and key. Then come the statements around them.
  */
-function stepsOfPrograms(scene: Scene, explainer: Explainer | undefined): CounterexampleStep[] {
-  const { violation, record, options } = scene;
-  const repeatsOperation = (event: TraceEvent) => explainer?.repeatsOperation(event) === true;
+function stepsOfService(scene: Scene, explainer: Explainer | undefined): CounterexampleStep[] {
+  const { violation, record } = scene;
   const candidates = candidatesIn(scene);
   const survivors = candidates.filter(({ hasSurvived }) => hasSurvived);
   // If a plug-in brings its own operations and logs, the usual ones must not take up the room that faults need.
   const isToldByPlugin = explainer?.tellsStoryOf(violation) === true;
-  const isCluster = options.isClusterOfPrograms === true && !isToldByPlugin;
   const others = candidates.filter(
-    (candidate) =>
-      !candidate.hasSurvived &&
-      (isToldByPlugin
-        ? isAboutFault(candidate)
-        : !(isCluster && isRoutine(candidate, scene, repeatsOperation))),
+    (candidate) => !candidate.hasSurvived && (!isToldByPlugin || isAboutFault(candidate)),
   );
-  const room = Math.max(othersMin, stepsMax - 1 - survivors.length);
-  const events = isCluster
-    ? wholeStory(survivors, others, room, scene)
-    : [...survivors, ...choose(others, room)];
+  const events = [...survivors, ...choose(others, Math.max(othersMin, stepsMax - 1 - survivors.length))];
   const usualSteps = () =>
-    rowSteps(events, scene) ?? [
-      ...(isCluster ? withoutStrays(events, scene) : events),
-      ...withSidesOfDeadlock(statementsAround(events, scene), scene),
-      ...(isCluster ? messageCandidates(events, scene, repeatsOperation) : []),
-    ];
+    rowSteps(events, scene) ?? [...events, ...withSidesOfDeadlock(statementsAround(events, scene), scene)];
   const chosen =
     explainer?.stepsOf(violation, events, scene) ?? withFailingStatements(usualSteps(), scene.trace);
   return withEventsInStores(chosen, scene).map(({ step }) => {
     const where = step.type === 'operation' && record.responseLines?.[step.operation.id ?? ''];
     return where ? { ...step, where } : step;
   });
-}
-
-/** A replica prints its decisions, and nothing tells which of them was wrong. So they do not compete with the other steps. */
-function wholeStory(
-  survivors: readonly Candidate[],
-  others: readonly Candidate[],
-  room: number,
-  scene: Scene,
-): Candidate[] {
-  const typeOf = ({ step }: Candidate) =>
-    step.type !== 'event' ? step.type : step.event.type === 'fact' ? 'log' : step.event.type;
-  const logs = choose(
-    others.filter((other) => typeOf(other) === 'log'),
-    logsMax,
-  ).filter(
-    ({ group }, at, all) => all.slice(0, at).filter((other) => other.group === group).length < similarLogsMax,
-  );
-  const rest = choose(
-    others.filter((other) => typeOf(other) !== 'heal' && typeOf(other) !== 'log'),
-    room,
-  );
-  return [...withEffectsOfFaults([...survivors, ...rest], scene), ...logs];
 }
 
 /** Chooses one candidate after the other, so that repetitions make room for something else. */

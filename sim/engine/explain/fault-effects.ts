@@ -1,26 +1,6 @@
-/** When the faults of a counterexample struck and ended. */
+/** What a fault for a single packet has done to that packet. */
 import type { TraceEvent, TraceEventOf } from '../world/events.ts';
 import type { Candidate } from './candidates.ts';
-import type { Scene } from './scene.ts';
-
-/** Adds the ends of the chosen faults, and replaces each fault for a single packet by what became of that packet. */
-export function withEffectsOfFaults(chosen: readonly Candidate[], { trace }: Scene): Candidate[] {
-  const taken = new Set<TraceEvent>();
-  return chosen.flatMap((candidate): Candidate[] => {
-    const { step } = candidate;
-    if (step.type !== 'event' || step.event.type !== 'fault') return [candidate];
-    const { fault, label, seq } = step.event;
-    // The step of a pause says how long it lasts, and a change of the members has no end.
-    if (fault.kind === 'pause' || fault.kind === 'members') return [candidate];
-    if (fault.kind === 'packet' && fault.once) {
-      const hit = packetHitBy(step.event, trace, taken);
-      return [hit === undefined ? candidate : packetStep(hit)];
-    }
-    const end = trace.find((event) => event.seq > seq && event.type === 'heal' && event.label === label);
-    if (end?.type !== 'heal') return [candidate];
-    return [candidate, { step: { type: 'event', atUs: end.atUs, event: end }, seq: end.seq, score: 0 }];
-  });
-}
 
 /** What has become of a packet that a fault has hit. */
 export function packetStep({ event: hit, arrival }: PacketHit): Candidate {

@@ -9,6 +9,7 @@ import { isBuiltIn } from '../scenario/catalogue/catalogue.ts';
 import { type Reliance, relianceOn } from '../scenario/catalogue/facts.ts';
 import { isClusterOfPrograms } from '../scenario/cluster.ts';
 import type { Scenario } from '../scenario/index.ts';
+import { entriesOf } from '../scenario/machines/spec.ts';
 import { type Decision, decisionsOf } from '../search/shrink/decisions.ts';
 import type { Shrunk } from '../search/shrink/shrink.ts';
 import type { TraceEvent } from '../world/events.ts';
@@ -65,6 +66,8 @@ export function buildFinding(
     {
       ...shrunk,
       isClusterOfPrograms: isClusterOfPrograms(scenario),
+      sharesDisk: entriesOf(scenario.machines, 'program').some(([, { disk }]) => disk !== 'own'),
+      messageReader: catalogue.messageReader,
       ...(check !== undefined && { guarantee: check.about, isMissing: check.kind === 'eventually' }),
     },
     explainerOf(catalogue),

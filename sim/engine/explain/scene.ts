@@ -4,6 +4,7 @@ import type { Tape } from '../kernel/choices.ts';
 import type { RunRecord } from '../run/outcome.ts';
 import type { Necessity } from '../search/shrink/shrink.ts';
 import type { TraceEvent } from '../world/events.ts';
+import type { MessageReader } from '../world/sockets/bytes.ts';
 import { causalPast } from './causes.ts';
 
 export interface CounterexampleOptions {
@@ -17,8 +18,11 @@ export interface CounterexampleOptions {
   readonly draws?: Tape;
   /** Whether the check expects something to happen, such as an answer: then what matters is when it began to be missing. */
   readonly isMissing?: boolean;
-  /** Whether the machines are replicas that run ordinary programs: then their messages and what they print are shown. */
+  /** Whether the machines are replicas that run ordinary programs: then their messages tell the story, rather than their statements. */
   readonly isClusterOfPrograms?: boolean;
+  /** Whether several programs use one disk: then their calls of the file system are shown. */
+  readonly sharesDisk?: boolean;
+  readonly messageReader?: MessageReader | undefined;
 }
 
 /** At most this many of the operations that contradict each other are shown. */

@@ -5,6 +5,7 @@
 import { decodeMulti } from '@msgpack/msgpack';
 import { contentsOf } from '../../engine/world/network/contents.ts';
 import type { MessageReader } from '../../engine/world/sockets/bytes.ts';
+import { readMessage } from './message-contents.ts';
 
 /** How much of a message is searched for a name. */
 const nameBytesMax = 400;
@@ -15,6 +16,7 @@ export const messageReader: MessageReader = {
     const data = Uint8Array.from(unframed(bytes, bytes.length) ?? bytes);
     return unpacked(data) ?? data;
   },
+  read: readMessage,
 };
 
 /** The objects in MessagePack or JSON as lines of JSON, also after a prefix with their length. Undefined for other data. */

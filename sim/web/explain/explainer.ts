@@ -7,9 +7,6 @@ import { hangSteps } from './hang.ts';
 import { patternOf } from './patterns.ts';
 import { raceSteps } from './race.ts';
 
-/** The first line of an HTTP request or response. */
-const startLine = /^([A-Z]+ \S+ )?HTTP\/1/;
-
 export const requestExplainer: Explainer = {
   tellsStoryOf: ({ evidence }) => ['serial', 'hang', 'leak'].includes(evidence?.type ?? ''),
   isAboutFinalState: ({ evidence }) => evidence?.type === 'serial' && evidence.finalRead !== undefined,
@@ -27,10 +24,7 @@ export const requestExplainer: Explainer = {
         return undefined;
     }
   },
-  repeatsOperation: (event) =>
-    event.type === 'log'
-      ? event.name === 'http/request'
-      : 'content' in event && startLine.test(event.content ?? ''),
+  repeatsOperation: ({ name }) => name === 'http/request',
   describe(violation, steps): Pick<Counterexample, 'pattern'> {
     const pattern = patternOf(violation, steps);
     return pattern === undefined ? {} : { pattern };

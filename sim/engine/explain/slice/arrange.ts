@@ -1,6 +1,7 @@
 /** Turns the parts of a slice into steps, in the order of time. What belongs together becomes one step, unless that would hide an order. */
 
 import type { Operation } from '../../../check/index.ts';
+import { isMap } from '../../../check/plain.ts';
 import type { CounterexampleStep } from '../candidates.ts';
 import { fieldsOf } from '../notes.ts';
 import type { MessagePassage } from '../steps.ts';
@@ -8,7 +9,7 @@ import { lengthOf } from './gist.ts';
 import type { Part, TracePlace } from './part.ts';
 import type { ReadableRun } from './reading.ts';
 import type { TracedMessage } from './turns.ts';
-import { isMap, textOf } from './values.ts';
+import { textOf } from './values.ts';
 
 /** A message is late if it was under way for this many times the median. */
 const lateFactor = 4;
@@ -17,6 +18,9 @@ const lineLength = 62;
 
 /** Rows that are further apart than this stay apart. */
 const foldRowsMax = 16;
+
+/** Further lines about faults are not counted, so that they leave room for what the faults have led to. */
+const faultLinesMax = 5;
 
 type Exchange = Extract<CounterexampleStep, { type: 'exchange' }>;
 
@@ -46,9 +50,14 @@ export function arranged(
   const rows = [withBoots, withRounds, withAlikeSteps, withAnswers].reduce(folded, single);
   return {
     steps: rows.flatMap(({ step }) => step ?? []),
-    lines: rows.reduce((sum, row) => sum + linesOf(row), 0),
+    lines:
+      rows.reduce((sum, row) => sum + linesOf(row), 0) -
+      Math.max(0, rows.filter(isFault).length - faultLinesMax),
   };
 }
+
+const isFault = ({ step }: Row): boolean =>
+  step?.type === 'event' && (step.event.type === 'fault' || step.event.type === 'heal');
 
 type OperationPart = Extract<Part, { type: 'operation' }>;
 

@@ -5,7 +5,7 @@
 import { fieldsOf } from '../notes.ts';
 import type { Gists } from './gist.ts';
 import { type Bearing, isOnTopic, type Topic } from './topic.ts';
-import type { TracedMessage, Turn, Turns } from './turns.ts';
+import { isSignal, type TracedMessage, type Turn, type Turns } from './turns.ts';
 import { eachLeaf, textOf } from './values.ts';
 
 /** The length of each kind of link. */
@@ -93,20 +93,19 @@ export class Distances {
     if (received !== undefined) {
       for (const vote of [received, ...this.#votesBefore(turn, received)])
         this.link(vote, distance + links.message);
-    } else if (first.type === 'disk') this.put(cause, distance);
+    } else if (first.type === 'disk') this.put(cause, distance + (isCalling(cause) ? links.detour : 0));
     else if (first.type === 'timeout') this.link(this.#turns.timedOutIn(turn), distance + links.message);
     // Most timers only keep a loop going.
     else if (cause !== undefined && this.isAboutTopic(cause)) this.put(cause, distance + links.timer);
     this.put(this.#decisions.get(turn), distance + links.memory);
-    for (const next of turn.continuations) this.put(next, distance + links.message);
-    for (const message of turn.sent) this.link(message, distance + links.effect);
+    for (const next of turn.continuations)
+      this.put(next, distance + (next.host === turn.host ? links.message : links.effect));
+    for (const message of turn.sent) if (!isSignal(message)) this.link(message, distance + links.effect);
   }
 
   #followMessage(message: TracedMessage, distance: number): void {
     const { sender, receiver, request, round, answers } = message;
-    // An operation is not caused by the one before it, even if it is called in the turn in which that one returns.
-    const isCalled = sender?.events.some((event) => event.type === 'operation' && event.stage === 'invoke');
-    this.put(sender, distance + (isCalled ? links.detour : links.message));
+    this.put(sender, distance + (isCalling(sender) ? links.detour : links.message));
     this.put(receiver, distance + links.effect);
     // A request is never shown without its answer, nor a vote without the others.
     for (const other of [request, ...round, ...answers]) this.put(other, distance);
@@ -137,6 +136,10 @@ export class Distances {
     return [...votes.values()].slice(1);
   }
 }
+
+/** An operation is not caused by the one before it, even if it is called in the turn in which that one returns. */
+const isCalling = (turn: Turn | undefined): boolean =>
+  turn?.events.some((event) => event.type === 'operation' && event.stage === 'invoke') === true;
 
 /** Whether two messages follow from one broadcast, or say the same apart from who has sent them and whether it agrees. */
 function isSameBallot(left: TracedMessage, right: TracedMessage): boolean {

@@ -10,7 +10,8 @@ type Fault = TraceEventOf<'fault'>;
 type Death = TraceEventOf<'kill' | 'halt'>;
 
 /**
- * The distances of a packet that a needed fault or random choice has hit, of its arrival, and of one that is about something else. Then those
+ * The distances of a packet that a needed fault or random choice has hit, of its arrival, and of one that is about something else, and
+ * what is added to them if there are many such faults. Then those
  * of a write that a crash has undone, of what a machine says when it restarts, and of what it was doing when it was stopped. Last, that of a
  * fault which may have caused a stall.
  */
@@ -18,14 +19,20 @@ const starts = {
   packet: 6,
   arrival: 14,
   otherPacket: 48,
+  oneOfMany: 22,
   lostWrite: 12,
   restart: 20,
   interrupted: 34,
   stall: 18,
 };
 
-/** A run with at most this many faults shows them all. Of more, most are only needed for the timing, if at all. */
+/**
+ * A run with at most this many faults shows them all. Of more, most are only needed for the timing, if at all. In a shrunk run, faults
+ * for single packets do not crowd out the others.
+ */
 const fewFaults = { shrunk: 8, original: 4 };
+
+const isForOnePacket = (fault: Fault['fault']): boolean => fault.kind === 'packet' && fault.once === true;
 
 /** Operations that were under way may still succeed for a while after the fault that stalls a system. */
 const stallMarginUs = 500_000;
@@ -33,21 +40,26 @@ const stallMarginUs = 500_000;
 /** Also spreads the distances, since it is those of the turns which tell whether a fault that may not be needed is close. */
 export function faultParts(scene: Scene, turns: Turns, distances: Distances): Part[] {
   const { trace, record, options, isShrunk, seenUs } = scene;
-  const showsAll = record.faults.length <= fewFaults[isShrunk ? 'shrunk' : 'original'];
+  const few = fewFaults[isShrunk ? 'shrunk' : 'original'];
+  const showsAllPackets = record.faults.length <= few;
+  const showsAll =
+    showsAllPackets ||
+    (isShrunk && record.faults.filter(({ fault }) => !isForOnePacket(fault)).length <= few);
   const faults = trace.filter((event) => event.type === 'fault');
   const deaths = trace.filter((event) => event.type === 'kill' || event.type === 'halt');
 
   const taken = new Set<TraceEvent>();
   const hits = (isShrunk || showsAll ? faults : []).map((fault) => packetHitBy(fault, trace, taken));
-  const ofFaults = new Set<TraceEvent | undefined>(hits.map((hit) => hit?.arrival ?? hit?.event));
-  const ofDraws = new Set<TraceEvent>(
-    decisivePackets(trace, options.draws ?? new Map()).map(({ event }) => event),
-  );
+  const ofFaults = new Set(hits.map((hit) => (hit?.arrival ?? hit?.event)?.seq));
+  const ofDraws = new Set(decisivePackets(trace, options.draws ?? new Map()).map(({ event }) => event.seq));
   for (const message of turns.messages) {
-    if (!ofFaults.has(message.end) && !ofDraws.has(message.end)) continue;
-    const isOfOthers = !ofFaults.has(message.end) && distances.bearingOf(message) === 'other';
-    distances.put(message, isOfOthers ? starts.otherPacket : starts.packet);
-    if (!isOfOthers) distances.put(message.receiver, starts.arrival);
+    if (!ofFaults.has(message.end.seq) && !ofDraws.has(message.end.seq)) continue;
+    const isOneOfMany = ofFaults.has(message.end.seq) && !showsAllPackets;
+    const isOfOthers =
+      (isOneOfMany || !ofFaults.has(message.end.seq)) && distances.bearingOf(message) === 'other';
+    const extra = isOneOfMany ? starts.oneOfMany : 0;
+    distances.put(message, extra + (isOfOthers ? starts.otherPacket : starts.packet));
+    if (!isOfOthers) distances.put(message.receiver, extra + starts.arrival);
   }
   for (const event of showsAll ? [...deaths, ...faults.filter(({ fault }) => fault.kind === 'pause')] : []) {
     for (const host of event.type === 'fault' ? event.hosts : [event.host])
@@ -113,7 +125,7 @@ export function faultParts(scene: Scene, turns: Turns, distances: Distances): Pa
     ...faults.flatMap((event): Part[] => {
       const { fault, hosts, label, seq } = event;
       // A kill is shown when the machine dies, and a fault for one packet by what became of that packet.
-      if (fault.kind === 'kill' || (fault.kind === 'packet' && fault.once)) return [];
+      if (fault.kind === 'kill' || isForOnePacket(fault)) return [];
       const end = ends.find((other) => other.type === 'heal' && other.label === label && other.seq > seq);
       const distance = distanceOf(event, fault.kind === 'partition' ? [] : hosts, end?.atUs ?? seenUs);
       const lanes = fault.kind === 'partition' ? [] : hosts;

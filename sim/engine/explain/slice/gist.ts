@@ -1,11 +1,12 @@
 /** Shortens messages and changes of state to their most telling parts, so that each fits on a line. */
 
 import { getOrCreate } from '../../../check/collections.ts';
+import { isMap, isObject } from '../../../check/plain.ts';
 import { epochFields } from '../notes.ts';
 import type { StateDifference } from '../steps.ts';
 import { isOnTopic, type Topic } from './topic.ts';
 import type { TracedMessage, Turns } from './turns.ts';
-import { isMap, isNested, leavesOf, textOf } from './values.ts';
+import { leavesOf, textOf } from './values.ts';
 
 /** The room for the differences of one step, in characters. */
 const differencesRoom = 64;
@@ -102,7 +103,7 @@ export class Gists {
     const bearing = this.#topic.bearingOfDifference(difference);
     if (bearing === 'other') return 0;
     if (this.#topic.shows(difference)) return 3;
-    const isPlain = difference.type === 'set' && !isNested(difference.to);
+    const isPlain = difference.type === 'set' && !isObject(difference.to);
     const isNumber = isPlain && typeof difference.to === 'number';
     const isRare = (this.#changes.get(`${host} ${difference.path}`) ?? 0) <= changesMax;
     if (isNumber && (!Number.isInteger(difference.to) || Math.abs(Number(difference.to)) > readableMax))
@@ -138,16 +139,16 @@ export class Gists {
         word.length > wordMax ? `${word.slice(0, 6)}…${word.slice(-5)}` : word;
       return value.split('/').map(short).join('/');
     }
-    if (!isNested(value)) return value;
+    if (!isObject(value)) return value;
     const isList = Array.isArray(value);
     const rankOf = ([field, part]: readonly [string, unknown]): number => {
       if (isOnTopic(this.#topic.bearingOf({ [field]: part })) || this.#topic.showsValue(field, part))
-        return isNested(part) ? 7 : 8;
+        return isObject(part) ? 7 : 8;
       if (isList) return 0;
-      if (isConstant(field)) return isEmpty(part) ? 1 : isNested(part) ? 2 : 3;
+      if (isConstant(field)) return isEmpty(part) ? 1 : isObject(part) ? 2 : 3;
       if (typeof part === 'boolean' || epochFields.includes(field)) return 6;
       if (typeof part === 'string') return /\d{5}/.test(part) || part.length > wordMax ? 0 : 6;
-      return isEmpty(part) ? 3 : isNested(part) ? 5 : 4;
+      return isEmpty(part) ? 3 : isObject(part) ? 5 : 4;
     };
     const parts = Object.entries(value).filter(([field, part]) => part !== undefined && field !== '…');
     const kept = new Map<string, unknown>();
@@ -162,7 +163,7 @@ export class Gists {
       );
       const length = label + lengthOf(short);
       // What the violation is about is worth a longer line.
-      const isNeeded = kept.size === 0 || (!isList && isNamed && (left > 0 || !isNested(part)));
+      const isNeeded = kept.size === 0 || (!isList && isNamed && (left > 0 || !isObject(part)));
       if (length > left + 2 && !isNeeded) continue;
       kept.set(field, short);
       left -= length;

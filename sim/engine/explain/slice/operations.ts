@@ -6,7 +6,7 @@ import type { Distances } from './distances.ts';
 import type { Part } from './part.ts';
 import type { ReadableRun } from './reading.ts';
 import { isOnTopic } from './topic.ts';
-import type { TracedMessage, Turn } from './turns.ts';
+import { isSignal, type TracedMessage, type Turn } from './turns.ts';
 import { textOf } from './values.ts';
 
 /** The distance of an operation of a shrunk run that concerns the same key or machines, and of one that may only matter for its timing. */
@@ -78,17 +78,22 @@ function ownTurns(during: readonly Turn[], hasEnded: boolean): readonly Turn[] {
   if (!during.slice(1, hasEnded ? -1 : undefined).some(isOperation)) return during;
   const following = new Set<Turn | undefined>([during[0]]);
   for (const turn of during)
-    if (following.has(turn.cause ?? turn.received?.request?.sender ?? turn)) following.add(turn);
+    if (following.has(callerOf(turn) ?? turn.received?.request?.sender ?? turn)) following.add(turn);
   return during.filter((turn) => following.has(turn) || (hasEnded && turn === during.at(-1)));
 }
+
+/** The earlier turn of the same machine from which a turn follows, perhaps by way of a function that has run on another one. */
+const callerOf = ({ host, cause }: Turn): Turn | undefined => (cause?.host === host ? cause : cause?.cause);
 
 /** An answer is followed back to its causes. Where there is none, the requests are followed forward. */
 export function startAtOperation({ end, turns, distance }: Call, distances: Distances): void {
   const step = distance === 0 ? 0 : links.context;
   if (end !== undefined) distances.put(turns.at(-1), distance + step);
-  const requests = turns
-    .slice(0, end === undefined || turns.length === 1 ? undefined : -1)
-    .flatMap(({ sent }) => sent);
+  const calling = turns.slice(0, end === undefined || turns.length === 1 ? undefined : -1);
+  distances.put(servingTurns(calling).at(-1), distance + step + links.firstRequest);
+  const requests = calling
+    .flatMap(({ sent }) => sent)
+    .filter((request) => request.lost || !isSignal(request));
   for (const [index, request] of requests.entries())
     distances.put(
       request,
@@ -100,6 +105,10 @@ export function startAtOperation({ end, turns, distance }: Call, distances: Dist
     );
 }
 
+/** Where clients call the functions of programs instead of sending messages: the turns in which those were called. */
+const servingTurns = (turns: readonly Turn[]): Turn[] =>
+  turns.flatMap(({ host, continuations }) => continuations.filter((next) => next.host !== host));
+
 /** @param distances of the messages that stand for themselves alone */
 export function operationPart(
   { operation, begin, end, turns, distance: start }: Call,
@@ -109,7 +118,7 @@ export function operationPart(
   const last = end === undefined ? undefined : turns.at(-1);
   const sending = turns.length > 1 && last !== undefined ? turns.slice(0, -1) : turns;
   const messages = [
-    ...sending.flatMap(({ sent }) => sent),
+    ...[...sending, ...servingTurns(sending)].flatMap(({ sent }) => sent),
     ...turns.slice(1).flatMap(({ received }) => received ?? []),
   ];
   // A message of a client makes no sense without the operation for which it was sent.

@@ -11,7 +11,7 @@ import { endOf, type Part, stepPart } from './part.ts';
 import type { ReadableRun } from './reading.ts';
 import { withoutRepetitions } from './repetitions.ts';
 import { isOnTopic } from './topic.ts';
-import type { Turn } from './turns.ts';
+import { isSignal, type Turn } from './turns.ts';
 import { leavesOf } from './values.ts';
 
 /** How far from the violation something is at most, whether or not a chain of causes leads there. */
@@ -151,7 +151,7 @@ function startAtTopic(
 function startAtRareMessages(distances: Distances, { turns, scene }: ReadableRun): void {
   const clients = new Set(scene.record.history.map(({ client }) => client));
   const requests = turns.messages.filter(
-    (message) => message.round[0] === message && !clients.has(message.end.from),
+    (message) => message.round[0] === message && !isSignal(message) && !clients.has(message.end.from),
   );
   for (const alike of groupBy(requests, ({ end }) => end.message).values()) {
     for (const request of alike)

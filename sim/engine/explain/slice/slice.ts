@@ -1,5 +1,5 @@
 /**
- * The counterexample of a protocol: a causal slice of its run. It starts from the operations and states that the violation names, follows
+ * The counterexample of a protocol or a cluster of programs: a causal slice of its run. It starts from the operations and states that the violation names, follows
  * them back to their causes, and keeps the closest of those that fit on a screen.
  */
 import { groupBy } from '../../../check/collections.ts';
@@ -35,14 +35,15 @@ const slack = 10;
 /** Bounds the work for a long run. No slice has room for more. */
 const groupsMax = 200;
 
-interface Slice {
+export interface Slice {
   readonly steps: CounterexampleStep[];
   /** The same with causes that are further away. */
   readonly wider: CounterexampleStep[];
 }
 
-export function sliceOf(scene: Scene): Slice {
-  const turns = new Turns(scene.trace, scene.record.states);
+/** @param trace that of the scene, or its translation if the machines run ordinary programs */
+export function sliceOf(scene: Scene, trace = scene.trace): Slice {
+  const turns = new Turns(trace, scene.record.states);
   const topic = new Topic(scene.violation, scene.evidence, turns);
   const reading: ReadableRun = { scene, turns, topic, gists: new Gists(turns, topic) };
   const parts = partsOf(reading).sort((left, right) => left.distance - right.distance);

@@ -1,10 +1,11 @@
 /** What a violation is about, and whether a message, a log event or a change of state is about the same thing. */
 
 import type { Operation, Violation } from '../../../check/index.ts';
-import { fieldsOf } from '../notes.ts';
+import { isMap, isObject } from '../../../check/plain.ts';
+import { fieldsOf, printedLine } from '../notes.ts';
 import type { StateDifference } from '../steps.ts';
 import type { Turns } from './turns.ts';
-import { eachLeaf, isMap, isNested, leavesOf, textOf } from './values.ts';
+import { eachLeaf, leavesOf, textOf } from './values.ts';
 
 /**
  * - `id`: it names an identifier of the violation, or a value that its operations have written or read.
@@ -84,13 +85,16 @@ export class Topic {
   }
 
   bearingOf(value: unknown): Bearing {
-    if (!isNested(value)) return this.#bearingOf(value);
+    if (!isObject(value)) return this.#bearingOf(value);
     if (!this.#bearings.has(value)) this.#bearings.set(value, this.#bearingOf(value));
     return this.#bearings.get(value)!;
   }
 
   #bearingOf(value: unknown): Bearing {
     const found = new Set<Bearing>();
+    // A printed line names things with its words.
+    const words = isMap(value) ? printedLine(value)?.split(/[^\w-]+/) : undefined;
+    if (words !== undefined) return this.#bearingOf(words);
     eachLeaf(value, (field, leaf) => {
       if (this.#isId(leaf) || this.#ids.has(field) || this.#values.has(`${field} ${String(leaf)}`))
         found.add('id');

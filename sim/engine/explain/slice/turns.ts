@@ -16,9 +16,9 @@ export interface Turn extends RunPoint {
   readonly notes: ProgramNote[];
   readonly differences: StateDifference[];
   readonly sent: TracedMessage[];
-  /** The turn that has set its timer or begun its file operation. */
+  /** The turn that has set its timer, begun its file operation, or called its function from another machine. */
   cause?: Turn | undefined;
-  /** The turns in which its file operations have ended. */
+  /** The turns in which its file operations have ended, or in which another machine has run a function for it. */
   readonly continuations: Turn[];
   received?: TracedMessage;
 }
@@ -37,6 +37,10 @@ export interface TracedMessage {
   /** For a request: those of its kind that its sender has sent at the same time, itself included. */
   round: TracedMessage[];
 }
+
+/** Whether a message only opens or closes a connection. That matters where it is a cause, or a fault has hit it. */
+export const isSignal = ({ end }: TracedMessage): boolean =>
+  end.content === undefined && end.message.startsWith('tcp/');
 
 /** A machine that has started again, and the last turn in which it read its disk. */
 export interface Restart {
@@ -116,6 +120,7 @@ export class Turns {
       addTo(this.#byHost, host, turn);
       addTo(this.#byEvent, event.event, turn);
       turn.cause = this.at(event.cause, host);
+      if (event.type === 'disk') turn.cause ??= this.#byEvent.get(event.cause)?.[0];
       if (event.type === 'disk') turn.cause?.continuations.push(turn);
     }
     turn.events.push(event);
@@ -184,7 +189,8 @@ export class Turns {
       const boot = turn.events.find((event) => event.type === 'boot');
       if (boot === undefined) continue;
       const turns = [turn];
-      for (const { continuations } of turns) turns.push(...continuations);
+      for (const { continuations } of turns)
+        turns.push(...continuations.filter(({ host }) => host === turn.host));
       const ready = turns.reduce((last, next) => (next.event > last.event ? next : last));
       this.starts.set(boot, turns);
       for (const part of turns) starts.set(part, { boot, ready });

@@ -1,10 +1,6 @@
 import { groupBy } from '../../../check/collections.ts';
+import { isMap, isObject } from '../../../check/plain.ts';
 import type { StateDifference } from '../steps.ts';
-
-export const isNested = (value: unknown): value is object => typeof value === 'object' && value !== null;
-
-export const isMap = (value: unknown): value is Readonly<Record<string, unknown>> =>
-  isNested(value) && !Array.isArray(value);
 
 /** Like JSON, but also for what a log event may contain, such as the instance of a class with a cycle. */
 export function textOf(value: unknown): string {
@@ -25,7 +21,7 @@ export function eachLeaf(
   field = '',
   depth = 0,
 ): void {
-  if (!isNested(value)) visit(field, value);
+  if (!isObject(value)) visit(field, value);
   else if (depth === depthMax || ArrayBuffer.isView(value)) return;
   else if (Array.isArray(value)) for (const entry of value) eachLeaf(entry, visit, field, depth + 1);
   else for (const [name, part] of Object.entries(value)) eachLeaf(part, visit, name, depth + 1);
@@ -56,7 +52,7 @@ function differencesOfLists(from: unknown[], to: unknown[], path: string): State
     return list.filter((entry) => !unmatched.get(textOf(entry))?.splice(-1).length);
   };
   // The first part of an entry is usually its name. An entry that keeps its name has changed rather than been replaced.
-  const nameOf = (entry: unknown) => (isNested(entry) ? Object.values(entry)[0] : undefined);
+  const nameOf = (entry: unknown) => (isObject(entry) ? Object.values(entry)[0] : undefined);
   const removed = without(from, to);
   const changes = without(to, from).flatMap((entry): StateDifference[] => {
     const name = nameOf(entry);

@@ -57,6 +57,24 @@ export interface MessageReader {
   kindOf(bytes: Uint8Array): string | undefined;
   /** The message without its framing, and as text if possible. */
   readable(bytes: Uint8Array): Uint8Array;
+  /**
+   * What a counterexample says about a message.
+   * @param kind as in the trace: `udp/vote`
+   * @param content what `readable` has returned, with one character for each byte. It may be cut short.
+   * @param bytes its whole length
+   */
+  read(kind: string, content: string, bytes: number): ReadMessage;
+}
+
+export interface ReadMessage {
+  /** `vote`, `POST /votes`. */
+  readonly name: string;
+  /** Its fields, or else a text. */
+  readonly body: unknown;
+  /** Set if its protocol says that it is a request or a response. `reset`: the response says that the server has failed. */
+  readonly role?: 'call' | 'reply' | 'reset';
+  /** With `role`: whether all of it is there. */
+  readonly isLast?: boolean;
 }
 
 /** How much of the data in a packet the trace contains. */

@@ -1,0 +1,101 @@
+/**
+ * Translates the trace of ordinary programs into the terms of a protocol on a `Host`, which are those that a slice can follow. Node spreads
+ * one reaction over several events of the loop, and its messages are only bytes. Every event keeps its `seq`.
+ */
+import { addTo } from '../../../check/collections.ts';
+import type { TraceEvent, TraceEventOf } from '../../world/events.ts';
+import type { MessageReader } from '../../world/sockets/bytes.ts';
+import { isPacket, type Packet, withAnswers, withReadMessages } from './socket-messages.ts';
+
+/** What a program does within this time, after waiting for Node's thread pool or for a short timer, is still part of a reaction. */
+const reactionUsMax = 10_000;
+/** A wait that is shorter than this, and after which a program only sends, is left out. */
+const instantUsMax = 1000;
+/** A packet from or to a database is only a message if it takes longer than this. Statements say the rest. */
+const databaseDelayUsMin = 50_000;
+
+/** @param isRoutine whether a log event tells nothing about the cluster */
+export function asProtocolTrace(
+  trace: readonly TraceEvent[],
+  reader: MessageReader,
+  isRoutine: (event: TraceEventOf<'log'>) => boolean,
+): TraceEvent[] {
+  const databases = new Set(
+    trace.flatMap((event) => (event.type === 'statement' && event.connection ? [event.host] : [])),
+  );
+  const isPlumbing = (event: Packet) =>
+    event.type === 'deliver' &&
+    (handshake.includes(event.message) ||
+      ((databases.has(event.from) || databases.has(event.to)) &&
+        event.atUs - (event.sentUs ?? event.atUs) < databaseDelayUsMin));
+  const events = withReadMessages(deliveredWhenRead(trace), reader).flatMap((event): TraceEvent[] => {
+    if (isPacket(event) && isPlumbing(event)) return [continuationAt(event)];
+    return event.type === 'log' && isRoutine(event) ? [] : [event];
+  });
+  return withAnswers(withWholeReactions(events));
+}
+
+const handshake = ['tcp/connect', 'tcp/accept'];
+
+/** The end of a file operation is how a protocol goes on with what it has begun, so that type stands for all such events. */
+const continuationAt = ({ seq, event, cause, atUs, host }: TraceEvent & { host: string }): TraceEvent => ({
+  ...{ seq, event, cause, atUs, host },
+  type: 'disk',
+});
+
+/** The kernel of a paused machine still takes packets. Moves their arrivals to the events in which the program reads its sockets. */
+function deliveredWhenRead(trace: readonly TraceEvent[]): TraceEvent[] {
+  const paused = new Set<string>();
+  const resumedUs = new Map<string, number>();
+  const unread = new Map<string, Packet[]>();
+  const moved = new Map<TraceEvent, TraceEvent[]>();
+  for (const event of trace) {
+    const { type, host = '', atUs } = event;
+    if (type === 'pause') paused.add(host);
+    if (type === 'pause' || type === 'kill') unread.delete(host);
+    if (type === 'resume' || type === 'kill') paused.delete(host);
+    if (type === 'resume') resumedUs.set(host, atUs);
+    if (type === 'deliver' && event.content !== undefined && paused.has(host)) addTo(unread, host, event);
+    const packet = type === 'socket' && resumedUs.get(host) === atUs ? unread.get(host)?.shift() : undefined;
+    if (packet === undefined) continue;
+    moved.set(packet, []);
+    moved.set(event, [{ ...packet, event: event.event, atUs, dueUs: packet.dueUs ?? packet.atUs }]);
+  }
+  return trace.flatMap((event) => moved.get(event) ?? event);
+}
+
+/**
+ * Marks the turns that only continue another one, also that of a function which a client has called on another machine. Those which
+ * do nothing but send are left out, so that a broadcast comes from one turn.
+ */
+function withWholeReactions(trace: readonly TraceEvent[]): TraceEvent[] {
+  const sizes = new Map<number, number>();
+  for (const event of trace)
+    if (!isPacket(event) || event.type === 'deliver')
+      sizes.set(event.event, (sizes.get(event.event) ?? 0) + 1);
+  /** By event: where and when it happened, when its reaction began, and the event that stands for it. */
+  const known = new Map<number, { host: string; atUs: number; beganUs: number; shownAs: number }>();
+  return trace.flatMap((original): TraceEvent[] => {
+    const cause = known.get(original.cause);
+    const event = { ...original, cause: cause?.shownAs ?? original.cause };
+    const { type, host, atUs } = event;
+    const own = known.get(event.event);
+    if (own !== undefined) return [{ ...event, event: own.shownAs }];
+    if (host === undefined || (isPacket(event) && type !== 'deliver')) return [event];
+    const isWait = type === 'timer' || type === 'socket' || type === 'disk';
+    const isContinuation =
+      isWait && cause !== undefined && (type === 'disk' || atUs - cause.beganUs < reactionUsMax);
+    const isLeftOut =
+      isContinuation &&
+      cause.host === host &&
+      sizes.get(event.event) === 1 &&
+      atUs - cause.atUs < instantUsMax;
+    known.set(event.event, {
+      host,
+      atUs: isLeftOut ? cause.atUs : atUs,
+      beganUs: isContinuation && type !== 'disk' && cause.host === host ? cause.beganUs : atUs,
+      shownAs: isLeftOut ? cause.shownAs : event.event,
+    });
+    return isLeftOut ? [] : [isContinuation ? continuationAt({ ...event, host }) : event];
+  });
+}

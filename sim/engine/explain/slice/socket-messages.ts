@@ -1,0 +1,161 @@
+/**
+ * Makes messages of the data that programs write to their sockets, and tells which of them answer others. Both are guesses, and only
+ * decide how a counterexample is shown.
+ */
+import { addTo, getOrCreate, groupBy } from '../../../check/collections.ts';
+import { isMap } from '../../../check/plain.ts';
+import type { TraceEvent, TraceEventOf } from '../../world/events.ts';
+import type { MessageReader } from '../../world/sockets/bytes.ts';
+import { leavesOf, textOf } from './values.ts';
+
+export type Packet = TraceEventOf<'deliver' | 'lost'>;
+
+export const isPacket = (event: TraceEvent): event is Packet =>
+  event.type === 'deliver' || event.type === 'lost';
+
+const directionOf = ({ from, to, ports }: Packet) => `${from} ${to} ${ports}`;
+const oppositeOf = ({ from, to, ports }: Packet) => `${to} ${from} ${ports?.toReversed()}`;
+
+/**
+ * Gives each packet with data a name, a body and, where its protocol has them, the role of a request or a response. Such a message ends with
+ * its last segment. Of the attempts to send a segment, the first loss and the arrival stay.
+ */
+export function withReadMessages(trace: readonly TraceEvent[], reader: MessageReader): TraceEvent[] {
+  const replaced = new Map<TraceEvent, TraceEvent[]>();
+  const losses = new Set<string>();
+  /** By direction of a connection: the last request or response, as far as it has arrived. */
+  const begun = new Map<string, { segment: Packet; content: string; bytes: number }>();
+  for (const segment of trace) {
+    if (!isPacket(segment)) continue;
+    const direction = directionOf(segment);
+    if (segment.type === 'lost' && segment.message.startsWith('tcp/')) {
+      const loss = `${direction} ${segment.message} ${segment.content}`;
+      if (losses.has(loss)) {
+        replaced.set(segment, []);
+        continue;
+      }
+      losses.add(loss);
+    }
+    let { content, bytes = 0, message: kind } = segment;
+    if (content === undefined) continue;
+    const head = reader.read(kind, content, bytes).role === undefined ? begun.get(direction) : undefined;
+    if (head !== undefined)
+      [kind, content, bytes] = [head.segment.message, head.content + content, head.bytes + bytes];
+    const { name, body, role, isLast } = reader.read(kind, content, bytes);
+    if (segment.type === 'deliver' && role !== undefined) {
+      if (head !== undefined) replaced.set(head.segment, []);
+      if (isLast) begun.delete(direction);
+      else begun.set(direction, { segment, content, bytes });
+    }
+    const message = `${kind.slice(0, kind.indexOf('/'))}/${name}`;
+    replaced.set(segment, [
+      { ...segment, message, body: withoutAddresses(body, segment), ...(role && { role }) },
+    ]);
+  }
+  return withoutDefaults(trace.flatMap((event) => replaced.get(event) ?? event));
+}
+
+/** If messages of all kinds have the same fields, as with Protocol Buffers, those that are empty or zero are not in use. */
+function withoutDefaults(trace: TraceEvent[]): TraceEvent[] {
+  const messages = trace.filter(isPacket).filter(({ role, body }) => role === 'send' && isMap(body));
+  const shapes = groupBy(messages, ({ body }) => Object.keys(body as object).join());
+  const [commonest = []] = [...shapes.values()].sort((left, right) => right.length - left.length);
+  const kinds = new Set(commonest.map(({ message }) => message));
+  if (kinds.size < 3 || commonest.length < 0.9 * messages.length) return trace;
+  const isUnused = (_: string, value: unknown) => leavesOf(value).every((leaf) => !leaf);
+  return trace.map((event) =>
+    isPacket(event) ? { ...event, body: withoutFields(event.body, isUnused) } : event,
+  );
+}
+
+/** The arrow of a message shows its sender and its receiver. */
+const withoutAddresses = (body: unknown, { from, to }: Packet): unknown =>
+  withoutFields(
+    body,
+    (field, value) =>
+      (value === from && /^(from|src|source|sender)$/.test(field)) ||
+      (value === to && /^(to|dest|dst)$/.test(field)),
+  );
+
+/**
+ * Numbers the calls. A response belongs to the oldest open request on its connection. Any other message answers one from its receiver if
+ * only the two share an identifier, or else if it is the only one of its kind that is sent in reaction to it.
+ */
+export function withAnswers(trace: readonly TraceEvent[]): TraceEvent[] {
+  const packets = trace.filter(isPacket).filter(({ content }) => content !== undefined);
+  const requests = new Map<Packet, Packet>();
+
+  const open = new Map<string, Packet[]>();
+  for (const packet of packets) {
+    if (packet.role === 'call' && packet.type === 'deliver') addTo(open, directionOf(packet), packet);
+    if (packet.role === 'call' || packet.role === 'send') continue;
+    const waiting = open.get(oppositeOf(packet));
+    const request = packet.type === 'lost' ? waiting?.[0] : waiting?.shift();
+    if (request !== undefined) requests.set(packet, request);
+  }
+
+  const sends = packets.filter(({ role }) => role === 'send');
+  const { field: identifier, pairs = [] } = callIdentifier(sends) ?? {};
+  for (const [request, answer] of pairs) requests.set(answer!, request!);
+
+  const answered = new Set(requests.values());
+  const occasions = occasionsIn(trace);
+  const reactions = groupBy(sends, (packet) => `${sendingOf(packet)} ${packet.from} ${packet.message}`);
+  for (const [packet, ...others] of reactions.values()) {
+    const request = occasions.get(sendingOf(packet!));
+    if (request?.role !== 'send' || request.content === undefined || request.from !== packet!.to) continue;
+    if (others.some(({ to }) => to !== packet!.to) || request.message === packet!.message) continue;
+    if ([request, packet!].some((either) => requests.has(either) || answered.has(either))) continue;
+    requests.set(packet!, request);
+    answered.add(request);
+  }
+
+  return trace.map((event): TraceEvent => {
+    if (!isPacket(event) || event.content === undefined) return event;
+    const request = requests.get(event);
+    const body = withoutFields(event.body, (field) => field === identifier);
+    if (request !== undefined)
+      return { ...event, body, call: request.seq, role: event.role === 'reset' ? 'reset' : 'reply' };
+    const isCall = answered.has(event) || event.role === 'call';
+    return isCall ? { ...event, body, role: 'call', call: event.seq } : { ...event, body };
+  });
+}
+
+/** A link loses packets when they are sent; everything else happens on arrival. */
+const sendingOf = ({ type, event, cause, sentUs, atUs }: Packet): number =>
+  type === 'lost' && (sentUs ?? atUs) === atUs ? event : cause;
+
+/** By event: the message to which a machine reacts in it. */
+function occasionsIn(trace: readonly TraceEvent[]): Map<number, Packet> {
+  const occasions = new Map<number, Packet>();
+  for (const event of trace) {
+    const occasion = event.type === 'deliver' ? event : event.type === 'disk' && occasions.get(event.cause);
+    if (occasion && occasion.to === event.host) occasions.set(event.event, occasion);
+  }
+  return occasions;
+}
+
+/** A field identifies calls if nearly each of its values makes one way there and at most one way back. */
+function callIdentifier(sends: readonly Packet[]): { field: string; pairs: Packet[][] } | undefined {
+  const uses = new Map<string, Map<string, Packet[]>>();
+  for (const packet of sends) {
+    for (const [field, value] of isMap(packet.body) ? Object.entries(packet.body) : []) {
+      if (typeof value !== 'string' && typeof value !== 'number') continue;
+      const values = getOrCreate(uses, field, () => new Map<string, Packet[]>());
+      addTo(values, textOf([[packet.from, packet.to].sort(), value]), packet);
+    }
+  }
+  const candidates = [...uses].map(([field, values]) => {
+    const isPair = ([request, ...rest]: Packet[]) =>
+      request!.type === 'deliver' && rest.length === 1 && rest[0]!.from === request!.to;
+    const pairs = [...values.values()].filter(isPair);
+    const others = [...values.values()].filter((packets) => packets.length > 1 && !isPair(packets));
+    return { field, pairs: others.flat().length <= pairs.length / 2 ? pairs : [] };
+  });
+  return candidates
+    .filter(({ pairs }) => pairs.length > 0)
+    .sort((left, right) => right.pairs.length - left.pairs.length)[0];
+}
+
+const withoutFields = (body: unknown, isLeftOut: (field: string, value: unknown) => boolean): unknown =>
+  isMap(body) ? Object.fromEntries(Object.entries(body).filter((entry) => !isLeftOut(...entry))) : body;

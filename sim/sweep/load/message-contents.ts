@@ -1,0 +1,79 @@
+/** Reads what programs have sent each other as a name and fields, so that a counterexample can show the telling ones. */
+import { bytesText, httpParts, plainText } from '../../../reports/words/messages.ts';
+import { isMap, isObject } from '../../check/plain.ts';
+import { contentsOf } from '../../engine/world/network/contents.ts';
+import type { ReadMessage } from '../../engine/world/sockets/bytes.ts';
+
+/** See `MessageReader.read`. */
+export function readMessage(kind: string, content: string, bytes: number): ReadMessage {
+  const guessed = kind.slice(kind.indexOf('/') + 1);
+  const http = httpParts(content);
+  if (http === undefined) return named(guessed, contentsIn(content, bytes));
+  const { request, status = '', head, body } = http;
+  const contents = body.trim() === '' ? {} : contentsIn(body, body.length);
+  const fields = isMap(contents) ? withoutEnvelope(contents) : { body: contents };
+  const isLast = isWhole(head, content, bytes);
+  if (request !== undefined) {
+    const [method, url] = request.split(' ');
+    const name = `${method} ${/^\/[a-z]{3,20}(?=[/?]|$)/.exec(url!)?.[0] ?? ''}`.trim();
+    return { name, body: { ...(name !== request && { url }), ...fields }, role: 'call', isLast };
+  }
+  if (status.startsWith('5')) return { name: 'response', body: bytesText(content), role: 'reset', isLast };
+  const code = Number.parseInt(status, 10);
+  const isPlain = code === 200 && Object.keys(fields).length > 0;
+  return { name: 'response', body: { ...(!isPlain && { code }), ...fields }, role: 'reply', isLast };
+}
+
+function isWhole(head: string, content: string, bytes: number): boolean {
+  if (/^transfer-encoding: *chunked/im.test(head)) return content.endsWith('0\r\n\r\n');
+  return bytes >= head.length + 4 + Number(/^content-length: *(\d+)/im.exec(head)?.[1] ?? 0);
+}
+
+function contentsIn(content: string, bytes: number): unknown {
+  return plainText(content) === undefined ? { bytes } : (jsonIn(content) ?? bytesText(content));
+}
+
+/** One value, or a list if there is one on each line. Undefined for anything else, and for JSON that is cut short. */
+function jsonIn(content: string): unknown {
+  const parsed = (text: string) => {
+    try {
+      return contentsOf(JSON.parse(text));
+    } catch {
+      return undefined;
+    }
+  };
+  const text = plainText(content)?.trim() ?? '';
+  const lines = text.split('\n').map(parsed);
+  return parsed(text) ?? (lines.length > 1 && !lines.includes(undefined) ? lines : undefined);
+}
+
+/** A name that comes from a field of the message need not be repeated there. */
+function named(guessed: string, contents: unknown): ReadMessage {
+  if (!isMap(contents)) return { name: guessed, body: contents };
+  const [first] = guessed.split(' ');
+  const [field, value] =
+    Object.entries(contents).find(([, part]) => !isObject(part) && `${part}` === first) ?? [];
+  if (field === undefined) return { name: guessed, body: withoutEnvelope(contents) };
+  const { [field]: _, ...rest } = contents;
+  return { name: typeof value === 'number' ? `${field} ${value}` : first!, body: withoutEnvelope(rest) };
+}
+
+const payloadFields = ['body', 'payload', 'params', 'args', 'result', 'data', 'message', 'msg'];
+
+const isBlank = (value: unknown): boolean => (isObject(value) ? Object.values(value).every(isBlank) : !value);
+
+/** Puts the fields of the payload first, and leaves out the structures that a serialiser has filled with defaults. */
+function withoutEnvelope(message: Readonly<Record<string, unknown>>): Record<string, unknown> {
+  const [field = '', payload = {}] =
+    Object.entries(message).find(([name, value]) => payloadFields.includes(name) && isMap(value)) ?? [];
+  const rest = Object.entries(message).filter(
+    ([name, value]) => name !== field && !(isMap(value) && isBlank(value)),
+  );
+  const inner = payload as Record<string, unknown>;
+  // The arrow of a message shows whom it is from and to.
+  const outer = rest.filter(([name]) => !(name in inner && (name === 'from' || name === 'to')));
+  const isAmbiguous = outer.some(([name]) => name in inner);
+  return isAmbiguous
+    ? { [field]: inner, ...Object.fromEntries(rest) }
+    : { ...inner, ...Object.fromEntries(outer) };
+}
