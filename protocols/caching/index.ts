@@ -10,6 +10,7 @@ import {
   type CachingOptions,
   cachePrefix,
   cachingOptions,
+  driftPpmMax,
   isCache,
   isStore,
   storePrefix,
@@ -33,7 +34,7 @@ export function cachingWith(replaced: Partial<CachingRules>) {
     about: 'Caches on a ring in front of a store: cache-aside, read-through or write-through, with leases.',
     guarantee:
       'The store is linearizable and durable, as long as its disk keeps what was synced and no write is repeated after ' +
-      '1,024 other sessions have written. Caches never serve a value for longer than its ttl, by their own clocks. A ' +
+      '1,024 other sessions have written. Caches never serve a value for longer than its ttl, by their own clocks, which may drift by 0.1%. A ' +
       'session, which is one run of a client, never sees an older value of a key than it has read or written before. ' +
       'After invalidateAll no member serves what was cached before; a cache that has left may do so, for up to the ' +
       'ttl, to clients that do not know that it has left. With invalidation: feed, caches converge to the content of ' +
@@ -42,6 +43,7 @@ export function cachingWith(replaced: Partial<CachingRules>) {
       'or the members change. Nishtala et al., Scaling Memcache at Facebook, NSDI 2013, §3.2.1 (leases), §4.1 ' +
       '(invalidation by the log of the store); Terry et al., Session Guarantees for Weakly Consistent Replicated Data, ' +
       'PDIS 1994.',
+    assumes: { maxDrift: `${driftPpmMax}ppm` },
     options: cachingOptions,
     roles: {
       cache: {

@@ -9,6 +9,9 @@ export const storePrefix = 's';
 export const isCache = (id: HostId): boolean => id.startsWith(cachePrefix);
 export const isStore = (id: HostId): boolean => id.startsWith(storePrefix);
 
+/** The protocol assumes that no clock runs faster or slower than real time by more than this, in parts per million. */
+export const driftPpmMax = 1000;
+
 /** All machines must have the same options. */
 export const cachingOptions = {
   strategy: {

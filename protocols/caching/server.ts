@@ -21,7 +21,7 @@ import {
   type Write,
   type Written,
 } from './messages.ts';
-import { type CachingOptions, isStore } from './options.ts';
+import { type CachingOptions, driftPpmMax, isStore } from './options.ts';
 import type { CachingRules } from './rules.ts';
 
 /** The exposed state. */
@@ -68,6 +68,8 @@ class CacheServer {
   #feedPosition: number | null = null;
   /** The latest view for which entries of other caches were dropped. */
   #checkedVersion = 0;
+  /** The longest time to live that this cache has reported a promise for. */
+  #promisedTtlMs = 0;
   #hits = 0;
   #misses = 0;
   #loadsGranted = 0;
@@ -88,6 +90,7 @@ class CacheServer {
     this.#leases = new Leases(host.random.below(2 ** 32, 'first token'), rules.mayLoad);
     host.expose((): CacheServerView => this.#expose());
     host.report(cacheContract, () => ({ type: 'caches', entries: this.#expose().cached }));
+    this.#promise(options.ttl);
   }
 
   async run(): Promise<void> {
@@ -144,6 +147,7 @@ class CacheServer {
       this.#host.log('outdated value refused', { key, value, version });
       return;
     }
+    if (ttl > this.#promisedTtlMs) this.#promise(ttl);
     const bornMs = lease === undefined ? now : this.#rules.bornMs(lease, now);
     this.#entries.put(key, { value, version, untilMs: bornMs + ttl }, now);
     this.#host.log('cached', { key, value, version });
@@ -207,6 +211,16 @@ class CacheServer {
       invalidations,
       refusedFills: this.#refusedFills,
     };
+  }
+
+  /**
+   * Only the time to live bounds how stale a value can be, in every mode: an invalidation may be lost, and the feed may be out of
+   * reach. That time takes longest on the slowest clock.
+   */
+  #promise(ttlMs: number): void {
+    this.#promisedTtlMs = ttlMs;
+    const staleMs = Math.ceil((Math.ceil(ttlMs) * 1_000_000) / (1_000_000 - driftPpmMax));
+    this.#host.report(cacheContract, { type: 'promises', staleMs });
   }
 
   #invalidateAll(isConcerned: (key: string) => boolean): number {

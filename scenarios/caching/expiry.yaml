@@ -26,7 +26,7 @@ nemesis:
   targets: [one, one-client, one-client]
   budget: { down: none, damage: none }
 checks:
-  - bounded-staleness: { within: 402ms }
+  - fresh-as-promised
   - fresh-after-invalidation
   - entry-expired
   - progress: { within: 2s }

@@ -20,6 +20,7 @@ nemesis:
   budget: { down: none, damage: none }
 checks:
   - single-flight
+  - fresh-as-promised
   - feed-durable
   - feed-applied
   - read-your-writes

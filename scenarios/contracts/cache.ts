@@ -1,21 +1,21 @@
 /** What caches guarantee. */
 import { type CacheFact, type Contents, cacheContract } from '../../protocols/contracts/index.ts';
 import {
-  atTheEnd,
   boundedStaleness,
   type CacheView,
   cacheCoherent,
   inconclusive,
-  passed,
   select,
 } from '../../sim/check/index.ts';
 import type { Check } from '../../sim/engine/index.ts';
 import { fromFacts, latestFacts, mayBeIdle, ofType, reading } from './reading.ts';
 import { atRest } from './settling.ts';
 
+type Promised = Extract<CacheFact, { readonly type: 'promises' }>;
+
 const { stores, caches, promises } = cacheContract.facts;
 const contents = reading({
-  kinds: [stores, caches, promises],
+  kinds: [stores, caches],
   start: () => latestFacts((fact: CacheFact) => ({ ...fact })),
 });
 
@@ -31,31 +31,34 @@ const coherent = cacheCoherent(
   }),
 );
 
-const freshAsPromised = atTheEnd(
-  'fresh-as-promised',
-  'No read returns a value that was overwritten longer ago than the cache has promised.',
-  contents.state,
-  () => {
-    let staleMs: number | undefined;
-    return {
-      observe({ state }) {
-        for (const promise of ofType(state, 'promises')) staleMs = Math.max(staleMs ?? 0, promise.staleMs);
-      },
-      judge(_, __, { history = [] }) {
-        // In a scenario with several protocols, the promise may be that of another one.
-        if (staleMs === undefined) return passed;
-        // An invalidation neither reads nor writes.
-        const operations = history.filter(({ f }) => f !== 'invalidate');
-        if (!operations.every(({ f }) => ['get', 'put', 'cas', 'delete'].includes(f)))
-          return inconclusive('the workload does not read and write keys');
-        return boundedStaleness(operations, { versions: 1, withinUs: Math.ceil(1000 * staleMs) });
-      },
+/** The weakest promise so far. A read may go to any cache, also to that of another protocol in the scenario. */
+const weakestPromise = reading({
+  kinds: [promises],
+  start() {
+    let staleMs = 0;
+    return (reports) => {
+      for (const { fact } of reports) staleMs = Math.max(staleMs, (fact as Promised).staleMs);
+      return staleMs;
     };
   },
-);
+});
+
+const freshAsPromised: Check = {
+  name: 'fresh-as-promised',
+  about: 'No read returns a value that was overwritten longer ago than the cache has promised.',
+  kind: 'history',
+  judge({ history }, _, reported) {
+    // An invalidation neither reads nor writes.
+    const operations = history.filter(({ f }) => f !== 'invalidate');
+    if (!operations.every(({ f }) => ['get', 'put', 'cas', 'delete'].includes(f)))
+      return inconclusive('the workload does not read and write keys');
+    const withinUs = Math.ceil(1000 * weakestPromise.state(reported)!);
+    return boundedStaleness(operations, { versions: 1, withinUs });
+  },
+};
 
 export const cacheChecks: readonly Check[] = [
   // A time to live is often minutes long.
   mayBeIdle(fromFacts(atRest(coherent, 600_000), contents, [stores, caches])),
-  fromFacts(freshAsPromised, contents, [promises]),
+  fromFacts(freshAsPromised, weakestPromise, [promises]),
 ];

@@ -1,4 +1,4 @@
 extends: caching/expiry
 protocol: zoo/cache-by-wall-clock
 seeds: [1]
-expect: { verdict: failed, by: bounded-staleness }
+expect: { verdict: failed, by: fresh-as-promised }

@@ -65,16 +65,24 @@ describe('fresh-as-promised', () => {
 
   /** Each operation takes a millisecond. */
   function judged(promisesMs: number[], ...done: Done[]) {
-    const watcher = finallyNamed(checks, 'fresh-as-promised').start();
-    for (const [seq, staleMs] of promisesMs.entries()) {
-      const state = [{ type: 'promises', staleMs }];
-      watcher.observe({ seq, atUs: 0, host: `n${seq}`, incarnation: 1, up: true, state });
-    }
+    const check = cacheChecks.find(({ name }) => name === 'fresh-as-promised')!;
+    if (check.kind !== 'history') throw new Error('a stale read must be shrunk like any failure of safety');
+    const read = check.facts!.reader.start();
+    const turns = promisesMs.map((staleMs) =>
+      read(
+        [{ kind: cacheContract.facts.promises, fact: { type: 'promises', staleMs } as CacheFact, mount: '' }],
+        {} as never,
+      ),
+    );
     const events = done.flatMap(([atMs, f, value]): HistoryEvent[] => [
       { type: 'invoke', process: 0, atUs: 1000 * atMs, f, key: 'a', ...(f === 'put' && { value }) },
       { type: 'ok', process: 0, atUs: 1000 * (atMs + 1), f, key: 'a', value },
     ]);
-    return watcher.judge(undefined, { nowUs: 0, plannedEndUs: 0, history: historyOf(events) }).verdict;
+    return check.judge(
+      { history: historyOf(events), faultTimeline: {}, model: undefined, recoveryUs: undefined },
+      {},
+      turns.at(-1),
+    ).verdict;
   }
   const overwritten: Done[] = [
     [0, 'put', 1],

@@ -117,7 +117,8 @@ export class CheckRunner {
 
   /** Shows a machine to the invariants after its turn. Returns whether one was violated. */
   observe(machine: Machine, world: World): boolean {
-    if (this.#always.length + this.#sometimes.length + this.#finally.size === 0) return false;
+    const watchers = this.#always.length + this.#sometimes.length + this.#finally.size;
+    if (watchers === 0 && !this.#facts.hasReaders) return false;
     const exposed = this.#observationOf(machine, world);
     this.#facts.read(machine.incarnation?.reports, exposed);
     const before = this.violations.length;
@@ -194,7 +195,7 @@ export class CheckRunner {
         ? passed
         : failed({ check: name, message: `this has not happened so far: ${check.about}`, about: {} });
     }
-    return check.kind === 'finally' ? this.#final(name, run) : judged(check, run, spec.options);
+    return this.#verdict(name, run, spec.options);
   }
 
   /**
@@ -275,8 +276,11 @@ export class CheckRunner {
 
   #verdict(name: string, run: FinishedRun, options: OptionValues): Verdict {
     const check = this.#check(name);
-    if ('judge' in check) return judged(check, run, options);
-    return check.kind === 'finally' ? this.#final(name, run) : this.#unviolated(name);
+    if (!('judge' in check))
+      return check.kind === 'finally' ? this.#final(name, run) : this.#unviolated(name);
+    if (check.facts === undefined) return judged(check, run, options);
+    const { latest } = this.#facts.sourceOf(check.facts.reader);
+    return this.#excusingIdleness(name, judged(check, run, options, latest));
   }
 
   /** Whether all checks of the recovery phase pass now. */
@@ -464,9 +468,14 @@ const withStateFrom = ({ state: _, ...others }: Observation, read: () => unknown
 const withSubject = ({ about = {}, ...violation }: Violation): Violation => ({ ...violation, about });
 
 /** The verdict of a check that judges the finished run; inconclusive if it does not understand the operations. */
-function judged(check: Extract<Check, { judge: unknown }>, run: FinishedRun, options: OptionValues): Verdict {
+function judged(
+  check: Extract<Check, { judge: unknown }>,
+  run: FinishedRun,
+  options: OptionValues,
+  reported?: unknown,
+): Verdict {
   try {
-    return check.hasSubject?.(run) === false ? passed : check.judge(run, options);
+    return check.hasSubject?.(run) === false ? passed : check.judge(run, options, reported);
   } catch (error) {
     if (error instanceof HistoryError)
       return {

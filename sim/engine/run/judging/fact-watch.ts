@@ -7,6 +7,8 @@ import type { Reports } from '../../world/machines/reports.ts';
 export class FactSource {
   /** Undefined until the reader has had a fact, so that a check costs nothing if nobody reports to it. Reused for all turns. */
   observation: { -readonly [Field in keyof Observation]: Observation[Field] } | undefined;
+  /** What the reader has last returned. Unlike the state of the observation, it stays when a machine goes down. */
+  latest: unknown;
   readonly ids: ReadonlySet<string>;
   readonly read: ReturnType<FactReader['start']>;
 
@@ -21,6 +23,11 @@ export class FactWatch {
   readonly reported = new Set<string>();
   readonly #sources = new Map<FactReader, FactSource>();
 
+  /** Whether any check reads facts. */
+  get hasReaders(): boolean {
+    return this.#sources.size > 0;
+  }
+
   /** The names of the contracts that are read. */
   get contracts(): string[] {
     return [...this.#sources.keys()].flatMap(({ kinds }) => kinds.map(({ contract }) => contract));
@@ -33,7 +40,7 @@ export class FactWatch {
 
   /** Updates the observations of all sources after a turn of a machine. */
   read(reporter: Pick<Reports, 'take'> | undefined, exposed: Observation): void {
-    if (this.#sources.size === 0) return;
+    if (!this.hasReaders) return;
     const reports = reporter?.take() ?? [];
     for (const { kind } of reports) this.reported.add(kind.id);
     if (this.reported.size === 0) return;
@@ -41,7 +48,8 @@ export class FactWatch {
       const wanted = reports.filter(({ kind }) => source.ids.has(kind.id));
       if (source.observation === undefined && wanted.length === 0) continue;
       source.observation = Object.assign(source.observation ?? {}, exposed);
-      source.observation.state = exposed.up ? source.read(wanted, exposed) : undefined;
+      if (exposed.up) source.latest = source.read(wanted, exposed);
+      source.observation.state = exposed.up ? source.latest : undefined;
     }
   }
 }

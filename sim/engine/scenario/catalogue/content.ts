@@ -238,7 +238,8 @@ export type Check =
       hasSubject?(run: FinishedRun): boolean;
       /** Whether the final reads are repeated, after longer and longer pauses, for as long as the check is inconclusive. */
       readonly readsAgain?: boolean;
-      judge(run: FinishedRun, options: OptionValues): Verdict;
+      /** @param reported for a check with `facts`: what its reader has last made of them */
+      judge(run: FinishedRun, options: OptionValues, reported?: unknown): Verdict;
       /** Returns the check's measurements by name. As with `finally` invariants, these are totals for the run. */
       figures?(run: FinishedRun): Readonly<Record<string, number>>;
     });

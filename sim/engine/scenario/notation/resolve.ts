@@ -459,7 +459,7 @@ class Resolver {
     const fits = (other: Check): boolean => !('judge' in other) || (other.fits?.(known) ?? true);
     if (fits(check)) return;
     const others = [...checks.values()].filter(
-      (other) => 'judge' in other && !other.everywhere && fits(other),
+      (other) => 'judge' in other && !other.everywhere && !other.facts && fits(other),
     );
     this.#reject(path, {
       code: 'unsupported',
