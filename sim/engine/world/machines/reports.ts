@@ -43,14 +43,17 @@ export class Reports {
    * See `Host.report`. A mistake goes to the world, so that no handler of the program can hide it.
    * @param depth the number of calls between the program and this one
    */
-  add(contract: FactTable, fact: Reportable, mount: string, depth: number): void {
+  add(contract: FactTable, given: Reportable, mount: string, depth: number): void {
     const { alive, machine } = this.#incarnation;
     const { observers, checkedContracts } = machine.world;
     if (!alive) return;
     try {
+      const isChecked = checkedContracts.has(contract?.name);
+      // Checks read a fact at the end of the turn. Only one that describes the current state may have changed by then.
+      const isCopied = isChecked && !contract.facts?.[(given as Fact)?.type]?.isState;
+      const fact = isCopied ? (deepCopyOf(given) as Reportable) : given;
       const problem = problemOf(contract, fact);
       if (problem !== undefined) throw mistake(problem, { trace: new Error(), ownFrames: depth + 1 });
-      const isChecked = checkedContracts.has(contract.name);
       if (typeof fact === 'function') {
         const caller = { trace: new Error(), ownFrames: depth + 1 };
         if (isChecked) this.#standing.push({ contract, mount, caller, read: fact });
@@ -59,8 +62,7 @@ export class Reports {
       const report = { kind: contract.facts[fact.type]!, fact, mount };
       if (observers.isTraced) this.#trace(report, summaryOf(report));
       if (!isChecked) return;
-      // Checks read it at the end of the turn. Only facts that describe the current state may have changed by then.
-      this.#queued.push(report.kind.isState ? report : { ...report, fact: deepCopyOf(fact) as Fact });
+      this.#queued.push(report);
       observers.reports(machine.index, report.kind);
     } catch (error) {
       observers.uncaught(machine.index, error);
