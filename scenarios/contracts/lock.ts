@@ -1,5 +1,6 @@
 /** What locks guarantee, and the resource that they protect. */
 import { type HeldLock, type LockFact, lockContract } from '../../protocols/contracts/index.ts';
+import { getOrCreate } from '../../sim/check/collections.ts';
 import {
   always,
   hasAny,
@@ -65,15 +66,29 @@ class Resource {
   /** By key and owner: the first write of the next holder. */
   readonly #followers = new Map<string, Accepted>();
   #incarnation: number | undefined;
-  /** Whether the last writes were the first ones after a restart. */
-  isReplaying = false;
+  /** By key, owner and token: the incarnation that first reported such a write. */
+  readonly #firstReports = new Map<string, number>();
+  /** The last incarnation that has reported a write which no earlier one had. */
+  #lastWithNews: number | undefined;
 
-  /** A machine that replays its journal after a restart reports old writes again. Only the last one of each key says where it stands. */
+  /**
+   * A machine that replays its journal after a restart reports old writes again. Only the last one of each key says where it stands.
+   * That holds for one turn only: over several, a replay has the same facts as old holders who write to a resource that has forgotten them.
+   */
   withoutReplay(writes: readonly Write[], incarnation: number): readonly Write[] {
     if (writes.length === 0) return writes;
-    this.isReplaying = (this.#incarnation ?? incarnation) !== incarnation;
+    const hasRestarted = (this.#incarnation ?? incarnation) !== incarnation;
     this.#incarnation = incarnation;
-    return this.isReplaying ? [...new Map(writes.map((write) => [write.key, write])).values()] : writes;
+    for (const { key, owner, token } of writes) {
+      const first = getOrCreate(this.#firstReports, `${key} ${owner} ${token}`, () => incarnation);
+      if (first === incarnation) this.#lastWithNews = incarnation;
+    }
+    return hasRestarted ? [...new Map(writes.map((write) => [write.key, write])).values()] : writes;
+  }
+
+  /** Whether the machine has restarted, and has only repeated its earlier reports since then. */
+  get mayBeReplaying(): boolean {
+    return this.#lastWithNews !== this.#incarnation;
   }
 
   /** Returns what is wrong with a write, and the earlier one that shows it. */
@@ -112,11 +127,10 @@ const fencing = always(
         if (other === undefined) continue;
         const states = [other, accepted].map(({ sinceUs, ...shows }) => ({ host, sinceUs, shows }));
         const about = { key: write.key, ids: [other.owner, write.owner] };
-        const doubt = `this is the first write that ${host} reported after its restart; if it only replays its journal, report that in one go, or not at all`;
+        const cure = `; if ${host} is only replaying its log after a restart, let it report nothing meanwhile, and then the last write of each key`;
         return {
-          message: `${host} accepted ${words}`,
+          message: `${host} accepted ${words}${resource.mayBeReplaying ? cure : ''}`,
           ...shownByStates(states, about),
-          ...(resource.isReplaying && { explanation: [doubt] }),
         };
       }
       return undefined;

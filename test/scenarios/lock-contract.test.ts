@@ -94,6 +94,32 @@ describe('fencing', () => {
     expect(replaying(first)).toHaveLength(1);
   });
 
+  describe('after a restart', () => {
+    const [first, second, other] = [accepts('x', 1), accepts('y', 2), accepts('w', 1, 'b')];
+    const before = [other, first, second].map((facts): Shown => ['r1', facts]);
+    /** For each violation, whether it says how to report a replay. */
+    const cures = (...turns: object[]) =>
+      violationsIn(
+        alwaysNamed(checks, 'fencing'),
+        ...before,
+        ...turns.map((facts, at): Shown => ['r1', facts, 5 + at, 2]),
+      ).map(({ message }) => message.includes('replaying'));
+
+    test('old holders may not write again, even in their old order, which a slow replay would also have', () => {
+      expect(cures(first, second)).toEqual([true]);
+      expect(cures(other, first, second)).toEqual([true]);
+    });
+
+    test('the last write of each key may be reported, in any number of turns', () => {
+      expect(cures(other, second, accepts('z', 3))).toEqual([]);
+    });
+
+    test('no replay is suspected once something new was reported', () => {
+      expect(cures(accepts('v', 0))).toEqual([false]);
+      expect(cures(accepts('z', 3), first)).toEqual([false]);
+    });
+  });
+
   test('a write without a token after one with a token is a violation', () => {
     expect(accepting(accepts('y', 34), accepts('x', null))).toHaveLength(1);
   });
