@@ -368,3 +368,19 @@ test('the exposed state is recorded with its maps, sets, bytes and large numbers
   const changes = states.filter(({ host }) => host === 'n1').map(({ fields }) => fields?.data);
   expect(changes).toEqual([{ a: [1] }, { a: [1], b: 2 }]);
 });
+
+test('a field that vanishes from the exposed state is recorded as null', async () => {
+  const { record } = await runOf({
+    isSilent: true,
+    server: (host) => {
+      let state: object = { term: 1, leader: 'n2' };
+      host.expose(() => state);
+      host.clock.after(500, () => {
+        state = { term: 1 };
+      });
+    },
+    options: { record: 'full' },
+  });
+  const changes = record!.states.filter(({ host }) => host === 'n1').map(({ fields }) => fields);
+  expect(changes).toEqual([{ term: 1, leader: 'n2' }, { leader: null }]);
+});

@@ -3,6 +3,7 @@ import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { shortLocationText } from '../../../reports/words/locations.ts';
 import type { World } from '../../../sim/engine/world/world.ts';
+import { currentHeartbeat } from '../../../sim/sandbox/guards/pump.ts';
 import { followed } from './followed.ts';
 
 const files = {
@@ -104,4 +105,23 @@ test('an operation is followed through TLS, and loading a module is no access', 
     },
   );
   expect((await run()).log.slice(0, 2).map(({ task }) => task.operation)).toEqual(['c1.1', 'c1.2']);
+});
+
+test('a program that only computes gets the benefit of the doubt if its requests are judged, and not because it is traced', async () => {
+  const run = await system();
+  async function isEverInService(record: boolean, judgesRequests?: true) {
+    let isInService = false;
+    const prepare = (world: World) => {
+      if (judgesRequests) world.programs.accesses.judgesRequests = true;
+      world.observers.subscribe({
+        effect() {
+          isInService ||= currentHeartbeat()?.isInService === true;
+        },
+      });
+    };
+    await run({ record, prepare });
+    return isInService;
+  }
+  expect(await isEverInService(true)).toBe(false);
+  expect([await isEverInService(false, true), await isEverInService(true, true)]).toEqual([true, true]);
 });

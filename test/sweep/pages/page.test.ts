@@ -183,6 +183,16 @@ describe.skipIf(browserPath === undefined)('in a browser (skipped without Chromi
     await expect.poll(() => page.locator('output').innerText()).toBe(`${paused.length} events`);
   });
 
+  test('the facts that machines report are among the events', async () => {
+    const { seq } = outcome.record!.trace.find(
+      (event) => event.type === 'fact' && event.fact.type === 'accepted',
+    )!;
+    const { page } = await open(address, { at: `1/events/${seq}` });
+    const chosen = page.locator('[aria-selected=true]');
+    expect(await chosen.getAttribute('id')).toBe(`event-${seq}`);
+    expect(await chosen.innerText()).toContain('accepted');
+  });
+
   test('an event shows what its message contains', async () => {
     const { seq } = outcome.record!.trace.find((event) => event.type === 'deliver' && event.role === 'call')!;
     const { page } = await open(address, { at: `1/events/${seq}` });
