@@ -55,8 +55,8 @@ export interface Origin {
     /** The source files of a user's protocol. */
     readonly modules: readonly string[];
   };
-  /** Set if the command has changed values of the file, as with `--set`. */
-  readonly isOverridden?: true;
+  /** The `--set` options with which the command has changed values of the file, quoted for a shell. */
+  readonly overrides?: string;
   /** The seeds that were asked for; several requests if results were merged. */
   readonly asked: readonly SeedRequest[];
 }

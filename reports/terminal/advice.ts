@@ -117,7 +117,8 @@ export function adviceFor(result: Result): string[] {
       ];
     if (reason?.type === 'idle-fault')
       return ['Aim that fault at machines or links that are in use, make it last longer, or remove it.'];
-    const look = `To inspect one of these runs: skerry run ${sweep.file} --seed ${seed} --reporter verbose.`;
+    const words = [sweep.file, result.origin?.overrides ?? []].flat().join(' ');
+    const look = `To inspect one of these runs: skerry run ${words} --seed ${seed} --reporter verbose.`;
     const why =
       'If a checker gave up, use fewer operations or more keys. If a run did too little, use a longer duration, more ' +
       'clients or milder faults.';

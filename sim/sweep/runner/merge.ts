@@ -178,7 +178,7 @@ class MergedSweep {
       isInterrupted: hasTimings(scenario)
         ? stopped !== undefined
         : stopped === 'interrupt' && outcomes.length < seedsAsked,
-      stale: origin.isOverridden
+      stale: origin.overrides
         ? undefined
         : staleEntries({ name, file, scenario }, outcomes, findings, baseline),
       untestedRoutes: untestedRoutes(scenario, outcomes, tested),

@@ -12,6 +12,7 @@ import { dueSeeds, endsSweep } from '../../engine/search/batches.ts';
 import { methodOf } from '../../engine/search/method.ts';
 import { seedsForEvidence, seedsOf, seedsToFailure } from '../../engine/search/seeds.ts';
 import { hasTimings, timingSeeds } from '../../engine/search/timings.ts';
+import { shellArguments } from '../../platform/shell.ts';
 import { errorAsData } from '../../sandbox/threads/job.ts';
 import { hasRoutes, testedRoutes, withRoutes } from '../../web/routes/table.ts';
 import type { ListedRoutes } from '../../web/routes/tested-routes.ts';
@@ -293,7 +294,7 @@ async function sweepScenario(
         origin: {
           hash,
           program: { hash: programHash, modules },
-          ...(isOverridden(loaded) && { isOverridden: true as const }),
+          ...(isOverridden(loaded) && { overrides: shellArguments([], loaded.set) }),
           asked: [asked],
         },
       }),
