@@ -97,12 +97,14 @@ export function exchangeText({ requests, answers, repetition }: Exchange, namesE
   return `${ends}${name}${contents}${link}${texts.join('; ')}${repetitionText(repetition)}`;
 }
 
+const plainAnswer = /^[ _.-]?(answer|reply|response|result)?$/i;
+
 /** An answer often repeats fields of its request. */
 function answerText(answer: MessagePassage, request: MessagePassage): string {
   const news = answer.gist === null ? 'null' : briefFieldsText(beyond(request.gist, answer.gist, false));
   const name = messageName(answer.message, {});
   // Programs may have several kinds of answers to one request.
-  const isTelling = name !== 'response' && !name.startsWith(messageName(request.message, {}));
+  const isTelling = !plainAnswer.test(name.replace(messageName(request.message, {}), ''));
   const said = isTelling ? `${name}${news && ` (${news})`}` : news;
   const contents = failureText(answer) ?? (said || (answer.isOfOperation ? '' : 'answered'));
   const fate = fateText(answer);

@@ -5,7 +5,6 @@ import type { ClockError, Outcome, RunRecord } from '../run/outcome.ts';
 import type { TraceEventOf } from '../world/events.ts';
 import { type Candidate, type CounterexampleStep, candidatesIn, isAboutFault, score } from './candidates.ts';
 import { withSidesOfDeadlock } from './deadlock.ts';
-import { withFailingStatements } from './failing-statements.ts';
 import { isFileCall } from './notes.ts';
 import type { Explainer } from './plugin.ts';
 import { rowSteps } from './rows.ts';
@@ -14,6 +13,7 @@ import { asProtocolTrace } from './slice/program-trace.ts';
 import { type Slice, sliceOf } from './slice/slice.ts';
 import { statementsAround } from './statements.ts';
 import { withEventsInStores } from './stores.ts';
+import { failingCalls, withFailingStatements } from './stuck.ts';
 
 /** The few steps of a run that explain how a violation happened, as plain data. */
 export interface Counterexample {
@@ -154,10 +154,15 @@ function stepsOfService(scene: Scene, explainer: Explainer | undefined): Counter
     (candidate) => !candidate.hasSurvived && (!isToldByPlugin || isAboutFault(candidate)),
   );
   const events = [...survivors, ...choose(others, Math.max(othersMin, stepsMax - 1 - survivors.length))];
+  const servers = new Set(record.hosts.flatMap(({ host, isServer }) => (isServer ? host : [])));
+  const { messageReader } = scene.options;
+  const calls = () => (messageReader === undefined ? [] : failingCalls(scene.trace, servers, messageReader));
   const usualSteps = () =>
     rowSteps(events, scene) ?? [...events, ...withSidesOfDeadlock(statementsAround(events, scene), scene)];
-  const chosen =
-    explainer?.stepsOf(violation, events, scene) ?? withFailingStatements(usualSteps(), scene.trace);
+  const chosen = explainer?.stepsOf(violation, events, scene) ?? [
+    ...withFailingStatements(usualSteps(), scene.trace),
+    ...calls(),
+  ];
   return withEventsInStores(chosen, scene).map(({ step }) => {
     const where = step.type === 'operation' && record.responseLines?.[step.operation.id ?? ''];
     return where ? { ...step, where } : step;

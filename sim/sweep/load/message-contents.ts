@@ -18,8 +18,10 @@ export function readMessage(kind: string, content: string, bytes: number): ReadM
     const name = `${method} ${/^\/[a-z]{3,20}(?=[/?]|$)/.exec(url!)?.[0] ?? ''}`.trim();
     return { name, body: { ...(name !== request && { url }), ...fields }, role: 'call', isLast };
   }
-  if (status.startsWith('5')) return { name: 'response', body: bytesText(content), role: 'reset', isLast };
   const code = Number.parseInt(status, 10);
+  // That something does not exist is an ordinary answer.
+  if (code >= 400 && code !== 404)
+    return { name: 'response', body: bytesText(content), role: code < 500 ? 'refusal' : 'reset', isLast };
   const isPlain = code === 200 && Object.keys(fields).length > 0;
   return { name: 'response', body: { ...(!isPlain && { code }), ...fields }, role: 'reply', isLast };
 }

@@ -5,11 +5,11 @@ import { isMap } from '../../../check/plain.ts';
 import type { CounterexampleStep } from '../candidates.ts';
 import { fieldsOf } from '../notes.ts';
 import type { MessagePassage } from '../steps.ts';
+import { textOf } from '../values.ts';
 import { lengthOf } from './gist.ts';
 import type { Part, TracePlace } from './part.ts';
 import type { ReadableRun } from './reading.ts';
 import type { TracedMessage } from './turns.ts';
-import { textOf } from './values.ts';
 
 /** A message is late if it was under way for this many times the median. */
 const lateFactor = 4;

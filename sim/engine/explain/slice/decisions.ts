@@ -1,12 +1,12 @@
 /** The log events and facts of a slice. A protocol logs its decisions, and nothing tells which of them was wrong. */
 import { groupBy } from '../../../check/collections.ts';
 import { epochFields, fieldsOf, isOfEpoch, nameOf, type ProgramNote } from '../notes.ts';
+import { leavesOf, textOf } from '../values.ts';
 import type { Distances } from './distances.ts';
 import { type Part, stepPart } from './part.ts';
 import type { ReadableRun } from './reading.ts';
 import { isOnTopic } from './topic.ts';
 import type { Turn } from './turns.ts';
-import { leavesOf, textOf } from './values.ts';
 
 /**
  * The distance of a decision that is made only once. Each doubling of that number adds `perDoubling`, but half as much for the last one,

@@ -2,11 +2,13 @@
  * How far each turn and message is from a violation, along the links of cause and effect (Weiser, *Program Slicing*, 1981, applied to
  * one run). Happened-before alone would not do: it includes everything that a machine has ever done.
  */
+
 import { fieldsOf } from '../notes.ts';
+import { isSignal } from '../socket-messages.ts';
+import { eachLeaf, textOf } from '../values.ts';
 import type { Gists } from './gist.ts';
 import { type Bearing, isOnTopic, type Topic } from './topic.ts';
-import { isSignal, type TracedMessage, type Turn, type Turns } from './turns.ts';
-import { eachLeaf, textOf } from './values.ts';
+import type { TracedMessage, Turn, Turns } from './turns.ts';
 
 /** The length of each kind of link. */
 const links = {
@@ -100,7 +102,7 @@ export class Distances {
     this.put(this.#decisions.get(turn), distance + links.memory);
     for (const next of turn.continuations)
       this.put(next, distance + (next.host === turn.host ? links.message : links.effect));
-    for (const message of turn.sent) if (!isSignal(message)) this.link(message, distance + links.effect);
+    for (const message of turn.sent) if (!isSignal(message.end)) this.link(message, distance + links.effect);
   }
 
   #followMessage(message: TracedMessage, distance: number): void {

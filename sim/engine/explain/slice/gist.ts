@@ -4,9 +4,9 @@ import { getOrCreate } from '../../../check/collections.ts';
 import { isMap, isObject } from '../../../check/plain.ts';
 import { epochFields } from '../notes.ts';
 import type { StateDifference } from '../steps.ts';
+import { leavesOf, textOf } from '../values.ts';
 import { isOnTopic, type Topic } from './topic.ts';
 import type { TracedMessage, Turns } from './turns.ts';
-import { leavesOf, textOf } from './values.ts';
 
 /** The room for the differences of one step, in characters. */
 const differencesRoom = 64;

@@ -1,13 +1,15 @@
 /** The operations of a slice: those that the violation names, others that a shrunk run needs, and those whose messages are shown. */
+
 import { countWhile, groupBy } from '../../../check/collections.ts';
 import type { Operation } from '../../../check/index.ts';
 import type { TraceEventOf } from '../../world/events.ts';
+import { isSignal } from '../socket-messages.ts';
+import { textOf } from '../values.ts';
 import type { Distances } from './distances.ts';
 import type { Part } from './part.ts';
 import type { ReadableRun } from './reading.ts';
 import { isOnTopic } from './topic.ts';
-import { isSignal, type TracedMessage, type Turn } from './turns.ts';
-import { textOf } from './values.ts';
+import type { TracedMessage, Turn } from './turns.ts';
 
 /** The distance of an operation of a shrunk run that concerns the same key or machines, and of one that may only matter for its timing. */
 export const closeOperation = 20;
@@ -93,7 +95,7 @@ export function startAtOperation({ end, turns, distance }: Call, distances: Dist
   distances.put(servingTurns(calling).at(-1), distance + step + links.firstRequest);
   const requests = calling
     .flatMap(({ sent }) => sent)
-    .filter((request) => request.lost || !isSignal(request));
+    .filter((request) => request.lost || !isSignal(request.end));
   for (const [index, request] of requests.entries())
     distances.put(
       request,

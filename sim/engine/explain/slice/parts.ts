@@ -3,6 +3,8 @@
 import { countWhile, groupBy } from '../../../check/collections.ts';
 import type { CounterexampleStep } from '../candidates.ts';
 import { fieldsOf } from '../notes.ts';
+import { isSignal } from '../socket-messages.ts';
+import { leavesOf } from '../values.ts';
 import { noteParts, startAtNotes } from './decisions.ts';
 import { Distances } from './distances.ts';
 import { faultParts } from './faults.ts';
@@ -11,8 +13,7 @@ import { endOf, type Part, stepPart } from './part.ts';
 import type { ReadableRun } from './reading.ts';
 import { withoutRepetitions } from './repetitions.ts';
 import { isOnTopic } from './topic.ts';
-import { isSignal, type Turn } from './turns.ts';
-import { leavesOf } from './values.ts';
+import type { Turn } from './turns.ts';
 
 /** How far from the violation something is at most, whether or not a chain of causes leads there. */
 const starts = {
@@ -151,7 +152,7 @@ function startAtTopic(
 function startAtRareMessages(distances: Distances, { turns, scene }: ReadableRun): void {
   const clients = new Set(scene.record.history.map(({ client }) => client));
   const requests = turns.messages.filter(
-    (message) => message.round[0] === message && !isSignal(message) && !clients.has(message.end.from),
+    (message) => message.round[0] === message && !isSignal(message.end) && !clients.has(message.end.from),
   );
   for (const alike of groupBy(requests, ({ end }) => end.message).values()) {
     for (const request of alike)

@@ -5,7 +5,7 @@
 import { addTo } from '../../../check/collections.ts';
 import type { TraceEvent, TraceEventOf } from '../../world/events.ts';
 import type { MessageReader } from '../../world/sockets/bytes.ts';
-import { isPacket, type Packet, withAnswers, withReadMessages } from './socket-messages.ts';
+import { isPacket, type Packet, withAnswers, withReadMessages } from '../socket-messages.ts';
 
 /** What a program does within this time, after waiting for Node's thread pool or for a short timer, is still part of a reaction. */
 const reactionUsMax = 10_000;
@@ -25,7 +25,8 @@ export function asProtocolTrace(
   );
   const isPlumbing = (event: Packet) =>
     event.type === 'deliver' &&
-    (handshake.includes(event.message) ||
+    (event.message === 'tcp/connect' ||
+      event.message === 'tcp/accept' ||
       ((databases.has(event.from) || databases.has(event.to)) &&
         event.atUs - (event.sentUs ?? event.atUs) < databaseDelayUsMin));
   const events = withReadMessages(deliveredWhenRead(trace), reader).flatMap((event): TraceEvent[] => {
@@ -34,8 +35,6 @@ export function asProtocolTrace(
   });
   return withAnswers(withWholeReactions(events));
 }
-
-const handshake = ['tcp/connect', 'tcp/accept'];
 
 /** The end of a file operation is how a protocol goes on with what it has begun, so that type stands for all such events. */
 const continuationAt = ({ seq, event, cause, atUs, host }: TraceEvent & { host: string }): TraceEvent => ({

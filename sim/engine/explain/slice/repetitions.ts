@@ -5,10 +5,10 @@ import type { TraceEvent } from '../../world/events.ts';
 import { fieldsOf, nameOf } from '../notes.ts';
 import type { Scene } from '../scene.ts';
 import type { Repetition } from '../steps.ts';
+import { leavesOf, textOf } from '../values.ts';
 import type { Distances } from './distances.ts';
 import type { Part } from './part.ts';
 import type { TracedMessage } from './turns.ts';
-import { leavesOf, textOf } from './values.ts';
 
 /** Twice may be the very bug. */
 const timesMin = 3;

@@ -4,8 +4,8 @@ import type { Operation, Violation } from '../../../check/index.ts';
 import { isMap, isObject } from '../../../check/plain.ts';
 import { fieldsOf, printedLine } from '../notes.ts';
 import type { StateDifference } from '../steps.ts';
+import { eachLeaf, leavesOf, textOf } from '../values.ts';
 import type { Turns } from './turns.ts';
-import { eachLeaf, leavesOf, textOf } from './values.ts';
 
 /**
  * - `id`: it names an identifier of the violation, or a value that its operations have written or read.

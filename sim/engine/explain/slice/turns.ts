@@ -5,7 +5,7 @@ import type { StateChange } from '../../run/outcome.ts';
 import type { TraceEvent, TraceEventOf } from '../../world/events.ts';
 import type { ProgramNote } from '../notes.ts';
 import type { RunPoint, StateDifference } from '../steps.ts';
-import { differencesOf } from './values.ts';
+import { differencesOf } from '../values.ts';
 
 /** Everything that one machine did in one event of the loop. */
 export interface Turn extends RunPoint {
@@ -37,10 +37,6 @@ export interface TracedMessage {
   /** For a request: those of its kind that its sender has sent at the same time, itself included. */
   round: TracedMessage[];
 }
-
-/** Whether a message only opens or closes a connection. That matters where it is a cause, or a fault has hit it. */
-export const isSignal = ({ end }: TracedMessage): boolean =>
-  end.content === undefined && end.message.startsWith('tcp/');
 
 /** A machine that has started again, and the last turn in which it read its disk. */
 export interface Restart {

@@ -71,8 +71,8 @@ export interface ReadMessage {
   readonly name: string;
   /** Its fields, or else a text. */
   readonly body: unknown;
-  /** Set if its protocol says that it is a request or a response. `reset`: the response says that the server has failed. */
-  readonly role?: 'call' | 'reply' | 'reset';
+  /** Set if its protocol says that it is a request or a response. `refusal` and `reset` are responses that blame the request, or the server. */
+  readonly role?: 'call' | 'reply' | 'refusal' | 'reset';
   /** With `role`: whether all of it is there. */
   readonly isLast?: boolean;
 }

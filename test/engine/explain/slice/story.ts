@@ -9,6 +9,7 @@ import {
   type TraceEvent,
   type Violation,
 } from '../../../../sim/engine/index.ts';
+import { messageReader } from '../../../../sim/sweep/load/message-reader.ts';
 
 /** A turn that has been written, to which more can be added as long as it is the last one. */
 export interface Turn {
@@ -59,6 +60,24 @@ export class Story {
     return this.turn(to, 'deliver', sender, packet);
   }
 
+  /** A turn that follows another one at once, as when Node has waited for its thread pool. */
+  soon(cause: Turn, type = 'timer', afterUs = 50): Turn {
+    this.#waitUs = afterUs - 1000;
+    return this.turn(cause.host, type, cause);
+  }
+
+  /** A program writes text or JSON to a socket. */
+  write(sender: Turn, to: string, data: string | object, transport = 'udp'): Turn {
+    const content = typeof data === 'string' ? data : JSON.stringify(data);
+    const kind = messageReader.kindOf(new TextEncoder().encode(content)) ?? 'data';
+    const facts = { ports: [80, 80], content, bytes: content.length, body: undefined };
+    return this.send(sender, to, `${transport}/${kind}`, null, facts);
+  }
+
+  /** A segment that opens or closes a connection. */
+  signal = (sender: Turn, to: string, kind: string) =>
+    this.send(sender, to, `tcp/${kind}`, null, { ports: [80, 80], content: undefined });
+
   call(sender: Turn, to: string, message: string, body: unknown = null, more: object = {}): Turn {
     const call = this.#trace.length;
     const turn = this.send(sender, to, message, body, { role: 'call', call, ...more });
@@ -91,7 +110,7 @@ export class Story {
   }
 
   kill(host: string, fields: object = {}): void {
-    this.#faults.push({});
+    this.#faults.push({ fault: { kind: 'kill' } });
     this.turn(host, 'kill', undefined, { storage: 'keep', changesLost: 0, incarnation: 1, ...fields });
     this.expose(null);
   }

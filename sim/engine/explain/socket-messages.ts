@@ -2,16 +2,19 @@
  * Makes messages of the data that programs write to their sockets, and tells which of them answer others. Both are guesses, and only
  * decide how a counterexample is shown.
  */
-import { addTo, getOrCreate, groupBy } from '../../../check/collections.ts';
-import { isMap } from '../../../check/plain.ts';
-import type { TraceEvent, TraceEventOf } from '../../world/events.ts';
-import type { MessageReader } from '../../world/sockets/bytes.ts';
+import { addTo, getOrCreate, groupBy } from '../../check/collections.ts';
+import { isMap } from '../../check/plain.ts';
+import type { TraceEvent, TraceEventOf } from '../world/events.ts';
+import type { MessageReader } from '../world/sockets/bytes.ts';
 import { leavesOf, textOf } from './values.ts';
 
 export type Packet = TraceEventOf<'deliver' | 'lost'>;
 
 export const isPacket = (event: TraceEvent): event is Packet =>
   event.type === 'deliver' || event.type === 'lost';
+
+/** Whether a packet of a program only opens or closes a connection. */
+export const isSignal = ({ ports, content }: Packet): boolean => ports !== undefined && content === undefined;
 
 const directionOf = ({ from, to, ports }: Packet) => `${from} ${to} ${ports}`;
 const oppositeOf = ({ from, to, ports }: Packet) => `${to} ${from} ${ports?.toReversed()}`;
@@ -28,7 +31,7 @@ export function withReadMessages(trace: readonly TraceEvent[], reader: MessageRe
   for (const segment of trace) {
     if (!isPacket(segment)) continue;
     const direction = directionOf(segment);
-    if (segment.type === 'lost' && segment.message.startsWith('tcp/')) {
+    if (segment.type === 'lost' && (segment.isStream || isSignal(segment))) {
       const loss = `${direction} ${segment.message} ${segment.content}`;
       if (losses.has(loss)) {
         replaced.set(segment, []);
@@ -115,9 +118,14 @@ export function withAnswers(trace: readonly TraceEvent[]): TraceEvent[] {
     const request = requests.get(event);
     const body = withoutFields(event.body, (field) => field === identifier);
     if (request !== undefined)
-      return { ...event, body, call: request.seq, role: event.role === 'reset' ? 'reset' : 'reply' };
+      return {
+        ...event,
+        body,
+        call: request.seq,
+        role: event.role === 'send' ? 'reply' : event.role,
+      } as Packet;
     const isCall = answered.has(event) || event.role === 'call';
-    return isCall ? { ...event, body, role: 'call', call: event.seq } : { ...event, body };
+    return isCall ? { ...event, body, role: 'call' as const, call: event.seq } : { ...event, body };
   });
 }
 
@@ -135,12 +143,17 @@ function occasionsIn(trace: readonly TraceEvent[]): Map<number, Packet> {
   return occasions;
 }
 
-/** A field identifies calls if nearly each of its values makes one way there and at most one way back. */
+const identifierField = /(^|_)(id|seq|call|rpc|nonce)$|[a-z](Id|ID)$/;
+
+/**
+ * A field identifies calls if nearly each of its values makes one way there and at most one way back. One whose values go to several
+ * machines identifies something else, such as a transaction.
+ */
 function callIdentifier(sends: readonly Packet[]): { field: string; pairs: Packet[][] } | undefined {
   const uses = new Map<string, Map<string, Packet[]>>();
   for (const packet of sends) {
     for (const [field, value] of isMap(packet.body) ? Object.entries(packet.body) : []) {
-      if (typeof value !== 'string' && typeof value !== 'number') continue;
+      if (!identifierField.test(field) || (typeof value !== 'string' && typeof value !== 'number')) continue;
       const values = getOrCreate(uses, field, () => new Map<string, Packet[]>());
       addTo(values, textOf([[packet.from, packet.to].sort(), value]), packet);
     }
@@ -150,7 +163,10 @@ function callIdentifier(sends: readonly Packet[]): { field: string; pairs: Packe
       request!.type === 'deliver' && rest.length === 1 && rest[0]!.from === request!.to;
     const pairs = [...values.values()].filter(isPair);
     const others = [...values.values()].filter((packets) => packets.length > 1 && !isPair(packets));
-    return { field, pairs: others.flat().length <= pairs.length / 2 ? pairs : [] };
+    const firsts = [...values.values()].map(([first]) => first!);
+    const senders = new Set(firsts.map(({ from, body }) => textOf([from, isMap(body) && body[field]])));
+    const strays = others.flat().length + 2 * (firsts.length - senders.size);
+    return { field, pairs: strays <= pairs.length / 2 ? pairs : [] };
   });
   return candidates
     .filter(({ pairs }) => pairs.length > 0)

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { withFailingStatements } from '../../../sim/engine/explain/failing-statements.ts';
+import { withFailingStatements } from '../../../sim/engine/explain/stuck.ts';
 import type { TraceEvent } from '../../../sim/engine/index.ts';
 
 /** One statement a second: `a!` fails for the parameter `a`, and `a` succeeds. */

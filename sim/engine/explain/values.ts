@@ -1,6 +1,6 @@
-import { groupBy } from '../../../check/collections.ts';
-import { isMap, isObject } from '../../../check/plain.ts';
-import type { StateDifference } from '../steps.ts';
+import { groupBy } from '../../check/collections.ts';
+import { isMap, isObject } from '../../check/plain.ts';
+import type { StateDifference } from './steps.ts';
 
 /** Like JSON, but also for what a log event may contain, such as the instance of a class with a cycle. */
 export function textOf(value: unknown): string {

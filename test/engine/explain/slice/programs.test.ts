@@ -1,0 +1,158 @@
+/** The slice of a cluster of ordinary programs, whose messages are only bytes. */
+import { expect, test } from 'vitest';
+import { messageReader } from '../../../../sim/sweep/load/message-reader.ts';
+import { Story, shownIn, type Turn } from './story.ts';
+
+const options = { isClusterOfPrograms: true, messageReader };
+
+const linesOf = (story: Story, last: Turn, more = {}) =>
+  story.lines(shownIn([last]), { ...options, ...more });
+
+test('a broadcast that Node sends in several events is one step, with all of its votes', () => {
+  const story = new Story();
+  const campaign = story.timer('n1');
+  const sends = ['n2', 'n3'].map((to) => ({ to, turn: story.soon(campaign) }));
+  const asked = sends.map(({ to, turn }) => story.write(turn, to, { type: 'vote', from: 'n1', to, term: 2 }));
+  story.write(story.soon(asked[0]!), 'n1', { type: 'denied', term: 3 });
+  const elected = story.write(story.soon(asked[1]!), 'n1', { type: 'granted', term: 2 });
+  story.log('elected');
+  expect(linesOf(story, elected)).toEqual([
+    'n1 → n2, n3: vote (term 2) → n2: denied (term 3); n3: granted',
+    'n1: elected',
+  ]);
+});
+
+test('an answer that comes much later is found by the identifier that it shares with its request', () => {
+  const story = new Story();
+  story.write(story.timer('n1'), 'n2', { type: 'lock', id: 'r-17', body: { key: 'a' } });
+  story.wait(500);
+  const granted = story.write(story.timer('n2'), 'n1', {
+    type: 'lock-reply',
+    id: 'r-17',
+    body: { token: 4 },
+  });
+  expect(linesOf(story, granted)).toEqual(['n1 → n2: lock (key a) → token 4']);
+});
+
+test('an identifier that goes to several machines is not that of a call, and stays', () => {
+  const story = new Story();
+  const asking = story.timer('n1');
+  const [first, second] = ['n2', 'n3'].map((to) => story.write(asking, to, { type: 'prepare', id: 't1' }));
+  story.write(first!, 'n1', { type: 'yes', id: 't1' });
+  expect(linesOf(story, story.write(second!, 'n1', { type: 'no', id: 't1' }))).toEqual([
+    'n1 → n2, n3: prepare (id t1) → n2: yes; n3: no',
+  ]);
+});
+
+test('a forwarded request is not answered by the broadcast that it causes', () => {
+  const story = new Story();
+  const forwarded = story.write(story.timer('n1'), 'n2', { type: 'forward' });
+  story.write(forwarded, 'n3', { type: 'append' });
+  expect(linesOf(story, story.write(forwarded, 'n1', { type: 'append' }))).toEqual([
+    'n1 → n2: forward',
+    'n2 → n1, n3: append',
+  ]);
+});
+
+test('an HTTP request in two segments is one message, and its handshake is left out', () => {
+  const story = new Story();
+  const asking = story.timer('n1');
+  const knocked = story.signal(asking, 'n2', 'connect');
+  const connected = story.signal(knocked, 'n1', 'accept');
+  story.write(connected, 'n2', 'POST /votes HTTP/1.1\r\ncontent-length: 10\r\n\r\n', 'tcp');
+  const asked = story.write(connected, 'n2', '{"term":2}', 'tcp');
+  const refused = story.write(asked, 'n1', 'HTTP/1.1 409 Conflict\r\ncontent-length: 4\r\n\r\nlate', 'tcp');
+  expect(linesOf(story, refused)).toEqual(['n1 → n2: POST /votes (term 2) → refused (409 Conflict late)']);
+});
+
+test('a closed connection is shown where it is a cause, and not otherwise', () => {
+  const story = new Story();
+  story.signal(story.timer('n3'), 'n1', 'end');
+  const closed = story.signal(story.timer('n1'), 'n2', 'end');
+  story.log('released');
+  expect(linesOf(story, closed)).toEqual(['n1 → n2: close the connection', 'n2: released']);
+});
+
+test('a message for a paused program arrives when the program reads it', () => {
+  const story = new Story();
+  story.turn('n2', 'pause');
+  story.write(story.timer('n1'), 'n2', { type: 'commit' });
+  story.wait(900);
+  const resumed = story.turn('n2', 'resume');
+  const read = story.soon(resumed, 'socket', 0);
+  story.log('committed');
+  const [step] = story.counterexample(shownIn([read]), options).steps;
+  expect(step).toMatchObject({ type: 'exchange', atUs: read.atUs, requests: [{ message: 'udp/commit' }] });
+});
+
+test('fields that a serialiser has filled with defaults are left out', () => {
+  const story = new Story();
+  const blank = { term: 0, index: 0, entries: [], reject: false };
+  const first = story.write(story.timer('n1'), 'n2', { type: 5, ...blank, term: 1 });
+  const second = story.write(first, 'n3', { type: 3, ...blank, index: 7 });
+  expect(linesOf(story, story.write(second, 'n4', { type: 4, ...blank, reject: true }))).toEqual([
+    'n1 → n2: type 5 (term 1)',
+    'n2 → n3: type 3 (index 7)',
+    'n3 → n4: type 4 (reject true)',
+  ]);
+});
+
+test('an operation that has called a function leads to what that function has sent', () => {
+  const story = new Story();
+  for (let round = 0; round < 40; round += 1) story.write(story.timer('n8'), 'n9', { type: 'append' });
+  const put = story.operate('c1', { f: 'put' }, (called) => {
+    const stored = story.write(story.turn('n1', 'timer', called), 'n2', { type: 'append', index: 3 });
+    story.turn('c1', 'timer', story.write(stored, 'n1', { type: 'appended' }));
+  });
+  expect(story.lines({ about: { operations: [put] } }, options)).toEqual([
+    'n1 → n2: append (index 3) → appended',
+    'c1: put',
+  ]);
+});
+
+test.each([
+  [false, []],
+  [true, ['n1: mkdir /lock']],
+])('calls of the file system are only shown if the disk is shared (%s)', (sharesDisk, lines) => {
+  const story = new Story();
+  story.write(story.timer('n8'), 'n9', 'hello');
+  const locked = story.timer('n1');
+  story.log('mkdir', { path: '/lock' });
+  expect(linesOf(story, locked, { sharesDisk }).filter((line) => line.startsWith('n1'))).toEqual(lines);
+});
+
+test('a printed line counts if its words name what the violation is about', () => {
+  const story = new Story();
+  for (const id of ['t1', 't2', ...Array.from({ length: 60 }, (_, at) => `u${at}`)]) {
+    story.timer('n2');
+    story.log('stdout', { line: `voted yes for ${id}` });
+  }
+  const lines = story.lines(shownIn([story.timer('n2')], {}, ['t2']), options);
+  expect(lines).toContain('n2: stdout: voted yes for t2');
+  expect(lines).not.toContain('n2: stdout: voted yes for t1');
+});
+
+test('a service that keeps making a call in vain shows the error once, although it does not print it', () => {
+  const linesAfter = (...statuses: string[]) => {
+    const story = new Story();
+    for (const status of statuses) {
+      const asked = story.write(story.timer('api'), 'mail', 'POST /send HTTP/1.1\r\n\r\n', 'tcp');
+      story.write(asked, 'api', `HTTP/1.1 ${status}\r\n\r\n`, 'tcp');
+    }
+    return story.lines({ about: {} }, { messageReader });
+  };
+  const denied = Array<string>(4).fill('401 Unauthorized');
+  expect(linesAfter(...denied)).toEqual([
+    'api → mail: POST /send → refused (401 Unauthorized); 4 times from 0.003s to 0.012s',
+  ]);
+  expect(linesAfter(...denied, '200 OK')).toEqual([]);
+});
+
+test('so does one whose connections are refused', () => {
+  const story = new Story();
+  for (let attempt = 0; attempt < 3; attempt += 1)
+    story.signal(story.signal(story.timer('api'), 'mail', 'connect'), 'api', 'reset');
+  expect(story.lines({ about: {} }, { messageReader })).toEqual([
+    'api → mail: connect → refused (port 80); 3 times from 0.003s to 0.009s',
+  ]);
+});
