@@ -10,7 +10,7 @@ import type { Scene } from './scene.ts';
 import type { Repetition, SliceStep } from './steps.ts';
 
 /** @public Without `export`, its name in report.schema.json would contain offsets in this file. */
-export type ShownEventType = CounterexampleEventType | 'statement' | 'expiry' | 'push';
+export type ShownEventType = CounterexampleEventType | 'fact' | 'statement' | 'expiry' | 'push';
 
 /** One step of a counterexample. `atUs` is virtual time since the start of the run, in microseconds. */
 export type CounterexampleStep = { readonly atUs: number } & (
@@ -59,7 +59,7 @@ export type CounterexampleStep = { readonly atUs: number } & (
   | { readonly type: 'violation'; readonly violation: Violation }
 );
 
-type CounterexampleEventType = 'fault' | 'heal' | 'kill' | 'halt' | 'boot' | 'log' | 'fact';
+type CounterexampleEventType = 'fault' | 'heal' | 'kill' | 'halt' | 'boot' | 'log';
 
 export type StatementRole = StatementRolesBySource[keyof StatementRolesBySource];
 
@@ -171,8 +171,6 @@ function weightOf(
       return 1.5;
     case 'heal':
       return 0.5;
-    case 'fact':
-      return 2;
     case 'log':
       return 0.5 + 1.5 / (logCounts.get(event.name) ?? 1);
   }
@@ -434,4 +432,4 @@ export const operationStep = (operation: Operation, seq: number, count = 1): Can
 
 /** Whether a step is a fault, or what a fault has done to a machine. */
 export const isAboutFault = ({ step }: Candidate): boolean =>
-  step.type === 'event' && step.event.type !== 'log' && step.event.type !== 'fact';
+  step.type === 'event' && step.event.type !== 'log';

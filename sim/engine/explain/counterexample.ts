@@ -110,7 +110,7 @@ function hostsIn(step: CounterexampleStep): readonly (string | undefined)[] {
   }
 }
 
-/** Undefined for a service, whose state is in its databases, so that statements tell its story. */
+/** The slice of a protocol or a cluster. A service gets none: its state is in its databases, so that statements tell its story. */
 function sliceIfPossible(
   scene: Scene,
   runsProcesses: boolean,
@@ -125,7 +125,7 @@ function sliceIfPossible(
   const isAboutFacts =
     scene.violation.evidence?.type === 'states' && trace.some(({ type }) => type === 'fact');
   if (messageReader === undefined || !(isClusterOfPrograms || isAboutFacts)) return undefined;
-  // Where a call of its own file system matters, the step of a power failure says what it has undone.
+  // Calls of a machine's own file system only matter if a power failure undoes them, and the step of that failure says so.
   const isRoutine = (event: TraceEventOf<'log'>) =>
     explainer?.repeatsOperation(event) === true || (isFileCall(event) && !scene.options.sharesDisk);
   const { steps, wider } = sliceOf(scene, asProtocolTrace(trace, messageReader, isRoutine));

@@ -6,7 +6,7 @@ import { addTo, getOrCreate, groupBy } from '../../check/collections.ts';
 import { isMap } from '../../check/plain.ts';
 import type { TraceEvent, TraceEventOf } from '../world/events.ts';
 import type { MessageReader } from '../world/sockets/bytes.ts';
-import { leavesOf, textOf } from './values.ts';
+import { isBlank, textOf } from './values.ts';
 
 export type Packet = TraceEventOf<'deliver' | 'lost'>;
 
@@ -16,8 +16,16 @@ export const isPacket = (event: TraceEvent): event is Packet =>
 /** Whether a packet of a program only opens or closes a connection. */
 export const isSignal = ({ ports, content }: Packet): boolean => ports !== undefined && content === undefined;
 
-const directionOf = ({ from, to, ports }: Packet) => `${from} ${to} ${ports}`;
-const oppositeOf = ({ from, to, ports }: Packet) => `${to} ${from} ${ports?.toReversed()}`;
+export const directionOf = ({ from, to, ports }: Packet) => `${from} ${to} ${ports}`;
+export const oppositeOf = ({ from, to, ports }: Packet) => `${to} ${from} ${ports?.toReversed()}`;
+
+/** The same for all attempts to send one segment of a connection. */
+export const segmentOf = (packet: Packet) => `${directionOf(packet)} ${packet.sequence ?? packet.message}`;
+
+/** A request or a response goes on in the segments that follow it within this time. Later ones, as of a stream, are messages of their own. */
+const partUsMax = 10_000;
+/** Of a message in several segments, this many characters are read. */
+const lengthMax = 4096;
 
 /**
  * Gives each packet with data a name, a body and, where its protocol has them, the role of a request or a response. Such a message ends with
@@ -27,29 +35,34 @@ export function withReadMessages(trace: readonly TraceEvent[], reader: MessageRe
   const replaced = new Map<TraceEvent, TraceEvent[]>();
   const losses = new Set<string>();
   /** By direction of a connection: the last request or response, as far as it has arrived. */
-  const begun = new Map<string, { segment: Packet; content: string; bytes: number }>();
+  const begun = new Map<string, { first: Packet; last: Packet; content: string; bytes: number }>();
   for (const segment of trace) {
     if (!isPacket(segment)) continue;
     const direction = directionOf(segment);
-    if (segment.type === 'lost' && (segment.isStream || isSignal(segment))) {
-      const loss = `${direction} ${segment.message} ${segment.content}`;
-      if (losses.has(loss)) {
+    if (segment.isStream || isSignal(segment)) {
+      if (segment.type === 'deliver') losses.delete(segmentOf(segment));
+      else if (losses.has(segmentOf(segment))) {
         replaced.set(segment, []);
         continue;
-      }
-      losses.add(loss);
+      } else losses.add(segmentOf(segment));
     }
     let { content, bytes = 0, message: kind } = segment;
     if (content === undefined) continue;
-    const head = reader.read(kind, content, bytes).role === undefined ? begun.get(direction) : undefined;
-    if (head !== undefined)
-      [kind, content, bytes] = [head.segment.message, head.content + content, head.bytes + bytes];
-    const { name, body, role, isLast } = reader.read(kind, content, bytes);
-    if (segment.type === 'deliver' && role !== undefined) {
-      if (head !== undefined) replaced.set(head.segment, []);
-      if (isLast) begun.delete(direction);
-      else begun.set(direction, { segment, content, bytes });
+    let read = reader.read(kind, content, bytes);
+    const open = read.role === undefined && segment.type === 'deliver' ? begun.get(direction) : undefined;
+    const head =
+      open && segment.atUs - open.first.atUs <= partUsMax && open.content.length < lengthMax
+        ? open
+        : undefined;
+    if (head !== undefined) {
+      [kind, content, bytes] = [head.first.message, head.content + content, head.bytes + bytes];
+      read = reader.read(kind, content, bytes);
+      replaced.set(head.last, []);
     }
+    const { name, body, role, isLast } = read;
+    if (segment.type === 'deliver') begun.delete(direction);
+    if (segment.type === 'deliver' && role !== undefined && !isLast)
+      begun.set(direction, { first: head?.first ?? segment, last: segment, content, bytes });
     const message = `${kind.slice(0, kind.indexOf('/'))}/${name}`;
     replaced.set(segment, [
       { ...segment, message, body: withoutAddresses(body, segment), ...(role && { role }) },
@@ -58,16 +71,30 @@ export function withReadMessages(trace: readonly TraceEvent[], reader: MessageRe
   return withoutDefaults(trace.flatMap((event) => replaced.get(event) ?? event));
 }
 
-/** If messages of all kinds have the same fields, as with Protocol Buffers, those that are empty or zero are not in use. */
+/** If messages of all kinds have the same fields, as with Protocol Buffers, a kind does not use those that it always leaves empty or zero. */
 function withoutDefaults(trace: TraceEvent[]): TraceEvent[] {
   const messages = trace.filter(isPacket).filter(({ role, body }) => role === 'send' && isMap(body));
   const shapes = groupBy(messages, ({ body }) => Object.keys(body as object).join());
   const [commonest = []] = [...shapes.values()].sort((left, right) => right.length - left.length);
   const kinds = new Set(commonest.map(({ message }) => message));
   if (kinds.size < 3 || commonest.length < 0.9 * messages.length) return trace;
-  const isUnused = (_: string, value: unknown) => leavesOf(value).every((leaf) => !leaf);
+  const used = new Set(
+    messages.flatMap(({ message, body }) =>
+      Object.entries(body as object).flatMap(([field, value]) =>
+        isBlank(value) ? [] : `${message} ${field}`,
+      ),
+    ),
+  );
   return trace.map((event) =>
-    isPacket(event) ? { ...event, body: withoutFields(event.body, isUnused) } : event,
+    isPacket(event)
+      ? {
+          ...event,
+          body: withoutFields(
+            event.body,
+            (field, value) => isBlank(value) && !used.has(`${event.message} ${field}`),
+          ),
+        }
+      : event,
   );
 }
 
@@ -81,7 +108,7 @@ const withoutAddresses = (body: unknown, { from, to }: Packet): unknown =>
   );
 
 /**
- * Numbers the calls. A response belongs to the oldest open request on its connection. Any other message answers one from its receiver if
+ * Numbers the calls. A response belongs to the open request on its connection. Any other message answers one from its receiver if
  * only the two share an identifier, or else if it is the only one of its kind that is sent in reaction to it.
  */
 export function withAnswers(trace: readonly TraceEvent[]): TraceEvent[] {
@@ -89,17 +116,24 @@ export function withAnswers(trace: readonly TraceEvent[]): TraceEvent[] {
   const requests = new Map<Packet, Packet>();
 
   const open = new Map<string, Packet[]>();
+  // One segment may hold several responses, so on these connections, it is unknown which requests are still open.
+  const pipelined = new Set<string>();
   for (const packet of packets) {
-    if (packet.role === 'call' && packet.type === 'deliver') addTo(open, directionOf(packet), packet);
+    if (packet.role === 'call' && packet.type === 'deliver') {
+      if (open.get(directionOf(packet))?.length) pipelined.add(directionOf(packet));
+      addTo(open, directionOf(packet), packet);
+    }
     if (packet.role === 'call' || packet.role === 'send') continue;
     const waiting = open.get(oppositeOf(packet));
     const request = packet.type === 'lost' ? waiting?.[0] : waiting?.shift();
-    if (request !== undefined) requests.set(packet, request);
+    if (request !== undefined && !pipelined.has(oppositeOf(packet))) requests.set(packet, request);
   }
 
   const sends = packets.filter(({ role }) => role === 'send');
   const { field: identifier, pairs = [] } = callIdentifier(sends) ?? {};
   for (const [request, answer] of pairs) requests.set(answer!, request!);
+
+  const callKinds = new Set(pairs.flat().map(({ message }) => message));
 
   const answered = new Set(requests.values());
   const occasions = occasionsIn(trace);
@@ -116,7 +150,7 @@ export function withAnswers(trace: readonly TraceEvent[]): TraceEvent[] {
   return trace.map((event): TraceEvent => {
     if (!isPacket(event) || event.content === undefined) return event;
     const request = requests.get(event);
-    const body = withoutFields(event.body, (field) => field === identifier);
+    const body = withoutFields(event.body, (field) => field === identifier && callKinds.has(event.message));
     if (request !== undefined)
       return {
         ...event,
@@ -124,6 +158,7 @@ export function withAnswers(trace: readonly TraceEvent[]): TraceEvent[] {
         call: request.seq,
         role: event.role === 'send' ? 'reply' : event.role,
       } as Packet;
+    if (pipelined.has(directionOf(event)) && !answered.has(event)) return { ...event, role: 'send' as const };
     const isCall = answered.has(event) || event.role === 'call';
     return isCall ? { ...event, body, role: 'call' as const, call: event.seq } : { ...event, body };
   });
@@ -143,7 +178,12 @@ function occasionsIn(trace: readonly TraceEvent[]): Map<number, Packet> {
   return occasions;
 }
 
-const identifierField = /(^|_)(id|seq|call|rpc|nonce)$|[a-z](Id|ID)$/;
+const identifierField = /^(id|call|nonce|(req|request|rpc|call|msg|message|correlation)_?id)$/i;
+
+const mayAnswer = (answer: Packet, request: Packet): boolean =>
+  answer.from === request.to &&
+  answer.message !== request.message &&
+  (answer.sentUs ?? answer.atUs) >= request.atUs;
 
 /**
  * A field identifies calls if nearly each of its values makes one way there and at most one way back. One whose values go to several
@@ -160,7 +200,7 @@ function callIdentifier(sends: readonly Packet[]): { field: string; pairs: Packe
   }
   const candidates = [...uses].map(([field, values]) => {
     const isPair = ([request, ...rest]: Packet[]) =>
-      request!.type === 'deliver' && rest.length === 1 && rest[0]!.from === request!.to;
+      request!.type === 'deliver' && rest.length === 1 && mayAnswer(rest[0]!, request!);
     const pairs = [...values.values()].filter(isPair);
     const others = [...values.values()].filter((packets) => packets.length > 1 && !isPair(packets));
     const firsts = [...values.values()].map(([first]) => first!);

@@ -1,14 +1,25 @@
 /** What a program keeps trying in vain. A library may swallow the errors, but the database or the network has seen them. */
+
 import { groupBy } from '../../check/collections.ts';
+import { isMap } from '../../check/plain.ts';
 import type { TraceEvent, TraceEventOf } from '../world/events.ts';
 import type { MessageReader } from '../world/sockets/bytes.ts';
 import type { Candidate } from './candidates.ts';
-import { isPacket, type Packet, withAnswers, withReadMessages } from './socket-messages.ts';
+import {
+  directionOf,
+  isPacket,
+  oppositeOf,
+  type Packet,
+  withAnswers,
+  withReadMessages,
+} from './socket-messages.ts';
 import type { MessagePassage, Repetition } from './steps.ts';
 import { textOf } from './values.ts';
 
 const timesMin = 3;
 const shownMax = 2;
+const fieldsMax = 3;
+const fieldLengthMax = 50;
 
 interface Attempt {
   readonly atUs: number;
@@ -56,7 +67,7 @@ export function withFailingStatements(
 }
 
 /**
- * The same for the requests and the connections that other machines keep refusing.
+ * The requests and the connections that other machines have refused at each of the last attempts of their kind, each shown once.
  * @param servers the machines whose attempts count. Those of clients are operations.
  */
 export function failingCalls(
@@ -71,8 +82,8 @@ export function failingCalls(
   const attempts = packets.flatMap((answer) => {
     const { from, to, ports, message, role, call, atUs } = answer;
     if (servers.has(from) && (role === 'call' || message === 'tcp/connect'))
-      open.set(call ?? `${from} ${to} ${ports}`, answer);
-    const key = call ?? `${to} ${from} ${ports?.toReversed()}`;
+      open.set(call ?? directionOf(answer), answer);
+    const key = call ?? oppositeOf(answer);
     const request = role === 'call' ? undefined : open.get(key);
     if (request === undefined) return [];
     open.delete(key);
@@ -82,7 +93,7 @@ export function failingCalls(
     const failure = hasFailed
       ? `${kind} ${textOf(answer.body).replace(/(?<!^")\b[\w-]*\d[\w-]*/g, '#')}`
       : undefined;
-    return [{ request, answer, atUs, identity: `${kind} ${textOf(request.body)}`, failure }];
+    return [{ request, answer, atUs, identity: kind, failure }];
   });
   return stuckAmong(attempts, trace).map((alike) => {
     const { request, answer, atUs } = alike[0]!;
@@ -99,6 +110,14 @@ export function failingCalls(
     } as const;
     return { step, seq: answer.seq, score: 0 };
   });
+}
+
+/** The fields of a request that are short enough for a line. */
+function briefFieldsOf(body: Readonly<Record<string, unknown>>): object {
+  const brief = Object.entries(body)
+    .filter(([, value]) => textOf(value).length <= fieldLengthMax)
+    .slice(0, fieldsMax);
+  return { ...Object.fromEntries(brief), ...(brief.length < Object.keys(body).length && { '…': '…' }) };
 }
 
 function passageOf({
@@ -118,7 +137,7 @@ function passageOf({
     to,
     message,
     role,
-    ...(!isEmpty && { gist: body }),
+    ...(!isEmpty && { gist: isMap(body) ? briefFieldsOf(body) : body }),
     sent: { event: cause, atUs: sentUs },
     ended: { event, atUs },
   };

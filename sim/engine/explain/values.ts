@@ -64,3 +64,6 @@ function differencesOfLists(from: unknown[], to: unknown[], path: string): State
   });
   return [...changes, ...removed.map((entry): StateDifference => ({ type: 'removed', path, entry }))];
 }
+
+/** Whether a value has nothing in it but zeros, empty texts, false and null. */
+export const isBlank = (value: unknown): boolean => leavesOf(value).every((leaf) => !leaf);

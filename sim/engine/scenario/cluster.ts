@@ -10,7 +10,7 @@ interface Subject {
 }
 
 /** The workloads that can call the functions which a program exports. */
-const callers = ['kv', 'mutex'];
+const callers = ['kv', 'mutex', 'transfer', 'book', 'cache'];
 
 /** Whether clients call the functions that programs export, instead of sending messages or requests. */
 export const callsFunctions = ({ machines = {}, workload }: Subject): boolean =>

@@ -24,6 +24,15 @@ export interface Returned {
 const loadMsMax = 60_000;
 const labelLengthMax = 60;
 
+const parameters: Readonly<Record<string, string>> = {
+  put: 'key, value',
+  set: 'key, value',
+  transfer: 'from, to, amount',
+  balance: 'account',
+  book: 'steps',
+  booked: 'service',
+};
+
 const createStarted = () => new Set<Host<never>>();
 
 export class FunctionCaller {
@@ -57,6 +66,13 @@ export class FunctionCaller {
     return this.#machines.filter((id) => this.#processOn(id)?.find(name) !== undefined);
   }
 
+  /** The value that the first program has exported under a name, if any has. */
+  constant(name: string): unknown {
+    return this.#machines
+      .map((id) => this.#processOn(id)?.exported(name))
+      .find((value) => value !== undefined);
+  }
+
   /** Resolves with whether a program has exported the function in time. */
   async awaitExport(name: string, withinMs = Number.POSITIVE_INFINITY): Promise<boolean> {
     const { clock } = this.host;
@@ -76,7 +92,7 @@ export class FunctionCaller {
     return {
       path: ['workload', 'type'],
       message: `no program exports a function called ${missing.join(' or ')}`,
-      hint: `write export async function ${missing[0]}(${missing[0] === 'put' ? 'key, value' : 'key'}) { … } in the file that the machines run, and let that file finish loading`,
+      hint: `write export async function ${missing[0]}(${parameters[missing[0]!] ?? 'key'}) { … } in the file that the machines run, and let that file finish loading`,
     };
   }
 

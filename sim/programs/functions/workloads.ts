@@ -1,4 +1,4 @@
-/** The workloads `kv` and `mutex` for programs: their clients call the functions that the programs export. */
+/** The workloads `kv` and `mutex`, and those of contracts, for programs: their clients call the functions that the programs export. */
 import { type KvClient, programClients, type Value } from '../../../protocols/clients.ts';
 import type { Host } from '../../../protocols/host.ts';
 import { duration } from '../../../protocols/options.ts';
@@ -78,15 +78,55 @@ export function createKvWorkload(kv: Workload, startClient?: StartClient): Workl
   });
 }
 
+/** @param workload that of a contract, such as `transfer`. Programs export the functions and the constants of its client. */
+export function createContractWorkload(workload: Workload, startClient?: StartClient): Workload {
+  const { calls: functions = [], uses, ...rest } = workload;
+  const callerOn = (context: WorkloadContext, host: Host<never>) =>
+    new FunctionCaller(context, host, startClient);
+  const usedIn = ({ options }: WorkloadContext) => uses?.(options as never) ?? functions;
+  const contextOf = (context: WorkloadContext, caller: FunctionCaller) =>
+    withClient(context, caller, (call) => {
+      const properties = usedIn(context).map((name) => {
+        // What a program returns belongs to its realm, and it may go on changing it.
+        const method = async (...args: Value[]) =>
+          JSON.parse(JSON.stringify((await call(name, ...args)) ?? null));
+        return [name, { get: () => (functions.includes(name) ? method : caller.constant(name)) }];
+      });
+      return Object.defineProperties({}, Object.fromEntries(properties));
+    });
+  return forPrograms({
+    ...rest,
+    async tryOut(context, host) {
+      const caller = callerOn(context, host);
+      const used = usedIn(context);
+      const failure = await caller.tryOut(
+        ...used.flatMap((name) => (functions.includes(name) ? [[name]] : [])),
+      );
+      const missing = used.find((name) => !functions.includes(name) && caller.constant(name) === undefined);
+      if (failure !== undefined || missing === undefined) return failure;
+      return {
+        path: ['workload', 'type'],
+        message: `no program exports a constant called ${missing}`,
+        hint: `write export const ${missing} = … beside its functions`,
+      };
+    },
+    performer: (context, host) => workload.performer!(contextOf(context, callerOn(context, host)), host),
+    program: (context) => async (host: Host<never>) => {
+      const caller = callerOn(context, host);
+      await caller.awaitExport(functions[0]!);
+      await workload.program(contextOf(context, caller))(host);
+    },
+  });
+}
+
+type Call = (name: string, ...args: Value[]) => Promise<unknown>;
+
 /** The context of a client whose `KvClient` calls functions, and which leaves out the operations that have none. */
 function withStore(context: WorkloadContext, caller: FunctionCaller): WorkloadContext {
-  let answer: Answer = { kind: 'success' };
-  const call = async (name: string, ...args: Value[]) => {
-    const returned = await caller.call(name, args, caller.timeoutMs);
-    answer = returned.answer;
-    return returned.result;
-  };
-  const store: KvClient = {
+  const missing = Object.entries({ puts: 'put', cas: 'cas', deletes: 'delete' }).flatMap(([option, name]) =>
+    caller.exporters(name).length === 0 ? [[option, 0]] : [],
+  );
+  const storeOf = (call: Call, lastAnswer: () => Answer): KvClient => ({
     get: async (key) => writtenValue(await call('get', key)) as Value,
     put: async (key, value) => void (await call('put', key, value)),
     delete: async (key) => void (await call('delete', key)),
@@ -95,23 +135,36 @@ function withStore(context: WorkloadContext, caller: FunctionCaller): WorkloadCo
       if (typeof result === 'boolean') return result;
       const output = 'cas must return true or false';
       throw Object.assign(new Error(output), {
-        answer: { ...answer, kind: 'failed', label: output },
+        answer: { ...lastAnswer(), kind: 'failed', label: output },
         output,
       });
     },
+  });
+  return withClient(context, caller, storeOf, Object.fromEntries(missing));
+}
+
+/**
+ * The context of a client whose library calls the functions of programs. Its operations say which machine has answered them.
+ * @param options those of the workload that it overrides
+ */
+function withClient(
+  context: WorkloadContext,
+  caller: FunctionCaller,
+  clientOf: (call: Call, lastAnswer: () => Answer) => unknown,
+  options: object = {},
+): WorkloadContext {
+  let answer: Answer = { kind: 'success' };
+  const call: Call = async (name, ...args) => {
+    const returned = await caller.call(name, args, caller.timeoutMs);
+    answer = returned.answer;
+    return returned.result;
   };
+  const client = clientOf(call, () => answer);
   const session = (host: Host<never>): Session => {
     const { operate } = context.session(host);
     return { operate: (invocation, run) => operate(invocation, async () => ({ ...(await run()), answer })) };
   };
-  const missing = Object.entries({ puts: 'put', cas: 'cas', deletes: 'delete' }).flatMap(([option, name]) =>
-    caller.exporters(name).length === 0 ? [[option, 0]] : [],
-  );
-  const changed = {
-    connect: () => store,
-    session,
-    options: { ...context.options, ...Object.fromEntries(missing) },
-  };
+  const changed = { connect: () => client, session, options: { ...context.options, ...options } };
   return Object.defineProperties({} as WorkloadContext, {
     ...Object.getOwnPropertyDescriptors(context),
     ...Object.getOwnPropertyDescriptors(changed),

@@ -17,7 +17,7 @@ export function offerExports(host: ProcessHost, loop: EventLoop, exports: Export
   ) as Exports[];
   const ownerOf = (name: string) => owners.find((owner) => typeof owner[name] === 'function');
   const isServer = host.peers.includes(host.id);
-  if (isServer && ownerOf('get') === undefined && ownerOf('acquire') === undefined) return;
+  if (isServer && ['get', 'acquire', 'transfer', 'book'].every((name) => ownerOf(name) === undefined)) return;
   loop.keepAliveWhile(() => true);
   const waiting = new Set<(error: Error) => void>();
   const endedError = () => new Error('its process ended');
@@ -28,6 +28,7 @@ export function offerExports(host: ProcessHost, loop: EventLoop, exports: Export
     get isRunning() {
       return loop.isRunning;
     },
+    exported: (name) => owners.find((owner) => owner[name] !== undefined)?.[name],
     find(name) {
       const owner = ownerOf(name);
       return owner && (owner[name] as () => unknown).bind(owner);

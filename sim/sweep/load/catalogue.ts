@@ -3,7 +3,7 @@
 import { resolve } from 'node:path';
 import { callsFunctions } from '../../engine/scenario/cluster.ts';
 import type { Programs } from '../../engine/scenario/index.ts';
-import { unnamed } from '../../engine/scenario/machines/spec.ts';
+import { runsProcesses, unnamed } from '../../engine/scenario/machines/spec.ts';
 import { isModulePath } from '../../engine/scenario/module-path.ts';
 import { noteProject } from '../../programs/secrets/secrets.ts';
 import { type CatalogueOptions, type Resolved, withProtocol } from './protocols.ts';
@@ -35,9 +35,12 @@ export async function loadCatalogue(
   const run = workload?.settings?.run;
   if (callsFunctions({ machines, workload })) {
     const { withFunctionCalls } = await import('./function-calls.ts');
-    return { ...loaded, ...(await withFunctionCalls(loaded, workload?.settings)) };
+    loaded = { ...loaded, ...(await withFunctionCalls(loaded, workload?.settings)) };
+  } else if (typeof run === 'string') {
+    const { withWorkloadModule } = await import('./workload-module.ts');
+    loaded = { ...loaded, ...(await withWorkloadModule(loaded, run)) };
   }
-  if (typeof run !== 'string') return loaded;
-  const { withWorkloadModule } = await import('./workload-module.ts');
-  return { ...loaded, ...(await withWorkloadModule(loaded, run)) };
+  if (!runsProcesses(machines)) return loaded;
+  const { withContractChecks } = await import('./contract-checks.ts');
+  return withContractChecks(loaded, workload?.type);
 }

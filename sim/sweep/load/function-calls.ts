@@ -2,12 +2,16 @@
 
 import { programSchema } from '../../engine/scenario/machines/program.ts';
 import type { ProcessHost } from '../../engine/world/programs/process-host.ts';
-import { createKvWorkload, createMutexWorkload } from '../../programs/functions/workloads.ts';
+import {
+  createContractWorkload,
+  createKvWorkload,
+  createMutexWorkload,
+} from '../../programs/functions/workloads.ts';
 import { joinModules, type WithMachines } from './machines.ts';
 import { loadCommand } from './programs.ts';
 
 /**
- * Replaces the workloads `kv` and `mutex` by those that call functions.
+ * Replaces the workloads that programs can serve by those that call functions.
  * @throws ModuleError the program that `workload.run` names is missing or has a syntax error
  */
 export async function withFunctionCalls(
@@ -22,6 +26,7 @@ export async function withFunctionCalls(
   for (const workload of [
     createKvWorkload(workloads.get('kv')!, startClient),
     createMutexWorkload(startClient),
+    ...['transfer', 'book', 'cache'].map((name) => createContractWorkload(workloads.get(name)!, startClient)),
   ])
     workloads.set(workload.name, workload);
   return {

@@ -19,6 +19,8 @@ export function readMessage(kind: string, content: string, bytes: number): ReadM
     return { name, body: { ...(name !== request && { url }), ...fields }, role: 'call', isLast };
   }
   const code = Number.parseInt(status, 10);
+  // The real response is still to come.
+  if (code < 200 && code !== 101) return { name: 'response', body: { code } };
   // That something does not exist is an ordinary answer.
   if (code >= 400 && code !== 404)
     return { name: 'response', body: bytesText(content), role: code < 500 ? 'refusal' : 'reset', isLast };
@@ -62,15 +64,11 @@ function named(guessed: string, contents: unknown): ReadMessage {
 
 const payloadFields = ['body', 'payload', 'params', 'args', 'result', 'data', 'message', 'msg'];
 
-const isBlank = (value: unknown): boolean => (isObject(value) ? Object.values(value).every(isBlank) : !value);
-
-/** Puts the fields of the payload first, and leaves out the structures that a serialiser has filled with defaults. */
+/** Puts the fields of the payload first. */
 function withoutEnvelope(message: Readonly<Record<string, unknown>>): Record<string, unknown> {
   const [field = '', payload = {}] =
     Object.entries(message).find(([name, value]) => payloadFields.includes(name) && isMap(value)) ?? [];
-  const rest = Object.entries(message).filter(
-    ([name, value]) => name !== field && !(isMap(value) && isBlank(value)),
-  );
+  const rest = Object.entries(message).filter(([name]) => name !== field);
   const inner = payload as Record<string, unknown>;
   // The arrow of a message shows whom it is from and to.
   const outer = rest.filter(([name]) => !(name in inner && (name === 'from' || name === 'to')));

@@ -1,7 +1,7 @@
 /** The log events and facts of a slice. A protocol logs its decisions, and nothing tells which of them was wrong. */
 import { groupBy } from '../../../check/collections.ts';
 import { epochFields, fieldsOf, isOfEpoch, nameOf, type ProgramNote } from '../notes.ts';
-import { leavesOf, textOf } from '../values.ts';
+import { isBlank, textOf } from '../values.ts';
 import type { Distances } from './distances.ts';
 import { type Part, stepPart } from './part.ts';
 import type { ReadableRun } from './reading.ts';
@@ -40,8 +40,8 @@ function predecessorsOf(notes: readonly ProgramNote[]): Map<ProgramNote, Program
 }
 
 /** Whether a fact only says that there is nothing. */
-const isBlank = (note: ProgramNote): boolean =>
-  note.type === 'fact' && leavesOf({ ...note.fact, type: undefined }).every((leaf) => !leaf);
+const saysNothing = (note: ProgramNote): boolean =>
+  note.type === 'fact' && isBlank({ ...note.fact, type: undefined });
 
 /**
  * Guesses which decisions matter although no chain of causes leads to them: the rare ones, and the last of each kind.
@@ -62,7 +62,7 @@ export function startAtNotes(
     );
   };
   const notes = all.filter(
-    (note) => topic.bearingOf(fieldsOf(note)) !== 'other' && scene.past.has(note.event) && !isBlank(note),
+    (note) => topic.bearingOf(fieldsOf(note)) !== 'other' && scene.past.has(note.event) && !saysNothing(note),
   );
   const guesses = new Map<ProgramNote, number>();
   for (const alike of groupBy(notes, (note) => `${nameOf(note)} ${raisedBy(note)}`).values()) {
@@ -113,7 +113,7 @@ export function noteParts(
     const rankMax = turn.notes.reduce((highest, note) => Math.max(highest, rankOf(note)), 0);
     return turn.notes.flatMap((note) => {
       const before = predecessors.get(note);
-      if (before === undefined && isBlank(note)) return [];
+      if (before === undefined && saysNothing(note)) return [];
       const isNamed = named.has(turn) && (topic.showsPartOf(fieldsOf(note)) || turn.notes.length === 1);
       const isSecond = !isNamed && rankOf(note) < rankMax;
       const distance = Math.min(

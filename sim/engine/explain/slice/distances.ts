@@ -93,7 +93,7 @@ export class Distances {
   #followTurn(turn: Turn, distance: number): void {
     const { first, cause, received } = turn;
     if (received !== undefined) {
-      for (const vote of [received, ...this.#votesBefore(turn, received)])
+      for (const vote of [received, ...turn.alsoReceived, ...this.#votesBefore(turn, received)])
         this.link(vote, distance + links.message);
     } else if (first.type === 'disk') this.put(cause, distance + (isCalling(cause) ? links.detour : 0));
     else if (first.type === 'timeout') this.link(this.#turns.timedOutIn(turn), distance + links.message);
@@ -109,6 +109,8 @@ export class Distances {
     const { sender, receiver, request, round, answers } = message;
     this.put(sender, distance + (isCalling(sender) ? links.detour : links.message));
     this.put(receiver, distance + links.effect);
+    // TCP sends a lost segment again, and a reader must not think that it never arrived.
+    this.put(message.retransmission, distance);
     // A request is never shown without its answer, nor a vote without the others.
     for (const other of [request, ...round, ...answers]) this.put(other, distance);
   }

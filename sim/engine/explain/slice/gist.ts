@@ -4,7 +4,7 @@ import { getOrCreate } from '../../../check/collections.ts';
 import { isMap, isObject } from '../../../check/plain.ts';
 import { epochFields } from '../notes.ts';
 import type { StateDifference } from '../steps.ts';
-import { leavesOf, textOf } from '../values.ts';
+import { isBlank, textOf } from '../values.ts';
 import { isOnTopic, type Topic } from './topic.ts';
 import type { TracedMessage, Turns } from './turns.ts';
 
@@ -20,8 +20,6 @@ const changesMax = 12;
 /** About as many characters as a report needs for a value. */
 export const lengthOf = (value: unknown): number =>
   textOf(value).replaceAll('"', '').replaceAll(',', ', ').length;
-
-const isEmpty = (value: unknown): boolean => leavesOf(value).every((leaf) => !leaf);
 
 const count = (counts: Map<string, number>, key: string) => counts.set(key, (counts.get(key) ?? 0) + 1);
 
@@ -134,7 +132,8 @@ export class Gists {
   }
 
   #shortened(value: unknown, room: number, isConstant = (_field: string) => false): unknown {
-    if (typeof value === 'string' && !/[\s"]/.test(value) && this.#topic.bearingOf(value) !== 'id') {
+    // A secret is only masked in a report if it is whole, or looks like a random identifier. So addresses stay as they are.
+    if (typeof value === 'string' && !/[\s"@]|:\/\//.test(value) && this.#topic.bearingOf(value) !== 'id') {
       const short = (word: string) =>
         word.length > wordMax ? `${word.slice(0, 6)}…${word.slice(-5)}` : word;
       return value.split('/').map(short).join('/');
@@ -145,10 +144,10 @@ export class Gists {
       if (isOnTopic(this.#topic.bearingOf({ [field]: part })) || this.#topic.showsValue(field, part))
         return isObject(part) ? 7 : 8;
       if (isList) return 0;
-      if (isConstant(field)) return isEmpty(part) ? 1 : isObject(part) ? 2 : 3;
+      if (isConstant(field)) return isBlank(part) ? 1 : isObject(part) ? 2 : 3;
       if (typeof part === 'boolean' || epochFields.includes(field)) return 6;
       if (typeof part === 'string') return /\d{5}/.test(part) || part.length > wordMax ? 0 : 6;
-      return isEmpty(part) ? 3 : isObject(part) ? 5 : 4;
+      return isBlank(part) ? 3 : isObject(part) ? 5 : 4;
     };
     const parts = Object.entries(value).filter(([field, part]) => part !== undefined && field !== '…');
     const kept = new Map<string, unknown>();

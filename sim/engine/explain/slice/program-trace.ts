@@ -2,10 +2,10 @@
  * Translates the trace of ordinary programs into the terms of a protocol on a `Host`, which are those that a slice can follow. Node spreads
  * one reaction over several events of the loop, and its messages are only bytes. Every event keeps its `seq`.
  */
-import { addTo } from '../../../check/collections.ts';
+import { addTo, getOrCreate, groupBy } from '../../../check/collections.ts';
 import type { TraceEvent, TraceEventOf } from '../../world/events.ts';
 import type { MessageReader } from '../../world/sockets/bytes.ts';
-import { isPacket, type Packet, withAnswers, withReadMessages } from '../socket-messages.ts';
+import { directionOf, isPacket, type Packet, withAnswers, withReadMessages } from '../socket-messages.ts';
 
 /** What a program does within this time, after waiting for Node's thread pool or for a short timer, is still part of a reaction. */
 const reactionUsMax = 10_000;
@@ -42,23 +42,58 @@ const continuationAt = ({ seq, event, cause, atUs, host }: TraceEvent & { host: 
   type: 'disk',
 });
 
-/** The kernel of a paused machine still takes packets. Moves their arrivals to the events in which the program reads its sockets. */
+/**
+ * The kernel takes packets that a program cannot read yet: a segment that has overtaken another, and all of them while the program is paused.
+ * Moves their arrivals to the events in which the program gets them.
+ */
 function deliveredWhenRead(trace: readonly TraceEvent[]): TraceEvent[] {
+  const events = inSequence(trace);
   const paused = new Set<string>();
-  const resumedUs = new Map<string, number>();
-  const unread = new Map<string, Packet[]>();
+  const resumes = new Map<string, TraceEvent>();
+  /** By machine: the packets that wait, in the groups that one read takes. */
+  const unread = new Map<string, Map<unknown, Packet[]>>();
   const moved = new Map<TraceEvent, TraceEvent[]>();
-  for (const event of trace) {
+  for (const event of events) {
     const { type, host = '', atUs } = event;
     if (type === 'pause') paused.add(host);
-    if (type === 'pause' || type === 'kill') unread.delete(host);
+    if (type === 'pause' || type === 'kill') unread.set(host, new Map());
     if (type === 'resume' || type === 'kill') paused.delete(host);
-    if (type === 'resume') resumedUs.set(host, atUs);
-    if (type === 'deliver' && event.content !== undefined && paused.has(host)) addTo(unread, host, event);
-    const packet = type === 'socket' && resumedUs.get(host) === atUs ? unread.get(host)?.shift() : undefined;
-    if (packet === undefined) continue;
-    moved.set(packet, []);
-    moved.set(event, [{ ...packet, event: event.event, atUs, dueUs: packet.dueUs ?? packet.atUs }]);
+    if (type === 'resume') resumes.set(host, event);
+    if (type === 'deliver' && event.content !== undefined && paused.has(host))
+      addTo(unread.get(host)!, event.isStream ? directionOf(event) : event, event);
+    if (type !== 'socket' || resumes.get(host)?.atUs !== atUs) continue;
+    const [[socket, packets] = []] = unread.get(host) ?? [];
+    if (packets === undefined) continue;
+    unread.get(host)!.delete(socket);
+    for (const packet of packets) moved.set(packet, []);
+    moved.set(
+      event,
+      packets.map((packet) => arrivingWith(event, packet)),
+    );
+  }
+  return events.flatMap((event) => moved.get(event) ?? event);
+}
+
+const arrivingWith = ({ event, atUs }: TraceEvent, packet: Packet): Packet => ({
+  ...packet,
+  ...{ event, atUs, dueUs: packet.dueUs ?? packet.atUs },
+});
+
+/** Lets each segment arrive after the last of those that were sent before it. */
+function inSequence(trace: readonly TraceEvent[]): TraceEvent[] {
+  const moved = new Map<TraceEvent, TraceEvent[]>();
+  const segments = trace
+    .filter(isPacket)
+    .filter(({ type, sequence }) => type === 'deliver' && sequence !== undefined);
+  for (const ofConnection of groupBy(segments, directionOf).values()) {
+    let last: Packet | undefined;
+    for (const segment of ofConnection.toSorted((left, right) => left.sequence! - right.sequence!)) {
+      if (last === undefined || segment.seq > last.seq) last = segment;
+      else {
+        moved.set(segment, []);
+        getOrCreate(moved, last, () => [last!]).push(arrivingWith(last, segment));
+      }
+    }
   }
   return trace.flatMap((event) => moved.get(event) ?? event);
 }

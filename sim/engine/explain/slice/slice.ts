@@ -1,6 +1,6 @@
 /**
- * The counterexample of a protocol or a cluster of programs: a causal slice of its run. It starts from the operations and states that the violation names, follows
- * them back to their causes, and keeps the closest of those that fit on a screen.
+ * The counterexample of a protocol or a cluster of programs: a causal slice of its run. It starts from the operations and states that the
+ * violation names, follows them back to their causes, and keeps the closest of those that fit on a screen.
  */
 import { groupBy } from '../../../check/collections.ts';
 import type { CounterexampleStep } from '../candidates.ts';

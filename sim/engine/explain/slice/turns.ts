@@ -4,6 +4,7 @@ import { addTo, countWhile, getOrCreate, upperMedian } from '../../../check/coll
 import type { StateChange } from '../../run/outcome.ts';
 import type { TraceEvent, TraceEventOf } from '../../world/events.ts';
 import type { ProgramNote } from '../notes.ts';
+import { segmentOf } from '../socket-messages.ts';
 import type { RunPoint, StateDifference } from '../steps.ts';
 import { differencesOf } from '../values.ts';
 
@@ -21,6 +22,8 @@ export interface Turn extends RunPoint {
   /** The turns in which its file operations have ended, or in which another machine has run a function for it. */
   readonly continuations: Turn[];
   received?: TracedMessage;
+  /** The other segments that the same read has taken from a socket. */
+  readonly alsoReceived: TracedMessage[];
 }
 
 export interface TracedMessage {
@@ -34,6 +37,8 @@ export interface TracedMessage {
   readonly isCopy: boolean;
   readonly answers: TracedMessage[];
   request?: TracedMessage | undefined;
+  /** For a segment that was lost: its arrival at a later attempt. */
+  retransmission?: TracedMessage;
   /** For a request: those of its kind that its sender has sent at the same time, itself included. */
   round: TracedMessage[];
 }
@@ -110,7 +115,7 @@ export class Turns {
     const { host, atUs } = event;
     let turn = this.at(event.event, host);
     if (turn === undefined) {
-      const lists = { events: [], notes: [], differences: [], sent: [], continuations: [] };
+      const lists = { events: [], notes: [], differences: [], sent: [], continuations: [], alsoReceived: [] };
       turn = { event: event.event, atUs, host, first: event, ...lists };
       this.all.push(turn);
       addTo(this.#byHost, host, turn);
@@ -127,6 +132,7 @@ export class Turns {
   #connect(trace: readonly TraceEvent[]): void {
     const down = new Set<string>();
     const bounces = new Set<number>();
+    const losses = new Map<string, TracedMessage>();
     const duplicated = new Set<string>();
     const arrived = new Set<string>();
     const broadcasts = new Map<string, TracedMessage[][]>();
@@ -160,7 +166,12 @@ export class Turns {
       };
       if (identity !== false && !lost) arrived.add(identity);
       this.messages.push(message);
+      const earlier = end.isStream && losses.get(segmentOf(end));
+      if (earlier) earlier.retransmission = message;
+      if (end.isStream && end.type === 'lost') losses.set(segmentOf(end), message);
       sender?.sent.push(message);
+      if (message.receiver?.received !== undefined)
+        message.receiver.alsoReceived.push(message.receiver.received);
       if (message.receiver !== undefined) message.receiver.received = message;
       if (isRequest) {
         const rounds = getOrCreate(broadcasts, `${message.sent.atUs} ${from} ${kind}`, () => []);

@@ -38,6 +38,8 @@ export interface Catalogue {
   readonly clients?: Clients;
   /** Makes sense of what those machines send to each other. */
   readonly messageReader?: MessageReader;
+  /** The default checks of the contracts that those machines report to. They apply beside those of the workload. */
+  readonly contractChecks?: readonly string[];
   /** The functions among the `invariants` of a scenario, by their paths. Each run creates its own. */
   readonly invariants?: ReadonlyMap<string, () => DataInvariant>;
 }

@@ -340,7 +340,8 @@ class Resolver {
     const written = this.#sections.checks;
     const info = workload?.info;
     if (written === undefined) {
-      const specs = info?.checks.flatMap((name) => this.#defaultCheck(name, info));
+      const names = new Set([...(info?.checks ?? []), ...(this.#catalogue.contractChecks ?? [])]);
+      const specs = info && [...names].flatMap((name) => this.#defaultCheck(name, info));
       return specs?.filter(
         ({ name, options }) => this.#excess(this.#catalogue.checks.get(name)!, options) === undefined,
       );

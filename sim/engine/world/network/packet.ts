@@ -19,6 +19,8 @@ export interface SocketFacts {
   readonly ports: readonly [number, number];
   /** Set if the packet carries data of a TCP connection. */
   readonly isStream?: true;
+  /** For such a packet: its place among those that its end of the connection has sent, from 0. */
+  readonly sequence?: number;
   /** How much data the packet carries. */
   readonly bytes?: number;
   /** The first 2,048 bytes of the data, one character for each. */

@@ -7,6 +7,8 @@ export interface Exporter {
   readonly isRunning: boolean;
   /** Undefined unless the module, or the object that is its default export, has such a function. */
   find(name: string): ((...args: unknown[]) => unknown) | undefined;
+  /** What the module, or the object that is its default export, has under a name. */
+  exported(name: string): unknown;
   /**
    * Runs a task as a callback of the process, and settles like its result in a later turn of the caller. No network lies in between.
    * Rejects if the process ends first.

@@ -43,7 +43,8 @@ export class Segment implements Carrier {
   }
 
   describe(packet: Packet): SocketFacts | undefined {
-    return this.sender.describe(packet);
+    const facts = this.sender.describe(packet);
+    return facts?.isStream ? { ...facts, sequence: this.sequence } : facts;
   }
 }
 

@@ -44,6 +44,63 @@ test('an identifier that goes to several machines is not that of a call, and sta
   ]);
 });
 
+test('requests that cross do not answer each other', () => {
+  const story = new Story();
+  const [first, second] = [story.timer('n1'), story.timer('n2')];
+  const arrivals = [
+    story.write(first, 'n2', { type: 'vote', id: 1 }),
+    story.write(second, 'n1', { type: 'vote', id: 1 }),
+  ];
+  expect(story.lines(shownIn(arrivals), options)).toEqual(['n1 → n2: vote (id 1)', 'n2 → n1: vote (id 1)']);
+});
+
+test('a lost segment is shown with its arrival, if TCP has sent it again', () => {
+  const story = new Story();
+  for (let round = 0; round < 40; round += 1) story.write(story.timer('n8'), 'n9', { type: 'release' });
+  const release = story.operate('c1', { f: 'release' }, (called) => {
+    const segment = { isStream: true, sequence: 0 };
+    story.write(called, 'n1', { type: 'release' }, 'tcp', {
+      ...segment,
+      type: 'lost',
+      why: 'cut',
+      host: 'c1',
+    });
+    story.timer('c1', called);
+  });
+  story.wait(2000);
+  story.write({ ...story.timer('n7'), host: 'c1' }, 'n1', { type: 'release' }, 'tcp', {
+    isStream: true,
+    sequence: 0,
+  });
+  const lines = story.lines({ about: { operations: [{ ...release, type: 'info' }] } }, options);
+  expect(lines.filter((line) => line.startsWith('c1 → n1: release'))).toHaveLength(2);
+});
+
+test('a segment that has overtaken another arrives after it', () => {
+  const story = new Story();
+  const asking = story.timer('n1');
+  story.write(asking, 'n2', '{"term":2}', 'tcp', { isStream: true, sequence: 1 });
+  const head = 'POST /votes HTTP/1.1\r\ncontent-length: 10\r\n\r\n';
+  const asked = story.write(asking, 'n2', head, 'tcp', { isStream: true, sequence: 0 });
+  expect(linesOf(story, asked)).toEqual(['n1 → n2: POST /votes (term 2)']);
+});
+
+test('the later chunks of a streamed response do not delay its beginning', () => {
+  const story = new Story();
+  const asked = story.write(story.timer('n1'), 'n2', 'GET /watch HTTP/1.1\r\n\r\n', 'tcp');
+  const head = 'HTTP/1.1 200 OK\r\ntransfer-encoding: chunked\r\n\r\n9\r\n{"rev":1}\r\n';
+  const told = story.write(asked, 'n1', head, 'tcp');
+  story.wait(5000);
+  story.write(story.timer('n2'), 'n1', '9\r\n{"rev":2}\r\n', 'tcp');
+  expect(linesOf(story, told)[0]).toBe('n1 → n2: GET /watch → rev 1');
+});
+
+test('an address is not shortened, since a password in it could no longer be masked', () => {
+  const story = new Story();
+  const url = 'postgres://app:hunter2hunter2@db.internal/x';
+  expect(linesOf(story, story.write(story.timer('n1'), 'n2', { type: 'join', url }))[0]).toContain(url);
+});
+
 test('a forwarded request is not answered by the broadcast that it causes', () => {
   const story = new Story();
   const forwarded = story.write(story.timer('n1'), 'n2', { type: 'forward' });

@@ -67,10 +67,10 @@ export class Story {
   }
 
   /** A program writes text or JSON to a socket. */
-  write(sender: Turn, to: string, data: string | object, transport = 'udp'): Turn {
+  write(sender: Turn, to: string, data: string | object, transport = 'udp', more = {}): Turn {
     const content = typeof data === 'string' ? data : JSON.stringify(data);
     const kind = messageReader.kindOf(new TextEncoder().encode(content)) ?? 'data';
-    const facts = { ports: [80, 80], content, bytes: content.length, body: undefined };
+    const facts = { ports: [80, 80], content, bytes: content.length, body: undefined, ...more };
     return this.send(sender, to, `${transport}/${kind}`, null, facts);
   }
 
