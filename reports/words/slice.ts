@@ -97,7 +97,7 @@ export function exchangeText({ requests, answers, repetition }: Exchange, namesE
   return `${ends}${name}${contents}${link}${texts.join('; ')}${repetitionText(repetition)}`;
 }
 
-const plainAnswer = /^[ _.-]?(answer|reply|response|result)?$/i;
+const plainAnswer = /^[ _.-]?(answer|reply|response|result|message)?$/i;
 
 /** An answer often repeats fields of its request. */
 function answerText(answer: MessagePassage, request: MessagePassage): string {

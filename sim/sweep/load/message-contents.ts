@@ -53,11 +53,20 @@ function jsonIn(content: string): unknown {
 
 /** A name that comes from a field of the message need not be repeated there. */
 function named(guessed: string, contents: unknown): ReadMessage {
-  if (!isMap(contents)) return { name: guessed, body: contents };
+  if (!isMap(contents))
+    return {
+      name: /^[[{]/.test(String(contents)) || isObject(contents) ? 'message' : guessed,
+      body: contents,
+    };
   const [first] = guessed.split(' ');
   const [field, value] =
-    Object.entries(contents).find(([, part]) => !isObject(part) && `${part}` === first) ?? [];
-  if (field === undefined) return { name: guessed, body: withoutEnvelope(contents) };
+    Object.entries(contents).find(
+      ([, part]) => ['string', 'number'].includes(typeof part) && `${part}` === first,
+    ) ?? [];
+  // Without a field for the type, the kind is made of the first words of the message, which name nothing.
+  const hasNestedType = JSON.stringify(contents).includes(`:"${first}"`);
+  if (field === undefined)
+    return { name: hasNestedType ? guessed : 'message', body: withoutEnvelope(contents) };
   const { [field]: _, ...rest } = contents;
   return { name: typeof value === 'number' ? `${field} ${value}` : first!, body: withoutEnvelope(rest) };
 }

@@ -174,7 +174,7 @@ describe('replicas', () => {
         'n1: accepted (version 1)',
         'n1: stdout: stored 7 under a',
         'c1: put "a" 7 on n1',
-        'n1 → n2 (dropped by a partition): {type: "replicate", key: "a", value: 7, version: 1}',
+        'n1 → n2, n3: replicate (key a, value 7, version 1): lost in the partition',
         expect.stringMatching(/^c\d: get "a" on n[23] → null$/),
       ]),
     );
@@ -183,7 +183,7 @@ describe('replicas', () => {
   test('show the message that has led to a failed assertion', async () => {
     const { failure } = await sweep({ ...replicas({ BUG: 'asserts' }), ...brief, nemesis: undefined });
     expect(failure!.counterexample!.steps.map((step) => stepText(step, false))).toContainEqual(
-      expect.stringMatching(/^n1 → n[23]: \{type: "replicate", .* version: 3\}$/),
+      expect.stringMatching(/^n1 → n[23]: replicate \(.* version 3\)$/),
     );
   });
 

@@ -4,6 +4,7 @@ import { packetHitBy, packetStep } from '../fault-effects.ts';
 import type { Scene } from '../scene.ts';
 import type { Distances } from './distances.ts';
 import { endOf, type Part, stepPart } from './part.ts';
+import { isOnTopic } from './topic.ts';
 import type { Turn, Turns } from './turns.ts';
 
 type Fault = TraceEventOf<'fault'>;
@@ -53,6 +54,9 @@ export function faultParts(scene: Scene, turns: Turns, distances: Distances): Pa
   const ofFaults = new Set(hits.map((hit) => (hit?.arrival ?? hit?.event)?.seq));
   const ofDraws = new Set(decisivePackets(trace, options.draws ?? new Map()).map(({ event }) => event.seq));
   for (const message of turns.messages) {
+    // What TCP delivers after a fault may be long out of date.
+    if (isShrunk && message.loss !== undefined && isOnTopic(distances.bearingOf(message)))
+      distances.put(message, starts.arrival);
     if (!ofFaults.has(message.end.seq) && !ofDraws.has(message.end.seq)) continue;
     const isOneOfMany = ofFaults.has(message.end.seq) && !showsAllPackets;
     const isOfOthers =

@@ -70,9 +70,12 @@ export function sliceOf(scene: Scene, trace = scene.trace): Slice {
   return { steps: widenTo(extents.usual), wider: widenTo(extents.wide) };
 }
 
-/** What is shown together or not at all: a request with all of its votes, a fault with its end, and other parts at the same distance. */
+/** What is shown together or not at all: a request with all of its votes and retransmissions, a fault with its end, and other parts at the same distance. */
 function groupOf(part: Part): unknown {
-  if (part.type === 'message') return (part.message.request ?? part.message).round;
+  if (part.type === 'message') {
+    const request = part.message.request ?? part.message;
+    return (request.loss ?? request).round;
+  }
   if (part.type === 'operation') return part;
   const event = part.step.type === 'event' ? part.step.event : undefined;
   if (event?.type === 'fault' || event?.type === 'heal') return event.label;

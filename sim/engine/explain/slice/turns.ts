@@ -39,6 +39,8 @@ export interface TracedMessage {
   request?: TracedMessage | undefined;
   /** For a segment that was lost: its arrival at a later attempt. */
   retransmission?: TracedMessage;
+  /** For that arrival: the loss. */
+  loss?: TracedMessage;
   /** For a request: those of its kind that its sender has sent at the same time, itself included. */
   round: TracedMessage[];
 }
@@ -167,7 +169,7 @@ export class Turns {
       if (identity !== false && !lost) arrived.add(identity);
       this.messages.push(message);
       const earlier = end.isStream && losses.get(segmentOf(end));
-      if (earlier) earlier.retransmission = message;
+      if (earlier) [earlier.retransmission, message.loss] = [message, earlier];
       if (end.isStream && end.type === 'lost') losses.set(segmentOf(end), message);
       sender?.sent.push(message);
       if (message.receiver?.received !== undefined)

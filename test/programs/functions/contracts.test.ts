@@ -1,0 +1,34 @@
+/** Ordinary programs that fulfil contracts. */
+import { fileURLToPath } from 'node:url';
+import { expect, test } from 'vitest';
+import { check, type ScenarioValue } from '../../../sim/main.ts';
+
+const fixture = (name: string) => fileURLToPath(new URL(`fixtures/${name}.js`, import.meta.url));
+const sweep = (machine: object, workload: object) =>
+  check({ faults: [], machines: { n: machine }, workload } as ScenarioValue, { seed: '1', shrink: false });
+const families = (type: string, BUG = 'none') =>
+  sweep({ run: fixture('families'), env: { BUG } }, { type, clients: 2, rate: 5 });
+
+test.each([
+  ['transfer', 'atomic-commitment'],
+  ['book', 'saga-order'],
+  ['cache', 'fresh-as-promised'],
+])('a program serves the workload %s through its exports, and is judged by %s', async (type, name) => {
+  expect((await families(type)).outcomes[0]!.verdict).toBe('passed');
+  const { violations } = (await families(type, 'wrong')).outcomes[0]!;
+  expect(violations.map((violation) => violation.check)).toContain(name);
+});
+
+test('a missing constant is named before any seed runs', async () => {
+  await expect(families('transfer', 'no-constant')).rejects.toThrow(
+    'no program exports a constant called openingBalance',
+  );
+});
+
+test('a service gets the checks of the facts that it reports, although its workload only sends requests', async () => {
+  const { outcomes } = await sweep(
+    { run: fixture('voting-server') },
+    { requests: { pay: 'POST http://n/pay' } },
+  );
+  expect(outcomes[0]!.violations[0]?.check).toBe('atomic-commitment');
+});
