@@ -35,6 +35,18 @@ test.each([
   expect(kindsIn(await sweep(bug, searched, { seeds: 20, bail: true }))).toEqual([kind]);
 });
 
+test('holders that run the lock themselves are stopped, unless the targets leave them out', async () => {
+  const workload = { ...searched.workload, run: fixture('lease'), env: { BUG: 'free any' } };
+  const kindsWith = async (more: object) => {
+    const scenario = { machines: { store: fixture('lease-store') }, workload, ...more } as ScenarioValue;
+    return kindsIn(await check(scenario, { seed: '2+leases', shrink: false }));
+  };
+  expect(await kindsWith({})).toEqual(['stale release']);
+  expect(await kindsWith({ nemesis: { faults: ['pause'], targets: ['one'] } })).not.toContain(
+    'stale release',
+  );
+});
+
 test('a correct lease passes, although its holders lose it', async () => {
   const { verdict, outcomes } = await sweep('none', searched, { seeds: 4 });
   expect(verdict).toBe('passed');

@@ -38,6 +38,8 @@ export const leases: Strategy = {
     // Clients that run the lock themselves are struck unless the scenario's targets leave them out.
     (workload.settings?.run === undefined ||
       isOpen({ varied }, 'nemesis.targets') ||
+      // No setting is open once a seed has drawn them, but by then `includingClients` has let the nemesis strike clients.
+      nemesis.clients !== undefined ||
       nemesis.targets.some((targets) => targets === 'one-client' || typeof targets !== 'string')) &&
     (allowsFault(nemesis, 'pause') || allowsFault(nemesis, 'partition', 'isolate')),
   keepsDefaults: true,
