@@ -10,6 +10,11 @@ import { invariant } from '../../kernel/invariant.ts';
 /** The true wall-clock time at the start of a run whose scenario has no `date`: 2026-01-01T00:00:00Z, in microseconds since 1970. */
 export const epochUs = Date.UTC(2026, 0, 1) * 1000;
 const million = 1_000_000;
+/**
+ * The drift of a clock that overlapping faults would stop or turn back: it runs at a tenth of its speed. A timer keeps the rate at which
+ * it was set, so on a clock that almost stood still, it would outlast the run.
+ */
+const crawlPpm = -900_000;
 
 /** When runs begin, for the `date` of a scenario. */
 export function startUsOf(date: string | undefined): number {
@@ -38,6 +43,8 @@ export class MachineClock {
   /** The errors with which the clocks began, apart from any fault. */
   standing = { skewUs: 0, driftPpm: 0 };
 
+  /** The sum of all drifts, and the one that is in effect. */
+  #summedPpm = 0;
   #driftPpm = 0;
   #slewPpm = 0;
   /** When either rate last changed, and what the monotonic clock and the slew had gained by then. */
@@ -92,12 +99,12 @@ export class MachineClock {
     return this.#driftPpm === 0 ? us : Math.ceil((us * million) / (million + this.#driftPpm));
   }
 
-  /** Changes the rate of the monotonic clock by `byPpm`. */
+  /** Changes the rate of the monotonic clock by `byPpm`. The clock keeps moving forward, whatever the changes add up to. */
   drift(nowUs: number, byPpm: number): void {
     this.#rebase(nowUs);
-    this.#driftPpm += byPpm;
+    this.#summedPpm += byPpm;
+    this.#driftPpm = this.#summedPpm > -million ? this.#summedPpm : crawlPpm;
     this.#hasDrifted = true;
-    invariant(this.#driftPpm > -million, 'the monotonic clock moves forward');
   }
 
   /** Lets the monotonic clock skip ahead. The wall clock does not follow. */

@@ -132,6 +132,15 @@ describe('a clock that drifts', () => {
     expect(backwards).toEqual([]);
   });
 
+  test('moves forward when overlapping faults add up to -100% or more, and has the right rate after each', async () => {
+    const readings = await watch({}, (world) => {
+      during({ driftPpm: -600_000 }, 200, 1200)(world);
+      during({ driftPpm: -500_000 }, 400, 800)(world);
+    });
+    const gainFrom = (atMs: number) => at(readings, atMs + 100).elapsed - at(readings, atMs).elapsed;
+    expect([250, 500, 900, 1500].map(gainFrom).map(Math.round)).toEqual([40, 10, 40, 100]);
+  });
+
   test('changes the time that timers take, but none is early on the clock of its host', async () => {
     for (const driftPpm of [-300_000, 300_000]) {
       const world = worldOf({ servers: { n1: async (host) => void (await timed(host)) } });
