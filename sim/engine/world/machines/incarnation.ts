@@ -6,7 +6,7 @@ import type { ListeningPlace } from '../programs/process-host.ts';
 import type { Sockets } from '../sockets/api.ts';
 import type { Storage } from '../spec.ts';
 import type { MachineContext } from './context.ts';
-import { deepCopyOf } from './copy.ts';
+import { loggedFieldsOf } from './copy.ts';
 import { Reports } from './reports.ts';
 import type { ShutdownPolicy, Stopping } from './shutdown.ts';
 
@@ -127,7 +127,7 @@ export class Incarnation {
     if (this.alive)
       world.observers.trace('log', index, () => ({
         name,
-        fields: deepCopyOf({ ...detail }) as Record<string, unknown>,
+        fields: loggedFieldsOf(detail),
       }));
   }
 

@@ -1,7 +1,7 @@
 /** Copies of what a program logs or reports. */
 import { runInNewContext } from 'node:vm';
 import { expect, test } from 'vitest';
-import { deepCopyOf } from '../../../../sim/engine/world/machines/copy.ts';
+import { deepCopyOf, loggedFieldsOf } from '../../../../sim/engine/world/machines/copy.ts';
 
 test('later changes do not reach the copy', () => {
   const votes = new Set(['n1']);
@@ -50,4 +50,83 @@ test('an iterator is not used up', () => {
   const items = [1].values();
   deepCopyOf({ items });
   expect([...items]).toEqual([1]);
+});
+
+class Secret {
+  readonly #value: number;
+  constructor(value: number) {
+    this.#value = value;
+  }
+  get value(): number {
+    return this.#value;
+  }
+}
+
+test('an error keeps its name, its message, its cause and its fields', () => {
+  const error = Object.assign(new TypeError('boom', { cause: runInNewContext('new Error("why")') }), {
+    code: 7,
+  });
+  const copy = { name: 'TypeError', message: 'boom', cause: { name: 'Error', message: 'why' }, code: 7 };
+  expect(deepCopyOf(error)).toStrictEqual(copy);
+  expect(loggedFieldsOf({ error })).toStrictEqual({ error: copy });
+});
+
+test('an instance without enumerable fields is kept as it is', () => {
+  for (const value of [/a/, new Secret(1)]) expect(deepCopyOf(value)).toBe(value);
+});
+
+test('a collection with a size keeps its duplicates', () => {
+  expect(deepCopyOf({ size: 2, [Symbol.iterator]: () => [1, 1].values() })).toEqual([1, 1]);
+});
+
+test('nothing is thrown by a toJSON that fails, a revoked proxy or a long chain', () => {
+  class Link {
+    next: Link | undefined;
+  }
+  let chain = new Link();
+  for (let count = 0; count < 5000; count += 1) chain = Object.assign(new Link(), { next: chain });
+  const failing = { toJSON: () => JSON.parse('') };
+  const { proxy, revoke } = Proxy.revocable({}, {});
+  revoke();
+  expect(deepCopyOf(failing)).toBe(failing);
+  expect(() => deepCopyOf({ chain, proxy })).not.toThrow();
+  expect(JSON.stringify(loggedFieldsOf({ failing, proxy, chain }))).toMatch(/"proxy":"…".*"next":"…"/);
+});
+
+test('no code of the program runs when a log event is copied or written', () => {
+  let calls = 0;
+  const count = () => {
+    calls += 1;
+    return [].values();
+  };
+  class Batch {
+    toJSON() {
+      return count();
+    }
+    [Symbol.iterator]() {
+      return count();
+    }
+    get [Symbol.toStringTag]() {
+      return count();
+    }
+  }
+  const fields = loggedFieldsOf({
+    get lazy() {
+      return count();
+    },
+    batch: new Batch(),
+    own: { id: 1, toJSON: count },
+    set: Object.assign(new Set([1]), { [Symbol.iterator]: count }),
+  });
+  JSON.stringify(fields);
+  expect(fields).toEqual({ lazy: '…', batch: '[Batch]', own: { id: 1, toJSON: '…' }, set: new Set([1]) });
+  expect(calls).toBe(0);
+});
+
+test('a log event shows dates, patterns and addresses as text', () => {
+  expect(loggedFieldsOf({ at: new Date(0), pattern: /a/g, url: new URL('http://a/b') })).toEqual({
+    at: '1970-01-01T00:00:00.000Z',
+    pattern: '/a/g',
+    url: 'http://a/b',
+  });
 });
