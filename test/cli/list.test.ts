@@ -89,3 +89,9 @@ test('the page of a contract has its own checks, although two contracts share a 
   expect(log).toMatch(/leader-replaced +'state'; applies only if the scenario lists it/);
   expect(await listed('atomic-commit')).not.toContain('votes-recalled');
 });
+
+test('the page of a workload says how its clients reach the system', async () => {
+  expect(await listed('mutex')).toContain('Clients call the functions');
+  expect(await listed('mutex')).not.toContain('workload.requests');
+  expect(await listed('http')).toContain('workload.requests');
+});

@@ -127,13 +127,16 @@ const protocolPage = (
   ...paragraph(`Clients: ${Object.keys(clients).join(', ')}`, layout),
 ];
 
+/** How the clients of a workload reach the system. */
+function accessText({ notation, needs }: Workload): string {
+  if (notation === undefined) return `Works through the protocol's ${needs.name} client.`;
+  return 'requests' in notation.keys
+    ? 'Clients send the requests that the scenario lists as workload.requests to its machines. With model: self, the service is its own model.'
+    : 'Clients call the functions that the programs of the machines export. With workload.run, each client runs that program and calls its functions instead.';
+}
+
 const workloadPage = (workload: Workload, layout: ListStyle): string[] => [
-  ...paragraph(
-    workload.notation !== undefined
-      ? 'Clients send the requests that the scenario lists as workload.requests to its machines. With model: self, the service is its own model.'
-      : `Works through the protocol's ${workload.needs.name} client.`,
-    layout,
-  ),
+  ...paragraph(accessText(workload), layout),
   ...(workload.model === undefined ? [] : paragraph(`Checked against the model ${workload.model}.`, layout)),
   ...paragraph(`Default checks: ${workload.checks.join(', ')}`, layout),
   ...section('Options', optionRows(workload.options), layout),

@@ -81,7 +81,7 @@ export const mistakes: Readonly<Record<string, Mistakes>> = {
       ['atLeast: { overlapping: 120% }', '4:25 out-of-range 0..1'],
       ['clocks: { drift: -100ppm }', '4:18 out-of-range 0ppm..'],
       ['clocks: { drift: 100 }', '4:18 invalid-value ppm'],
-      ['clocks: { drift: 1% }', '4:18 invalid-value ppm'],
+      ['clocks: { drift: 100% }', '4:18 invalid-value ppm'],
       ['clocks: { drifts: 100ppm }', '4:11 unknown-key drifts→drift'],
       ['core: most', '4:7 unknown-name most'],
       ['core: 5', '4:7 invalid-value name|list'],
@@ -273,7 +273,7 @@ export const mistakes: Readonly<Record<string, Mistakes>> = {
         '4:84 unknown-name x',
       ],
       [
-        'nemesis: { faults: [{ kind: clock, offset: 2, drift: 1% }] }',
+        'nemesis: { faults: [{ kind: clock, offset: 2, drift: 100% }] }',
         '4:44 invalid-value duration',
         '4:54 invalid-value ppm',
       ],

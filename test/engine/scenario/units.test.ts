@@ -7,6 +7,7 @@ import {
   formatSize,
   parseDuration,
   parseOdds,
+  parsePpm,
   parseRate,
   parseSize,
   type Reading,
@@ -16,6 +17,19 @@ import {
 const result = <T>(reading: Reading<T>) => (reading.ok ? reading.value : reading.problem.code);
 const duration = (text: string, signed = false) => result(parseDuration(text, signed));
 const odds = (input: string | number) => result(parseOdds(input));
+
+describe('clock rates', () => {
+  it.each([
+    ['100ppm', 100],
+    ['2%', 20_000],
+    ['-0.07%', -700],
+    ['0.0001%', 1],
+    ['0.00001%', 'invalid-value'],
+    ['100%', 'invalid-value'],
+  ])('reads %s as %s', (text, expected) => {
+    expect(result(parsePpm(text))).toBe(expected);
+  });
+});
 
 describe('durations', () => {
   it.each([

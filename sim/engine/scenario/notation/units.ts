@@ -17,7 +17,7 @@ const notations: Readonly<Record<Notation, { readonly noun: string; readonly hin
   size: { noun: 'a size', hint: 'write a number and one of B, KB, MB, GB, KiB, MiB, GiB: 64KB' },
   rate: { noun: 'a rate', hint: 'write a size per second: 1MB/s' },
   odds: { noun: 'a probability', hint: 'write 5%, or a number from 0 to 1' },
-  ppm: { noun: 'a clock rate', hint: 'write parts per million: 100ppm' },
+  ppm: { noun: 'a clock rate', hint: 'write parts per million or a percentage: 100ppm, 2%' },
 };
 
 /** `a duration` for `duration`; undefined for anything else. */
@@ -54,7 +54,7 @@ export const patterns = {
   size: '^\\d+(\\.\\d+)?([KMG]i?)?B$',
   rate: '^\\d+(\\.\\d+)?([KMG]i?)?B/s$',
   odds: '^(\\d+(\\.\\d+)?%?|\\d+/\\d+)$',
-  ppm: '^-?\\d{1,6}ppm$',
+  ppm: '^-?(\\d{1,6}ppm|\\d{1,2}(\\.\\d{1,4})?%)$',
 };
 
 const failed = (problem: ProblemDetails): Reading<never> => ({ ok: false, problem });
@@ -213,10 +213,10 @@ function greatestCommonDivisor(a: bigint, b: bigint): bigint {
   return b === 0n ? a : greatestCommonDivisor(b, a % b);
 }
 
-/** Reads `100ppm` or `-5000ppm` as parts per million. */
+/** Reads `100ppm`, `-5000ppm` or `2%` as parts per million. */
 export function parsePpm(text: string): Reading<number> {
   if (!new RegExp(patterns.ppm).test(text)) return failed(invalid('ppm', text));
-  return { ok: true, value: Number(text.slice(0, -'ppm'.length)) };
+  return { ok: true, value: Math.round(Number.parseFloat(text) * (text.endsWith('%') ? 10_000 : 1)) };
 }
 
 export const formatPpm = (ppm: number): string => `${ppm}ppm`;

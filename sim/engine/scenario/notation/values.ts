@@ -105,7 +105,8 @@ export const ppm = withFacts(z.string().meta({ pattern: patterns.ppm }), { notat
   .transform(whenValid((value, context) => accept(parsePpm(value), context)))
   .meta({
     id: 'Ppm',
-    description: 'Parts per million, such as `100ppm`: a clock with this drift gains 8.64 s a day.',
+    description:
+      'Parts per million, such as `100ppm`: a clock with this drift gains 8.64 s a day. You can also write a percentage, such as `2%`.',
   });
 
 /** How fast a clock may gain or lose time, in parts per million. */
