@@ -54,7 +54,6 @@ const ofLogs: Manner = {
   instance(value, copyOf) {
     const classes = classesOf(value);
     if (classes.includes('RegExp')) return RegExp.prototype.toString.call(value);
-    if (classes.includes('URL')) return URL.prototype.toString.call(value);
     return Object.keys(value).length === 0 ? `[${classes[0] || 'Object'}]` : fieldsOf(value, ofLogs, copyOf);
   },
   substitute: () => omitted,

@@ -123,10 +123,9 @@ test('no code of the program runs when a log event is copied or written', () => 
   expect(calls).toBe(0);
 });
 
-test('a log event shows dates, patterns and addresses as text', () => {
-  expect(loggedFieldsOf({ at: new Date(0), pattern: /a/g, url: new URL('http://a/b') })).toEqual({
+test('a log event shows dates and patterns as text', () => {
+  expect(loggedFieldsOf({ at: new Date(0), pattern: /a/g })).toEqual({
     at: '1970-01-01T00:00:00.000Z',
     pattern: '/a/g',
-    url: 'http://a/b',
   });
 });
