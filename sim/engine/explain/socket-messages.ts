@@ -8,19 +8,21 @@ import type { TraceEvent, TraceEventOf } from '../world/events.ts';
 import type { MessageReader } from '../world/sockets/bytes.ts';
 import { isBlank, textOf } from './values.ts';
 
-export type Packet = TraceEventOf<'deliver' | 'lost'>;
+/** The arrival or the loss of a packet. */
+export type PacketEnd = TraceEventOf<'deliver' | 'lost'>;
 
-export const isPacket = (event: TraceEvent): event is Packet =>
+export const isPacket = (event: TraceEvent): event is PacketEnd =>
   event.type === 'deliver' || event.type === 'lost';
 
 /** Whether a packet of a program only opens or closes a connection. */
-export const isSignal = ({ ports, content }: Packet): boolean => ports !== undefined && content === undefined;
+export const isSignal = ({ ports, content }: PacketEnd): boolean =>
+  ports !== undefined && content === undefined;
 
-export const directionOf = ({ from, to, ports }: Packet) => `${from} ${to} ${ports}`;
-export const oppositeOf = ({ from, to, ports }: Packet) => `${to} ${from} ${ports?.toReversed()}`;
+export const directionOf = ({ from, to, ports }: PacketEnd) => `${from} ${to} ${ports}`;
+export const oppositeOf = ({ from, to, ports }: PacketEnd) => `${to} ${from} ${ports?.toReversed()}`;
 
 /** The same for all attempts to send one segment of a connection. */
-export const segmentOf = (packet: Packet) => `${directionOf(packet)} ${packet.sequence ?? packet.message}`;
+export const segmentOf = (packet: PacketEnd) => `${directionOf(packet)} ${packet.sequence ?? packet.message}`;
 
 /** A request or a response goes on in the segments that follow it within this time. Later ones, as of a stream, are messages of their own. */
 const partUsMax = 10_000;
@@ -35,7 +37,7 @@ export function withReadMessages(trace: readonly TraceEvent[], reader: MessageRe
   const replaced = new Map<TraceEvent, TraceEvent[]>();
   const losses = new Set<string>();
   /** By direction of a connection: the last request or response, as far as it has arrived. */
-  const begun = new Map<string, { first: Packet; last: Packet; content: string; bytes: number }>();
+  const begun = new Map<string, { first: PacketEnd; last: PacketEnd; content: string; bytes: number }>();
   for (const segment of trace) {
     if (!isPacket(segment)) continue;
     const direction = directionOf(segment);
@@ -99,7 +101,7 @@ function withoutDefaults(trace: TraceEvent[]): TraceEvent[] {
 }
 
 /** The arrow of a message shows its sender and its receiver. */
-const withoutAddresses = (body: unknown, { from, to }: Packet): unknown =>
+const withoutAddresses = (body: unknown, { from, to }: PacketEnd): unknown =>
   withoutFields(
     body,
     (field, value) =>
@@ -113,9 +115,9 @@ const withoutAddresses = (body: unknown, { from, to }: Packet): unknown =>
  */
 export function withAnswers(trace: readonly TraceEvent[]): TraceEvent[] {
   const packets = trace.filter(isPacket).filter(({ content }) => content !== undefined);
-  const requests = new Map<Packet, Packet>();
+  const requests = new Map<PacketEnd, PacketEnd>();
 
-  const open = new Map<string, Packet[]>();
+  const open = new Map<string, PacketEnd[]>();
   // One segment may hold several responses, so on these connections, it is unknown which requests are still open.
   const pipelined = new Set<string>();
   for (const packet of packets) {
@@ -157,7 +159,7 @@ export function withAnswers(trace: readonly TraceEvent[]): TraceEvent[] {
         body,
         call: request.seq,
         role: event.role === 'send' ? 'reply' : event.role,
-      } as Packet;
+      } as PacketEnd;
     if (pipelined.has(directionOf(event)) && !answered.has(event)) return { ...event, role: 'send' as const };
     const isCall = answered.has(event) || event.role === 'call';
     return isCall ? { ...event, body, role: 'call' as const, call: event.seq } : { ...event, body };
@@ -165,12 +167,12 @@ export function withAnswers(trace: readonly TraceEvent[]): TraceEvent[] {
 }
 
 /** A link loses packets when they are sent; everything else happens on arrival. */
-const sendingOf = ({ type, event, cause, sentUs, atUs }: Packet): number =>
+const sendingOf = ({ type, event, cause, sentUs, atUs }: PacketEnd): number =>
   type === 'lost' && (sentUs ?? atUs) === atUs ? event : cause;
 
 /** By event: the message to which a machine reacts in it. */
-function occasionsIn(trace: readonly TraceEvent[]): Map<number, Packet> {
-  const occasions = new Map<number, Packet>();
+function occasionsIn(trace: readonly TraceEvent[]): Map<number, PacketEnd> {
+  const occasions = new Map<number, PacketEnd>();
   for (const event of trace) {
     const occasion = event.type === 'deliver' ? event : event.type === 'disk' && occasions.get(event.cause);
     if (occasion && occasion.to === event.host) occasions.set(event.event, occasion);
@@ -180,7 +182,7 @@ function occasionsIn(trace: readonly TraceEvent[]): Map<number, Packet> {
 
 const identifierField = /^(id|call|nonce|(req|request|rpc|call|msg|message|correlation)_?id)$/i;
 
-const mayAnswer = (answer: Packet, request: Packet): boolean =>
+const mayAnswer = (answer: PacketEnd, request: PacketEnd): boolean =>
   answer.from === request.to &&
   answer.message !== request.message &&
   (answer.sentUs ?? answer.atUs) >= request.atUs;
@@ -189,17 +191,17 @@ const mayAnswer = (answer: Packet, request: Packet): boolean =>
  * A field identifies calls if nearly each of its values makes one way there and at most one way back. One whose values go to several
  * machines identifies something else, such as a transaction.
  */
-function callIdentifier(sends: readonly Packet[]): { field: string; pairs: Packet[][] } | undefined {
-  const uses = new Map<string, Map<string, Packet[]>>();
+function callIdentifier(sends: readonly PacketEnd[]): { field: string; pairs: PacketEnd[][] } | undefined {
+  const uses = new Map<string, Map<string, PacketEnd[]>>();
   for (const packet of sends) {
     for (const [field, value] of isMap(packet.body) ? Object.entries(packet.body) : []) {
       if (!identifierField.test(field) || (typeof value !== 'string' && typeof value !== 'number')) continue;
-      const values = getOrCreate(uses, field, () => new Map<string, Packet[]>());
+      const values = getOrCreate(uses, field, () => new Map<string, PacketEnd[]>());
       addTo(values, textOf([[packet.from, packet.to].sort(), value]), packet);
     }
   }
   const candidates = [...uses].map(([field, values]) => {
-    const isPair = ([request, ...rest]: Packet[]) =>
+    const isPair = ([request, ...rest]: PacketEnd[]) =>
       request!.type === 'deliver' && rest.length === 1 && mayAnswer(rest[0]!, request!);
     const pairs = [...values.values()].filter(isPair);
     const others = [...values.values()].filter((packets) => packets.length > 1 && !isPair(packets));

@@ -9,7 +9,7 @@ import {
   directionOf,
   isPacket,
   oppositeOf,
-  type Packet,
+  type PacketEnd,
   withAnswers,
   withReadMessages,
 } from './socket-messages.ts';
@@ -78,7 +78,7 @@ export function failingCalls(
   const packets = withAnswers(withReadMessages(trace, reader))
     .filter(isPacket)
     .filter(({ type }) => type === 'deliver');
-  const open = new Map<unknown, Packet>();
+  const open = new Map<unknown, PacketEnd>();
   const attempts = packets.flatMap((answer) => {
     const { from, to, ports, message, role, call, atUs } = answer;
     if (servers.has(from) && (role === 'call' || message === 'tcp/connect'))
@@ -130,7 +130,7 @@ function passageOf({
   cause,
   atUs,
   sentUs = atUs,
-}: Packet): MessagePassage {
+}: PacketEnd): MessagePassage {
   const isEmpty = ['', '{}', 'null'].includes(textOf(body));
   return {
     from,

@@ -19,9 +19,6 @@ const lineLength = 62;
 /** Rows that are further apart than this stay apart. */
 const foldRowsMax = 16;
 
-/** Further lines about faults are not counted, so that they leave room for what the faults have led to. */
-const faultLinesMax = 5;
-
 type Exchange = Extract<CounterexampleStep, { type: 'exchange' }>;
 
 interface Row {
@@ -50,14 +47,9 @@ export function arranged(
   const rows = [withBoots, withRounds, withAlikeSteps, withAnswers].reduce(folded, single);
   return {
     steps: rows.flatMap(({ step }) => step ?? []),
-    lines:
-      rows.reduce((sum, row) => sum + linesOf(row), 0) -
-      Math.max(0, rows.filter(isFault).length - faultLinesMax),
+    lines: rows.reduce((sum, row) => sum + linesOf(row), 0),
   };
 }
-
-const isFault = ({ step }: Row): boolean =>
-  step?.type === 'event' && (step.event.type === 'fault' || step.event.type === 'heal');
 
 type OperationPart = Extract<Part, { type: 'operation' }>;
 

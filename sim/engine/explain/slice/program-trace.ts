@@ -5,7 +5,7 @@
 import { addTo, getOrCreate, groupBy } from '../../../check/collections.ts';
 import type { TraceEvent, TraceEventOf } from '../../world/events.ts';
 import type { MessageReader } from '../../world/sockets/bytes.ts';
-import { directionOf, isPacket, type Packet, withAnswers, withReadMessages } from '../socket-messages.ts';
+import { directionOf, isPacket, type PacketEnd, withAnswers, withReadMessages } from '../socket-messages.ts';
 
 /** What a program does within this time, after waiting for Node's thread pool or for a short timer, is still part of a reaction. */
 const reactionUsMax = 10_000;
@@ -23,7 +23,7 @@ export function asProtocolTrace(
   const databases = new Set(
     trace.flatMap((event) => (event.type === 'statement' && event.connection ? [event.host] : [])),
   );
-  const isPlumbing = (event: Packet) =>
+  const isPlumbing = (event: PacketEnd) =>
     event.type === 'deliver' &&
     (event.message === 'tcp/connect' ||
       event.message === 'tcp/accept' ||
@@ -51,7 +51,7 @@ function deliveredWhenRead(trace: readonly TraceEvent[]): TraceEvent[] {
   const paused = new Set<string>();
   const resumes = new Map<string, TraceEvent>();
   /** By machine: the packets that wait, in the groups that one read takes. */
-  const unread = new Map<string, Map<unknown, Packet[]>>();
+  const unread = new Map<string, Map<unknown, PacketEnd[]>>();
   const moved = new Map<TraceEvent, TraceEvent[]>();
   for (const event of events) {
     const { type, host = '', atUs } = event;
@@ -74,7 +74,7 @@ function deliveredWhenRead(trace: readonly TraceEvent[]): TraceEvent[] {
   return events.flatMap((event) => moved.get(event) ?? event);
 }
 
-const arrivingWith = ({ event, atUs }: TraceEvent, packet: Packet): Packet => ({
+const arrivingWith = ({ event, atUs }: TraceEvent, packet: PacketEnd): PacketEnd => ({
   ...packet,
   ...{ event, atUs, dueUs: packet.dueUs ?? packet.atUs },
 });
@@ -86,7 +86,7 @@ function inSequence(trace: readonly TraceEvent[]): TraceEvent[] {
     .filter(isPacket)
     .filter(({ type, sequence }) => type === 'deliver' && sequence !== undefined);
   for (const ofConnection of groupBy(segments, directionOf).values()) {
-    let last: Packet | undefined;
+    let last: PacketEnd | undefined;
     for (const segment of ofConnection.toSorted((left, right) => left.sequence! - right.sequence!)) {
       if (last === undefined || segment.seq > last.seq) last = segment;
       else {
@@ -113,8 +113,8 @@ function withWholeReactions(trace: readonly TraceEvent[]): TraceEvent[] {
     const cause = known.get(original.cause);
     const event = { ...original, cause: cause?.shownAs ?? original.cause };
     const { type, host, atUs } = event;
-    const own = known.get(event.event);
-    if (own !== undefined) return [{ ...event, event: own.shownAs }];
+    const begun = known.get(event.event);
+    if (begun !== undefined) return [{ ...event, event: begun.shownAs }];
     if (host === undefined || (isPacket(event) && type !== 'deliver')) return [event];
     const isWait = type === 'timer' || type === 'socket' || type === 'disk';
     const isContinuation =

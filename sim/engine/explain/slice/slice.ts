@@ -26,6 +26,9 @@ const extents = {
   wide: { lines: 90, distance: Number.POSITIVE_INFINITY },
 } satisfies Record<string, Extent>;
 
+/** If faults take more lines than this, a slice gets up to as many more, so that there is room for what they have led to. */
+const faultLinesUsual = 5;
+
 /** The room for the contents of a message, in characters. A short slice can afford more. */
 const rooms = [140, 100, 75, 50];
 /** Longer messages are not worth a slice that is longer than its extent less this many lines. */
@@ -67,8 +70,16 @@ export function sliceOf(scene: Scene, trace = scene.trace): Slice {
     return arranged(shown, reading, room).steps;
   };
   widenTo(extents.core);
-  return { steps: widenTo(extents.usual), wider: widenTo(extents.wide) };
+  const faultLines = shown.filter(isFault).length;
+  const extra = Math.min(Math.max(0, faultLines - faultLinesUsual), faultLinesUsual);
+  return {
+    steps: widenTo({ ...extents.usual, lines: extents.usual.lines + extra }),
+    wider: widenTo(extents.wide),
+  };
 }
+
+const isFault = (part: Part): boolean =>
+  part.type === 'step' && part.step.type === 'event' && ['fault', 'heal'].includes(part.step.event.type);
 
 /** What is shown together or not at all: a request with all of its votes and retransmissions, a fault with its end, and other parts at the same distance. */
 function groupOf(part: Part): unknown {
