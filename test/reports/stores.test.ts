@@ -27,7 +27,8 @@ function report(
 ): string {
   const trace = events.map(([ms, facts], seq) => ({ seq, event: seq, cause: -1, atUs: 1000 * ms, ...facts }));
   const violations = [{ check: 'assertions', message: '', about: {}, ...violation }];
-  const outcome = { violations, record: { trace, history, faults: [] }, virtualUs: 1e6, processes: [] };
+  const record = { trace, history, faults: [], hosts: [] };
+  const outcome = { violations, record, virtualUs: 1e6, processes: [] };
   const counterexample = counterexampleOf(outcome as unknown as Outcome)!;
   return counterexampleLines({ counterexample }, undefined, { ...plainStyle, columns: 100 }).join('\n');
 }
