@@ -6,7 +6,7 @@ import { counterexampleLines, violationText } from '../../reports/terminal/count
 import { omissionLines } from '../../reports/words/omissions.ts';
 import type { Outcome } from '../../sim/engine/index.ts';
 import type { Call } from '../../sim/web/races/experiment.ts';
-import { violationOf } from '../../sim/web/races/violation.ts';
+import { violationOf } from '../../sim/web/races/judge/violation.ts';
 import { counterexampleOf } from '../counterexample.ts';
 import { access, call, judged, row, seen } from '../web/races/observations.ts';
 

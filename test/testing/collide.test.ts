@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { assertBody, type CollideOptions, collide } from '../../sim/main.ts';
 import { scheduleOf } from '../../sim/sweep/test-body/test-requests.ts';
-import { interleavings } from '../../sim/web/races/targeted.ts';
+import { interleavings } from '../../sim/web/races/survey/targeted.ts';
 import { hasServers } from '../programs/databases/servers.ts';
 import { projectOf } from '../programs/process/projects.ts';
 

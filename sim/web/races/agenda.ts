@@ -13,19 +13,19 @@ import {
   type Experiment,
   readsReplicas,
 } from './experiment.ts';
-import type { OtherRequests } from './judge.ts';
-import { type Concern, freshStart, Lab } from './lab.ts';
-import { loadsBeyond } from './loads.ts';
+import type { OtherRequests } from './judge/judge.ts';
+import { type Concern, freshStart, Lab } from './lab/lab.ts';
+import { loadsBeyond } from './survey/loads.ts';
 import { duplicateOf, labelOf, type MoveSequence, Moves, withValues } from './moves.ts';
-import { type Meeting, meetingsOf, ranks } from './pairs.ts';
-import { affects, dataOf, Profiler, type Situation, stateOf } from './profiles.ts';
-import { ReplicaPlan } from './replicas.ts';
-import { Routine } from './routine.ts';
-import { allowedIn, disturbances, type HoldOptions } from './schedules.ts';
-import { RequestSurvey } from './survey.ts';
+import { type Meeting, meetingsOf, ranks } from './survey/pairs.ts';
+import { affects, dataOf, Profiler, type Situation, stateOf } from './survey/profiles.ts';
+import { ReplicaPlan } from './kinds/replicas.ts';
+import { Routine } from './survey/routine.ts';
+import { allowedIn, disturbances, type HoldOptions } from './kinds/schedules.ts';
+import { RequestSurvey } from './survey/survey.ts';
 import { steadyScenario, type TestedSystem } from './system.ts';
-import { targetedMeeting } from './targeted.ts';
-import { watchClients, watchedMeetings } from './watched.ts';
+import { targetedMeeting } from './survey/targeted.ts';
+import { watchClients, watchedMeetings } from './survey/watched.ts';
 
 /** A read that may come from a cache. */
 export interface CachedRead {

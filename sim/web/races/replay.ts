@@ -8,9 +8,9 @@ import { answerOf, type Violation } from '../../check/index.ts';
 import type { Outcome } from '../../engine/run/outcome.ts';
 import { writtenBy } from '../../engine/world/programs/footprints.ts';
 import { serialEquivalenceCheck } from '../evidence.ts';
-import { Bench, type InTurn, type Retried, WorldEnded } from './bench.ts';
-import { isBurst, likenessOf } from './burst.ts';
-import { Comparison, repetitionsMax, type SerialSampler } from './comparison.ts';
+import { Bench, type InTurn, type Retried, WorldEnded } from './lab/bench.ts';
+import { isBurst, likenessOf } from './judge/copies.ts';
+import { Comparison, repetitionsMax, type SerialSampler } from './judge/comparison.ts';
 import {
   type ClientMove,
   callsOf,
@@ -30,19 +30,19 @@ import {
   statusOf,
   unscheduled,
 } from './experiment.ts';
-import { type Fit, hasFault } from './judge.ts';
-import { freshStart, Lab, unlessAbandoned } from './lab.ts';
+import { type Fit, hasFault } from './judge/judge.ts';
+import { freshStart, Lab, unlessAbandoned } from './lab/lab.ts';
 import { labelOf, Moves, withValues } from './moves.ts';
 import { notComparedIn, undecided } from './outcomes.ts';
-import { isEndless, refusalViolation, usualRetry } from './refusals.ts';
-import { compareReplicas } from './replicas.ts';
+import { isEndless, refusalViolation, usualRetry } from './kinds/endless-refusal.ts';
+import { compareReplicas } from './kinds/replicas.ts';
 import type { Omission } from './results.ts';
 import { withResults } from './results.ts';
-import { Routine } from './routine.ts';
-import { isCacheBurst, stampedeIn } from './stampedes.ts';
+import { Routine } from './survey/routine.ts';
+import { isCacheBurst, stampedeIn } from './kinds/stampede.ts';
 import type { LaunchWorld, TestedSystem } from './system.ts';
-import { assertionViolation } from './targeted.ts';
-import { violationOf } from './violation.ts';
+import { assertionViolation } from './survey/targeted.ts';
+import { violationOf } from './judge/violation.ts';
 
 const probesMax = 60;
 /** More requests at once have too many orders, unless they are a burst. */

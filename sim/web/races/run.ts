@@ -14,8 +14,8 @@ import { asRegression } from '../../engine/scenario/regression.ts';
 import type { Scenario } from '../../engine/scenario/scenario.ts';
 import { serialEquivalenceCheck } from '../evidence.ts';
 import { type Agenda, type AgendaItem, agendaOf, burstSizes } from './agenda.ts';
-import { quietUs, WorldEnded } from './bench.ts';
-import { isBurst } from './burst.ts';
+import { quietUs, WorldEnded } from './lab/bench.ts';
+import { isBurst } from './judge/copies.ts';
 import {
   type Experiment,
   isDisturbed,
@@ -27,21 +27,21 @@ import {
   scriptOf,
   unscheduled,
 } from './experiment.ts';
-import { type Concern, freshStart, Lab } from './lab.ts';
-import { tryLimit } from './limits.ts';
+import { type Concern, freshStart, Lab } from './lab/lab.ts';
+import { tryLimit } from './kinds/limits.ts';
 import { duplicateOf, Moves, valuesOf } from './moves.ts';
 import { notComparedIn, onlyKinds, totalOf, undecided } from './outcomes.ts';
-import { tryBurst } from './overload.ts';
+import { tryBurst } from './kinds/burst.ts';
 import { needsPremise, sendInTurn } from './premise.ts';
-import { Profiler } from './profiles.ts';
+import { Profiler } from './survey/profiles.ts';
 import { experimentsIn, replayScript } from './replay.ts';
 import type { HiddenExperiments, Omission, OneAtATime } from './results.ts';
 import { withResults } from './results.ts';
-import { Routine } from './routine.ts';
-import { allowedFor, allowedLike } from './schedules.ts';
-import { type SearchContext, type Suspect, type TriedItem, tryItem, tryReplicas } from './search.ts';
-import { isCacheBurst, tryStampedes } from './stampedes.ts';
-import { RequestSurvey } from './survey.ts';
+import { Routine } from './survey/routine.ts';
+import { allowedFor, allowedLike } from './kinds/schedules.ts';
+import { type SearchContext, type Suspect, type TriedItem, tryItem, tryReplicas } from './kinds/schedule-search.ts';
+import { isCacheBurst, tryStampedes } from './kinds/stampede.ts';
+import { RequestSurvey } from './survey/survey.ts';
 import { hasAgenda, isExperiment, isJudgedSerially, isPartOfAgenda } from './sweep.ts';
 import { type LaunchWorld, steadyScenario, type TestedSystem, testedSystem } from './system.ts';
 

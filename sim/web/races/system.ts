@@ -9,7 +9,7 @@ import { workloadOf } from '../../engine/scenario/notation/workload-model.ts';
 import type { Scenario } from '../../engine/scenario/scenario.ts';
 import type { SerialSupport } from '../serial-support.ts';
 import type { Call, ClientMove, Round } from './experiment.ts';
-import type { Declarations } from './result.ts';
+import type { Declarations } from './judge/result.ts';
 
 /** Performs one run. `watch` gets its parts before the first event. */
 export type LaunchWorld = (

@@ -1,7 +1,7 @@
 /** Finds the `GET` routes that write, such as a link that confirms an address, by sending a request to each. */
 import type { Access } from '../../engine/world/programs/accesses.ts';
 import { writtenBy } from '../../engine/world/programs/footprints.ts';
-import { patternOf } from '../races/routine.ts';
+import { patternOf } from '../races/survey/routine.ts';
 import type { ServedRoute } from './tested-routes.ts';
 
 /** Sends a `GET` request, and resolves with its accesses, or with undefined if the program has crashed. */

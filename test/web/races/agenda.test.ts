@@ -11,9 +11,9 @@ import { serialSupportOf } from '../../../sim/web/http/workload/serial-support.t
 import { webPlugin } from '../../../sim/web/plugin.ts';
 import { type Round, roundsOf, scriptOf } from '../../../sim/web/races/experiment.ts';
 import { type MoveSequence, Moves, valuesOf } from '../../../sim/web/races/moves.ts';
-import { meetingsOf, walksOf } from '../../../sim/web/races/pairs.ts';
-import type { Profiler } from '../../../sim/web/races/profiles.ts';
-import { disturbances, overtakings } from '../../../sim/web/races/schedules.ts';
+import { meetingsOf, walksOf } from '../../../sim/web/races/survey/pairs.ts';
+import type { Profiler } from '../../../sim/web/races/survey/profiles.ts';
+import { disturbances, overtakings } from '../../../sim/web/races/kinds/schedules.ts';
 import { call, footprintOf } from './observations.ts';
 
 const workload = { clients: 3, keys: 2 } as Scenario['workload'];

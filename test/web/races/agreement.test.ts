@@ -1,6 +1,6 @@
 /** Which differences between the answers of two replicas are findings. */
 import { expect, test } from 'vitest';
-import { judgeAgreement, withStaleLast } from '../../../sim/web/races/agreement.ts';
+import { judgeAgreement, withStaleLast } from '../../../sim/web/races/judge/agreement.ts';
 import type { Call } from '../../../sim/web/races/experiment.ts';
 import { call, row, seen } from './observations.ts';
 

@@ -1,9 +1,9 @@
 /** Which results of a burst are accepted, on plain data. */
 import { describe, expect, test } from 'vitest';
-import { burstOf, isBurst, silenceUntilFailureUs } from '../../../sim/web/races/burst.ts';
+import { burstOf, isBurst, silenceUntilFailureUs } from '../../../sim/web/races/judge/copies.ts';
 import { type Call, isStalled, type Observed } from '../../../sim/web/races/experiment.ts';
-import { reusesValues, shareLimit, turnsIn } from '../../../sim/web/races/limits.ts';
-import { isEndless } from '../../../sim/web/races/refusals.ts';
+import { reusesValues, shareLimit, turnsIn } from '../../../sim/web/races/kinds/limits.ts';
+import { isEndless } from '../../../sim/web/races/kinds/endless-refusal.ts';
 import { call, footprintOf, judged, row, seen, verdictOf } from './observations.ts';
 
 const times = <T>(count: number, make: (at: number) => T): T[] =>

@@ -1,6 +1,6 @@
 /** What is blamed for wrong data. */
 import { expect, test } from 'vitest';
-import { diagnose } from '../../../sim/web/races/diagnosis.ts';
+import { diagnose } from '../../../sim/web/races/judge/diagnosis.ts';
 import type { Observed } from '../../../sim/web/races/experiment.ts';
 import { access, call, footprintOf, seen } from './observations.ts';
 

@@ -1,7 +1,7 @@
 /** Which writes only store what is there already. */
 import { expect, test } from 'vitest';
 import type { Change } from '../../../sim/engine/world/programs/changes.ts';
-import { idleFieldsOf } from '../../../sim/web/races/idle-writes.ts';
+import { idleFieldsOf } from '../../../sim/web/races/survey/idle-writes.ts';
 import { call, footprintOf, row, seen } from './observations.ts';
 
 const before = { id: 1, theme: 'dark', at: '2025-01-01 00:00:00', hash: 'old', deletedAt: null };

@@ -3,8 +3,8 @@ import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import type { Change } from '../../../sim/engine/world/programs/changes.ts';
 import type { Call, Observed } from '../../../sim/web/races/experiment.ts';
-import { ordersOf } from '../../../sim/web/races/judge.ts';
-import { isFields } from '../../../sim/web/races/noise.ts';
+import { ordersOf } from '../../../sim/web/races/judge/judge.ts';
+import { isFields } from '../../../sim/web/races/judge/noise.ts';
 import { call, footprintOf, judged, row, type SerialBehaviour, seen, verdictOf } from './observations.ts';
 
 const ok = call(200);

@@ -1,7 +1,7 @@
 /** What two runs of one order teach about noise. */
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { generalized, hasSteadyStep, mismatches } from '../../../sim/web/races/noise.ts';
+import { generalized, hasSteadyStep, mismatches } from '../../../sim/web/races/judge/noise.ts';
 
 test.each<[title: string, first: unknown, second: unknown, admitted: unknown, refused: unknown]>([
   ['a field that differs', { n: 1, at: 5 }, { n: 1, at: 6 }, { n: 1, at: 7 }, { n: 2, at: 5 }],

@@ -3,10 +3,10 @@
 import type { Access } from '../../../sim/engine/world/programs/accesses.ts';
 import type { Change } from '../../../sim/engine/world/programs/changes.ts';
 import { classify } from '../../../sim/web/http/responses/classify.ts';
-import { Comparison, type SerialSampler } from '../../../sim/web/races/comparison.ts';
+import { Comparison, type SerialSampler } from '../../../sim/web/races/judge/comparison.ts';
 import type { Call, Observed } from '../../../sim/web/races/experiment.ts';
-import type { Fit } from '../../../sim/web/races/judge.ts';
-import { Routine } from '../../../sim/web/races/routine.ts';
+import type { Fit } from '../../../sim/web/races/judge/judge.ts';
+import { Routine } from '../../../sim/web/races/survey/routine.ts';
 import type { TestedSystem } from '../../../sim/web/races/system.ts';
 
 /** `r db/seat` reads, `w db/seat` writes and commits, `t db/seat` writes in a transaction, and `c` commits that. */

@@ -1,7 +1,7 @@
 /** Which changes are made for every request, and so are no reason for two requests to meet. */
 import { expect, test } from 'vitest';
 import type { Change } from '../../../sim/engine/world/programs/changes.ts';
-import { Routine } from '../../../sim/web/races/routine.ts';
+import { Routine } from '../../../sim/web/races/survey/routine.ts';
 import { call, footprintOf, row, seen } from './observations.ts';
 
 const key = (name: string, before: unknown, after: unknown): Change => ({

@@ -1,9 +1,9 @@
 /** Which schedules become suspects, with a lab that only hands out data. */
 import { expect, test } from 'vitest';
-import type { InTurn } from '../../../sim/web/races/bench.ts';
-import { Abandoned } from '../../../sim/web/races/lab.ts';
-import { Routine } from '../../../sim/web/races/routine.ts';
-import { type SearchContext, tryItem } from '../../../sim/web/races/search.ts';
+import type { InTurn } from '../../../sim/web/races/lab/bench.ts';
+import { Abandoned } from '../../../sim/web/races/lab/lab.ts';
+import { Routine } from '../../../sim/web/races/survey/routine.ts';
+import { type SearchContext, tryItem } from '../../../sim/web/races/kinds/schedule-search.ts';
 import { call, footprintOf, row, seen } from './observations.ts';
 
 const round = ['c1', 'c2'].map((client) => ({ client, f: 'add' }));

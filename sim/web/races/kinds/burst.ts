@@ -1,8 +1,8 @@
 /** Tries a request in a burst. That may empty a pool, leak the slots of a limiter, or show a race that takes more than two requests. */
-import type { Interruption } from '../../engine/scenario/interruption.ts';
-import type { AgendaItem } from './agenda.ts';
-import { burstOf, sizeMax } from './burst.ts';
-import { Comparison } from './comparison.ts';
+import type { Interruption } from '../../../engine/scenario/interruption.ts';
+import type { AgendaItem } from '../agenda.ts';
+import { burstOf, sizeMax } from '../judge/copies.ts';
+import { Comparison } from '../judge/comparison.ts';
 import {
   behaviourOf,
   type ClientMove,
@@ -15,10 +15,10 @@ import {
   isUnserved,
   type Observed,
   type Round,
-} from './experiment.ts';
-import { freshStart } from './lab.ts';
-import { duplicateOf } from './moves.ts';
-import { endlessRefusalAfter } from './refusals.ts';
+} from '../experiment.ts';
+import { freshStart } from '../lab/lab.ts';
+import { duplicateOf } from '../moves.ts';
+import { endlessRefusalAfter } from './endless-refusal.ts';
 import { disturbances } from './schedules.ts';
 import {
   refusalSuspect,
@@ -27,7 +27,7 @@ import {
   suspectOf,
   type TriedItem,
   tryUntilRestored,
-} from './search.ts';
+} from './schedule-search.ts';
 
 /** A smaller burst that goes wrong in the same way is easier to read. */
 const smallSizes = [3, 6];

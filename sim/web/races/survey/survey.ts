@@ -1,14 +1,14 @@
 /** Sends the listed requests one at a time, to find the states in which each of them does something. */
 
-import { distinctBy } from '../../check/collections.ts';
-import { entriesOf } from '../../engine/scenario/machines/spec.ts';
-import { intersect, isSql, readBy } from '../../engine/world/programs/footprints.ts';
-import type { ListedRequest } from '../serial-support.ts';
-import type { InTurn } from './bench.ts';
-import { burstOf } from './burst.ts';
-import { behaviourOf, type ClientMove, callsOf, isTurnedAway } from './experiment.ts';
-import { unlessAbandoned } from './lab.ts';
-import { duplicateOf, type MoveSequence, type Moves, valuesOf } from './moves.ts';
+import { distinctBy } from '../../../check/collections.ts';
+import { entriesOf } from '../../../engine/scenario/machines/spec.ts';
+import { intersect, isSql, readBy } from '../../../engine/world/programs/footprints.ts';
+import type { ListedRequest } from '../../serial-support.ts';
+import type { InTurn } from '../lab/bench.ts';
+import { burstOf } from '../judge/copies.ts';
+import { behaviourOf, type ClientMove, callsOf, isTurnedAway } from '../experiment.ts';
+import { unlessAbandoned } from '../lab/lab.ts';
+import { duplicateOf, type MoveSequence, type Moves, valuesOf } from '../moves.ts';
 import { affects, courseOf, dataOf, type Profiler, type RequestProfile, type Situation } from './profiles.ts';
 
 /** How many walks are tried for a request that is refused, and for one that succeeds without a visible effect. */

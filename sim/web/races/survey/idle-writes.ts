@@ -10,11 +10,11 @@ import {
   kindOfData,
   readBy,
   writtenBy,
-} from '../../engine/world/programs/footprints.ts';
-import type { Call, Observed } from './experiment.ts';
-import { mismatches } from './noise.ts';
-import { namedValuesIn, parsed } from './result.ts';
-import { isTime } from './times.ts';
+} from '../../../engine/world/programs/footprints.ts';
+import type { Call, Observed } from '../experiment.ts';
+import { mismatches } from '../judge/noise.ts';
+import { namedValuesIn, parsed } from '../judge/result.ts';
+import { isTime } from '../judge/times.ts';
 
 /** A write, with the places that it has changed, only added to, and changed as every request does. */
 interface Write extends Readonly<Record<'changed' | 'appended' | 'routine', readonly string[]>> {

@@ -3,14 +3,14 @@
  * Facebook*, NSDI 2013, §3.2.1, where it is called a thundering herd). The evidence for a cache is that reads one at a time share a load.
  */
 
-import { distinctBy, groupBy } from '../../check/collections.ts';
-import { type Cause, shownByOperations, type Violation } from '../../check/index.ts';
-import type { Access } from '../../engine/world/programs/accesses.ts';
-import { kindOfData } from '../../engine/world/programs/footprints.ts';
-import { serialEquivalenceCheck } from '../evidence.ts';
-import type { AgendaItem, CachedRead } from './agenda.ts';
-import { burstOf, isBurst } from './burst.ts';
-import { dataIn, dataNames, marked } from './diagnosis.ts';
+import { distinctBy, groupBy } from '../../../check/collections.ts';
+import { type Cause, shownByOperations, type Violation } from '../../../check/index.ts';
+import type { Access } from '../../../engine/world/programs/accesses.ts';
+import { kindOfData } from '../../../engine/world/programs/footprints.ts';
+import { serialEquivalenceCheck } from '../../evidence.ts';
+import type { AgendaItem, CachedRead } from '../agenda.ts';
+import { burstOf, isBurst } from '../judge/copies.ts';
+import { dataIn, dataNames, marked } from '../judge/diagnosis.ts';
 import {
   type Call,
   type ClientMove,
@@ -22,13 +22,13 @@ import {
   replicaOf,
   routeOf,
   routeTextOf,
-} from './experiment.ts';
-import { type Lab, unlessAbandoned } from './lab.ts';
-import { kindOfLoad, loadsBeyond, loadsOf } from './loads.ts';
-import { duplicateOf } from './moves.ts';
-import { noteAbandoned, type SearchContext, type TriedItem } from './search.ts';
-import type { TestedSystem } from './system.ts';
-import { evidenceOf, namesOf, roughly } from './violation.ts';
+} from '../experiment.ts';
+import { type Lab, unlessAbandoned } from '../lab/lab.ts';
+import { kindOfLoad, loadsBeyond, loadsOf } from '../survey/loads.ts';
+import { duplicateOf } from '../moves.ts';
+import { noteAbandoned, type SearchContext, type TriedItem } from './schedule-search.ts';
+import type { TestedSystem } from '../system.ts';
+import { evidenceOf, namesOf, roughly } from '../judge/violation.ts';
 
 /** The usual lifetimes of entries, in seconds. A burst comes just after each, since a cache may treat an entry that has only just expired in another way. */
 const lifetimes = [

@@ -1,6 +1,6 @@
 /** Judges the schedules of one round, and performs only as many serial runs as that takes. */
-import { isSql } from '../../engine/world/programs/footprints.ts';
-import type { InTurn } from './bench.ts';
+import { isSql } from '../../../engine/world/programs/footprints.ts';
+import type { InTurn } from '../lab/bench.ts';
 import {
   completeOrderOf,
   hasWorkedInVain,
@@ -8,8 +8,8 @@ import {
   partialOrdersOf,
   realigned,
   withCommonNoise,
-} from './burst.ts';
-import { callsOf, hasSucceeded, type Observed, outlineOf, type Round } from './experiment.ts';
+} from './copies.ts';
+import { callsOf, hasSucceeded, type Observed, outlineOf, type Round } from '../experiment.ts';
 import {
   closestOf,
   type Deviation,
@@ -24,7 +24,7 @@ import {
 } from './judge.ts';
 import { mismatches } from './noise.ts';
 import { resultLike } from './result.ts';
-import { finishesLater, type TestedSystem } from './system.ts';
+import { finishesLater, type TestedSystem } from '../system.ts';
 
 /** Performs a serial run of the round from its state. */
 export type SerialSampler = (inTurn: InTurn & { readonly repetition: number }) => Promise<Observed>;

@@ -1,15 +1,15 @@
 /** A targeted test names the requests that collide. They then take the place of all that an agenda would guess. */
-import { distinctBy } from '../../check/collections.ts';
-import type { Violation } from '../../check/index.ts';
-import { testCheck } from '../../engine/run/driver.ts';
-import type { Interruption } from '../../engine/scenario/interruption.ts';
-import type { Footprint } from '../../engine/world/programs/footprints.ts';
-import { type Call, type ClientMove, durationUsOf, type Round, roundUs } from './experiment.ts';
-import { freshStart } from './lab.ts';
-import { duplicateOf, type MoveSequence, type Moves } from './moves.ts';
+import { distinctBy } from '../../../check/collections.ts';
+import type { Violation } from '../../../check/index.ts';
+import { testCheck } from '../../../engine/run/driver.ts';
+import type { Interruption } from '../../../engine/scenario/interruption.ts';
+import type { Footprint } from '../../../engine/world/programs/footprints.ts';
+import { type Call, type ClientMove, durationUsOf, type Round, roundUs } from '../experiment.ts';
+import { freshStart } from '../lab/lab.ts';
+import { duplicateOf, type MoveSequence, type Moves } from '../moves.ts';
 import type { Meeting } from './pairs.ts';
 import type { Profiler } from './profiles.ts';
-import type { TargetedTest } from './system.ts';
+import type { TargetedTest } from '../system.ts';
 
 const probesMax = 12;
 /** So many reads show what is done for every request. */

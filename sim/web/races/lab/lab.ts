@@ -1,10 +1,10 @@
 /** Brings the system to the state of each experiment as cheaply as its requests allow, and starts it afresh when it must. */
 
-import { causeOf } from '../../engine/run/judging/causes.ts';
-import type { Outcome } from '../../engine/run/outcome.ts';
-import { entriesOf } from '../../engine/scenario/machines/spec.ts';
+import { causeOf } from '../../../engine/run/judging/causes.ts';
+import type { Outcome } from '../../../engine/run/outcome.ts';
+import { entriesOf } from '../../../engine/scenario/machines/spec.ts';
 import { Bench, type InTurn, type Retried, WorldEnded } from './bench.ts';
-import { burstOf } from './burst.ts';
+import { burstOf } from '../judge/copies.ts';
 import {
   type Call,
   type ClientMove,
@@ -16,11 +16,11 @@ import {
   type Round,
   replicaOf,
   unscheduled,
-} from './experiment.ts';
-import { loadsOf } from './loads.ts';
-import { duplicateOf, withValues } from './moves.ts';
-import { isIgnoreUsed } from './result.ts';
-import type { TestedSystem } from './system.ts';
+} from '../experiment.ts';
+import { loadsOf } from '../survey/loads.ts';
+import { duplicateOf, withValues } from '../moves.ts';
+import { isIgnoreUsed } from '../judge/result.ts';
+import type { TestedSystem } from '../system.ts';
 
 /**
  * What makes programs forget a request once its changes are undone, the cheapest first: nothing, so many microseconds in which their

@@ -1,8 +1,8 @@
 /** Learns what a request reads and writes, whether it has any effect, and what it takes to undo it. */
 
-import { groupBy } from '../../check/collections.ts';
-import { isWorking } from '../../check/index.ts';
-import { entriesOf } from '../../engine/scenario/machines/spec.ts';
+import { groupBy } from '../../../check/collections.ts';
+import { isWorking } from '../../../check/index.ts';
+import { entriesOf } from '../../../engine/scenario/machines/spec.ts';
 import {
   changedBy,
   type Footprint,
@@ -11,9 +11,9 @@ import {
   kindOfData,
   readBy,
   writtenBy,
-} from '../../engine/world/programs/footprints.ts';
-import { guessRoute } from '../../programs/requests.ts';
-import { type InTurn, quietUs } from './bench.ts';
+} from '../../../engine/world/programs/footprints.ts';
+import { guessRoute } from '../../../programs/requests.ts';
+import { type InTurn, quietUs } from '../lab/bench.ts';
 import {
   behaviourOf,
   type Call,
@@ -21,15 +21,15 @@ import {
   type Experiment,
   hasSucceeded,
   type Observed,
-} from './experiment.ts';
+} from '../experiment.ts';
 import { idleFieldsOf } from './idle-writes.ts';
-import { freshStart, type Lab, remedyAfter, unlessAbandoned } from './lab.ts';
+import { freshStart, type Lab, remedyAfter, unlessAbandoned } from '../lab/lab.ts';
 import { commonLoads, isRemembered, kindOfLoad, loadsBeyond, loadsOf } from './loads.ts';
-import { duplicateOf, type MoveSequence, Moves, withValues } from './moves.ts';
-import { generalized, hasSteadyStep, leavesOf, type Mismatch, mismatches, scalarsIn } from './noise.ts';
-import { resultOf } from './result.ts';
+import { duplicateOf, type MoveSequence, Moves, withValues } from '../moves.ts';
+import { generalized, hasSteadyStep, leavesOf, type Mismatch, mismatches, scalarsIn } from '../judge/noise.ts';
+import { resultOf } from '../judge/result.ts';
 import { patternOf, Routine } from './routine.ts';
-import { finishesLater, type TestedSystem } from './system.ts';
+import { finishesLater, type TestedSystem } from '../system.ts';
 
 /** A state in which a request succeeds, and what it does there. */
 export interface Situation {

@@ -2,9 +2,9 @@
  * A burst is one request, sent many times at once. Its copies are interchangeable, so it has as many serial orders as there are numbers
  * of requests that may have got through, instead of one for each permutation.
  */
-import { distinctBy } from '../../check/collections.ts';
-import { changedBy } from '../../engine/world/programs/footprints.ts';
-import type { ListedRequest } from '../serial-support.ts';
+import { distinctBy } from '../../../check/collections.ts';
+import { changedBy } from '../../../engine/world/programs/footprints.ts';
+import type { ListedRequest } from '../../serial-support.ts';
 import {
   type Call,
   type ClientMove,
@@ -14,9 +14,9 @@ import {
   type Observed,
   type Round,
   statusOf,
-} from './experiment.ts';
+} from '../experiment.ts';
 import type { Order, SerialRuns } from './judge.ts';
-import { duplicateOf, valuesOf, withValues } from './moves.ts';
+import { duplicateOf, valuesOf, withValues } from '../moves.ts';
 import { type FieldPath, leavesOf, mapLeaves, mismatches, scalarsIn, Varying } from './noise.ts';
 import type { ComparedResult } from './result.ts';
 

@@ -3,20 +3,20 @@
  * had changed in the meantime, so a handler that lacks a lock is one bug, however many other operations can get in its way.
  */
 
-import { addTo } from '../../check/collections.ts';
-import type { BugIdentity, Cause } from '../../check/index.ts';
-import type { Access } from '../../engine/world/programs/accesses.ts';
+import { addTo } from '../../../check/collections.ts';
+import type { BugIdentity, Cause } from '../../../check/index.ts';
+import type { Access } from '../../../engine/world/programs/accesses.ts';
 import {
   changedBy,
   type Footprint,
   intersect,
   kindOfData,
   readBy,
-} from '../../engine/world/programs/footprints.ts';
-import { guessRoute } from '../../programs/requests.ts';
-import type { Conflict, Route } from '../evidence.ts';
-import { routeText } from '../evidence.ts';
-import { type Call, callsOf, type Observed, routeOf, routeTextOf, sortedRoutes } from './experiment.ts';
+} from '../../../engine/world/programs/footprints.ts';
+import { guessRoute } from '../../../programs/requests.ts';
+import type { Conflict, Route } from '../../evidence.ts';
+import { routeText } from '../../evidence.ts';
+import { type Call, callsOf, type Observed, routeOf, routeTextOf, sortedRoutes } from '../experiment.ts';
 import { scalarsIn } from './noise.ts';
 
 export interface Diagnosis {

@@ -2,22 +2,22 @@
  * One running world, directed from outside. Its methods resolve within the world's events, so code that awaits nothing else is as
  * deterministic as the world itself.
  */
-import type { Host, HostId } from '../../../protocols/host.ts';
-import { distinctBy, groupBy } from '../../check/collections.ts';
-import { answerOf, type Operation, type Violation } from '../../check/index.ts';
-import type { Run } from '../../engine/run/build.ts';
-import type { Driver } from '../../engine/run/driver.ts';
-import { Clients } from '../../engine/run/drivers/clients.ts';
-import type { Outcome } from '../../engine/run/outcome.ts';
-import type { WorkloadContext } from '../../engine/scenario/catalogue/content.ts';
-import type { Invocation } from '../../engine/scenario/catalogue/session.ts';
-import type { Gate } from '../../engine/scenario/interruption.ts';
-import { runsProcesses } from '../../engine/scenario/machines/spec.ts';
-import type { Machine } from '../../engine/world/machines/machine.ts';
-import { type Change, trackChanges } from '../../engine/world/programs/changes.ts';
-import { intersect, publishes, readBy, writtenBy } from '../../engine/world/programs/footprints.ts';
-import { poolDeadlockIn, waitInMemory } from '../judging/hangs.ts';
-import { isBurst, silenceUntilFailureUs, uuidsOf } from './burst.ts';
+import type { Host, HostId } from '../../../../protocols/host.ts';
+import { distinctBy, groupBy } from '../../../check/collections.ts';
+import { answerOf, type Operation, type Violation } from '../../../check/index.ts';
+import type { Run } from '../../../engine/run/build.ts';
+import type { Driver } from '../../../engine/run/driver.ts';
+import { Clients } from '../../../engine/run/drivers/clients.ts';
+import type { Outcome } from '../../../engine/run/outcome.ts';
+import type { WorkloadContext } from '../../../engine/scenario/catalogue/content.ts';
+import type { Invocation } from '../../../engine/scenario/catalogue/session.ts';
+import type { Gate } from '../../../engine/scenario/interruption.ts';
+import { runsProcesses } from '../../../engine/scenario/machines/spec.ts';
+import type { Machine } from '../../../engine/world/machines/machine.ts';
+import { type Change, trackChanges } from '../../../engine/world/programs/changes.ts';
+import { intersect, publishes, readBy, writtenBy } from '../../../engine/world/programs/footprints.ts';
+import { poolDeadlockIn, waitInMemory } from '../../judging/hangs.ts';
+import { isBurst, silenceUntilFailureUs, uuidsOf } from '../judge/copies.ts';
 import {
   type Call,
   type ClientMove,
@@ -31,11 +31,11 @@ import {
   replicaOf,
   roundUs,
   unscheduled,
-} from './experiment.ts';
-import type { Order } from './judge.ts';
-import { duplicateOf, labelAfter, labelOf, withValues } from './moves.ts';
-import { StartUps } from './start-up.ts';
-import type { TestedSystem } from './system.ts';
+} from '../experiment.ts';
+import type { Order } from '../judge/judge.ts';
+import { duplicateOf, labelAfter, labelOf, withValues } from '../moves.ts';
+import { StartUps } from './start-ups.ts';
+import type { TestedSystem } from '../system.ts';
 
 /** The world has ended by itself: at a violation, or at a limit of skerry. */
 export class WorldEnded extends Error {

@@ -1,12 +1,12 @@
 /** Repeats a write until something runs out. Only the requests that meet over the last unit can show a race for it. */
-import { distinctBy } from '../../check/collections.ts';
-import { answerOf } from '../../check/index.ts';
-import type { AgendaItem } from './agenda.ts';
-import { type Call, hasSucceeded, isTurnedAway, roundUs } from './experiment.ts';
-import { freshStart, type Lab } from './lab.ts';
-import { type MoveSequence, withValues } from './moves.ts';
-import { courseOf } from './profiles.ts';
-import { type SearchContext, type TriedItem, tryUntilRestored } from './search.ts';
+import { distinctBy } from '../../../check/collections.ts';
+import { answerOf } from '../../../check/index.ts';
+import type { AgendaItem } from '../agenda.ts';
+import { type Call, hasSucceeded, isTurnedAway, roundUs } from '../experiment.ts';
+import { freshStart, type Lab } from '../lab/lab.ts';
+import { type MoveSequence, withValues } from '../moves.ts';
+import { courseOf } from '../survey/profiles.ts';
+import { type SearchContext, type TriedItem, tryUntilRestored } from './schedule-search.ts';
 
 /** At a limit, so many pairs collide. */
 const pairsMax = 8;

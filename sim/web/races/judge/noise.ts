@@ -2,7 +2,7 @@
  * The one rule for noise: a value may differ if two runs of the same serial order differ in it. A *template* is what such runs have in
  * common (Plotkin, *A Note on Inductive Generalization*, 1970): JSON data in which some parts are `Varying`. Lists have no order.
  */
-import { addTo, groupBy } from '../../check/collections.ts';
+import { addTo, groupBy } from '../../../check/collections.ts';
 
 /** The fields that lead to a part of some data. `*` is any element of a list, or any field with a varying name. */
 export type FieldPath = readonly string[];

@@ -1,12 +1,12 @@
 /** Reads from every replica of a program after a write. `agreement.ts` has the rules by which their answers are compared. */
 
-import { distinctBy } from '../../check/collections.ts';
-import { type Cause, shownByOperations, type Violation } from '../../check/index.ts';
-import { changedBy, intersect, readBy } from '../../engine/world/programs/footprints.ts';
-import { serialEquivalenceCheck } from '../evidence.ts';
-import { type Disagreement, judgeAgreement, withStaleLast } from './agreement.ts';
-import type { InTurn } from './bench.ts';
-import { marked } from './diagnosis.ts';
+import { distinctBy } from '../../../check/collections.ts';
+import { type Cause, shownByOperations, type Violation } from '../../../check/index.ts';
+import { changedBy, intersect, readBy } from '../../../engine/world/programs/footprints.ts';
+import { serialEquivalenceCheck } from '../../evidence.ts';
+import { type Disagreement, judgeAgreement, withStaleLast } from '../judge/agreement.ts';
+import type { InTurn } from '../lab/bench.ts';
+import { marked } from '../judge/diagnosis.ts';
 import {
   type Call,
   type ClientMove,
@@ -18,14 +18,14 @@ import {
   routeOf,
   routeTextOf,
   sortedRoutes,
-} from './experiment.ts';
-import type { Lab } from './lab.ts';
-import { duplicateOf, labelOf, type MoveSequence, type Moves, withValues } from './moves.ts';
-import { type Meeting, ranks } from './pairs.ts';
-import { affects, dataOf, type Profiler } from './profiles.ts';
-import type { Declarations } from './result.ts';
-import type { Omission } from './results.ts';
-import { evidenceOf, nameOf, namesOf, roughly, sidesOf } from './violation.ts';
+} from '../experiment.ts';
+import type { Lab } from '../lab/lab.ts';
+import { duplicateOf, labelOf, type MoveSequence, type Moves, withValues } from '../moves.ts';
+import { type Meeting, ranks } from '../survey/pairs.ts';
+import { affects, dataOf, type Profiler } from '../survey/profiles.ts';
+import type { Declarations } from '../judge/result.ts';
+import type { Omission } from '../results.ts';
+import { evidenceOf, nameOf, namesOf, roughly, sidesOf } from '../judge/violation.ts';
 
 /** Of the reads that a write does not seem to concern, so many go to each replica after it. */
 const unrelatedMax = 8;

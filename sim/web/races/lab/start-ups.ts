@@ -1,9 +1,9 @@
 /** The start of a replica as an operation: what it does until it has listened for a while, and has stopped writing. */
-import type { Operation } from '../../check/index.ts';
-import type { Run } from '../../engine/run/build.ts';
-import type { Clients } from '../../engine/run/drivers/clients.ts';
-import type { Machine } from '../../engine/world/machines/machine.ts';
-import type { Call, ClientMove } from './experiment.ts';
+import type { Operation } from '../../../check/index.ts';
+import type { Run } from '../../../engine/run/build.ts';
+import type { Clients } from '../../../engine/run/drivers/clients.ts';
+import type { Machine } from '../../../engine/world/machines/machine.ts';
+import type { Call, ClientMove } from '../experiment.ts';
 
 /** A start is only over when it has written nothing for this long. That is longer than an operation is ever held. */
 const quietUs = 600_000;

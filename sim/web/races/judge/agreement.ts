@@ -3,9 +3,9 @@
  * the same experiment without the write. It performs no runs.
  */
 
-import { groupBy } from '../../check/collections.ts';
-import { answerOf } from '../../check/index.ts';
-import { writtenBy } from '../../engine/world/programs/footprints.ts';
+import { groupBy } from '../../../check/collections.ts';
+import { answerOf } from '../../../check/index.ts';
+import { writtenBy } from '../../../engine/world/programs/footprints.ts';
 import {
   type Call,
   callsOf,
@@ -14,7 +14,7 @@ import {
   type Observed,
   replicaOf,
   statusOf,
-} from './experiment.ts';
+} from '../experiment.ts';
 import {
   type FieldPath,
   fieldsIn,
@@ -25,7 +25,7 @@ import {
   wordsOf,
 } from './noise.ts';
 import { answerIn, changedPart, type Declarations, namedValuesIn, parsed } from './result.ts';
-import type { Omission } from './results.ts';
+import type { Omission } from '../results.ts';
 
 /** Two replicas have given different answers to one read. */
 export interface Disagreement {

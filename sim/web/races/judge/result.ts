@@ -1,11 +1,11 @@
 /** The part of an observation that is compared, as JSON data. */
 
-import { addTo } from '../../check/collections.ts';
-import { withoutSelected } from '../../engine/scenario/json-path.ts';
-import type { Change } from '../../engine/world/programs/changes.ts';
-import { intersect, isSql, kindOfData, readBy, writtenBy } from '../../engine/world/programs/footprints.ts';
-import type { Consistency } from '../serial-support.ts';
-import { type Call, callsOf, type Observed } from './experiment.ts';
+import { addTo } from '../../../check/collections.ts';
+import { withoutSelected } from '../../../engine/scenario/json-path.ts';
+import type { Change } from '../../../engine/world/programs/changes.ts';
+import { intersect, isSql, kindOfData, readBy, writtenBy } from '../../../engine/world/programs/footprints.ts';
+import type { Consistency } from '../../serial-support.ts';
+import { type Call, callsOf, type Observed } from '../experiment.ts';
 import { isFields, leavesOf, mapLeaves } from './noise.ts';
 
 /** What a scenario says about the comparison. */

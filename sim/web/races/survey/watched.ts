@@ -1,14 +1,14 @@
 /** Finds meetings for clients that decide by themselves what they send: functions, and the workloads of protocols. */
-import { distinctBy } from '../../check/collections.ts';
-import type { Operation } from '../../check/index.ts';
-import type { Outcome } from '../../engine/run/outcome.ts';
-import { Bench, WorldEnded } from './bench.ts';
-import type { ClientMove } from './experiment.ts';
-import { duplicateOf, labelOf, type MoveSequence, type Moves, valuesOf, withValues } from './moves.ts';
-import { scalarsIn } from './noise.ts';
+import { distinctBy } from '../../../check/collections.ts';
+import type { Operation } from '../../../check/index.ts';
+import type { Outcome } from '../../../engine/run/outcome.ts';
+import { Bench, WorldEnded } from '../lab/bench.ts';
+import type { ClientMove } from '../experiment.ts';
+import { duplicateOf, labelOf, type MoveSequence, type Moves, valuesOf, withValues } from '../moves.ts';
+import { scalarsIn } from '../judge/noise.ts';
 import { type Meeting, ranks } from './pairs.ts';
 import type { Profiler } from './profiles.ts';
-import type { TestedSystem } from './system.ts';
+import type { TestedSystem } from '../system.ts';
 
 const runs = 3;
 const operationsPerRun = 30;

@@ -3,10 +3,10 @@
  * time leave it open, then a slot, a lock or a count has leaked.
  */
 
-import type { Cause, Violation } from '../../check/index.ts';
-import type { Route } from '../evidence.ts';
-import { routeText } from '../evidence.ts';
-import type { Retried } from './bench.ts';
+import type { Cause, Violation } from '../../../check/index.ts';
+import type { Route } from '../../evidence.ts';
+import { routeText } from '../../evidence.ts';
+import type { Retried } from '../lab/bench.ts';
 import {
   type ClientMove,
   callsOf,
@@ -20,11 +20,11 @@ import {
   routeTextOf,
   statusOf,
   unscheduled,
-} from './experiment.ts';
-import { serialRunsOf } from './judge.ts';
-import type { Lab } from './lab.ts';
-import { duplicateOf } from './moves.ts';
-import { occasionOf, violationOf } from './violation.ts';
+} from '../experiment.ts';
+import { serialRunsOf } from '../judge/judge.ts';
+import type { Lab } from '../lab/lab.ts';
+import { duplicateOf } from '../moves.ts';
+import { occasionOf, violationOf } from '../judge/violation.ts';
 
 /** They add up to a little more than the usual windows of rate limits: a second, a minute, a quarter of an hour, an hour and a day. */
 const waitsUs = [2, 63, 15 * 60 - 5, 49 * 60, (25 * 60 - 65) * 60].map((seconds) => seconds * 1_000_000);

@@ -1,12 +1,12 @@
 /** Tries the schedules of an item of the agenda. What it finds is only a suspect until a fresh start has confirmed it. */
 
-import { distinctBy } from '../../check/collections.ts';
-import type { Cause } from '../../check/index.ts';
-import type { Interruption } from '../../engine/scenario/interruption.ts';
-import { changedBy, type Footprint } from '../../engine/world/programs/footprints.ts';
-import type { SerialEvidence } from '../evidence.ts';
-import type { AgendaItem } from './agenda.ts';
-import { Comparison } from './comparison.ts';
+import { distinctBy } from '../../../check/collections.ts';
+import type { Cause } from '../../../check/index.ts';
+import type { Interruption } from '../../../engine/scenario/interruption.ts';
+import { changedBy, type Footprint } from '../../../engine/world/programs/footprints.ts';
+import type { SerialEvidence } from '../../evidence.ts';
+import type { AgendaItem } from '../agenda.ts';
+import { Comparison } from '../judge/comparison.ts';
 import {
   behaviourOf,
   type Call,
@@ -20,15 +20,15 @@ import {
   outlineOf,
   type Round,
   replicaOf,
-} from './experiment.ts';
-import type { Fit, Order, OtherRequests } from './judge.ts';
-import { type Concern, freshStart, type Lab, unlessAbandoned } from './lab.ts';
-import { withValues } from './moves.ts';
-import { mismatches } from './noise.ts';
-import { endlessRefusalAfter, refusalCause, retryAfter } from './refusals.ts';
+} from '../experiment.ts';
+import type { Fit, Order, OtherRequests } from '../judge/judge.ts';
+import { type Concern, freshStart, type Lab, unlessAbandoned } from '../lab/lab.ts';
+import { withValues } from '../moves.ts';
+import { mismatches } from '../judge/noise.ts';
+import { endlessRefusalAfter, refusalCause, retryAfter } from './endless-refusal.ts';
 import { compareReplicas } from './replicas.ts';
-import { answerIn, isIgnored } from './result.ts';
-import type { Omission, RaceCoverage } from './results.ts';
+import { answerIn, isIgnored } from '../judge/result.ts';
+import type { Omission, RaceCoverage } from '../results.ts';
 import {
   type AllowedFaults,
   disturbances,
@@ -39,9 +39,9 @@ import {
   startUpSchedules,
   switchPoints,
 } from './schedules.ts';
-import type { TestedSystem } from './system.ts';
-import { assertionCause, interleavings, interleavingsMax, numbersOf, oneAtATime } from './targeted.ts';
-import { violationOf } from './violation.ts';
+import type { TestedSystem } from '../system.ts';
+import { assertionCause, interleavings, interleavingsMax, numbersOf, oneAtATime } from '../survey/targeted.ts';
+import { violationOf } from '../judge/violation.ts';
 
 export interface SearchContext {
   readonly system: TestedSystem;

@@ -3,12 +3,12 @@
  * SIGMOD 2017, §3). Most races need only one switch from a request to another (Musuvathi and Qadeer, *Iterative Context Bounding for
  * Systematic Testing of Multithreaded Programs*, PLDI 2007, §4), or that two requests take turns.
  */
-import { distinctBy } from '../../check/collections.ts';
-import { isCrashPoint, isOn } from '../../engine/run/drivers/interruptions.ts';
-import { callFaults, type Interruption } from '../../engine/scenario/interruption.ts';
-import type { Scenario } from '../../engine/scenario/scenario.ts';
-import { allowsFault } from '../../engine/world/faults/permissions.ts';
-import type { Access } from '../../engine/world/programs/accesses.ts';
+import { distinctBy } from '../../../check/collections.ts';
+import { isCrashPoint, isOn } from '../../../engine/run/drivers/interruptions.ts';
+import { callFaults, type Interruption } from '../../../engine/scenario/interruption.ts';
+import type { Scenario } from '../../../engine/scenario/scenario.ts';
+import { allowsFault } from '../../../engine/world/faults/permissions.ts';
+import type { Access } from '../../../engine/world/programs/accesses.ts';
 import {
   changedBy,
   type Footprint,
@@ -18,11 +18,11 @@ import {
   publishes,
   readBy,
   writtenBy,
-} from '../../engine/world/programs/footprints.ts';
-import { type Call, type ClientMove, durationUsOf, type Round, roundUs } from './experiment.ts';
-import type { Lab } from './lab.ts';
-import { withValues } from './moves.ts';
-import type { TestedSystem } from './system.ts';
+} from '../../../engine/world/programs/footprints.ts';
+import { type Call, type ClientMove, durationUsOf, type Round, roundUs } from '../experiment.ts';
+import type { Lab } from '../lab/lab.ts';
+import { withValues } from '../moves.ts';
+import type { TestedSystem } from '../system.ts';
 
 /** A request that is silent for longer than this waits for a timer or for work in memory, where it cannot be held. */
 const silenceUs = 8_000;

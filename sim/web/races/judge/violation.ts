@@ -1,10 +1,10 @@
 /** Says what no serial order explains, in the words of the workload. */
 
-import { type Cause, shownByOperations, type Violation } from '../../check/index.ts';
-import type { Change } from '../../engine/world/programs/changes.ts';
-import { isSql, readBy, writtenBy } from '../../engine/world/programs/footprints.ts';
-import type { ChangedData, SerialEvidence, SerialRow } from '../evidence.ts';
-import { serialEquivalenceCheck } from '../evidence.ts';
+import { type Cause, shownByOperations, type Violation } from '../../../check/index.ts';
+import type { Change } from '../../../engine/world/programs/changes.ts';
+import { isSql, readBy, writtenBy } from '../../../engine/world/programs/footprints.ts';
+import type { ChangedData, SerialEvidence, SerialRow } from '../../evidence.ts';
+import { serialEquivalenceCheck } from '../../evidence.ts';
 import { dataIn, diagnose } from './diagnosis.ts';
 import {
   areStarts,
@@ -16,7 +16,7 @@ import {
   routeOf,
   routeTextOf,
   statusOf,
-} from './experiment.ts';
+} from '../experiment.ts';
 import type { Deviation, Fit } from './judge.ts';
 import { isFields, type Mismatch } from './noise.ts';
 import { ignoreEntriesFor, parsed } from './result.ts';

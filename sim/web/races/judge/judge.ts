@@ -3,8 +3,8 @@
  * Linearizability Checker*, PLDI 2010, §2), and says how much each difference matters. It performs no runs.
  */
 
-import { answerOf, bySeverity, isServerFailure, isThrottled, type Severity } from '../../check/index.ts';
-import type { Change } from '../../engine/world/programs/changes.ts';
+import { answerOf, bySeverity, isServerFailure, isThrottled, type Severity } from '../../../check/index.ts';
+import type { Change } from '../../../engine/world/programs/changes.ts';
 import {
   changedBy,
   intersect,
@@ -13,8 +13,8 @@ import {
   publishes,
   readBy,
   writtenBy,
-} from '../../engine/world/programs/footprints.ts';
-import { areStarts, type Call, callsOf, hasSucceeded, type Observed, statusOf } from './experiment.ts';
+} from '../../../engine/world/programs/footprints.ts';
+import { areStarts, type Call, callsOf, hasSucceeded, type Observed, statusOf } from '../experiment.ts';
 import { idColumns, repeatedIds, withVaryingIds } from './ids.ts';
 import {
   type FieldPath,
@@ -36,8 +36,8 @@ import {
   isDeadEntry,
   resultLike,
 } from './result.ts';
-import type { Omission } from './results.ts';
-import type { Routine } from './routine.ts';
+import type { Omission } from '../results.ts';
+import type { Routine } from '../survey/routine.ts';
 import { wrongTimes } from './times.ts';
 
 /** The indexes of the moves of a round, in the order in which they are sent. It may leave some out. */

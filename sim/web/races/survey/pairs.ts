@@ -1,7 +1,7 @@
 /** Chooses which listed requests meet, in which states, and with which clients and values. */
-import { distinctBy } from '../../check/collections.ts';
-import { intersect, isSql, readBy } from '../../engine/world/programs/footprints.ts';
-import type { ClientMove } from './experiment.ts';
+import { distinctBy } from '../../../check/collections.ts';
+import { intersect, isSql, readBy } from '../../../engine/world/programs/footprints.ts';
+import type { ClientMove } from '../experiment.ts';
 import {
   duplicateOf,
   labelOf,
@@ -10,7 +10,7 @@ import {
   sourceOf,
   valuesOf,
   withValues,
-} from './moves.ts';
+} from '../moves.ts';
 import { affects, courseOf, dataOf, type Profiler, type Situation, type UsedData } from './profiles.ts';
 
 /** One request or two, and the state from which they are sent. */
