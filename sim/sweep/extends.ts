@@ -17,7 +17,8 @@ export const testedSections = ['machines', 'protocol', 'invariants', 'workload']
 export function keepTested(base: DataMap): void {
   for (const key of Object.keys(base)) if (!testedSections.includes(key)) delete base[key];
   if (isMap(base.workload))
-    for (const key of ['script', 'rounds', 'routes', 'clients', 'rate', 'keys']) delete base.workload[key];
+    for (const key of ['script', 'experiment', 'rounds', 'routes', 'clients', 'rate', 'keys'])
+      delete base.workload[key];
   // Mocks fail by themselves, unless they are told not to.
   for (const machine of Object.values(isMap(base.machines) ? base.machines : {}))
     if (isMap(machine) && !['run', 'service', 'protocol', 'balancer'].some((key) => key in machine))
@@ -38,7 +39,7 @@ export function extend(draft: Draft, base: Draft, relocate: (path: string) => st
   const { extends: _, ...changes } = draft.source.root as DataMap;
   const inherited = structuredClone(base.source.root) as DataMap;
   for (const key of notInherited) delete inherited[key];
-  if ('regression' in changes && isMap(changes.workload) && 'script' in changes.workload)
+  if ('regression' in changes && ['script', 'experiment'].some((key) => key in Object(changes.workload)))
     keepTested(inherited);
   // Removing the nemesis must not bring in the default one, which an empty list of faults prevents.
   if (changes.nemesis === null) inherited.faults ??= [];

@@ -1,4 +1,5 @@
 /** Targeted tests: given requests collide in every way, on the machines and with the logins of a scenario. */
+
 import { isDeepStrictEqual } from 'node:util';
 import { omissionLines } from '../../reports/index.ts';
 import { clientIds } from '../engine/scenario/hosts.ts';
@@ -12,8 +13,8 @@ import type { Loaded } from '../sweep/load/load.ts';
 import { limitedTo } from '../sweep/runner/limit.ts';
 import type { FullStep, RequestSettings, SetUpStep } from '../web/http/requests/notation.ts';
 import { type Flow, planRequests, type RequestPlan } from '../web/http/requests/plan.ts';
-import type { Call } from '../web/races/experiment.ts';
 import { Moves } from '../web/races/moves.ts';
+import type { Call } from '../web/races/observation.ts';
 import type { TargetedTest } from '../web/races/system.ts';
 import { errorFor } from './body.ts';
 import { SimulationError } from './check.ts';

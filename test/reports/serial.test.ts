@@ -5,8 +5,8 @@ import { plainStyle } from '../../reports/style.ts';
 import { counterexampleLines, violationText } from '../../reports/terminal/counterexample.ts';
 import { omissionLines } from '../../reports/words/omissions.ts';
 import type { Outcome } from '../../sim/engine/index.ts';
-import type { Call } from '../../sim/web/races/experiment.ts';
 import { violationOf } from '../../sim/web/races/judge/violation.ts';
+import type { Call } from '../../sim/web/races/observation.ts';
 import { counterexampleOf } from '../counterexample.ts';
 import { access, call, judged, row, seen } from '../web/races/observations.ts';
 

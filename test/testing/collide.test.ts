@@ -1,9 +1,10 @@
 /** Targeted tests, on a service that keeps a number in a file. */
+
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { assertBody, type CollideOptions, collide } from '../../sim/main.ts';
 import { scheduleOf } from '../../sim/sweep/test-body/test-requests.ts';
-import { interleavings } from '../../sim/web/races/survey/targeted.ts';
+import { interleavings } from '../../sim/web/races/kinds/schedules.ts';
 import { hasServers } from '../programs/databases/servers.ts';
 import { projectOf } from '../programs/process/projects.ts';
 

@@ -24,10 +24,6 @@ export const testHostId: HostId = 'test';
 /** The clients of a workload or test. No machine of a scenario can have such a name. */
 export const isClient = (id: HostId): boolean => id === testHostId || parsed(id).prefix === clientPrefix;
 
-/** In a script, the operation with which a machine that runs a program starts. */
-export const isStart = ({ f, client }: { readonly f: string; readonly client: string }): boolean =>
-  f === 'start-up' && !isClient(client);
-
 interface Server {
   readonly id: HostId;
   readonly role: Role;

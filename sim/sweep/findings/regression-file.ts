@@ -153,6 +153,8 @@ function compactYaml(written: DataMap): string {
     ['premise'],
     ['workload'],
     ['workload', 'script'],
+    ['workload', 'experiment'],
+    ...['state', 'round', 'probes'].map((part) => ['workload', 'experiment', part]),
     ['workload', 'requests'],
   ].map((path) => document.getIn(path));
   visit(document, (_, node, ancestors) => {

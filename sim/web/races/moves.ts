@@ -41,6 +41,11 @@ export class Moves {
     return this.#requests.get(f)!;
   }
 
+  /** Is equal for requests that differ only in their names, as the same step of several flows does. */
+  signatureOf(move: Pick<ClientMove, 'f'>): string {
+    return this.#requests.get(move.f)?.signature ?? move.f;
+  }
+
   poolsOf(move: Pick<ClientMove, 'f'>): Pool[] {
     return this.requestOf(move).variables.filter((variable) => variable.source === 'pool');
   }

@@ -2,15 +2,41 @@
 
 import { z } from 'zod';
 import type { PluginNotation } from '../../engine/scenario/catalogue/plugin.ts';
-import { isStart } from '../../engine/scenario/hosts.ts';
 import { jsonPath } from '../../engine/scenario/json-path.ts';
-import { nameOf, whole } from '../../engine/scenario/notation/values.ts';
+import { map, nameOf, whole } from '../../engine/scenario/notation/values.ts';
 import type { CheckSpec } from '../../engine/scenario/scenario.ts';
 import { serialEquivalenceCheck } from '../evidence.ts';
 import type { Consistency } from '../serial-support.ts';
+import type { Experiment } from './experiment.ts';
+import { kinds } from './kinds/index.ts';
+import { startUp } from './kinds/start-up.ts';
+import { clientMove, microseconds } from './move-notation.ts';
 import { premise } from './premise-notation.ts';
+import { scriptListing } from './script.ts';
+
+const experimentFields = {
+  state: z
+    .array(z.array(clientMove).min(1))
+    .default([])
+    .describe('The rounds that lead to the state. The requests of a round are sent together.'),
+  round: z.array(clientMove).describe('The requests that are judged.'),
+  probes: z.array(clientMove).default([]).describe('The reads that follow them.'),
+  settleUs: microseconds
+    .default(0)
+    .describe('How many microseconds pass before the probes, if that is more than `recovery`.'),
+};
+
+const [firstKind, ...otherKinds] = kinds.map(({ name, about, fields }) =>
+  map({ kind: z.literal(name), ...experimentFields, ...fields }).describe(about),
+);
 
 export const serialKeys = {
+  experiment: z
+    .discriminatedUnion('kind', [firstKind!, ...otherKinds])
+    .optional()
+    .describe(
+      'With `model: self`: the only experiment to run, in the place of a search. Failure files and `skerry keep` write it.',
+    ),
   rounds: whole(1, 1000)
     .optional()
     .describe(
@@ -34,6 +60,7 @@ export const serialKeys = {
 };
 
 export interface SerialSettings {
+  readonly experiment?: Experiment;
   readonly rounds?: number;
   readonly consistency?: Consistency;
   readonly ignore?: readonly string[];
@@ -43,16 +70,22 @@ export const raceNotation: PluginNotation = {
   sections: { premise },
   selfModelKeys: serialKeys,
   selfModelChecks: ({ serial }) => [serialEquivalenceCheck, ...(serial?.checks ?? [])],
+  scriptIn({ experiment }: SerialSettings) {
+    return experiment && { key: 'experiment', script: scriptListing(experiment) };
+  },
   // A regression test may have been kept for a harmless race, which is only a warning.
   warningsOfRegression: (check) => (check === serialEquivalenceCheck ? 'fail' : undefined),
   asRegression(regression, { checks, workload, warnings }) {
-    // Replicas only start as a script says in the experiments of `serial-equivalence`.
+    // No script can start replicas. Any other experiment only needs its requests if it is not compared.
     const isNeeded = (check: CheckSpec) =>
       regression.checks.includes(check) ||
-      (check.name === serialEquivalenceCheck && workload.script?.some(isStart));
+      (check.name === serialEquivalenceCheck && workload.experiment?.kind === startUp.name);
+    const kept = checks.filter(isNeeded);
+    const { experiment: _, ...scripted } = regression.workload;
     return {
       ...regression,
-      checks: checks.filter(isNeeded),
+      checks: kept,
+      ...(kept.every(({ name }) => name !== serialEquivalenceCheck) && { workload: scripted }),
       // The fix of a harmful race may leave a harmless one.
       ...(regression.regression === serialEquivalenceCheck && { warnings: warnings ?? 'pass' }),
     };

@@ -1,12 +1,13 @@
 /** Turns the many worlds of a search into the outcome of one seed. */
 
-import { distinctBy } from '../../check/collections.ts';
+import { distinctBy, groupBy } from '../../check/collections.ts';
 import { Fingerprint } from '../../engine/kernel/fingerprint.ts';
 import { sumOfCounts } from '../../engine/run/observing/exercised.ts';
 import type { KindCounts, Outcome } from '../../engine/run/outcome.ts';
+import type { Interruption } from '../../engine/scenario/interruption.ts';
 import { guessRoute } from '../../programs/requests.ts';
 import { serialEquivalenceCheck } from '../evidence.ts';
-import type { Omission } from './results.ts';
+import type { Omission, Tally } from './results.ts';
 import type { TestedSystem } from './system.ts';
 
 /** Makes a run inconclusive, unless it has failed. */
@@ -88,5 +89,26 @@ export function totalOf(seed: string, worlds: readonly Outcome[], earlier: reado
     exercised: { kinds, ...(replicas.length > 0 && { replicas }), ...(received.length > 0 && { received }) },
     ...(absences.length > 0 && { absences }),
     ...(unhealthy && { unhealthy }),
+  };
+}
+
+/** Counts are added up, lists are joined, and of two other facts about the same request, the later one counts. */
+export function totalTally(all: readonly Partial<Tally>[]): Tally {
+  const valuesFor = <Key extends keyof Tally>(key: Key) =>
+    all.flatMap((each) => (key in each ? [each[key] as Tally[Key]] : []));
+  const struck = groupBy(valuesFor('struck').flatMap(Object.entries<readonly Interruption[]>), ([f]) => f);
+  return {
+    collided: distinctBy(valuesFor('collided').flat()),
+    collisions: valuesFor('collisions').reduce((sum, count) => sum + count, 0),
+    faults: valuesFor('faults').reduce((sum, count) => sum + count, 0),
+    struck: Object.fromEntries(
+      [...struck].map(([f, entries]) => [f, distinctBy(entries.flatMap(([, faults]) => faults))]),
+    ),
+    compared: distinctBy(valuesFor('compared').flat()),
+    caches: Object.assign({}, ...valuesFor('caches')),
+    bursts: Object.assign({}, ...valuesFor('bursts')),
+    limited: valuesFor('limited').flat(),
+    unlimited: Object.assign({}, ...valuesFor('unlimited')),
+    startUps: sumOf(valuesFor('startUps')),
   };
 }

@@ -5,13 +5,20 @@ import type { Outcome } from '../../engine/run/outcome.ts';
 import { entriesOf } from '../../engine/scenario/machines/spec.ts';
 import type { Scenario } from '../../engine/scenario/scenario.ts';
 import { changedBy } from '../../engine/world/programs/footprints.ts';
-import { isBurst } from './judge/copies.ts';
+import { sequenceOf } from './experiment.ts';
 import { dataIn } from './judge/diagnosis.ts';
-import { type Call, hasSucceeded, isStartUp, roundsOf, statusOf } from './experiment.ts';
+import { burst } from './kinds/burst.ts';
+import { roundMax } from './kinds/serial.ts';
+import { stampede } from './kinds/stampede.ts';
+import { startUp } from './kinds/start-up.ts';
+import type { InTurn } from './lab/bench.ts';
 import { Lab, unlessAbandoned } from './lab/lab.ts';
+import type { Call } from './observation.ts';
+import { hasSucceeded, statusOf } from './observation.ts';
 import type { PremiseStep } from './premise-notation.ts';
-import { experimentsIn } from './replay.ts';
+import { experimentsOf } from './replay.ts';
 import type { OneAtATime } from './results.ts';
+import { roundsOf } from './script.ts';
 import { isExperiment } from './sweep.ts';
 import type { TestedSystem } from './system.ts';
 
@@ -35,7 +42,10 @@ export const needsPremise = (scenario: Scenario, { seed, violations }: Outcome):
 export function withPremiseOf(scenario: Scenario, { evidence }: Violation): Scenario {
   if (!canHavePremise(scenario)) return scenario;
   const all = evidence?.type === 'serial' ? evidence.rows : [];
-  const group = roundsOf(scenario.workload.script!, () => false).findLast((round) => round.length > 1) ?? [];
+  const { experiment, script = [] } = scenario.workload;
+  const group =
+    (experiment ? [experiment.round] : roundsOf(script, () => false)).findLast((round) => round.length > 1) ??
+    [];
   const rows = group.length === 0 ? [] : all.slice(-group.length);
   const isWhole =
     rows.length === group.length &&
@@ -77,17 +87,17 @@ export async function sendInTurn(
   seed: string,
   premise: readonly PremiseStep[],
 ): Promise<OneAtATime> {
-  const { experiments, rest } = experimentsIn(system);
-  const { state, round } = experiments.at(-1) ?? { state: rest.slice(0, -1), round: rest.at(-1) ?? [] };
+  const { kind, state, round } = experimentsOf(system).at(-1)!;
+  const isBurst = kind === burst.name || kind === stampede.name || round.length > roundMax;
   const { recoveryUs, machines } = system.scenario;
   const stated = premise.map(({ request }) => request - 1).filter((at) => at < round.length);
   // A burst that no order has judged is about load, so only its first request matters.
-  const order = stated.length > 0 ? stated : isBurst(round) ? [0] : [...round.keys()];
+  const order = stated.length > 0 ? stated : isBurst ? [0] : [...round.keys()];
   const lab = new Lab(system, seed);
-  if (round.length === 0 || isStartUp(round)) return { steps: [], isRace: false };
-  const seen = await unlessAbandoned(
-    lab.observe({ state, round, probes: [], settleUs: recoveryUs }, { order }),
-  ).finally(() => lab.close());
+  if (round.length === 0 || kind === startUp.name) return { steps: [], isRace: false };
+  const sent = (inTurn: InTurn, settleUs: number) =>
+    unlessAbandoned(lab.during(() => lab.observe(sequenceOf([...state, round], settleUs), inTurn)));
+  const seen = await sent({ order }, recoveryUs);
   if (seen === undefined) return { steps: [], isRace: false, hasFailed: true };
   const calls = order.map((at) => seen.calls[at]!);
   const added = seen.changes.flatMap(({ place, before }) =>
@@ -98,12 +108,10 @@ export async function sendInTurn(
   for (const [at, call] of calls.entries()) {
     const then = premise.find(({ request }) => request === order[at]! + 1);
     if (at === 0 || hasSucceeded(call) || then?.succeeds || then?.gets === statusOf(call)) continue;
-    const alone = await unlessAbandoned(
-      lab.observe({ state, round, probes: [], settleUs: 0 }, { order: [order[at]!] }),
-    ).finally(() => lab.close());
+    const alone = await sent({ order: [order[at]!] }, 0);
     if (alone === undefined || !hasSucceeded(alone.calls[order[at]!]!)) alwaysRefused.push(at);
     // The other requests of a burst are just like this one.
-    if (isBurst(round)) break;
+    if (isBurst) break;
   }
   const steps = calls.map((call, at) => {
     const changes = dataIn(changedBy(call.footprint), lab.entries);

@@ -83,6 +83,21 @@ export interface RaceCoverage {
   readonly startUps: Readonly<Record<string, number>>;
 }
 
+/** The part of the coverage that items add up. */
+export type Tally = Pick<
+  RaceCoverage,
+  | 'collided'
+  | 'collisions'
+  | 'faults'
+  | 'struck'
+  | 'compared'
+  | 'caches'
+  | 'bursts'
+  | 'limited'
+  | 'unlimited'
+  | 'startUps'
+>;
+
 export interface HiddenExperiments {
   /** `book × cancel`, or the name of a single request. */
   readonly of: string;

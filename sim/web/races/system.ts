@@ -1,4 +1,5 @@
 /** The system under test, and how to start it. */
+
 import type { Run } from '../../engine/run/build.ts';
 import type { Driver } from '../../engine/run/driver.ts';
 import type { Outcome } from '../../engine/run/outcome.ts';
@@ -8,8 +9,9 @@ import { faultFreeScenario } from '../../engine/scenario/fault-free.ts';
 import { workloadOf } from '../../engine/scenario/notation/workload-model.ts';
 import type { Scenario } from '../../engine/scenario/scenario.ts';
 import type { SerialSupport } from '../serial-support.ts';
-import type { Call, ClientMove, Round } from './experiment.ts';
+import type { ClientMove, Round } from './experiment.ts';
 import type { Declarations } from './judge/result.ts';
+import type { Call } from './observation.ts';
 
 /** Performs one run. `watch` gets its parts before the first event. */
 export type LaunchWorld = (

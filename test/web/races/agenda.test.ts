@@ -9,11 +9,12 @@ import { writtenBy } from '../../../sim/engine/world/programs/footprints.ts';
 import { planRequests } from '../../../sim/web/http/requests/plan.ts';
 import { serialSupportOf } from '../../../sim/web/http/workload/serial-support.ts';
 import { webPlugin } from '../../../sim/web/plugin.ts';
-import { type Round, roundsOf, scriptOf } from '../../../sim/web/races/experiment.ts';
+import type { Round } from '../../../sim/web/races/experiment.ts';
+import { disturbances, overtakings } from '../../../sim/web/races/kinds/schedules.ts';
 import { type MoveSequence, Moves, valuesOf } from '../../../sim/web/races/moves.ts';
+import { roundsOf, scriptOf } from '../../../sim/web/races/script.ts';
 import { meetingsOf, walksOf } from '../../../sim/web/races/survey/pairs.ts';
 import type { Profiler } from '../../../sim/web/races/survey/profiles.ts';
-import { disturbances, overtakings } from '../../../sim/web/races/kinds/schedules.ts';
 import { call, footprintOf } from './observations.ts';
 
 const workload = { clients: 3, keys: 2 } as Scenario['workload'];
@@ -43,7 +44,7 @@ describe('requests meet', () => {
     const profiler = {
       profiles: new Map(profiles),
       cachedReads: new Set(),
-      lab: { remedyFor: () => 0 },
+      lab: { retentionUsOf: () => 0 },
       system: { support, scenario: { workload } },
     };
     const rounds = meetingsOf(profiler as unknown as Profiler, moves).filter(({ round }) => round.length > 1);

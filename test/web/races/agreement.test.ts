@@ -1,7 +1,8 @@
 /** Which differences between the answers of two replicas are findings. */
+
 import { expect, test } from 'vitest';
 import { judgeAgreement, withStaleLast } from '../../../sim/web/races/judge/agreement.ts';
-import type { Call } from '../../../sim/web/races/experiment.ts';
+import type { Call } from '../../../sim/web/races/observation.ts';
 import { call, row, seen } from './observations.ts';
 
 /** A status stands for an answer without a body. */

@@ -1,9 +1,11 @@
 /** Which results of a burst are accepted, on plain data. */
+
 import { describe, expect, test } from 'vitest';
-import { burstOf, isBurst, silenceUntilFailureUs } from '../../../sim/web/races/judge/copies.ts';
-import { type Call, isStalled, type Observed } from '../../../sim/web/races/experiment.ts';
+import { burstOf, silenceUntilFailureUs } from '../../../sim/web/races/judge/copies.ts';
 import { reusesValues, shareLimit, turnsIn } from '../../../sim/web/races/kinds/limits.ts';
-import { isEndless } from '../../../sim/web/races/kinds/endless-refusal.ts';
+import { isEndless } from '../../../sim/web/races/kinds/refusals.ts';
+import type { Call, Observed } from '../../../sim/web/races/observation.ts';
+import { isStalled } from '../../../sim/web/races/observation.ts';
 import { call, footprintOf, judged, row, seen, verdictOf } from './observations.ts';
 
 const times = <T>(count: number, make: (at: number) => T): T[] =>
@@ -108,10 +110,6 @@ test('the copies of a burst differ in their labels and UUIDs, and in nothing els
     { name: 'pay', variables } as never,
   ]);
   expect(new Set(round.flatMap(({ value }) => Object.values(value as object))).size).toBe(7);
-  expect([isBurst(round), isBurst(round.with(0, { ...round[0]!, value: { sum: 6 } }))]).toEqual([
-    true,
-    false,
-  ]);
 });
 
 test('a stall is a deadlock only if it lasts longer than the request does by itself', () => {

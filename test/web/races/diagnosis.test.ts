@@ -1,7 +1,8 @@
 /** What is blamed for wrong data. */
+
 import { expect, test } from 'vitest';
 import { diagnose } from '../../../sim/web/races/judge/diagnosis.ts';
-import type { Observed } from '../../../sim/web/races/experiment.ts';
+import type { Observed } from '../../../sim/web/races/observation.ts';
 import { access, call, footprintOf, seen } from './observations.ts';
 
 const entries = new Map(Object.entries({ api1: 'api', api2: 'api', s3: 's3' }));

@@ -1,10 +1,11 @@
 /** Which collisions the serial orders explain, and how severe the others are. */
+
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import type { Change } from '../../../sim/engine/world/programs/changes.ts';
-import type { Call, Observed } from '../../../sim/web/races/experiment.ts';
 import { ordersOf } from '../../../sim/web/races/judge/judge.ts';
 import { isFields } from '../../../sim/web/races/judge/noise.ts';
+import type { Call, Observed } from '../../../sim/web/races/observation.ts';
 import { call, footprintOf, judged, row, type SerialBehaviour, seen, verdictOf } from './observations.ts';
 
 const ok = call(200);

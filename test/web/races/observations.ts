@@ -3,9 +3,11 @@
 import type { Access } from '../../../sim/engine/world/programs/accesses.ts';
 import type { Change } from '../../../sim/engine/world/programs/changes.ts';
 import { classify } from '../../../sim/web/http/responses/classify.ts';
+import { sequenceOf } from '../../../sim/web/races/experiment.ts';
+import { BurstComparison } from '../../../sim/web/races/judge/burst-comparison.ts';
 import { Comparison, type SerialSampler } from '../../../sim/web/races/judge/comparison.ts';
-import type { Call, Observed } from '../../../sim/web/races/experiment.ts';
 import type { Fit } from '../../../sim/web/races/judge/judge.ts';
+import type { Call, Observed } from '../../../sim/web/races/observation.ts';
 import { Routine } from '../../../sim/web/races/survey/routine.ts';
 import type { TestedSystem } from '../../../sim/web/races/system.ts';
 
@@ -90,7 +92,9 @@ export function judged(
     const { calls, ...rest } = behave(order.length, repetition);
     return { ...rest, calls: round.map((_, index) => calls[order.indexOf(index)]) };
   };
-  return new Comparison(system, round, sample, { read: [], routine: Routine.forLeftovers(reads) }).judge(
+  const experiment = { ...sequenceOf([round]), kind: round.length > 2 ? 'burst' : 'collision' };
+  const Method = round.length > 2 ? BurstComparison : Comparison;
+  return new Method(system, experiment, sample, { read: [], routine: Routine.forLeftovers(reads) }).judge(
     observation,
   );
 }

@@ -2,7 +2,7 @@
 
 import { expect, test } from 'vitest';
 import type { Outcome, Scenario } from '../../../sim/engine/index.ts';
-import type { Call } from '../../../sim/web/races/experiment.ts';
+import type { Call } from '../../../sim/web/races/observation.ts';
 import { areKeptApart } from '../../../sim/web/races/premise.ts';
 import type { PremiseStep } from '../../../sim/web/races/premise-notation.ts';
 import type { OneAtATime } from '../../../sim/web/races/results.ts';

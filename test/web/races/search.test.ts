@@ -1,13 +1,17 @@
 /** Which schedules become suspects, with a lab that only hands out data. */
+
 import { expect, test } from 'vitest';
+import { sequenceOf } from '../../../sim/web/races/experiment.ts';
+import { collisionItem } from '../../../sim/web/races/kinds/collision.ts';
+import type { SearchContext } from '../../../sim/web/races/kinds/kind.ts';
+import { subjectLike } from '../../../sim/web/races/kinds/kind.ts';
 import type { InTurn } from '../../../sim/web/races/lab/bench.ts';
 import { Abandoned } from '../../../sim/web/races/lab/lab.ts';
 import { Routine } from '../../../sim/web/races/survey/routine.ts';
-import { type SearchContext, tryItem } from '../../../sim/web/races/kinds/schedule-search.ts';
 import { call, footprintOf, row, seen } from './observations.ts';
 
 const round = ['c1', 'c2'].map((client) => ({ client, f: 'add' }));
-const item = { state: [], round, probes: [], settleUs: 0, name: 'add × add', isVariant: false, controls: [] };
+const item = collisionItem(subjectLike(sequenceOf([round])));
 const adding = (n: number, accesses = ['r db/usage', 'w db/usage']) =>
   seen(
     round.map(() => call(200, 0, { footprint: footprintOf(...accesses) })),
@@ -21,13 +25,20 @@ function tried(collide: (index: number) => ReturnType<typeof adding>, isExhausti
     entries: new Map(),
     startUs: 0,
     concerns: [{ check: 'no-uncaught-error' }],
-    remedyFor: () => 0,
+    retentionUsOf: () => 0,
+    isExact: () => false,
     untilRestored: (_: unknown, task: () => Promise<boolean>) => task(),
     observe: async (_: unknown, inTurn?: InTurn) => (inTurn ? adding(2) : collide(collisions++)),
   };
   const system = { announce() {}, support: { requests: [] }, ignore: [], scenario: { recoveryUs: 0 } };
-  const context = { system, lab, allowed: () => [], others: { read: [], routine: new Routine() } };
-  return tryItem(item, context as unknown as SearchContext, isExhaustive);
+  const context = {
+    system,
+    lab,
+    isExhaustive,
+    allowed: () => [],
+    others: { read: [], routine: new Routine() },
+  };
+  return item.search(context as unknown as SearchContext);
 }
 
 test('a difference that the same interleaving does not show again is no suspect', async () => {
@@ -40,8 +51,8 @@ test('a difference stays a suspect if its repetition has interleaved in another 
 });
 
 test('two suspects end an item, unless it is to be exhausted', async () => {
-  expect(await tried(() => adding(1))).toMatchObject({ collisions: 2, isCutShort: true });
-  expect(await tried(() => adding(1), true)).toMatchObject({ collisions: 4, isCutShort: false });
+  expect(await tried(() => adding(1))).toMatchObject({ experiments: 2, isCutShort: true });
+  expect(await tried(() => adding(1), true)).toMatchObject({ experiments: 4, isCutShort: false });
 });
 
 test('a schedule that crashes the program ends an item, unless it is to be exhausted', async () => {
@@ -51,5 +62,5 @@ test('a schedule that crashes the program ends an item, unless it is to be exhau
   };
   expect(await tried(crashingFirst)).toMatchObject({ suspects: [], endedBy: { check: 'no-uncaught-error' } });
   const exhausted = await tried(crashingFirst, true);
-  expect([exhausted.collisions, exhausted.suspects.length, exhausted.endedBy]).toEqual([4, 3, undefined]);
+  expect([exhausted.experiments, exhausted.suspects.length, exhausted.endedBy]).toEqual([4, 3, undefined]);
 });

@@ -1,8 +1,9 @@
 /** Which bursts of reads are stampedes. */
+
 import { expect, test } from 'vitest';
-import type { Call } from '../../../sim/web/races/experiment.ts';
-import { isRemembered } from '../../../sim/web/races/survey/loads.ts';
 import { stampedeViolation } from '../../../sim/web/races/kinds/stampede.ts';
+import type { Call } from '../../../sim/web/races/observation.ts';
+import { isRemembered } from '../../../sim/web/races/survey/loads.ts';
 import { access, call, seen } from './observations.ts';
 
 /** For each read, its accesses. One that ends in `@api2` is made by that machine. */

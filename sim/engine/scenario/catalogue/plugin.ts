@@ -1,7 +1,7 @@
 /** What a plug-in can add to scenario files. */
 
 import type { z } from 'zod';
-import type { Scenario } from '../scenario.ts';
+import type { Scenario, ScriptedOperation } from '../scenario.ts';
 import type { ConfiguredWorkload } from './content.ts';
 
 export interface ScenarioPlugin {
@@ -17,6 +17,8 @@ export interface PluginNotation {
   readonly selfModelKeys: z.ZodRawShape;
   /** The default checks of a workload with `model: self`. */
   selfModelChecks(workload: ConfiguredWorkload): readonly string[];
+  /** The script that one of those keys stands for. Files then have that key instead of `script`. */
+  scriptIn(workload: object): { readonly key: string; readonly script: ScriptedOperation[] } | undefined;
   /** The default of `warnings` in a regression test for this check. */
   warningsOfRegression(check: string): Scenario['warnings'];
   /** Adjusts the regression test that the engine has made of a failed scenario. */
@@ -27,6 +29,12 @@ type Plugged = { readonly plugins: readonly ScenarioPlugin[] };
 
 export const notationsOf = ({ plugins }: Plugged): PluginNotation[] =>
   plugins.flatMap(({ notation }) => notation ?? []);
+
+export const scriptFromPlugin = (
+  workload: object,
+  catalogue: Plugged,
+): ReturnType<PluginNotation['scriptIn']> =>
+  notationsOf(catalogue).flatMap((notation) => notation.scriptIn(workload) ?? [])[0];
 
 /** The keys that all plug-ins add to one part of a file. */
 export const pluginKeys = (catalogue: Plugged, part: 'sections' | 'selfModelKeys'): z.ZodRawShape =>

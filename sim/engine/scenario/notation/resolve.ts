@@ -8,8 +8,8 @@ import type { Protocol } from '../../../../protocols/protocol.ts';
 import { faultInjectors } from '../../world/faults/injectors.ts';
 import { type Catalogue, isBuiltIn, lookUp, workloadKeysOf } from '../catalogue/catalogue.ts';
 import type { Check, Workload } from '../catalogue/content.ts';
-import { pluginKeys, valuesFor } from '../catalogue/plugin.ts';
-import { hostsOf, isStart, serverCount } from '../hosts.ts';
+import { pluginKeys, scriptFromPlugin, valuesFor } from '../catalogue/plugin.ts';
+import { hostsOf, serverCount } from '../hosts.ts';
 import { invariantIssues } from '../invariants.ts';
 import { type MachineSpec, runsProcesses, unnamed } from '../machines/spec.ts';
 import { type System, systemOf } from '../machines/system.ts';
@@ -37,9 +37,22 @@ export function resolve(
   written: DataMap,
   catalogue: Catalogue,
 ): { scenario: Scenario | undefined; issues: readonly Issue[] } {
-  const resolver = new Resolver(withDefaults(sections, written, catalogue), catalogue);
+  const { workload } = sections;
+  const implied = workload && scriptFromPlugin(workload, catalogue);
+  const scripted = implied ? { ...sections, workload: { ...workload, script: implied.script } } : sections;
+  const resolver = new Resolver(withDefaults(scripted, written, catalogue), catalogue);
   const resolved = resolver.resolve(written);
-  const { issues } = resolver;
+  // What is wrong with a plug-in's script is wrong with the key that stands for it.
+  const issues = resolver.issues.map((issue) =>
+    implied && issue.path[1] === 'script' ? { ...issue, path: ['workload', implied.key] } : issue,
+  );
+  if (implied && workload.script !== undefined)
+    issues.push({
+      code: 'no-effect',
+      path: ['workload', 'script'],
+      message: `${implied.key} already says what the clients send`,
+      hint: 'remove one of the two',
+    });
   if (resolved === undefined || issues.length > 0) return { scenario: undefined, issues };
   return { scenario: withoutMajority(resolved), issues };
 }
@@ -570,13 +583,6 @@ class Resolver {
     const { script = [], model } = this.#sections.workload ?? {};
     for (const [index, operation] of script.entries()) {
       const { f } = operation;
-      if (isStart(operation)) {
-        const isFirst = script.every((other) => isStart(other) || other.atUs > operation.atUs);
-        if (isComparedSerially({ model }) && isFirst) continue;
-        const message = 'a machine can only start in a script with model: self, and before all requests';
-        this.#reject(['workload', 'script', index], { code: 'unsupported', message });
-        continue;
-      }
       if (operations === undefined || operations.includes(f)) continue;
       const issue = unknownName('operation', f, operations, ['workload', 'script', index, 'f']);
       const hint = `if the scenario has given this request another name, write that here: ${operations.join(', ')}`;

@@ -11,7 +11,6 @@ import { pluginKeys } from '../catalogue/plugin.ts';
 import { faultKind } from '../faults/kinds.ts';
 import { nemesis } from '../faults/nemesis.ts';
 import { timedFault } from '../faults/timed-fault.ts';
-import { interruptionKinds } from '../interruption.ts';
 import { invariants } from '../invariants.ts';
 import { machinesSection } from '../machines/section.ts';
 import {
@@ -21,6 +20,7 @@ import {
   type ScriptedOperation,
   temporarySettings,
 } from '../scenario.ts';
+import { interruption } from './interruption.ts';
 import { reject, whenValid } from './issues.ts';
 import { network } from './network.ts';
 import {
@@ -135,38 +135,14 @@ const scriptedOperation = map({
   at: duration.describe(
     "When the operation starts. It is delayed if the client's previous operation is still running.",
   ),
-  f: text(100).describe(
-    'The function, such as `get` or `put`. With `model: self`, it is `start-up` if `client` names a replica that is to start.',
-  ),
+  f: text(100).describe('The function, such as `get` or `put`.'),
   key: text(1_000).optional(),
   value: z.json().optional().describe('The argument: the value to write, or `[from, to]` for `cas`.'),
   overlaps: z
     .boolean()
     .optional()
     .describe("Starts the operation without waiting for the client's previous operation to finish."),
-  interrupt: map({
-    by: nameOf('interruption', interruptionKinds).describe(
-      'How the request is interrupted. `others` holds back the result while other requests proceed, `kill` kills and ' +
-        'restarts the program, `power-loss` also discards its unsynced files, `disconnect` resets the connection, and `delay` makes ' +
-        'the result five seconds late. `error`, `timeout`, `late` and `twice` are faults of the mock that `on` names.',
-    ),
-    after: whole(1, 100_000)
-      .optional()
-      .describe(
-        'The step after which the request is interrupted, counting from 1. For a fault, only writes and ' +
-          'commits count. Default: after every step.',
-      ),
-    again: z
-      .array(whole(1, 100_000))
-      .optional()
-      .describe('For `others`: the later steps after which the request is held again.'),
-    on: text(200)
-      .optional()
-      .describe(
-        'Counts only the steps on this table or mock, such as `db/account`. `background` counts the steps of workers instead, and ' +
-          '`response` interrupts when the request has ended.',
-      ),
-  })
+  interrupt: interruption
     .optional()
     .describe(
       'For requests to programs: interrupts the request after one of its steps (a statement, command, file operation or ' +

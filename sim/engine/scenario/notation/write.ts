@@ -6,7 +6,7 @@ import type { OptionTable, OptionValues } from '../../../../protocols/options.ts
 import type { ClockSpec, LinkSpec, NetworkSpec } from '../../world/spec.ts';
 import { writeAssumptions } from '../assumptions.ts';
 import type { Catalogue } from '../catalogue/catalogue.ts';
-import { pluginKeys, valuesFor } from '../catalogue/plugin.ts';
+import { pluginKeys, scriptFromPlugin, valuesFor } from '../catalogue/plugin.ts';
 import { writeNemesis } from '../faults/nemesis.ts';
 import { writeTimedFault } from '../faults/timed-fault.ts';
 import { writeMachines } from '../machines/section.ts';
@@ -146,7 +146,7 @@ function writeWorkload(
     rate,
     keys,
     ...writtenOptions,
-    ...(script && { script: script.map(writeOperation) }),
+    ...(script && !scriptFromPlugin(others, catalogue) && { script: script.map(writeOperation) }),
     ...structuredClone({ ...settings, ...others }),
   } as Written<'workload'>;
 }

@@ -6,15 +6,10 @@
 import { groupBy } from '../../../check/collections.ts';
 import { answerOf } from '../../../check/index.ts';
 import { writtenBy } from '../../../engine/world/programs/footprints.ts';
-import {
-  type Call,
-  callsOf,
-  hasSucceeded,
-  isTurnedAway,
-  type Observed,
-  replicaOf,
-  statusOf,
-} from '../experiment.ts';
+import { replicaOf } from '../experiment.ts';
+import type { Call, Observed } from '../observation.ts';
+import { callsOf, hasSucceeded, isTurnedAway, statusOf } from '../observation.ts';
+import type { Omission } from '../results.ts';
 import {
   type FieldPath,
   fieldsIn,
@@ -25,7 +20,6 @@ import {
   wordsOf,
 } from './noise.ts';
 import { answerIn, changedPart, type Declarations, namedValuesIn, parsed } from './result.ts';
-import type { Omission } from '../results.ts';
 
 /** Two replicas have given different answers to one read. */
 export interface Disagreement {

@@ -2,21 +2,15 @@
  * A burst is one request, sent many times at once. Its copies are interchangeable, so it has as many serial orders as there are numbers
  * of requests that may have got through, instead of one for each permutation.
  */
+
 import { distinctBy } from '../../../check/collections.ts';
 import { changedBy } from '../../../engine/world/programs/footprints.ts';
 import type { ListedRequest } from '../../serial-support.ts';
-import {
-  type Call,
-  type ClientMove,
-  callsOf,
-  hasSucceeded,
-  isUnserved,
-  type Observed,
-  type Round,
-  statusOf,
-} from '../experiment.ts';
-import type { Order, SerialRuns } from './judge.ts';
+import type { ClientMove, Round } from '../experiment.ts';
 import { duplicateOf, valuesOf, withValues } from '../moves.ts';
+import type { Call, Observed } from '../observation.ts';
+import { callsOf, hasSucceeded, isUnserved, statusOf } from '../observation.ts';
+import type { Order, SerialRuns } from './judge.ts';
 import { type FieldPath, leavesOf, mapLeaves, mismatches, scalarsIn, Varying } from './noise.ts';
 import type { ComparedResult } from './result.ts';
 
@@ -45,18 +39,9 @@ export function burstOf(
   });
 }
 
-/** Is equal for moves that differ only in their labels, their UUIDs and their times. */
-export const likenessOf = (move: ClientMove): string =>
-  JSON.stringify([move.client, move.f, move.key, move.interrupt, { ...valuesOf(move), label: 0, uuid: 0 }]);
-
-export const isBurst = (round: Round): boolean =>
-  round.length > 2 && round[0]!.interrupt === undefined && new Set(round.map(likenessOf)).size === 1;
-
 /** The UUIDs that tell the copies of a burst apart. */
 export const uuidsOf = (round: Round): string[] =>
-  isBurst(round)
-    ? round.flatMap((move) => [valuesOf(move).uuid].filter((uuid) => typeof uuid === 'string'))
-    : [];
+  round.flatMap((move) => [valuesOf(move).uuid].filter((uuid) => typeof uuid === 'string'));
 
 const isUnanswered = ({ operation }: Call): boolean =>
   operation.type === 'info' && operation.answer?.label === undefined;

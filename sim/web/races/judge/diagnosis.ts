@@ -16,7 +16,8 @@ import {
 import { guessRoute } from '../../../programs/requests.ts';
 import type { Conflict, Route } from '../../evidence.ts';
 import { routeText } from '../../evidence.ts';
-import { type Call, callsOf, type Observed, routeOf, routeTextOf, sortedRoutes } from '../experiment.ts';
+import type { Call, Observed } from '../observation.ts';
+import { callsOf, routeOf, routeTextOf, sortedRoutes } from '../observation.ts';
 import { scalarsIn } from './noise.ts';
 
 export interface Diagnosis {

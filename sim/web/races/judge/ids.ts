@@ -2,8 +2,10 @@
  * Finds the ids in a result. Those from a counter are the same in each serial run, yet concurrent requests may draw them in another order
  * or skip some. So an id may have any value, but things that have different ids one at a time must still have different ones.
  */
+
 import { addTo } from '../../../check/collections.ts';
-import { callsOf, type Observed } from '../experiment.ts';
+import type { Observed } from '../observation.ts';
+import { callsOf } from '../observation.ts';
 import { type FieldPath, leavesOf, type Mismatch, mapLeaves, scalarsIn, Varying } from './noise.ts';
 import type { ComparedResult } from './result.ts';
 

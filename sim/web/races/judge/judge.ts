@@ -14,7 +14,10 @@ import {
   readBy,
   writtenBy,
 } from '../../../engine/world/programs/footprints.ts';
-import { areStarts, type Call, callsOf, hasSucceeded, type Observed, statusOf } from '../experiment.ts';
+import type { Call, Observed } from '../observation.ts';
+import { callsOf, hasSucceeded, statusOf } from '../observation.ts';
+import type { Omission } from '../results.ts';
+import type { Routine } from '../survey/routine.ts';
 import { idColumns, repeatedIds, withVaryingIds } from './ids.ts';
 import {
   type FieldPath,
@@ -36,8 +39,6 @@ import {
   isDeadEntry,
   resultLike,
 } from './result.ts';
-import type { Omission } from '../results.ts';
-import type { Routine } from '../survey/routine.ts';
 import { wrongTimes } from './times.ts';
 
 /** The indexes of the moves of a round, in the order in which they are sent. It may leave some out. */
@@ -128,7 +129,8 @@ export interface OtherRequests {
 export interface JudgeContext extends Declarations, OtherRequests {
   /** The fields that vary in any order of these requests. */
   readonly noise: readonly Omission[];
-  readonly isBurst: boolean;
+  /** The kind of the experiment. */
+  readonly kind: string;
 }
 
 export function fitOf(seen: Observed, serial: SerialRuns, context: JudgeContext): Fit {
@@ -164,9 +166,14 @@ export function fitOf(seen: Observed, serial: SerialRuns, context: JudgeContext)
   };
   for (const index of seen.calls.keys()) compare('answers', index);
   // The requests after a start-up only show whether each replica works. Their clients have logged in at any of them.
-  const hasStarted = areStarts(callsOf(seen));
+  const hasStarted = context.kind === 'start-up';
+  // A read that a hang has left without a response says nothing about the data.
   for (const [index, { operation }] of seen.probes.entries())
-    if (!hasStarted || isServerFailure(answerOf(operation))) compare('probes', index);
+    if (
+      (!hasStarted || isServerFailure(answerOf(operation))) &&
+      !(seen.hasHung && operation.answer === undefined)
+    )
+      compare('probes', index);
 
   const [observed, expected] = [groupedChanges(seen, context), groupedChanges(sample, context)];
   const mayHaveLeftovers = hasFault(seen) || serial.order.length < seen.calls.length;
@@ -222,11 +229,12 @@ function waiverOf(
   call: Call,
   other: Call | undefined,
   seen: Observed,
-  { consistency, isBurst }: JudgeContext,
+  { consistency, kind: kindOfExperiment }: JudgeContext,
 ): Omission['reason'] | undefined {
   const kind = answerOf(call.operation);
   // Under overload, a request may get any error. It must then have no effect, so an order in which it succeeds does not explain it.
-  if (isBurst && isServerFailure(kind)) return other && hasSucceeded(other) ? undefined : 'overload';
+  if (kindOfExperiment === 'burst' && isServerFailure(kind))
+    return other && hasSucceeded(other) ? undefined : 'overload';
   if (!hasSucceeded(call)) {
     if (hasFault(seen)) return 'error';
     if (kind === 'error') return undefined;

@@ -3,9 +3,16 @@
 import { addTo } from '../../../check/collections.ts';
 import { withoutSelected } from '../../../engine/scenario/json-path.ts';
 import type { Change } from '../../../engine/world/programs/changes.ts';
-import { intersect, isSql, kindOfData, readBy, writtenBy } from '../../../engine/world/programs/footprints.ts';
+import {
+  intersect,
+  isSql,
+  kindOfData,
+  readBy,
+  writtenBy,
+} from '../../../engine/world/programs/footprints.ts';
 import type { Consistency } from '../../serial-support.ts';
-import { type Call, callsOf, type Observed } from '../experiment.ts';
+import type { Call, Observed } from '../observation.ts';
+import { callsOf } from '../observation.ts';
 import { isFields, leavesOf, mapLeaves } from './noise.ts';
 
 /** What a scenario says about the comparison. */

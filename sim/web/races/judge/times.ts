@@ -3,8 +3,9 @@
  * clock, it must keep that distance in a collision, too. This finds the lost extension of a subscription. The look of a value is only
  * used to read it as a time, and never excuses anything.
  */
+
 import { addTo } from '../../../check/collections.ts';
-import type { Observed } from '../experiment.ts';
+import type { Observed } from '../observation.ts';
 import { type FieldPath, leavesOf, type Mismatch, Varying } from './noise.ts';
 import type { ComparedResult } from './result.ts';
 

@@ -5,18 +5,9 @@ import type { Change } from '../../../engine/world/programs/changes.ts';
 import { isSql, readBy, writtenBy } from '../../../engine/world/programs/footprints.ts';
 import type { ChangedData, SerialEvidence, SerialRow } from '../../evidence.ts';
 import { serialEquivalenceCheck } from '../../evidence.ts';
+import type { Call, Observed } from '../observation.ts';
+import { callsOf, hasSucceeded, isTurnedAway, routeOf, routeTextOf, statusOf } from '../observation.ts';
 import { dataIn, diagnose } from './diagnosis.ts';
-import {
-  areStarts,
-  type Call,
-  callsOf,
-  hasSucceeded,
-  isTurnedAway,
-  type Observed,
-  routeOf,
-  routeTextOf,
-  statusOf,
-} from '../experiment.ts';
 import type { Deviation, Fit } from './judge.ts';
 import { isFields, type Mismatch } from './noise.ts';
 import { ignoreEntriesFor, parsed } from './result.ts';
@@ -27,8 +18,16 @@ type WrongAnswer = Exclude<Deviation, WrongData>;
 const shownMax = 4;
 const columnsMax = 3;
 
-/** @param entries the entry of each machine, such as `api` for `api2` */
-export function violationOf(seen: Observed, fit: Fit, entries: ReadonlyMap<string, string>): Violation {
+/**
+ * @param entries the entry of each machine, such as `api` for `api2`
+ * @param occasion what has happened, if the calls do not tell: `api1 and api2 started together`
+ */
+export function violationOf(
+  seen: Observed,
+  fit: Fit,
+  entries: ReadonlyMap<string, string>,
+  occasion?: string,
+): Violation {
   const [calls, { deviations }] = [callsOf(seen), fit];
   const { severity } = deviations[0]!;
   const telling = deviations.filter((wrong) => wrong.severity !== 'warning' || severity === 'warning');
@@ -75,7 +74,7 @@ export function violationOf(seen: Observed, fit: Fit, entries: ReadonlyMap<strin
   const message = answer
     ? answerText(answer, calls, sample) +
       (isWorse && leftText ? `. It also leaves wrong data: ${leftText}` : '')
-    : `after ${occasionOf(calls, culprits.length === 0)}, ${leftText}${isTorn ? '; the request was neither finished nor undone' : advice}`;
+    : `after ${occasion ?? occasionOf(calls, culprits.length === 0)}, ${leftText}${isTorn ? '; the request was neither finished nor undone' : advice}`;
   const leaves = isWorse ? 'wrong data' : severity === 'error' && !broken ? 'an unread row' : undefined;
   const named =
     severity !== 'warning'
@@ -130,14 +129,7 @@ export function violationOf(seen: Observed, fit: Fit, entries: ReadonlyMap<strin
     message,
     about,
     evidence,
-    cause: areStarts(calls)
-      ? {
-          name: `race condition in the ${routeTextOf(calls[0]!)}`,
-          identity: { kind: 'start-up race', routes: [routeOf(calls[0]!)] },
-          kind: 'start-up race',
-          severity,
-        }
-      : { ...diagnosis.cause, ...named, severity },
+    cause: { ...diagnosis.cause, ...named, severity },
   };
 }
 
@@ -288,8 +280,6 @@ function answerText(
   sample: Observed,
 ): string {
   const call = calls[index]!;
-  if (areStarts(calls))
-    return `after ${occasionOf(calls)}, ${call.operation.client} never listened; one at a time, it does`;
   if (
     calls.length > 2 &&
     mismatch === undefined &&
@@ -321,8 +311,6 @@ function answerText(
 
 /** What has happened to some calls: `two POST /bookings ran at the same time`. */
 export function occasionOf(calls: readonly Call[], areWorkersToBlame = false): string {
-  if (areStarts(calls))
-    return `${calls.map(({ operation }) => operation.client).join(' and ')} started together`;
   const left = calls.find(
     ({ operation, wasRepeated }) => Object(operation.value).hangUpMs !== undefined && !wasRepeated,
   );

@@ -1,33 +1,41 @@
-/** Tries a request in a burst. That may empty a pool, leak the slots of a limiter, or show a race that takes more than two requests. */
+/** A *burst* is one request, sent many times at once. That may empty a pool, leak the slots of a limiter, or show a race that takes more than two requests. */
+
+import { distinctBy } from '../../../check/collections.ts';
 import type { Interruption } from '../../../engine/scenario/interruption.ts';
-import type { AgendaItem } from '../agenda.ts';
-import { burstOf, sizeMax } from '../judge/copies.ts';
-import { Comparison } from '../judge/comparison.ts';
+import { entriesOf } from '../../../engine/scenario/machines/spec.ts';
+import { serialEquivalenceCheck } from '../../evidence.ts';
 import {
-  behaviourOf,
   type ClientMove,
-  callsOf,
   type Experiment,
-  hasSucceeded,
+  isDisturbed,
   isFaulty,
-  isStalled,
-  isTurnedAway,
-  isUnserved,
-  type Observed,
+  kindOfSchedule,
   type Round,
+  sequenceOf,
 } from '../experiment.ts';
-import { freshStart } from '../lab/lab.ts';
-import { duplicateOf } from '../moves.ts';
-import { endlessRefusalAfter } from './endless-refusal.ts';
-import { disturbances } from './schedules.ts';
+import { BurstComparison } from '../judge/burst-comparison.ts';
+import { burstOf, sizeMax } from '../judge/copies.ts';
+import { SharedReferences } from '../judge/references.ts';
+import { duplicateOf, labelOf } from '../moves.ts';
+import type { Observed } from '../observation.ts';
+import { callsOf, durationUsOf, hasSucceeded, isStalled, isTurnedAway, isUnserved } from '../observation.ts';
+import type { Meeting } from '../survey/pairs.ts';
+import { accessCountOf, ranks } from '../survey/pairs.ts';
+import type { Profiler } from '../survey/profiles.ts';
+import { affects, dataOf } from '../survey/profiles.ts';
+import type { AgendaItem, Kind, Proposal, SearchContext, Subject, SurveyResult, TriedItem } from './kind.ts';
 import {
-  refusalSuspect,
-  repairUs,
-  type SearchContext,
-  suspectOf,
-  type TriedItem,
+  judgementOf,
+  nothingWrong,
+  stillHolds,
+  subjectLike,
+  subjectOf,
   tryUntilRestored,
-} from './schedule-search.ts';
+  workOf,
+} from './kind.ts';
+import { endlessRefusalAfter } from './refusals.ts';
+import { disturbances } from './schedules.ts';
+import { judgeSerially, repairUs } from './serial.ts';
 
 /** A smaller burst that goes wrong in the same way is easier to read. */
 const smallSizes = [3, 6];
@@ -36,58 +44,161 @@ const faultsMax = 8;
 
 const isCrash = ({ by }: Interruption): boolean => by === 'kill' || by === 'power-loss';
 
-/** @throws WorldEnded the system cannot be simulated */
-export const tryBurst = (item: AgendaItem, context: SearchContext): Promise<TriedItem> =>
-  tryUntilRestored(item, context, `sending a burst of ${item.name}`, (tried) =>
-    new BurstSearch(item, context, tried).run(),
+export const burst: Kind = {
+  name: 'burst',
+  about:
+    'Many copies of one request overlap. They must not deadlock, and what gets through must be explained by some serial order.',
+  readsEverything: true,
+  propose,
+  itemsLike: (experiment) => [
+    burstItemLike(
+      { ...experiment, state: experiment.state.filter((earlier) => !isDisturbed(earlier)) },
+      experiment.round.length,
+    ),
+  ],
+  async judge(experiment, seen, context) {
+    if (seen.stall !== undefined) {
+      const alone = sequenceOf([...experiment.state, experiment.round.slice(0, 1)]);
+      const { calls } = await context.lab.observe(alone, { order: [0] }, 'cold');
+      // A regression test keeps the check of comparisons, without which a timeout would hide the deadlock from it.
+      if (isStalled(seen, durationUsOf(calls[0]!)))
+        return judgementOf(experiment, { ...seen.stall.violation, check: serialEquivalenceCheck });
+    }
+    // Which requests of a burst hang is a matter of chance.
+    return seen.hasHung
+      ? nothingWrong
+      : judgeSerially(experiment, seen, context, { Method: BurstComparison });
+  },
+};
+
+/** Both exceed the ten connections that the pools of Node's database clients have by default. */
+export const burstSizes = { small: 12, large: 20 };
+/** With a database server and more requests than this, large bursts would cost too much. */
+const fewRequests = 6;
+
+interface BurstSubject extends Subject {
+  readonly size: number;
+  /** How long the request takes by itself. */
+  readonly usualUs: number;
+  /** If not, it is only compared with serial orders if it meets a limiter. */
+  readonly isCompared: boolean;
+}
+
+const burstItem = (item: BurstSubject): AgendaItem => ({
+  name: item.name,
+  subject: item.subject,
+  async search(context) {
+    const tried = await tryUntilRestored(item, context, `sending a burst of ${item.name}`, (each) =>
+      new BurstSearch(item, context, each).run(),
+    );
+    // A burst that ends in a violation has been tried.
+    tried.endedBy = undefined;
+    return tried;
+  },
+});
+
+/** The item for a burst of the first move of an experiment, with at least so many copies. */
+export const burstItemLike = (experiment: Experiment, size: number): AgendaItem =>
+  burstItem({
+    ...subjectLike({ ...experiment, round: experiment.round.slice(0, 1) }),
+    size: Math.max(size, burstSizes.small),
+    usualUs: 0,
+    isCompared: true,
+  });
+
+/** A burst of each write, and of each read that waits for anything. A read is not compared, unless it meets a limiter. */
+function propose({ meetings, profiler, moves }: SurveyResult): Proposal[] {
+  const { profiles, system } = profiler;
+  if (system.scenario.workload.clients < 2) return [];
+  const writes = distinctBy(
+    // The client of a protocol performs one operation at a time.
+    meetings.filter(({ round }) => round.length === 1 && labelOf(round[0]!) !== undefined),
+    ({ round: [move] }) => moves.signatureOf(move!),
   );
+  const isWrite = (f: string) =>
+    writes.some(({ round: [move] }) => moves.signatureOf(move!) === moves.signatureOf({ f }));
+  const reads = system.support.requests.flatMap(({ name, isChosen }): Meeting[] => {
+    const situation = profiles.get(name)?.situations[0];
+    if (!isChosen || situation === undefined || situation.call.isInstant || isWrite(name)) return [];
+    // A read may do more once there is something to return.
+    const adder = writes.find(
+      ({ situations: [write] }) => write!.appended.length > 0 && affects(dataOf(write!), dataOf(situation)),
+    );
+    const walk = adder ? moves.joined(adder.situations[0]!.walk, situation.walk) : situation.walk;
+    return [
+      { state: walk.slice(0, -1), round: walk.slice(-1), probes: [], situations: [situation], rank: 0 },
+    ];
+  });
+  return [...writes, ...reads].map((meeting) => proposedBurst(meeting, profiler, writes.includes(meeting)));
+}
+
+export function proposedBurst(
+  meeting: Meeting,
+  profiler: Profiler,
+  isCompared: boolean,
+  subject = subjectOf(meeting, profiler),
+): Proposal {
+  const hasDatabase = entriesOf(profiler.system.scenario.machines, 'service').length > 0;
+  const size = burstSizes[hasDatabase && profiler.profiles.size > fewRequests ? 'small' : 'large'];
+  const item = burstItem({
+    ...subject,
+    size,
+    usualUs: durationUsOf(meeting.situations[0]!.call),
+    isCompared,
+  });
+  const work = (isCompared ? 3 : 1) * size * (accessCountOf(meeting) + workOf.request);
+  // A race between workers is cheaper to find, and easier to read, with a single job.
+  return { item, rank: item.subject.settleUs > 0 ? ranks.pair : ranks.burst, work };
+}
+
+/** How many requests at once it has taken to empty a pool, if a smaller burst has not. */
+class PoolSize {
+  requests = 0;
+}
 
 class BurstSearch {
-  readonly #item: AgendaItem;
+  readonly #item: BurstSubject;
   readonly #context: SearchContext;
   readonly #tried: TriedItem;
   readonly #move: ClientMove;
   readonly #isExact: boolean;
 
-  constructor(item: AgendaItem, context: SearchContext, tried: TriedItem) {
+  constructor(item: BurstSubject, context: SearchContext, tried: TriedItem) {
     this.#item = item;
     this.#context = context;
     this.#tried = tried;
-    this.#move = item.round[0]!;
-    this.#isExact = context.lab.remedyFor(item.round) === freshStart;
+    this.#move = item.subject.round[0]!;
+    this.#isExact = context.lab.isExact(item.subject.round);
   }
 
   /** Resolves with false as soon as a state turns out not to be restored. */
   async run(): Promise<boolean> {
-    const { lab } = this.#context;
-    const { name, controls, burst } = this.#item;
-    const size = Math.max(burst!.size, lab.burstSize);
+    const { lab, notes } = this.#context;
+    const { name, known, usualUs } = this.#item;
+    const pool = notes.of(PoolSize);
+    const size = Math.max(this.#item.size, pool.requests);
     const experiment = this.#experimentOf([this.#burstOf(size)]);
-    const known = lab.concerns.length;
     const seen = await lab.observe(experiment);
-    const hangs = lab.concerns.slice(known).some(({ check }) => check === 'requests-answered');
-    if (hangs || isStalled(seen, burst!.usualUs)) {
-      if (!hangs) lab.concerns.push({ check: 'requests-answered', experiment });
+    if (seen.hasHung || isStalled(seen, usualUs)) {
+      if (!seen.hasHung) lab.concerns.push({ check: 'requests-answered', experiment });
       this.#tried.omissions.push({ reason: 'abandoned', path: [name] });
       return true;
     }
     if (seen.hasSpareConnections && size < sizeMax) {
-      lab.burstSize = Math.min(2 * size, sizeMax);
+      pool.requests = Math.min(2 * size, sizeMax);
       return this.run();
     }
 
-    this.#tried.burstSize = size;
+    this.#tried.experiments += 1;
+    this.#tried.coverage.push({ bursts: { [name]: size } });
     const calls = callsOf(seen);
     const isClosed = await this.#isClosed();
     // A burst that finds a rate limit used up would agree with its serial order, and prove nothing.
-    for (const control of this.#isExact || (!isClosed && calls.every(hasSucceeded)) ? [] : controls)
-      if (
-        behaviourOf((await lab.observe(control.experiment, { order: [0] })).calls[0]!) !== control.behaviour
-      )
-        return false;
-    if (isClosed && !(await this.#examineRefusal(experiment))) return false;
+    for (const behaviour of this.#isExact || (!isClosed && calls.every(hasSucceeded)) ? [] : known)
+      if (!(await stillHolds(behaviour, lab))) return false;
+    if (isClosed && !(await this.#examineRefusal(experiment, 1))) return false;
     if (calls.some(isTurnedAway) && !(await this.#wearOut(seen, isClosed))) return false;
-    const isCompared = burst!.isCompared || isClosed || calls.some(isTurnedAway);
+    const isCompared = this.#item.isCompared || isClosed || calls.some(isTurnedAway);
     return this.#tried.suspects.length > 0 || !isCompared || this.#compare(experiment, seen);
   }
 
@@ -95,27 +206,31 @@ class BurstSearch {
     return burstOf(this.#move, size, this.#context.system.support.requests, number);
   }
 
-  #experimentOf(rounds: readonly Round[], settleUs = this.#item.settleUs): Experiment {
-    const { state, probes } = this.#item;
-    return { state: [...state, ...rounds.slice(0, -1)], round: rounds.at(-1)!, probes, settleUs };
+  #experimentOf(rounds: readonly Round[], settleUs = this.#item.subject.settleUs): Experiment {
+    const { state, probes } = this.#item.subject;
+    const round = rounds.at(-1)!;
+    const kind = round.length > 1 ? burst.name : kindOfSchedule(round);
+    return { kind, state: [...state, ...rounds.slice(0, -1)], round, probes, settleUs };
   }
 
   /** Whether the request is not served after the last experiment. */
   async #isClosed(): Promise<boolean> {
-    const retried = await this.#context.lab.retry(duplicateOf(this.#move, 'r'), [0], this.#item.settleUs);
+    const retried = await this.#context.lab.retry(
+      duplicateOf(this.#move, 'r'),
+      [0],
+      this.#item.subject.settleUs,
+    );
     return retried !== undefined && isUnserved(retried.call);
   }
 
   /** Resolves with whether the state was restored. */
-  async #examineRefusal(experiment: Experiment): Promise<boolean> {
-    const found = await endlessRefusalAfter(
-      this.#context.lab,
-      experiment,
-      duplicateOf(this.#move, 'r'),
-      true,
-    );
-    if (typeof found === 'object') this.#tried.suspects.push(refusalSuspect(found));
-    return found !== 'spoilt' || this.#isExact;
+  async #examineRefusal(experiment: Experiment, times: number): Promise<boolean> {
+    const found = await endlessRefusalAfter(experiment, duplicateOf(this.#move, 'r'), this.#context, {
+      times,
+      reachesLimits: true,
+    });
+    if (typeof found === 'object') this.#tried.suspects.push(found);
+    return found !== 'closed before' || this.#isExact;
   }
 
   /**
@@ -148,15 +263,18 @@ class BurstSearch {
     ];
     for (const rounds of series) {
       const firstOf = (count: number) =>
-        this.#experimentOf(rounds.slice(0, count), Math.max(this.#item.settleUs, rounds[0]![0]!.restUs ?? 0));
+        this.#experimentOf(
+          rounds.slice(0, count),
+          Math.max(this.#item.subject.settleUs, rounds[0]![0]!.restUs ?? 0),
+        );
       const worn = await lab.observe(firstOf(slots));
       if (!(await this.#isClosed())) continue;
-      if (!countsAll) await lab.close();
+      if (!countsAll) lab.noteLeftovers();
       // The rounds that have found it closed already show nothing.
-      const sent = [...worn.earlier.slice(this.#item.state.flat().length), ...callsOf(worn)];
+      const sent = [...worn.earlier.slice(this.#item.subject.state.flat().length), ...callsOf(worn)];
       const needed = Math.ceil((sent.findLastIndex((call) => !isTurnedAway(call)) + 1) / rounds[0]!.length);
       for (const count of new Set([needed || 1, slots])) {
-        if (!(await this.#examineRefusal(firstOf(count)))) return false;
+        if (!(await this.#examineRefusal(firstOf(count), count))) return false;
         if (this.#tried.suspects.length > 0) return true;
       }
     }
@@ -166,28 +284,22 @@ class BurstSearch {
   /** Resolves with whether the states were restored. */
   async #compare(experiment: Experiment, seen: Observed): Promise<boolean> {
     const { system, lab, others } = this.#context;
-    let isRepeatable = true;
-    const judge = async (subject: Experiment, known?: Observed) => {
-      const observed = known ?? (await lab.observe(subject));
-      const comparison = new Comparison(
-        system,
-        subject.round,
-        (inTurn) => lab.observe(subject, inTurn),
-        others,
+    const references = new SharedReferences(system, lab, others);
+    const judge = async (subject: Experiment, known?: Observed) =>
+      judgeSerially(
+        subject,
+        known ?? (await lab.observe(subject)),
+        { ...this.#context, references },
+        { Method: BurstComparison },
       );
-      const fit = await comparison.judge(observed);
-      isRepeatable &&= comparison.isRepeatable;
-      return { experiment: subject, seen: observed, fit };
-    };
     let judged = await judge(experiment, seen);
     // Workers need longer for the jobs of a burst than for one.
-    if (judged.fit.deviations.length > 0 && experiment.settleUs > 0)
-      judged = await judge(this.#experimentOf([experiment.round], repairUs));
-    if (!isRepeatable && !this.#isExact) return false;
-    this.#tried.omissions.push(...judged.fit.omissions);
-    const [worst] = judged.fit.deviations;
-    if (worst === undefined) return true;
-    const suspects = [suspectOf(judged, lab)];
+    if (judged.suspects.length > 0 && experiment.settleUs > 0)
+      judged = await judge({ ...experiment, settleUs: repairUs });
+    if (!references.areRepeatable && !this.#isExact) return false;
+    this.#tried.omissions.push(...judged.omissions);
+    const [whole] = judged.suspects;
+    if (whole === undefined) return true;
     // If it is about a limit, most requests only lead up to that.
     const accepted = callsOf(judged.fit.serial.samples[0]!).filter(hasSucceeded).length;
     const leading =
@@ -195,14 +307,14 @@ class BurstSearch {
         ? this.#burstOf(accepted - 1, 1).map((move) => [move])
         : [];
     for (const size of smallSizes) {
-      const smaller = await judge(
-        this.#experimentOf([...leading, this.#burstOf(size)], judged.experiment.settleUs),
-      );
-      if (smaller.fit.deviations[0]?.severity !== worst.severity) continue;
-      suspects.unshift({ ...suspectOf(smaller, lab), cause: suspects[0]!.cause });
+      const [smaller] = (
+        await judge(this.#experimentOf([...leading, this.#burstOf(size)], whole.experiment.settleUs))
+      ).suspects;
+      if (smaller?.cause.severity !== whole.cause.severity) continue;
+      this.#tried.suspects.push({ ...smaller, cause: whole.cause });
       break;
     }
-    this.#tried.suspects.push(...suspects);
+    this.#tried.suspects.push(whole);
     return true;
   }
 }

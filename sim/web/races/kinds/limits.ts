@@ -1,13 +1,26 @@
-/** Repeats a write until something runs out. Only the requests that meet over the last unit can show a race for it. */
+/**
+ * Repeats a write until something runs out. Only the requests that meet over the last unit can show a race for it.
+ * The last unit is a state rather than a kind: what this finds are further collisions and bursts.
+ */
+
 import { distinctBy } from '../../../check/collections.ts';
 import { answerOf } from '../../../check/index.ts';
-import type { AgendaItem } from '../agenda.ts';
-import { type Call, hasSucceeded, isTurnedAway, roundUs } from '../experiment.ts';
-import { freshStart, type Lab } from '../lab/lab.ts';
-import { type MoveSequence, withValues } from '../moves.ts';
+import type { ClientMove } from '../experiment.ts';
+import { roundUs, sequenceOf } from '../experiment.ts';
+import type { Lab } from '../lab/lab.ts';
+import { duplicateOf, type MoveSequence, withValues } from '../moves.ts';
+import type { Call } from '../observation.ts';
+import { hasSucceeded, isTurnedAway } from '../observation.ts';
+import type { Meeting } from '../survey/pairs.ts';
+import { meetingsOf, ranks } from '../survey/pairs.ts';
 import { courseOf } from '../survey/profiles.ts';
-import { type SearchContext, type TriedItem, tryUntilRestored } from './schedule-search.ts';
+import { proposedBurst } from './burst.ts';
+import { collisionItem } from './collision.ts';
+import type { AgendaItem, Proposal, SearchContext, SurveyResult, TriedItem } from './kind.ts';
+import { assumingMemory, subjectOf, tryUntilRestored, workOf } from './kind.ts';
 
+/** A write is repeated this often in search of a limit. */
+const repetitionsMax = 110;
 /** At a limit, so many pairs collide. */
 const pairsMax = 8;
 /** The waits after which a rate limit may have opened again. They add up to a little more than a minute, and a quarter of an hour. */
@@ -47,18 +60,69 @@ export function reusesValues(walk: MoveSequence): boolean {
   );
 }
 
-/**
- * What it finds is in `next`: the items that begin just before the limit.
- * @throws WorldEnded the system cannot be simulated
- */
-export function tryLimit(item: AgendaItem, context: SearchContext): Promise<TriedItem> {
+interface LimitSubject extends Omit<AgendaItem, 'search'> {
+  readonly walk: MoveSequence;
+  /** The length of the part of the walk that is known to work. */
+  readonly known: number;
+  /** A request whose limit is sought first. If the same check turns both away, this one need not collide there. */
+  readonly earlierRequest: ClientMove | undefined;
+  /** The items in which the last move of a walk meets others, and those in which it comes in a burst. */
+  itemsAfter(walk: MoveSequence): { readonly pairs: AgendaItem[]; readonly bursts: AgendaItem[] };
+}
+
+/** A search for the limit of each write that the survey could repeat as often as it has tried. */
+export function proposeLimits({ profiler, moves }: SurveyResult): Proposal[] {
+  if (profiler.system.scenario.workload.clients < 2) return [];
+  const writes = distinctBy(
+    [...profiler.profiles].filter(([f, { repeatable }]) => repeatable && moves.requestOf({ f }).isChosen),
+    ([f]) => moves.signatureOf({ f }),
+  );
+  const [, leader] =
+    writes.find(([, { situations, isLate }]) => situations[0]!.walk.length === 1 && !isLate) ?? [];
+  return writes.map(([f, profile]) => {
+    const { situation, next } = profile.repeatable!;
+    let { walk } = situation;
+    while (walk.filter((move) => move.f === f).length < repetitionsMax) walk = next(walk);
+    const itemsAfter = (reached: MoveSequence) => {
+      const meetings = meetingsOf(profiler, moves, { ...situation, walk: reached });
+      // The repetitions must come at the same pace as in the search, without a rest for workers after each.
+      const paced = (meeting: Meeting) => {
+        const { subject, ...rest } = subjectOf(meeting, profiler);
+        return { ...rest, subject: { ...subject, state: meeting.state.map((move) => [move]) } };
+      };
+      return {
+        pairs: meetings.flatMap((meeting) => (meeting.round.length > 1 ? collisionItem(paced(meeting)) : [])),
+        bursts: meetings.flatMap((meeting) =>
+          meeting.round.length > 1 ? [] : proposedBurst(meeting, profiler, true, paced(meeting)).item,
+        ),
+      };
+    };
+    const limit: LimitSubject = {
+      name: f,
+      subject: profiler.experimentOf([], walk.slice(-1)),
+      walk,
+      known: situation.walk.length,
+      earlierRequest:
+        leader && leader !== profile ? duplicateOf(leader.situations[0]!.walk[0]!, 's') : undefined,
+      itemsAfter,
+    };
+    return {
+      item: { name: f, subject: limit.subject, search: (context) => seekLimit(limit, context) },
+      rank: ranks.limit,
+      work: walk.length * (situation.call.footprint.length + workOf.request),
+    };
+  });
+}
+
+/** What it finds are the items that begin just before the limit. */
+function seekLimit(item: LimitSubject, context: SearchContext): Promise<TriedItem> {
   const { lab } = context;
-  const { walk, known } = item.limit!;
-  const countIn = (moves: MoveSequence) => moves.filter(({ f }) => f === walk.at(-1)!.f).length;
-  return tryUntilRestored(item, context, `repeating ${item.name} until something runs out`, async (tried) => {
-    if (lab.remedyFor(item.round) === freshStart) await lab.close();
-    const wasFresh = lab.isFresh;
-    const first = await repeat(walk, item, lab);
+  const { name, walk, known } = item;
+  const countIn = (moves: MoveSequence) => moves.filter(({ f }) => f === name).length;
+  return tryUntilRestored(item, context, `repeating ${name} until something runs out`, async (tried) => {
+    const isExact = lab.isExact(item.subject.round);
+    const wasFresh = isExact || lab.isFresh;
+    const first = await repeat(walk, item, lab, isExact ? 'cold' : undefined);
     // Earlier experiments may have used up a part of a rate limit, or of a session.
     if (!wasFresh && first.isInDoubt) return false;
     const all = [first];
@@ -68,22 +132,31 @@ export function tryLimit(item: AgendaItem, context: SearchContext): Promise<Trie
       const rested = walk.map((move, at) =>
         at % stretch === stretch - 1 ? { ...move, restUs: first.windowUs } : move,
       );
-      await lab.close();
-      all.push(await repeat(rested, item, lab));
+      all.push(await repeat(rested, item, lab, 'cold'));
     }
     const { end, isFinal } = all.at(-1)!;
-    if (!isFinal) tried.repetitions = countIn(walk.slice(0, Math.max(known, first.end, end)));
-    tried.next = all.flatMap(({ items }) => items);
-    tried.isLimited = tried.next.length > 0;
+    if (!isFinal)
+      tried.coverage.push({ unlimited: { [name]: countIn(walk.slice(0, Math.max(known, first.end, end))) } });
+    tried.next.push(...all.flatMap(({ items }) => items));
+    if (tried.next.length > 0) tried.coverage.push({ limited: [name] });
     return true;
   });
 }
 
 /** Sends all moves of a walk, and looks at what has stopped them. */
-async function repeat(walk: MoveSequence, { limit, round, settleUs }: AgendaItem, lab: Lab) {
-  const { known, sharer, itemsAfter } = limit!;
-  const [state, probes] = [walk.map((move) => [move]), sharer === undefined ? [] : [sharer]];
-  const { earlier: calls, probes: others } = await lab.observe({ state, round: [], probes, settleUs });
+async function repeat(walk: MoveSequence, item: LimitSubject, lab: Lab, beginning?: 'cold') {
+  const {
+    known,
+    earlierRequest,
+    itemsAfter,
+    subject: { round, settleUs },
+  } = item;
+  const repetitions = sequenceOf(
+    [...walk.map((move) => [move]), []],
+    settleUs,
+    earlierRequest && [earlierRequest],
+  );
+  const { earlier: calls, probes: others } = await lab.observe(repetitions, undefined, beginning);
   const turns = turnsIn(walk, calls, known);
   const end = turns.find((turn) => !hasSucceeded(calls[turn]!)) ?? walk.length;
   const refusal = calls[end];
@@ -95,7 +168,7 @@ async function repeat(walk: MoveSequence, { limit, round, settleUs }: AgendaItem
   const windowUs = !isRejected && retried && !isTurnedAway(retried.call) ? retried.waitedUs : undefined;
   // Workers may still be busy with so many jobs, and no undo gives back what a program has counted in its memory.
   const isInMemory = (call: Call) => call.footprint.length === 0;
-  if (settleUs > 0 || retried || turns.some((turn) => isInMemory(calls[turn]!))) await lab.close();
+  if (settleUs > 0 || turns.some((turn) => isInMemory(calls[turn]!))) lab.noteLeftovers();
 
   const limits = turns.filter(
     (turn) =>
@@ -109,13 +182,11 @@ async function repeat(walk: MoveSequence, { limit, round, settleUs }: AgendaItem
     // One request is enough to try a rate limit that all of them have in common.
     if (others.some((other) => shareLimit(call, other))) return [];
     const last = walk.findLastIndex(({ f }, at) => at < turn && f === walk[turn]!.f);
-    const items = itemsAfter(walk.slice(0, last + 1));
+    const { pairs, bursts } = itemsAfter(walk.slice(0, last + 1));
     // Each experiment at a limit in memory takes a fresh start and all repetitions. A check that never waits is tried by the burst alone.
-    const isCostly = isInMemory(call) || lab.remedyFor(round) > 0;
-    const pairs = items.filter(({ burst }) => !burst).slice(0, isCostly ? Number(!call.isInstant) : pairsMax);
-    return [...pairs, ...items.filter(({ burst }) => burst)].map((next) =>
-      isCostly ? { ...next, remedy: freshStart } : next,
-    );
+    const isCostly = isInMemory(call) || lab.retentionUsOf(round) > 0;
+    const items = [...pairs.slice(0, isCostly ? Number(!call.isInstant) : pairsMax), ...bursts];
+    return isCostly ? items.map(assumingMemory) : items;
   };
   return {
     /** The index of the first refusal, or else the length of the walk. */

@@ -1,31 +1,32 @@
-/** Reads from every replica of a program after a write. `agreement.ts` has the rules by which their answers are compared. */
+/** Reads from every replica of a program after a write. `judge/agreement.ts` has the rules by which their answers are compared. */
 
 import { distinctBy } from '../../../check/collections.ts';
 import { type Cause, shownByOperations, type Violation } from '../../../check/index.ts';
 import { changedBy, intersect, readBy } from '../../../engine/world/programs/footprints.ts';
 import { serialEquivalenceCheck } from '../../evidence.ts';
+import { type ClientMove, type Experiment, replicaOf } from '../experiment.ts';
 import { type Disagreement, judgeAgreement, withStaleLast } from '../judge/agreement.ts';
-import type { InTurn } from '../lab/bench.ts';
 import { marked } from '../judge/diagnosis.ts';
-import {
-  type Call,
-  type ClientMove,
-  callsOf,
-  type Experiment,
-  type Observed,
-  readsReplicas,
-  replicaOf,
-  routeOf,
-  routeTextOf,
-  sortedRoutes,
-} from '../experiment.ts';
-import type { Lab } from '../lab/lab.ts';
-import { duplicateOf, labelOf, type MoveSequence, type Moves, withValues } from '../moves.ts';
-import { type Meeting, ranks } from '../survey/pairs.ts';
-import { affects, dataOf, type Profiler } from '../survey/profiles.ts';
-import type { Declarations } from '../judge/result.ts';
-import type { Omission } from '../results.ts';
+import { mismatches } from '../judge/noise.ts';
+import { answerIn } from '../judge/result.ts';
 import { evidenceOf, nameOf, namesOf, roughly, sidesOf } from '../judge/violation.ts';
+import type { InTurn } from '../lab/bench.ts';
+import { duplicateOf, labelOf, type MoveSequence, type Moves, withValues } from '../moves.ts';
+import type { Call, Observed } from '../observation.ts';
+import { callsOf, hasSucceeded, routeOf, routeTextOf, sortedRoutes } from '../observation.ts';
+import type { Omission } from '../results.ts';
+import { accessCountOf, type Meeting, ranks } from '../survey/pairs.ts';
+import { affects, dataOf, type Profiler } from '../survey/profiles.ts';
+import type { AgendaItem, Judgement, JudgingContext, Kind, SearchContext, Subject } from './kind.ts';
+import {
+  assumingMemory,
+  judgementOf,
+  nothingWrong,
+  subjectLike,
+  subjectOf,
+  tryUntilRestored,
+  workOf,
+} from './kind.ts';
 
 /** Of the reads that a write does not seem to concern, so many go to each replica after it. */
 const unrelatedMax = 8;
@@ -36,6 +37,66 @@ const sentTo = (replica: string, move: ClientMove): ClientMove =>
 
 /** Is equal for moves that differ only in their labels and replicas. */
 const readOf = (move: ClientMove): string => JSON.stringify(withValues(move, { label: 0, replica: 0 }));
+
+export const replicas: Kind = {
+  name: 'replicas',
+  about: 'After the round, each probe goes to the replica that its value names. Their answers must agree.',
+  readsEverything: false,
+  propose: ({ profiler, moves, meetings }) =>
+    new ReplicaPlan(profiler, moves).writesAmong(meetings).map((meeting) => {
+      const item = replicasItem(subjectOf(meeting, profiler), meeting.unrelated);
+      const beginning = workOf[meeting.concernsMemory ? 'freshStart' : 'experiment'];
+      return {
+        item: meeting.concernsMemory ? assumingMemory(item) : item,
+        rank: meeting.rank,
+        work: accessCountOf(meeting) + workOf.request * meeting.probes.length + beginning,
+      };
+    }),
+  itemsLike: (experiment) => [replicasItem(subjectLike(experiment))],
+  judge: compareReplicas,
+};
+
+/** Whether the reads after a round go to chosen replicas, so that their answers can be compared. */
+export const readsReplicas = ({ probes }: Pick<Experiment, 'probes'>): boolean =>
+  new Set(probes.flatMap((probe) => replicaOf(probe) ?? [])).size > 1;
+
+/**
+ * Sends a write by itself, and then reads from each replica.
+ * @param unrelated the names of the reads that its probes leave out
+ */
+function replicasItem(item: Subject, unrelated: readonly string[] = []): AgendaItem {
+  const { name, subject } = item;
+  const experiment = { ...subject, kind: replicas.name };
+  const search = (context: SearchContext) =>
+    tryUntilRestored(item, context, `reading from each replica after ${name}`, async (tried) => {
+      const { system, lab } = context;
+      const seen = await lab.observe(experiment);
+      if (!hasSucceeded(seen.calls[0]!)) return false;
+      const { suspects, omissions } = await compareReplicas(experiment, seen, context);
+      tried.experiments += 1;
+      tried.suspects.push(...suspects);
+      tried.omissions.push(
+        ...omissions,
+        ...unrelated.map((f): Omission => ({ reason: 'unrelated', path: [f] })),
+      );
+      tried.coverage.push({
+        compared: seen.probes
+          .filter(hasSucceeded)
+          .flatMap(({ servedBy }) => lab.entries.get(servedBy!) ?? []),
+      });
+      // What a replica has learnt of this write would outlast an undo.
+      const isChanged = (before: Call) =>
+        replicaOf(before.operation) !== undefined &&
+        seen.probes.some(
+          (after) =>
+            after.operation.title === before.operation.title &&
+            mismatches(answerIn(before, system), answerIn(after, system)).length > 0,
+        );
+      if (seen.earlier.some(isChanged)) lab.noteLeftovers();
+      return true;
+    });
+  return { name, subject, search };
+}
 
 /** Plans the experiments for the programs whose replicas answer the clients' requests. */
 export class ReplicaPlan {
@@ -56,7 +117,7 @@ export class ReplicaPlan {
   ): (Meeting & { readonly concernsMemory: boolean; readonly unrelated: string[] })[] {
     const writes = distinctBy(
       meetings.filter(({ round, situations }) => round.length === 1 && !situations[0]!.call.isRead),
-      ({ round: [move] }) => this.#moves.requestOf(move!)?.signature ?? move!.f,
+      ({ round: [move] }) => this.#moves.signatureOf(move!),
     );
     return writes.flatMap((meeting) => {
       const all = this.#readsAfter(meeting);
@@ -145,32 +206,28 @@ export class ReplicaPlan {
   }
 }
 
-/** What an experiment has shown about its replicas. */
-export interface Compared {
-  readonly omissions: readonly Omission[];
-  /** For each read on which they disagree: the violation, and the experiment without the other reads. */
-  readonly found: readonly { readonly violation: Violation; readonly experiment: Experiment }[];
+/** The control runs so far. They show what differs between replicas without any write. */
+class KnownControls {
+  readonly runs: Observed[] = [];
 }
 
-/** Runs controls only if some answers differ in a new way. They get a fresh start, since a replica may remember the write after an undo. */
-export async function compareReplicas(
-  lab: Lab,
+/** Runs controls only if some answers differ in a new way. They begin cold, since a replica may remember the write after an undo. */
+async function compareReplicas(
   experiment: Experiment,
   seen: Observed,
-  declarations: Declarations,
-): Promise<Compared> {
-  if (!readsReplicas(experiment)) return { omissions: [], found: [] };
-  const afresh = (subject: Experiment, inTurn?: InTurn) =>
-    lab.close().then(() => lab.observe(subject, inTurn));
+  { lab, system: declarations, notes }: Omit<JudgingContext, 'references'>,
+): Promise<Judgement> {
+  if (!readsReplicas(experiment)) return nothingWrong;
+  const afresh = (subject: Experiment, inTurn?: InTurn) => lab.observe(subject, inTurn, 'cold');
   const evidence = {
-    known: lab.controls,
+    known: notes.of(KnownControls).runs,
     controls: [] as Observed[],
     onOneReplica: undefined as Observed | undefined,
   };
   const isInDoubt = () => judgeAgreement(seen, evidence, declarations).unexplained.length > 0;
   if (isInDoubt()) {
     evidence.controls.push(await afresh(experiment, { order: [] }));
-    lab.controls.push(evidence.controls[0]!);
+    evidence.known.push(evidence.controls[0]!);
   }
   if (isInDoubt()) evidence.controls.push(await afresh(experiment, { order: [], repetition: 1 }));
   if (isInDoubt()) {
@@ -180,16 +237,16 @@ export async function compareReplicas(
     evidence.onOneReplica = await afresh({ ...experiment, probes });
   }
   const { unexplained, omissions } = judgeAgreement(seen, evidence, declarations);
-  const found = distinctBy(unexplained, ({ calls }) => calls[0].operation.f).map((disagreement) => {
+  const suspects = distinctBy(unexplained, ({ calls }) => calls[0].operation.f).flatMap((disagreement) => {
     const { f, client } = experiment.probes[seen.probes.indexOf(disagreement.calls[0])]!;
     const isKept = (move: ClientMove) => move.f === f && move.client === client;
     const state = experiment.state.filter(([move]) => replicaOf(move!) === undefined || isKept(move!));
-    return {
-      violation: staleViolation(withStaleLast(disagreement, seen, evidence.controls[0]!, declarations), seen),
-      experiment: { ...experiment, state, probes: experiment.probes.filter(isKept) },
-    };
+    return judgementOf(
+      { ...experiment, state, probes: experiment.probes.filter(isKept) },
+      staleViolation(withStaleLast(disagreement, seen, evidence.controls[0]!, declarations), seen),
+    ).suspects;
   });
-  return { omissions, found };
+  return { suspects, omissions };
 }
 
 const staleCause = (read: Call, writes: readonly Call[]): Cause => ({

@@ -3,6 +3,7 @@
  * SIGMOD 2017, §3). Most races need only one switch from a request to another (Musuvathi and Qadeer, *Iterative Context Bounding for
  * Systematic Testing of Multithreaded Programs*, PLDI 2007, §4), or that two requests take turns.
  */
+
 import { distinctBy } from '../../../check/collections.ts';
 import { isCrashPoint, isOn } from '../../../engine/run/drivers/interruptions.ts';
 import { callFaults, type Interruption } from '../../../engine/scenario/interruption.ts';
@@ -19,13 +20,15 @@ import {
   readBy,
   writtenBy,
 } from '../../../engine/world/programs/footprints.ts';
-import { type Call, type ClientMove, durationUsOf, type Round, roundUs } from '../experiment.ts';
+import { type ClientMove, type Round, roundUs } from '../experiment.ts';
 import type { Lab } from '../lab/lab.ts';
 import { withValues } from '../moves.ts';
+import type { Call } from '../observation.ts';
+import { durationUsOf } from '../observation.ts';
 import type { TestedSystem } from '../system.ts';
 
 /** A request that is silent for longer than this waits for a timer or for work in memory, where it cannot be held. */
-const silenceUs = 8_000;
+export const unholdableUs = 8_000;
 /** Such a request gets so many different head starts. */
 const headStarts = 5;
 /** Faults strike so many writes of workers, and so many calls to each mock. */
@@ -93,7 +96,7 @@ export function overtakings(
   const isSilent =
     !lead.isInstant &&
     (footprint.length === 0 ||
-      (usesMemory && moments.some((atUs, at) => atUs - (moments[at - 1] ?? atUs) > silenceUs)));
+      (usesMemory && moments.some((atUs, at) => atUs - (moments[at - 1] ?? atUs) > unholdableUs)));
   const delaysUs = Array.from(
     { length: isSilent && share !== 'likely' ? headStarts : 0 },
     (_, at) => Math.floor((durationUsOf(lead) * (at + 1)) / (headStarts + 1) / 1000) * 1000,
@@ -135,37 +138,6 @@ export const simultaneous = (round: Round, footprint: Footprint): Round[] => [
     : []),
   round,
 ];
-
-/** Each takes a fresh start, so a replica is held at so many points. */
-const startUpPointsMax = 6;
-
-/** The schedules in which two replicas start together. The first is held after the reads on which its writes are likeliest to rest. */
-export function startUpSchedules(round: Round, lead: Call): Round[] {
-  // What follows the last change is mostly a worker that polls.
-  const footprint = lead.footprint.slice(0, lead.footprint.findLastIndex(publishes) + 1);
-  const resumptions = footprint.filter(
-    ({ atUs }, at) => at === 0 || atUs - footprint[at - 1]!.atUs > roundUs,
-  );
-  const heldWith = (share: HoldOptions['share']) =>
-    overtakings(round, { ...lead, footprint }, footprint, { usesMemory: false, share })
-      .flat()
-      .flatMap(([first, second]): Round[] => {
-        const { after, on } = first!.interrupt ?? {};
-        const point = after && footprint.filter((access) => isOn(access, on))[after - 1];
-        if (!point) return [];
-        // A start may take longer than a hold lasts, so the second is timed to come out of its last pause just after that point.
-        const { atUs } = resumptions.findLast((access) => access.atUs <= point.atUs)!;
-        return [[first!, { ...second!, delayUs: point.atUs - atUs + silenceUs }]];
-      });
-  const spread = (all: Round[], most: number) =>
-    all.filter((_, at) => Math.floor((at * most) / all.length) > Math.floor(((at - 1) * most) / all.length));
-  const likely = spread(heldWith('likely'), startUpPointsMax - 1);
-  return [
-    ...likely,
-    ...simultaneous(round, lead.footprint),
-    ...spread(heldWith('rest'), startUpPointsMax - likely.length),
-  ];
-}
 
 /** The faults that may strike the program or mock on a machine. */
 export type AllowedFaults = (host: string) => readonly Interruption['by'][];
@@ -313,3 +285,36 @@ export function lateMessages([first, second]: Round, usual: UsualCourse, allowed
       { ...second!, delayUs: roundUs * Math.ceil(1 + durationUsOf(usual.call) / roundUs) },
     ]);
 }
+
+/** For each of the two requests that may begin. */
+export const interleavingsMax = 150;
+
+/**
+ * The interleavings of two requests in which both are held, those with the fewest switches first. Together with those that hold only the
+ * first, these are all that begin with it. There may be millions, so they are made on demand.
+ * @param points for each request, the numbers of the accesses after which a switch makes a difference
+ */
+export function* interleavings(
+  [first, second]: Round,
+  [mine = [], theirs = []]: readonly (readonly number[])[],
+): Generator<Round> {
+  const held = (move: ClientMove, [after, ...again]: readonly number[]): ClientMove => ({
+    ...move,
+    interrupt: { by: 'others', after, ...(again.length > 0 && { again }) },
+  });
+  for (let switches = 2; switches <= mine.length + theirs.length; switches += 1) {
+    const count = Math.floor(switches / 2);
+    if (count > theirs.length || switches - count > mine.length) return;
+    for (const points of choices(mine, switches - count))
+      for (const other of choices(theirs, count)) yield [held(first!, points), held(second!, other)];
+  }
+}
+
+function* choices(items: readonly number[], count: number): Generator<number[]> {
+  if (count === 0) return yield [];
+  for (const [at, item] of items.slice(0, items.length - count + 1).entries())
+    for (const rest of choices(items.slice(at + 1), count - 1)) yield [item, ...rest];
+}
+
+export const numbersOf = (points: Footprint, footprint: Footprint): number[] =>
+  points.map((access) => footprint.indexOf(access) + 1);

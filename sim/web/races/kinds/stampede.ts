@@ -6,35 +6,29 @@
 import { distinctBy, groupBy } from '../../../check/collections.ts';
 import { type Cause, shownByOperations, type Violation } from '../../../check/index.ts';
 import type { Access } from '../../../engine/world/programs/accesses.ts';
-import { kindOfData } from '../../../engine/world/programs/footprints.ts';
+import { isSql, kindOfData } from '../../../engine/world/programs/footprints.ts';
 import { serialEquivalenceCheck } from '../../evidence.ts';
-import type { AgendaItem, CachedRead } from '../agenda.ts';
-import { burstOf, isBurst } from '../judge/copies.ts';
+import type { ClientMove, Experiment, Round } from '../experiment.ts';
+import { isDisturbed, sequenceOf, unscheduled } from '../experiment.ts';
+import { burstOf } from '../judge/copies.ts';
 import { dataIn, dataNames, marked } from '../judge/diagnosis.ts';
-import {
-  type Call,
-  type ClientMove,
-  callsOf,
-  type Experiment,
-  hasSucceeded,
-  type Observed,
-  type Round,
-  replicaOf,
-  routeOf,
-  routeTextOf,
-} from '../experiment.ts';
-import { type Lab, unlessAbandoned } from '../lab/lab.ts';
-import { kindOfLoad, loadsBeyond, loadsOf } from '../survey/loads.ts';
-import { duplicateOf } from '../moves.ts';
-import { noteAbandoned, type SearchContext, type TriedItem } from './schedule-search.ts';
-import type { TestedSystem } from '../system.ts';
 import { evidenceOf, namesOf, roughly } from '../judge/violation.ts';
+import { type Lab, unlessAbandoned } from '../lab/lab.ts';
+import { duplicateOf, withValues } from '../moves.ts';
+import type { Call, Observed } from '../observation.ts';
+import { callsOf, hasSucceeded, routeOf, routeTextOf } from '../observation.ts';
+import { kindOfLoad, loadsBeyond, loadsOf } from '../survey/loads.ts';
+import { ranks } from '../survey/pairs.ts';
+import { stateOf } from '../survey/profiles.ts';
+import type { AgendaItem, Kind, Proposal, SearchContext, SurveyResult } from './kind.ts';
+import { judgementOf, TriedItem } from './kind.ts';
 
 /** The usual lifetimes of entries, in seconds. A burst comes just after each, since a cache may treat an entry that has only just expired in another way. */
 const lifetimes = [
   ...[0.1, 0.25, 0.5, 1, 2, 3, 5, 10, 15, 20, 30, 45],
   ...[1, 1.5, 2, 3, 5, 10, 15, 20, 30, 60, 120, 360, 720, 1440].map((minutes) => minutes * 60),
 ];
+const work = 1_000;
 const marginUs = 20_000;
 const rateWindowUs = 61_000_000;
 /** A load that follows the response gets so long. */
@@ -66,9 +60,85 @@ const stampedeCause = (read: Call, loads: readonly Access[], entries: Lab['entri
   kind: 'cache stampede',
 });
 
-/** Whether a round is there to show a stampede: a burst of reads that names its machine. */
-export const isCacheBurst = (round: Round, { support }: TestedSystem): boolean =>
-  isBurst(round) && support.isRead(round[0]!) && replicaOf(round[0]!) !== undefined;
+/** A read that may come from a cache. */
+interface CachedRead {
+  /** It names the machine to which it is sent. */
+  readonly move: ClientMove;
+  /** What it does when it finds the entry. Absent if that is not known. */
+  readonly hit?: Call;
+}
+
+export const stampede: Kind = {
+  name: 'stampede',
+  about:
+    'Many copies of a read go to one machine at once. It must not load their data more often than it does one at a time.',
+  readsEverything: false,
+  propose,
+  itemsLike: ({ state, round: [read] }) => [
+    stampedeItem(
+      state.filter((earlier) => !isDisturbed(earlier) && earlier[0]!.f !== read!.f),
+      [{ move: unscheduled(read!) }],
+    ),
+  ],
+  async judge(experiment, seen, { lab }) {
+    const calls = callsOf(seen);
+    // A cache may answer first and load afterwards. The next read must wait for that, but not until the entry expires again.
+    const lateUs = calls.flatMap((call) => loadsOf(call).map(({ atUs }) => atUs - call.operation.returnUs!));
+    const settleUs = Math.max(0, ...lateUs) + marginUs;
+    const inTurn = { order: [...calls.keys()], isPatient: true };
+    const serial = await lab.observe({ ...experiment, probes: [], settleUs }, inTurn, 'cold');
+    const found = (hit?: Call) => stampedeViolation(seen, serial, lab.entries, hit);
+    return judgementOf(experiment, found() && found(await lab.hitInBurst(experiment.round[0]!)));
+  },
+};
+
+/** An item for the reads that need the same state, and that load less when they are repeated, or may answer from memory. */
+function propose({ profiler, moves }: SurveyResult): Proposal[] {
+  const { profiles, system } = profiler;
+  if (system.scenario.workload.clients < 2) return [];
+  const all = [...profiles.values()];
+  // A cache may be filled when the program starts, or by a write.
+  const hasSource =
+    Object.values(system.scenario.machines).length > 1 ||
+    all.some(({ situations }) => situations[0]!.call.footprint.some(isSql));
+  const cached = all.filter(
+    ({ situations: [first], repeated, mayUseMemory }) =>
+      repeated && ((hasSource && mayUseMemory) || loadsBeyond(first!.call, repeated).length > 0),
+  );
+  const groups = groupBy(
+    distinctBy(cached, ({ situations }) => moves.signatureOf(situations[0]!.call.operation)),
+    ({ situations }) => JSON.stringify(stateOf(situations[0]!)),
+  );
+  return [...groups.values()].map((group) => {
+    const cachedReads = group.map(({ situations: [first], repeated }, at) => ({
+      move: withValues(duplicateOf(first!.walk.at(-1)!, `r${at}`), { replica: first!.call.servedBy }),
+      hit: repeated!,
+    }));
+    const { state } = profiler.experimentOf(stateOf(group[0]!.situations[0]!), []);
+    return { item: stampedeItem(state, cachedReads), rank: ranks.stampedes, work };
+  });
+}
+
+/**
+ * Sends a burst of each read to a system that has just started, and then again after each of the usual lifetimes, until it loads once more.
+ * All of that takes one world, so a cache that several reads share is tried with the first of them.
+ */
+function stampedeItem(state: readonly Round[], reads: readonly CachedRead[]): AgendaItem {
+  const name = reads.map(({ move }) => move.f).join(', ');
+  return {
+    name,
+    subject: sequenceOf(
+      [...state, []],
+      0,
+      reads.map(({ move }) => move),
+    ),
+    async search(context) {
+      context.system.announce(`looking for stampedes in ${name}`);
+      const search = new StampedeSearch(state, reads, context);
+      return (await unlessAbandoned(search.run())) ?? search.tried.abandoned(name, context.lab);
+    },
+  };
+}
 
 /** Follows one read through its bursts. */
 interface Watched extends Required<CachedRead> {
@@ -86,45 +156,27 @@ const endUsOf = (calls: readonly Call[]): number =>
 const dueUsOf = ({ cold, later }: Watched): number =>
   endUsOf(cold) + lifetimes[later.length]! * 1e6 + marginUs;
 
-/**
- * Sends a burst of each read to a system that has just started, and then again after each of the usual lifetimes, until it loads once more.
- * All of that takes one world, so a cache that several reads share is tried with the first of them.
- * @throws WorldEnded the system cannot be simulated
- */
-export async function tryStampedes(item: AgendaItem, context: SearchContext): Promise<TriedItem> {
-  context.system.announce(`looking for stampedes in ${item.name}`);
-  const search = new StampedeSearch(item, context);
-  if (!(await unlessAbandoned(search.run().then(() => true))))
-    noteAbandoned(search.tried, item.name, context.lab);
-  await context.lab.close();
-  return search.tried;
-}
-
 class StampedeSearch {
-  readonly tried: TriedItem = {
-    collisions: 0,
-    faults: 0,
-    suspects: [],
-    omissions: [],
-    isCutShort: false,
-    caches: {},
-  };
-  readonly #item: AgendaItem;
+  readonly tried = new TriedItem();
+  readonly #state: readonly Round[];
+  readonly #reads: readonly CachedRead[];
   readonly #context: SearchContext;
   #beginUs = 0;
 
-  constructor(item: AgendaItem, context: SearchContext) {
-    this.#item = item;
+  constructor(state: readonly Round[], reads: readonly CachedRead[], context: SearchContext) {
+    this.#state = state;
+    this.#reads = reads;
     this.#context = context;
+    this.tried.experiments = 1;
   }
 
-  async run(): Promise<void> {
+  async run(): Promise<TriedItem> {
     const { lab } = this.#context;
     const reads: Required<CachedRead>[] = [];
-    for (const { move, hit } of this.#item.cachedReads!)
-      reads.push({ move, hit: hit ?? (await this.#hitOf(move)) });
-    await lab.close();
-    [, this.#beginUs] = (await lab.observe(this.#experimentOf([]))).periodUs;
+    for (const { move, hit } of this.#reads) reads.push({ move, hit: hit ?? (await this.#hitOf(move)) });
+    [, this.#beginUs] = (await lab.observe(sequenceOf([...this.#state, []]), undefined, 'cold')).periodUs;
+    // The bursts fill the caches.
+    lab.noteLeftovers();
     let watched: Watched[] = [];
     for (const read of reads) {
       let cold = await lab.sendAt(0, this.#burstOf(read, sizes.cold));
@@ -149,16 +201,17 @@ class StampedeSearch {
     }
     if (watched.length > 0) await lab.sendAt(0, [], lateLoadUs);
     for (const read of watched) this.#isSettled(read);
+    return this.tried;
   }
 
   async #hitOf(move: ClientMove): Promise<Call> {
     const { lab } = this.#context;
-    const { calls } = await lab.observe(this.#experimentOf([move]));
+    const { calls } = await lab.observe(sequenceOf([...this.#state, [move]]));
     return (await lab.hitInBurst(move)) ?? calls[0]!;
   }
 
-  #experimentOf(round: Round, fill: readonly Round[] = []): Experiment {
-    return { state: [...this.#item.state, ...fill], round, probes: [], settleUs: 0 };
+  #experimentOf(round: Round, fill: readonly Round[]): Experiment {
+    return { kind: stampede.name, state: [...this.#state, ...fill], round, probes: [], settleUs: 0 };
   }
 
   #burstOf({ move }: CachedRead, size: number, number = 0): Round {
@@ -177,7 +230,9 @@ class StampedeSearch {
       later.some((calls) => this.#suspect(read, calls, beginUsOf(calls) - filledUs + marginUs)) ||
       (reloaded.length > 0 && loaded.every((kind) => reloaded.includes(kind)));
     if (isSettled || loaded.length > 0)
-      this.tried.caches![move.f] = isSettled ? {} : { lastedUs: beginUsOf(served.at(-1) ?? cold) - filledUs };
+      this.tried.coverage.push({
+        caches: { [move.f]: isSettled ? {} : { lastedUs: beginUsOf(served.at(-1) ?? cold) - filledUs } },
+      });
     return isSettled;
   }
 
@@ -249,16 +304,4 @@ export function stampedeViolation(
     ),
     cause: stampedeCause(calls[0]!, groups.flat(), entries),
   };
-}
-
-/** Sends the reads of a burst one at a time, and says whether the burst was a stampede. */
-export async function stampedeIn(lab: Lab, experiment: Experiment, seen: Observed) {
-  const calls = callsOf(seen);
-  // A cache may answer first and load afterwards. The next read must wait for that, but not until the entry expires again.
-  const lateUs = calls.flatMap((call) => loadsOf(call).map(({ atUs }) => atUs - call.operation.returnUs!));
-  const settleUs = Math.max(0, ...lateUs) + marginUs;
-  const order = [...calls.keys()];
-  const serial = await lab.observe({ ...experiment, probes: [], settleUs }, { order, isPatient: true });
-  const found = (hit?: Call) => stampedeViolation(seen, serial, lab.entries, hit);
-  return found() && found(await lab.hitInBurst(experiment.round[0]!));
 }

@@ -2,6 +2,7 @@
  * One running world, directed from outside. Its methods resolve within the world's events, so code that awaits nothing else is as
  * deterministic as the world itself.
  */
+
 import type { Host, HostId } from '../../../../protocols/host.ts';
 import { distinctBy, groupBy } from '../../../check/collections.ts';
 import { answerOf, type Operation, type Violation } from '../../../check/index.ts';
@@ -17,25 +18,23 @@ import type { Machine } from '../../../engine/world/machines/machine.ts';
 import { type Change, trackChanges } from '../../../engine/world/programs/changes.ts';
 import { intersect, publishes, readBy, writtenBy } from '../../../engine/world/programs/footprints.ts';
 import { poolDeadlockIn, waitInMemory } from '../../judging/hangs.ts';
-import { isBurst, silenceUntilFailureUs, uuidsOf } from '../judge/copies.ts';
 import {
-  type Call,
   type ClientMove,
   type Experiment,
   hangsUp,
-  isStartUp,
-  isUnserved,
   longWaitUs,
-  type Observed,
   type Round,
   replicaOf,
   roundUs,
   unscheduled,
 } from '../experiment.ts';
+import { silenceUntilFailureUs, uuidsOf } from '../judge/copies.ts';
 import type { Order } from '../judge/judge.ts';
 import { duplicateOf, labelAfter, labelOf, withValues } from '../moves.ts';
-import { StartUps } from './start-ups.ts';
+import type { Call, Observed } from '../observation.ts';
+import { isUnserved } from '../observation.ts';
 import type { TestedSystem } from '../system.ts';
+import { StartUps } from './start-ups.ts';
 
 /** The world has ended by itself: at a violation, or at a limit of skerry. */
 export class WorldEnded extends Error {
@@ -71,7 +70,7 @@ export interface Retried {
 interface BenchOptions {
   /** Whether the run goes through its recovery phase and all checks after `close`, instead of just stopping. */
   readonly isJudged?: boolean;
-  /** Whether its first round starts the programs. */
+  /** Whether the programs wait for an experiment to start them. */
   readonly hasStartUp?: boolean;
 }
 
@@ -209,19 +208,12 @@ export class Bench {
       for (const round of rounds) {
         const nextUs = this.#run.world.nowUs + (round[0]!.restUs ?? roundUs);
         this.earlier = [...this.earlier, ...(await this.#together(round))];
-        if (isStartUp(round)) await this.#finishStartUp();
         await this.#settle(nextUs - this.#run.world.nowUs);
         this.#clients.interruptions.clear();
       }
       await this.#insist(() => this.#stores.save());
       this.#noteSaved();
     });
-  }
-
-  async #finishStartUp(): Promise<void> {
-    await this.#startUps!.finish();
-    await this.#ready;
-    this.#credentials.saved = this.#system.support.saveCredentials(this.#clients.context);
   }
 
   async #skipIds(count: number): Promise<void> {
@@ -252,58 +244,99 @@ export class Bench {
     return this.#guarded(() => this.#clients.sleep(us));
   }
 
-  /** Plays a round from the saved state, as it is scheduled or one move at a time. */
-  observe({ round, probes, settleUs }: Omit<Experiment, 'state'>, inTurn?: InTurn): Promise<Observed> {
-    return this.#guarded(async () => {
-      const { world } = this.#run;
-      const [{ log }, fromUs] = [world.programs.accesses, world.nowUs];
-      log.length = 0;
-      const isLoad = isBurst(round) && inTurn === undefined;
-      const stalls = isLoad ? this.#watchStalls() : undefined;
-      const played = await (inTurn ? this.#inTurn(round, inTurn, settleUs) : this.#together(round));
-      const load = isLoad && {
-        stall: stalls!(played as Call[]),
-        hasSpareConnections: this.#hasSpareConnections(played as Call[]),
-      };
-      // A request that has been given up on may still be in a queue.
-      const hasFailed = isLoad && played.some((call) => call!.operation.type !== 'ok');
-      await this.#settle(Math.max(settleUs, hasFailed ? queueUs : 0));
-      const calls = played.map(
-        (call) => call && { ...call, fault: this.#clients.interruptions.faultOf(call.operation.id) },
-      );
-      this.#clients.interruptions.clear();
-      const failure = inTurn === undefined ? await this.#assert(round, calls as Call[]) : undefined;
-      // The data of a start-up is read before the clients set up theirs.
-      let answers = isStartUp(round) ? [] : await this.#probe(probes);
-      const stored = await this.#insist(() => this.#stores.changes());
-      // What a protocol has on its disk is its own business.
-      const disks = ['shared', ...this.#programs.map(({ id }) => id)];
-      const changes = [
-        ...stored.filter(({ store, place }) => store !== 'file' || disks.includes(place.split('/')[0]!)),
-        ...this.#newEffects(),
-      ];
-      this.#repetition = 0;
-      const background = log.filter(({ task }) => task.operation === undefined);
-      const periodUs = [fromUs, world.nowUs] as const;
-      if (isStartUp(round) && (probes.length > 0 || this.#isJudged)) {
-        await this.#finishStartUp();
-        answers = (await this.#probe(probes)).map((call) => ({
-          ...call,
-          operation: { ...call.operation, output: undefined },
-        }));
-      }
-      return {
-        calls,
-        probes: answers,
-        changes,
-        background,
-        earlier: this.earlier,
-        periodUs,
-        failure,
-        interchangeable: isStartUp(round) ? round.map(({ client }) => client) : uuidsOf(round),
-        ...load,
-      };
+  /** Plays the round of an experiment from the saved state, as it is scheduled or one move at a time. */
+  observe(experiment: Experiment, inTurn?: InTurn): Promise<Observed> {
+    return this.#guarded(() => {
+      if (experiment.kind === 'start-up') return this.#observeStartUp(experiment, inTurn);
+      return experiment.kind === 'burst'
+        ? this.#observeBurst(experiment, inTurn)
+        : this.#observeRound(experiment, inTurn);
     });
+  }
+
+  #observeRound(experiment: Experiment, inTurn?: InTurn): Promise<Observed> {
+    const { round, settleUs } = experiment;
+    return this.#record(experiment, inTurn, async () => {
+      const calls = await (inTurn ? this.#inTurn(round, inTurn, settleUs) : this.#together(round));
+      await this.#settle(settleUs);
+      return calls;
+    });
+  }
+
+  async #observeBurst(experiment: Experiment, inTurn?: InTurn): Promise<Observed> {
+    const interchangeable = uuidsOf(experiment.round);
+    if (inTurn) return { ...(await this.#observeRound(experiment, inTurn)), interchangeable };
+    let load: Pick<Observed, 'stall' | 'hasSpareConnections'> = {};
+    const seen = await this.#record(experiment, undefined, async () => {
+      const stallOf = this.#watchStalls();
+      const calls = await this.#together(experiment.round);
+      load = { stall: stallOf(calls), hasSpareConnections: this.#hasSpareConnections(calls) };
+      // A request that has been given up on may still be in a queue.
+      const hasFailed = calls.some(({ operation }) => operation.type !== 'ok');
+      await this.#settle(Math.max(experiment.settleUs, hasFailed ? queueUs : 0));
+      return calls;
+    });
+    return { ...seen, ...load, interchangeable };
+  }
+
+  /** The data of a start-up is read before the clients set up theirs. Its probes only show whether each replica works. */
+  async #observeStartUp({ probes, ...experiment }: Experiment, inTurn?: InTurn): Promise<Observed> {
+    const { round, settleUs } = experiment;
+    const startUps = this.#startUps!;
+    const seen = await this.#record({ ...experiment, probes: [] }, inTurn, async () => {
+      const calls = await (inTurn
+        ? this.#inTurn(round, inTurn, settleUs, (move) => startUps.start(move))
+        : startUps.startTogether(round));
+      await this.#settle(settleUs);
+      return calls;
+    });
+    const interchangeable = round.map(({ client }) => client);
+    if (probes.length === 0 && !this.#isJudged) return { ...seen, interchangeable };
+    await startUps.finish();
+    await this.#ready;
+    this.#credentials.saved = this.#system.support.saveCredentials(this.#clients.context);
+    const answers = await this.#probe(probes);
+    return {
+      ...seen,
+      interchangeable,
+      probes: answers.map((call) => ({ ...call, operation: { ...call.operation, output: undefined } })),
+    };
+  }
+
+  /** Collects all that happens from the beginning of a round to the end of its probes. */
+  async #record(
+    { round, probes }: Experiment,
+    inTurn: InTurn | undefined,
+    play: () => Promise<Observed['calls']>,
+  ): Promise<Observed> {
+    const { world } = this.#run;
+    const { interruptions } = this.#clients;
+    const [{ log }, fromUs] = [world.programs.accesses, world.nowUs];
+    log.length = 0;
+    const calls = (await play()).map(
+      (call) => call && { ...call, fault: interruptions.faultOf(call.operation.id) },
+    );
+    interruptions.clear();
+    const failure = inTurn === undefined ? await this.#assert(round, calls as Call[]) : undefined;
+    const answers = await this.#probe(probes);
+    const stored = await this.#insist(() => this.#stores.changes());
+    // What a protocol has on its disk is its own business.
+    const disks = ['shared', ...this.#programs.map(({ id }) => id)];
+    const changes = [
+      ...stored.filter(({ store, place }) => store !== 'file' || disks.includes(place.split('/')[0]!)),
+      ...this.#newEffects(),
+    ];
+    this.#repetition = 0;
+    return {
+      calls,
+      probes: answers,
+      changes,
+      background: log.filter(({ task }) => task.operation === undefined),
+      earlier: this.earlier,
+      periodUs: [fromUs, world.nowUs],
+      hasHung: this.#hasOpenRequests,
+      failure,
+    };
   }
 
   /** A schedule may begin with any request of a test, but the assertion gets them in the order in which the test lists them. */
@@ -505,12 +538,12 @@ export class Bench {
     const startUs = this.#run.world.nowUs;
     const restore = this.#system.support.saveCredentials(this.#clients.context);
     const running: Promise<Call>[] = [];
-    const patience = isBurst(round) ? round.length : 1;
+    const patience = round.length > 2 ? round.length : 1;
     for (const move of round) {
       if (running.length > 0) {
         // The move before must have begun, so that it is known whether to wait for it.
         await this.#clients.sleep(Math.max(1, startUs + (move.delayUs ?? 0) - this.#run.world.nowUs));
-        if (!isStartUp(round)) await interruptions.awaited;
+        await interruptions.awaited;
         restore();
       }
       // The last request of a burst may have to wait for all others.
@@ -524,6 +557,7 @@ export class Bench {
     round: Round,
     { order, isPatient, repetition = 0, skipsIds }: InTurn,
     settleUs: number,
+    send = (move: ClientMove) => this.#send(move),
   ): Promise<Observed['calls']> {
     const calls: (Call | undefined)[] = round.map(() => undefined);
     const workers = this.#programs.filter(({ listened, up }) => up && listened.length === 0);
@@ -536,7 +570,7 @@ export class Bench {
     for (const index of order) {
       if (index !== order[0]) await this.#settle(isPatient ? settleUs : 0);
       this.#credentials.saved();
-      calls[index] = await this.#send(unscheduled(round[index]!));
+      calls[index] = await send(unscheduled(round[index]!));
     }
     if (spare.length > 0) await this.#settle(settleUs);
     for (const worker of spare) worker.resume();
@@ -581,7 +615,6 @@ export class Bench {
   }
 
   #send(move: ClientMove, patience = 1): Promise<Call> {
-    if (isStartUp([move])) return this.#startUps!.start(move);
     const { client, f, key, value, interrupt } = move;
     const { context, interruptions } = this.#clients;
     const { workload, world, recorder } = this.#run;

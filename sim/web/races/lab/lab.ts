@@ -1,34 +1,23 @@
-/** Brings the system to the state of each experiment as cheaply as its requests allow, and starts it afresh when it must. */
+/**
+ * Plays experiments. It brings the system to the state of each as cheaply as its requests allow: by an undo, by an undo and a wait, or by a
+ * fresh start. Callers never choose between these. They only say what an experiment needs, and what they have learnt about a request.
+ */
 
 import { causeOf } from '../../../engine/run/judging/causes.ts';
 import type { Outcome } from '../../../engine/run/outcome.ts';
 import { entriesOf } from '../../../engine/scenario/machines/spec.ts';
-import { Bench, type InTurn, type Retried, WorldEnded } from './bench.ts';
+import type { ClientMove, Experiment, Round } from '../experiment.ts';
+import { replicaOf, sequenceOf, unscheduled } from '../experiment.ts';
 import { burstOf } from '../judge/copies.ts';
-import {
-  type Call,
-  type ClientMove,
-  callsOf,
-  type Experiment,
-  hasSucceeded,
-  isStartUp,
-  type Observed,
-  type Round,
-  replicaOf,
-  unscheduled,
-} from '../experiment.ts';
-import { loadsOf } from '../survey/loads.ts';
-import { duplicateOf, withValues } from '../moves.ts';
 import { isIgnoreUsed } from '../judge/result.ts';
+import { duplicateOf, withValues } from '../moves.ts';
+import type { Call, Observed } from '../observation.ts';
+import { callsOf, hasSucceeded } from '../observation.ts';
+import { loadsOf } from '../survey/loads.ts';
 import type { TestedSystem } from '../system.ts';
-
-/**
- * What makes programs forget a request once its changes are undone, the cheapest first: nothing, so many microseconds in which their
- * caches expire, or a fresh start. A restart of the programs alone would cost nearly as much as that.
- */
-const remedies = [0, 61_000_000, 361_000_000, Number.POSITIVE_INFINITY] as const;
-export const freshStart = remedies[3];
-export const remedyAfter = (remedy: number): number => remedies.find((next) => next > remedy) ?? freshStart;
+import type { InTurn, Retried } from './bench.ts';
+import { Bench, WorldEnded } from './bench.ts';
+import { forever, longerRetentionUs } from './retention.ts';
 
 /** How much later each repetition begins. It changes the seconds and the milliseconds of all timestamps. */
 const repetitionUs = 1_234_567;
@@ -53,53 +42,86 @@ export const unlessAbandoned = <T>(task: Promise<T>): Promise<T | undefined> =>
     throw error;
   });
 
+/**
+ * How exact the beginning of an experiment must be.
+ * - `restored`: the stores are in its state, and programs have forgotten the experiments before it.
+ * - `cold`: moreover, programs have nothing in their memory but what that state has put there.
+ * - `approximate`: it may build on the last experiment, if that has led to its state.
+ */
+type Beginning = 'restored' | 'cold' | 'approximate';
+
+/** All methods that play something throw `Abandoned` at a violation, and `WorldEnded` if the system cannot be simulated. */
 export class Lab {
-  /** By the name of a request. Default: none. */
-  readonly remedies: Map<string, number>;
-  /** Of the worlds that have ended. */
+  /** The outcomes of the worlds that have ended. */
   readonly outcomes: Outcome[] = [];
   readonly concerns: Concern[] = [];
   /** The entries of `ignore` that have matched nothing so far. */
   unusedIgnores: readonly string[];
+  /** The entry of each machine, such as `api` for `api2`. Like the next two fields, it is only known after the first experiment. */
   entries: Bench['entries'] = new Map();
   startUs = 0;
   startWriters: Bench['startWriters'] = [];
-  /** How many requests at once it has taken to empty a pool, if a smaller burst has not. */
-  burstSize = 0;
-  /** By the name of a request: the experiment after which it is refused for ever. Finding that out takes long. */
-  readonly endlessRefusals = new Map<string, Experiment>();
-  /** The experiments without their rounds that have shown what differs between replicas anyway. */
-  readonly controls: Observed[] = [];
+  /** By the name of a request. */
+  readonly #retentionsUs: Map<string, number>;
   /** By the name of a request: the entry of the program that has answered it. */
   readonly #servers = new Map<string, string | undefined>();
   readonly #system: TestedSystem;
   readonly #seed: string;
   #bench: Bench | undefined;
-  /** Whether its world has the seed of a repetition, and so serves for no other experiment. */
-  #isRepetition = false;
+  /** Whether the present world serves for no further experiment. */
+  #isSpoilt = false;
   /** The rounds of the saved state, and the last one that was played from it. */
   #state: readonly Round[] = [];
   #played: Round = [];
   /** The two together as JSON, if another experiment may go on from there. */
   #reached: string | undefined;
 
-  constructor(system: TestedSystem, seed: string, known: Iterable<readonly [string, number]> = []) {
+  /** @param retentionsUs those that another lab has learnt */
+  constructor(system: TestedSystem, seed: string, retentionsUs: Iterable<readonly [string, number]> = []) {
     this.#system = system;
     this.#seed = seed;
-    this.remedies = new Map(known);
+    this.#retentionsUs = new Map(retentionsUs);
     this.unusedIgnores = system.ignore;
+  }
+
+  /** Performs a task, and then ends the world that it has used. Only one world can run at a time, in all labs together. */
+  async during<T>(task: (lab: Lab) => Promise<T>): Promise<T> {
+    try {
+      return await task(this);
+    } finally {
+      await this.#close();
+    }
+  }
+
+  get retentionsUs(): ReadonlyMap<string, number> {
+    return this.#retentionsUs;
+  }
+
+  /** The longest retention of some requests. */
+  retentionUsOf(moves: readonly Pick<ClientMove, 'f'>[]): number {
+    // Nothing tells what a protocol keeps in memory, and what on its disk.
+    if (entriesOf(this.#system.scenario.machines, 'protocol').length > 0) return forever;
+    return Math.max(0, ...moves.map(({ f }) => this.#retentionsUs.get(f) ?? 0));
+  }
+
+  /** Whether each experiment with these moves begins with a fresh start, so that its state cannot be wrong. */
+  isExact(moves: Round): boolean {
+    return this.retentionUsOf(moves) === forever;
+  }
+
+  /** Notes that programs remember a request for at least so long. */
+  noteRetention(f: string, us: number): void {
+    this.#retentionsUs.set(f, Math.max(us, this.#retentionsUs.get(f) ?? 0));
+  }
+
+  /** Notes that the experiments so far have left something that no undo removes, such as a filled cache or a used-up quota. */
+  noteLeftovers(): void {
+    this.#isSpoilt = true;
   }
 
   /** Whether the next experiment begins with a fresh start. */
   get isFresh(): boolean {
-    return this.#bench === undefined || this.remedyFor(this.#played) === freshStart;
-  }
-
-  remedyFor(moves: Round): number {
-    // Nothing tells what a protocol keeps in memory, and what on its disk.
-    if (entriesOf(this.#system.scenario.machines, 'protocol').length > 0 || isStartUp(moves))
-      return freshStart;
-    return Math.max(0, ...moves.map(({ f }) => this.remedies.get(f) ?? 0));
+    return this.#bench === undefined || this.#isSpoilt || this.isExact(this.#played);
   }
 
   /** All machines of the program that has answered a request. Empty if none has. */
@@ -109,85 +131,82 @@ export class Lab {
 
   /**
    * Repeats a task until the states that it needs are restored: first in a new world, since a login or a quota may have run out, and then
-   * with ever stronger remedies for these moves.
+   * with ever longer retentions for these moves.
    * @param task resolves with whether they were. That is ignored once each experiment begins with a fresh start
    */
   async untilRestored(moves: Round, task: () => Promise<boolean>): Promise<void> {
     for (;;) {
-      const [wasFresh, remedy] = [this.isFresh, this.remedyFor(moves)];
-      if ((await task()) || remedy === freshStart) return;
-      await this.close();
-      if (wasFresh) for (const { f } of moves) this.remedies.set(f, remedyAfter(remedy));
+      const [wasFresh, retentionUs] = [this.isFresh, this.retentionUsOf(moves)];
+      if ((await task()) || retentionUs === forever) return;
+      this.#isSpoilt = true;
+      if (wasFresh) for (const { f } of moves) this.noteRetention(f, longerRetentionUs(retentionUs));
     }
   }
 
-  /** Performs a task with another remedy for some moves than the known one. */
-  async withRemedy<T>(moves: Round, remedy: number, task: () => Promise<T>): Promise<T> {
-    const known = moves.map(({ f }) => [f, this.remedies.get(f) ?? 0] as const);
-    for (const { f } of moves) this.remedies.set(f, remedy);
+  /** Performs a task in which programs are taken to remember some moves for ever. */
+  async assumingMemoryOf<T>(moves: Round, task: () => Promise<T>): Promise<T> {
+    const known = moves.map(({ f }) => [f, this.#retentionsUs.get(f) ?? 0] as const);
+    for (const { f } of moves) this.#retentionsUs.set(f, forever);
     try {
       return await task();
     } finally {
-      await this.close();
-      for (const [f, usual] of known) this.remedies.set(f, usual);
+      this.#isSpoilt = true;
+      for (const [f, us] of known) this.#retentionsUs.set(f, us);
     }
   }
 
-  /**
-   * @param mayGoOn whether the state need not be exactly that of other experiments, so that it may build on the last one
-   * @throws Abandoned
-   * @throws WorldEnded the system cannot be simulated
-   */
-  async observe(experiment: Experiment, inTurn?: InTurn, mayGoOn = false): Promise<Observed> {
-    const { state, round, probes } = experiment;
-    const note = (check: string, cause?: string) => {
-      const sent = inTurn?.order.map((index) => [unscheduled(round[index]!)]) ?? [round];
-      const rounds = [...state, ...sent];
-      this.concerns.push({
-        check,
-        cause,
-        experiment: { ...experiment, state: rounds.slice(0, -1), round: rounds.at(-1) ?? [] },
-      });
-    };
+  /** Plays an experiment as it is scheduled, or else one request at a time. */
+  async observe(
+    experiment: Experiment,
+    inTurn?: InTurn,
+    beginning: Beginning = 'restored',
+  ): Promise<Observed> {
+    const suspected = inTurn ? sentInTurn(experiment, inTurn) : experiment;
     try {
-      const repetition = inTurn?.repetition ?? 0;
-
-      const needsFresh = this.remedyFor(round) === freshStart;
-      const goesOn = mayGoOn && this.#bench !== undefined && this.#reached === JSON.stringify(state);
-      this.#reached = mayGoOn ? JSON.stringify([...state, round]) : undefined;
-      if (goesOn) this.#state = state;
-      else if (needsFresh || !(await this.#return(state, repetition > 0 ? repetitionUs : 0)))
-        await this.#start(repetition, isStartUp(state[0] ?? round));
-      const bench = this.#bench!;
-      // A further read shows which values merely count requests.
-      const bystander =
-        needsFresh &&
-        repetition > 1 &&
-        !isStartUp(round) &&
-        probes.find(({ f }) => round.every((move) => move.f !== f));
-      const missing = [...state.slice(this.#state.length), ...(bystander ? [[bystander]] : [])];
-      if (goesOn || missing.length > 0) await bench.advance(missing);
-      [this.#state, this.#played] = [state, round];
+      const bench = await this.#prepare(experiment, inTurn?.repetition ?? 0, beginning);
       const kept = bench.keptConnections;
-      const observation = await bench.observe(
-        inTurn?.changesReplica ? this.#onReplica(repetition, experiment) : experiment,
+      const seen = await bench.observe(
+        inTurn?.changesReplica ? this.#onReplica(inTurn.repetition ?? 0, experiment) : experiment,
         inTurn,
       );
-      for (const { operation, servedBy } of [...callsOf(observation), ...observation.probes])
+      for (const { operation, servedBy } of [...callsOf(seen), ...seen.probes])
         if (servedBy !== undefined) this.#servers.set(operation.f, this.entries.get(servedBy));
-      this.unusedIgnores = this.unusedIgnores.filter((entry) => !isIgnoreUsed(entry, observation));
-      const concern = bench.keptConnections > kept ? 'connections-returned' : bench.concern;
-      if (concern !== undefined) note(concern);
+      this.unusedIgnores = this.unusedIgnores.filter((entry) => !isIgnoreUsed(entry, seen));
+      const check = bench.keptConnections > kept ? 'connections-returned' : bench.concern;
+      if (check !== undefined) this.concerns.push({ check, experiment: suspected });
       // Leaked connections would empty the pool. A single one may be kept on purpose, and then would be in each world.
-      const isSpoilt = bench.keptConnections > Math.max(1, kept);
-      if (isSpoilt || callsOf(observation).some(({ fault }) => fault?.by === 'power-loss'))
-        await this.close();
-      return observation;
+      const hasLeaked = bench.keptConnections > Math.max(1, kept);
+      if (hasLeaked || callsOf(seen).some(({ fault }) => fault?.by === 'power-loss')) await this.#close();
+      return seen;
     } catch (error) {
-      return this.#abandon(error, note);
+      return this.#abandon(error, suspected);
     } finally {
-      this.#system.onPlayed?.(round);
+      this.#system.onPlayed?.(experiment.round);
     }
+  }
+
+  /** Returns a bench whose saved state is that of an experiment. */
+  async #prepare(experiment: Experiment, repetition: number, beginning: Beginning): Promise<Bench> {
+    const { kind, state, round, probes } = experiment;
+    const hasStartUp = kind === 'start-up';
+    const needsFresh = beginning === 'cold' || hasStartUp || this.isExact(round);
+    const mayGoOn = beginning === 'approximate';
+    const goesOn =
+      mayGoOn && this.#bench !== undefined && !this.#isSpoilt && this.#reached === JSON.stringify(state);
+    this.#reached = mayGoOn ? JSON.stringify([...state, round]) : undefined;
+    if (goesOn) this.#state = state;
+    else if (needsFresh || !(await this.#return(state, repetition > 0 ? repetitionUs : 0)))
+      await this.#start(repetition, hasStartUp);
+    // A further read shows which values merely count requests.
+    const bystander =
+      needsFresh &&
+      repetition > 1 &&
+      !hasStartUp &&
+      probes.find(({ f }) => round.every((move) => move.f !== f));
+    const missing = [...state.slice(this.#state.length), ...(bystander ? [[bystander]] : [])];
+    if (goesOn || missing.length > 0) await this.#bench!.advance(missing);
+    [this.#state, this.#played] = [state, round];
+    return this.#bench!;
   }
 
   /** Sends the requests that name no replica to the one with this index. */
@@ -201,18 +220,13 @@ export class Lab {
     return { ...experiment, round: experiment.round.map(sent), probes: experiment.probes.map(sent) };
   }
 
-  /**
-   * Goes on from the last experiment, as `Bench.sendAt` does. Undefined if its world was closed, too.
-   * @throws as `observe`
-   */
+  /** Goes on from the last experiment, as `Bench.sendAt` does. Undefined if that has ruined its world, too. */
   async sendAt(atUs: number, round: Round, settleUs = 0): Promise<Call[] | undefined> {
-    const experiment = { state: this.#state, round, probes: [], settleUs };
+    const sent = sequenceOf([...this.#state, round], settleUs);
     this.#reached = undefined;
-    return this.#bench
-      ?.sendAt(atUs, round, settleUs)
-      .catch((error) =>
-        this.#abandon(error, (check, cause) => this.concerns.push({ check, cause, experiment })),
-      );
+    // No undo takes back the time, or what these requests put into caches.
+    this.#isSpoilt ||= atUs > 0;
+    return this.#bench?.sendAt(atUs, round, settleUs).catch((error) => this.#abandon(error, sent));
   }
 
   /**
@@ -227,52 +241,52 @@ export class Lab {
     return calls?.filter(hasSucceeded).sort((left, right) => loadsOf(right).length - loadsOf(left).length)[0];
   }
 
-  /**
-   * Goes on from the last experiment, as `Bench.retry` does. Undefined if its world was closed.
-   * @throws as `observe`
-   */
+  /** Goes on from the last experiment, as `Bench.retry` does. Undefined if that has ruined its world. */
   async retry(move: ClientMove, waitsUs: readonly number[], settleUs: number): Promise<Retried | undefined> {
-    const experiment = { state: [...this.#state, this.#played], round: [move], probes: [], settleUs };
+    const sent = sequenceOf([...this.#state, this.#played, [move]], settleUs);
     this.#reached = undefined;
-    return this.#bench
+    const retried = await this.#bench
       ?.retry(move, waitsUs, settleUs)
-      .catch((error) =>
-        this.#abandon(error, (check, cause) => this.concerns.push({ check, cause, experiment })),
-      );
+      .catch((error) => this.#abandon(error, sent));
+    // Sessions and keys may have expired during the wait.
+    if (retried !== undefined && retried.waitedUs > 0) this.#isSpoilt = true;
+    return retried;
   }
 
-  async #abandon(error: unknown, note: (check: string, cause: string) => unknown): Promise<never> {
+  async #abandon(error: unknown, experiment: Experiment): Promise<never> {
     if (!(error instanceof WorldEnded)) throw error;
-    await this.close();
+    await this.#close();
     if (error.outcome.verdict !== 'failed') throw error;
     const violation = error.outcome.violations[0]!;
-    note(violation.check, causeOf(violation).name);
+    this.concerns.push({ check: violation.check, cause: causeOf(violation).name, experiment });
     throw new Abandoned();
   }
 
-  async close(): Promise<void> {
+  async #close(): Promise<void> {
     const bench = this.#bench;
     this.#bench = undefined;
     if (bench !== undefined) this.outcomes.push(await bench.close());
   }
 
-  /** Goes back to the saved state if it is on the way to the wanted one, and otherwise to the first. */
+  /** Goes back to the saved state if it is on the way to the wanted one, and otherwise to the first. False if that is impossible. */
   async #return(state: readonly Round[], leastUs: number): Promise<boolean> {
     const isOnTheWay = JSON.stringify(this.#state) === JSON.stringify(state.slice(0, this.#state.length));
-    const remedy = this.remedyFor(isOnTheWay ? this.#played : [...this.#played, ...this.#state.flat()]);
-    if (remedy === freshStart || this.#isRepetition || !this.#bench?.undo(isOnTheWay ? 'saved' : 'first'))
+    const retentionUs = this.retentionUsOf(
+      isOnTheWay ? this.#played : [...this.#played, ...this.#state.flat()],
+    );
+    if (retentionUs === forever || this.#isSpoilt || !this.#bench?.undo(isOnTheWay ? 'saved' : 'first'))
       return false;
     if (!isOnTheWay) this.#state = [];
-    if (remedy + leastUs === 0) return true;
-    await this.#bench.sleep(remedy + leastUs);
+    if (retentionUs + leastUs === 0) return true;
+    await this.#bench.sleep(retentionUs + leastUs);
     // Keys may have expired in the meantime.
     return this.#bench.undo('saved');
   }
 
   /** Random values that a program has drawn in advance cannot be changed, so a repetition from a fresh start takes another seed. */
   async #start(repetition: number, hasStartUp: boolean): Promise<void> {
-    this.#isRepetition = repetition > 0;
-    await this.close();
+    await this.#close();
+    this.#isSpoilt = repetition > 0 || hasStartUp;
     const bench = new Bench(this.#system, repetition === 0 ? this.#seed : `${this.#seed}.${repetition}`, {
       hasStartUp,
     });
@@ -282,4 +296,13 @@ export class Lab {
     this.entries = bench.entries;
     if (!hasStartUp) [this.startUs, this.startWriters] = [bench.startUs, bench.startWriters];
   }
+}
+
+/** What a serial run amounts to, as an experiment of its own. Once one replica has started, the others follow by themselves. */
+function sentInTurn(experiment: Experiment, { order }: InTurn): Experiment {
+  const { state, round, probes, settleUs } = experiment;
+  const rounds = order.map((index) => [unscheduled(round[index]!)]);
+  return experiment.kind === 'start-up'
+    ? { ...experiment, round: rounds[0] ?? [] }
+    : sequenceOf([...state, ...rounds], settleUs, probes);
 }

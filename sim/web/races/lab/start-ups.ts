@@ -1,9 +1,11 @@
 /** The start of a replica as an operation: what it does until it has listened for a while, and has stopped writing. */
+
 import type { Operation } from '../../../check/index.ts';
 import type { Run } from '../../../engine/run/build.ts';
 import type { Clients } from '../../../engine/run/drivers/clients.ts';
 import type { Machine } from '../../../engine/world/machines/machine.ts';
-import type { Call, ClientMove } from '../experiment.ts';
+import type { ClientMove, Round } from '../experiment.ts';
+import type { Call } from '../observation.ts';
 
 /** A start is only over when it has written nothing for this long. That is longer than an operation is ever held. */
 const quietUs = 600_000;
@@ -59,6 +61,19 @@ export class StartUps {
       ...(isReady ? { type: 'ok' } : { type: 'info', answer: { kind: 'error', label: 'no start' } }),
     };
     return { operation, route: { name: route }, footprint: interruptions.footprintOf(id), isRead: false };
+  }
+
+  /** Starts replicas, each after its delay. */
+  async startTogether(round: Round): Promise<Call[]> {
+    const { world } = this.#run;
+    const fromUs = world.nowUs;
+    const starting: Promise<Call>[] = [];
+    for (const move of round) {
+      if (starting.length > 0)
+        await this.#clients.sleep(Math.max(1, fromUs + (move.delayUs ?? 0) - world.nowUs));
+      starting.push(this.start(move));
+    }
+    return Promise.all(starting);
   }
 
   /** Starts the other replicas, one after another, and then the clients. */

@@ -2,6 +2,7 @@
  * Recognises a write that stores what is there already. No read can be stale after it, so its collisions prove little, even if it
  * also sets a time, adds a line to a log or clears a cache.
  */
+
 import {
   changedBy,
   type Footprint,
@@ -11,10 +12,10 @@ import {
   readBy,
   writtenBy,
 } from '../../../engine/world/programs/footprints.ts';
-import type { Call, Observed } from '../experiment.ts';
 import { mismatches } from '../judge/noise.ts';
 import { namedValuesIn, parsed } from '../judge/result.ts';
 import { isTime } from '../judge/times.ts';
+import type { Call, Observed } from '../observation.ts';
 
 /** A write, with the places that it has changed, only added to, and changed as every request does. */
 interface Write extends Readonly<Record<'changed' | 'appended' | 'routine', readonly string[]>> {

@@ -1,8 +1,15 @@
 /** A *load* is how a read gets its data from elsewhere: a query or an outgoing call. A cache exists to save loads. */
+
 import { groupBy } from '../../../check/collections.ts';
 import type { Access } from '../../../engine/world/programs/accesses.ts';
-import { intersect, isSql, kindOfData, readBy, writtenBy } from '../../../engine/world/programs/footprints.ts';
-import type { Call } from '../experiment.ts';
+import {
+  intersect,
+  isSql,
+  kindOfData,
+  readBy,
+  writtenBy,
+} from '../../../engine/world/programs/footprints.ts';
+import type { Call } from '../observation.ts';
 import { patternOf } from './routine.ts';
 
 /** Drivers read these tables once for each connection. */

@@ -47,7 +47,7 @@ export function meetingsOf(
   only?: Situation,
 ): Meeting[] {
   const chosen = [...profiles].filter(([f]) => moves.requestOf({ f }).isChosen);
-  const signatureOf = (move: ClientMove) => moves.requestOf(move).signature;
+  const signatureOf = (move: ClientMove) => moves.signatureOf(move);
   const read = readBy(
     chosen.flatMap(([, { situations }]) => situations.flatMap(({ call }) => call.footprint)),
   );
@@ -65,7 +65,7 @@ export function meetingsOf(
         data: dataOf(situation),
         isSimplest: situation === situations[0],
         isWrite: !situation.call.isRead || (hasEffect && !onlyLogs(situation)),
-        usesMemory: lab.remedyFor(situation.walk.slice(-1)) > 0 || situation.call.footprint.length === 0,
+        usesMemory: lab.retentionUsOf(situation.walk.slice(-1)) > 0 || situation.call.footprint.length === 0,
       })),
     ),
     ({ situation }) => situation.walk.map((move) => [signatureOf(move), move.value]),
@@ -74,9 +74,9 @@ export function meetingsOf(
 
   /** A read that only queries tables shows nothing that the changed rows do not. */
   const probesFor = (state: MoveSequence, round: MoveSequence): MoveSequence => {
-    const usesMemory = lab.remedyFor(round) > 0;
+    const usesMemory = lab.retentionUsOf(round) > 0;
     const isTelling = ({ f }: ClientMove) => {
-      if (cachedReads.has(f) && lab.remedies.get(f)! > lab.remedyFor(round)) return false;
+      if (cachedReads.has(f) && lab.retentionUsOf([{ f }]) > lab.retentionUsOf(round)) return false;
       const { footprint = [] } = profiles.get(f)?.situations[0]?.call ?? {};
       const isShown = round.some((move) => profiles.get(move.f)!.shownBy.includes(f));
       const isCached = footprint.some((access) => !isSql(access) && access.writes.length > 0);
@@ -255,3 +255,13 @@ export function walksOf(
   ];
   return distinctBy(walks, (walk) => walk.map((move) => withValues(move, { label: '' })));
 }
+
+/** `book × cancel`, or the name of a single request. */
+export const titleOfRound = (round: MoveSequence): string =>
+  round
+    .map(({ f }) => f)
+    .sort()
+    .join(' × ');
+
+export const accessCountOf = ({ situations }: Meeting): number =>
+  situations.flatMap(({ call }) => call.footprint).length;

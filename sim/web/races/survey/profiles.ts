@@ -13,23 +13,27 @@ import {
   writtenBy,
 } from '../../../engine/world/programs/footprints.ts';
 import { guessRoute } from '../../../programs/requests.ts';
-import { type InTurn, quietUs } from '../lab/bench.ts';
+import type { ClientMove, Experiment } from '../experiment.ts';
+import { sequenceOf } from '../experiment.ts';
 import {
-  behaviourOf,
-  type Call,
-  type ClientMove,
-  type Experiment,
-  hasSucceeded,
-  type Observed,
-} from '../experiment.ts';
-import { idleFieldsOf } from './idle-writes.ts';
-import { freshStart, type Lab, remedyAfter, unlessAbandoned } from '../lab/lab.ts';
-import { commonLoads, isRemembered, kindOfLoad, loadsBeyond, loadsOf } from './loads.ts';
-import { duplicateOf, type MoveSequence, Moves, withValues } from '../moves.ts';
-import { generalized, hasSteadyStep, leavesOf, type Mismatch, mismatches, scalarsIn } from '../judge/noise.ts';
+  generalized,
+  hasSteadyStep,
+  leavesOf,
+  type Mismatch,
+  mismatches,
+  scalarsIn,
+} from '../judge/noise.ts';
 import { resultOf } from '../judge/result.ts';
-import { patternOf, Routine } from './routine.ts';
+import { type InTurn, quietUs } from '../lab/bench.ts';
+import { type Lab, unlessAbandoned } from '../lab/lab.ts';
+import { forever, longerRetentionUs } from '../lab/retention.ts';
+import { duplicateOf, type MoveSequence, Moves, withValues } from '../moves.ts';
+import type { Call, Observed } from '../observation.ts';
+import { behaviourOf, hasSucceeded } from '../observation.ts';
 import { finishesLater, type TestedSystem } from '../system.ts';
+import { idleFieldsOf } from './idle-writes.ts';
+import { commonLoads, isRemembered, kindOfLoad, loadsBeyond, loadsOf } from './loads.ts';
+import { patternOf, Routine } from './routine.ts';
 
 /** A state in which a request succeeds, and what it does there. */
 export interface Situation {
@@ -99,8 +103,7 @@ export class Profiler {
   }
 
   async watchIdle(): Promise<void> {
-    const watch = (settleUs: number) =>
-      unlessAbandoned(this.lab.observe({ state: [], round: [], probes: [], settleUs }));
+    const watch = (settleUs: number) => unlessAbandoned(this.lab.observe(sequenceOf([], settleUs)));
     const first = await watch(this.system.scenario.recoveryUs);
     const idle = first?.background.length ? await watch(idleUs) : undefined;
     this.ambient = [...new Set(idle?.changes.map(({ place }) => place))];
@@ -136,7 +139,7 @@ export class Profiler {
       const situation = this.#situationOf(walk, this.#observations.get(profile)!, profile.isLate)!;
       profile.situations[0] = situation;
       if (changed.length > 0 && situation.changed.length === 0)
-        profile.hasEffect = profile.shownBy.length > 0 || this.lab.remedies.has(f);
+        profile.hasEffect = profile.shownBy.length > 0 || this.lab.retentionsUs.has(f);
       else if (situation.call.isRead && situation.changed.length > changed.length) profile.hasEffect = true;
     }
   }
@@ -149,13 +152,13 @@ export class Profiler {
   experimentOf(state: MoveSequence, round: MoveSequence, probes: MoveSequence = []): Experiment {
     const rested = (move: ClientMove) =>
       this.settleUsOf([move]) > 0 ? { ...move, restUs: this.settleUsOf([move]) } : move;
-    return { state: state.map((move) => [rested(move)]), round, probes, settleUs: this.settleUsOf(round) };
+    return sequenceOf([...state.map((move) => [rested(move)]), round], this.settleUsOf(round), probes);
   }
 
   /** Sends the last move of a walk. It has no situation unless it succeeds, and finds all that it captures. */
   async attempt(walk: MoveSequence): Promise<{ call?: Call | undefined; situation?: Situation | undefined }> {
     const seen = await unlessAbandoned(
-      this.lab.observe(this.experimentOf(walk.slice(0, -1), walk.slice(-1)), alone, true),
+      this.lab.observe(this.experimentOf(walk.slice(0, -1), walk.slice(-1)), alone, 'approximate'),
     );
     return {
       call: seen?.calls[0],
@@ -165,7 +168,7 @@ export class Profiler {
 
   /**
    * Like `attempt`, and then checks that the move can be undone: it must do the same again, and reads must show what they did before.
-   * The lab keeps the first remedy with which that is so.
+   * The lab keeps the shortest retention with which that is so.
    */
   async profile(walk: MoveSequence, reads: MoveSequence): Promise<RequestProfile | undefined> {
     const { lab } = this;
@@ -184,21 +187,22 @@ export class Profiler {
     await setAside(this.cachedReads);
     let behaviour: string | undefined;
     for (;;) {
-      const remedy = lab.remedyFor(walk.slice(-1));
+      const retentionUs = lab.retentionUsOf(walk.slice(-1));
       const result = await unlessAbandoned(this.#check(walk, probes, shownBy));
       if (result === undefined && behaviour === undefined) return undefined;
       behaviour ??= result!.behaviours[0];
       const isRepeatable = result?.behaviours.every((other) => other === behaviour);
       if (
         (isRepeatable && result!.stale.size === 0) ||
-        (result ? lab.remedyFor(walk.slice(-1)) : remedy) === freshStart
+        (result ? lab.isExact(walk.slice(-1)) : retentionUs === forever)
       )
         return result?.profile;
       // Otherwise the reads would show the effect from the beginning of the next check.
-      if (result?.stale.size !== 0) await lab.close();
+      if (result?.stale.size !== 0) lab.noteLeftovers();
       const mayOnlyEvict =
-        isRepeatable && remedy === 0 && [...result!.stale].every((read) => this.#mayCache(read));
-      if (!mayOnlyEvict || !(await setAside(result!.stale))) lab.remedies.set(f, remedyAfter(remedy));
+        isRepeatable && retentionUs === 0 && [...result!.stale].every((read) => this.#mayCache(read));
+      if (!mayOnlyEvict || !(await setAside(result!.stale)))
+        lab.noteRetention(f, longerRetentionUs(retentionUs));
     }
   }
 
@@ -212,7 +216,7 @@ export class Profiler {
     const isLate = seen !== undefined && this.#goesOnLater(move, seen);
     const situation = seen && this.#situationOf(walk, seen, isLate);
     if (situation === undefined) return undefined;
-    if (this.#isInMemory(situation) && !situation.call.isRead) lab.remedies.set(move.f, freshStart);
+    if (this.#isInMemory(situation) && !situation.call.isRead) lab.noteRetention(move.f, forever);
     const profile: RequestProfile = {
       situations: [situation],
       hasEffect: !situation.call.isRead,
@@ -253,7 +257,7 @@ export class Profiler {
   }
 
   /**
-   * Finds out whether a write leaves nothing in memory by itself, so that only the reads after it do. The remedy then belongs to those
+   * Finds out whether a write leaves nothing in memory by itself, so that only the reads after it do. The retention then belongs to those
    * reads, and collisions of writes do without both.
    * @returns the names of the reads whose answers it changes, or undefined if it does leave something
    */
@@ -271,15 +275,15 @@ export class Profiler {
       if ((await differing({ order: [] })).length > 0) return undefined;
       const shownBy = await differing(alone);
       let stale = shownBy.filter((f) => !this.cachedReads.has(f));
-      for (let remedy = remedyAfter(0); stale.length > 0; remedy = remedyAfter(remedy)) {
-        for (const f of stale) lab.remedies.set(f, Math.max(remedy, lab.remedies.get(f) ?? 0));
-        const still = remedy === freshStart ? [] : await differing({ order: [] }, remedy);
+      for (let us = longerRetentionUs(0); stale.length > 0; us = longerRetentionUs(us)) {
+        for (const f of stale) lab.noteRetention(f, us);
+        const still = us === forever ? [] : await differing({ order: [] }, us);
         stale = stale.filter((f) => still.includes(f));
       }
       for (const f of shownBy) this.cachedReads.add(f);
       return shownBy;
     } finally {
-      await lab.close();
+      lab.noteLeftovers();
     }
   }
 
@@ -303,14 +307,14 @@ export class Profiler {
     const situation = this.#situationOf(walk, first, isLate);
     if (situation === undefined) return undefined;
     const isInMemory = this.#isInMemory(situation);
-    if (isInMemory && !call.isRead) lab.remedies.set(move.f, freshStart);
+    if (isInMemory && !call.isRead) lab.noteRetention(move.f, forever);
 
     const settled = { ...experiment, settleUs: isLate ? recoveryUs : 0 };
     // This pause keeps times, ids from sequences and the number of all requests from having a steady step, as a counter of this request has.
     const bystanders = new Moves(system.support.requests, 1)
       .probes([], [], false)
       .filter(({ f }) => f !== move.f && this.profiles.has(f) && !this.cachedReads.has(f));
-    if (lab.remedyFor([move]) !== freshStart)
+    if (!lab.isExact([move]))
       await lab.observe({ ...experiment, probes: bystanders.slice(0, 1) }, { order: [], skipsIds: true });
     const slow = await lab.observe(settled, { ...alone, repetition: 1 });
     const again = await lab.observe(settled, alone);
@@ -320,14 +324,14 @@ export class Profiler {
     const drifts = mismatches(results[1], results[2]).some(
       ({ serial, observed }) => serial !== undefined && observed !== undefined,
     );
-    if (isInMemory && drifts) lab.remedies.set(move.f, freshStart);
+    if (isInMemory && drifts) lab.noteRetention(move.f, forever);
     let usual: unknown = await read(1);
     const strays = (template: unknown) => mismatches(template, before).map(({ field }) => field.join());
-    const isInDoubt = () => lab.remedyFor([move]) !== freshStart && strays(usual).length > 0;
+    const isInDoubt = () => !lab.isExact([move]) && strays(usual).length > 0;
     for (const repetition of [2, 3]) if (isInDoubt()) usual = generalized(usual, await read(repetition));
     if (isInDoubt()) {
       // A value such as "2 minutes ago" moves on with time, whereas one from a cache stays or goes back to what it was.
-      const later = await read(0, remedyAfter(0));
+      const later = await read(0, longerRetentionUs(0));
       if (strays(usual).every((field) => strays(later).includes(field))) usual = generalized(usual, later);
     }
     const namesOf = (found: readonly Mismatch[]) => found.map(({ field }) => probes[Number(field[0])]!.f);

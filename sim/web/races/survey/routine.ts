@@ -2,12 +2,14 @@
  * Separates a request's own work from what a service does for every request, such as counting it or renewing its session. The evidence
  * is that reads do the same. Such changes are no reason for two requests to meet, and a request that has not got through may leave them.
  */
+
 import { distinctBy } from '../../../check/collections.ts';
 import type { Change } from '../../../engine/world/programs/changes.ts';
 import { changedBy, isSql, readBy } from '../../../engine/world/programs/footprints.ts';
-import { callsOf, type Observed } from '../experiment.ts';
 import { fieldsIn } from '../judge/noise.ts';
 import { changedPart, parsed } from '../judge/result.ts';
+import type { Observed } from '../observation.ts';
+import { callsOf } from '../observation.ts';
 
 /** A change without its values. */
 interface Trace extends Pick<Change, 'store' | 'place'> {

@@ -4,11 +4,12 @@ import { distinctBy } from '../../../check/collections.ts';
 import { entriesOf } from '../../../engine/scenario/machines/spec.ts';
 import { intersect, isSql, readBy } from '../../../engine/world/programs/footprints.ts';
 import type { ListedRequest } from '../../serial-support.ts';
-import type { InTurn } from '../lab/bench.ts';
+import type { ClientMove } from '../experiment.ts';
 import { burstOf } from '../judge/copies.ts';
-import { behaviourOf, type ClientMove, callsOf, isTurnedAway } from '../experiment.ts';
+import type { InTurn } from '../lab/bench.ts';
 import { unlessAbandoned } from '../lab/lab.ts';
 import { duplicateOf, type MoveSequence, type Moves, valuesOf } from '../moves.ts';
+import { behaviourOf, callsOf, isTurnedAway } from '../observation.ts';
 import { affects, courseOf, dataOf, type Profiler, type RequestProfile, type Situation } from './profiles.ts';
 
 /** How many walks are tried for a request that is refused, and for one that succeeds without a visible effect. */
@@ -64,7 +65,7 @@ export class RequestSurvey {
       }
       if (count !== profiles.size || !missing().some(({ isChosen }) => isChosen)) continue;
       // The attempts themselves may have used up a login or a rate limit.
-      await lab.close();
+      lab.noteLeftovers();
       this.#tried.clear();
       for (const request of missing()) await this.#introduce(request, 2);
     }
@@ -76,13 +77,13 @@ export class RequestSurvey {
     const { profiles, lab } = this.#profiler;
     this.#isRough = false;
     // The sketches may have left anything in memory.
-    await lab.close();
+    lab.noteLeftovers();
     const selected = this.#requests.filter(({ isSelected }) => isSelected);
     await this.#redo(selected);
     await this.deepen();
     const situations = selected.flatMap(({ name }) => profiles.get(name)?.situations ?? []);
     const usesMemory = situations.some(
-      ({ walk, call }) => lab.remedyFor(walk.slice(-1)) > 0 || call.footprint.length === 0,
+      ({ walk, call }) => lab.retentionUsOf(walk.slice(-1)) > 0 || call.footprint.length === 0,
     );
     const used = situations.map(dataOf);
     const shownBy = selected.flatMap(({ name }) => profiles.get(name)?.shownBy ?? []);
@@ -140,7 +141,7 @@ export class RequestSurvey {
         !profile.hasEffect &&
         idle === undefined &&
         (profile.idleFields === undefined || profile.situations[0]!.changed.length === 0) &&
-        (!request.isRead || this.#profiler.lab.remedyFor(walk.slice(-1)) > 0)
+        (!request.isRead || this.#profiler.lab.retentionUsOf(walk.slice(-1)) > 0)
       )
         profile.hasEffect = await this.#profiler.changesItsAnswer(walk, duplicateOf(walk.at(-1)!));
       // What a request has made in memory often shows only when its id is used.
@@ -271,9 +272,12 @@ export class RequestSurvey {
       const { walk } = profile.situations[0]!;
       const round = burstOf(walk.at(-1)!, burstSize, this.#requests);
       const turnsAway = async (inTurn?: InTurn) => {
-        await lab.close();
         const seen = await unlessAbandoned(
-          lab.observe(this.#profiler.experimentOf(walk.slice(0, -1), round), inTurn),
+          lab.observe(
+            { ...this.#profiler.experimentOf(walk.slice(0, -1), round), kind: 'burst' },
+            inTurn,
+            'cold',
+          ),
         );
         return seen !== undefined && callsOf(seen).some(isTurnedAway);
       };

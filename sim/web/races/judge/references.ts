@@ -1,0 +1,158 @@
+/** Supplies the serial runs with which an experiment is compared: cheaply during the search, and beyond doubt to confirm a suspect. */
+
+import { distinctBy } from '../../../check/collections.ts';
+import { writtenBy } from '../../../engine/world/programs/footprints.ts';
+import type { Experiment, Round } from '../experiment.ts';
+import { sequenceOf, unscheduled } from '../experiment.ts';
+import type { InTurn } from '../lab/bench.ts';
+import type { Lab } from '../lab/lab.ts';
+import { unlessAbandoned } from '../lab/lab.ts';
+import type { Observed } from '../observation.ts';
+import { callsOf, hasSucceeded, outlineOf } from '../observation.ts';
+import { Routine } from '../survey/routine.ts';
+import type { TestedSystem } from '../system.ts';
+import type { SerialSampler } from './comparison.ts';
+import { Comparison, repetitionsMax } from './comparison.ts';
+import type { Fit, OtherRequests } from './judge.ts';
+import { hasFault } from './judge.ts';
+
+/** An observation, and how well the closest serial order explains it. The calls of both are in the same order. */
+export interface Fitted {
+  readonly seen: Observed;
+  readonly fit: Fit;
+}
+
+export interface References {
+  /** @param Method says which serial orders there are */
+  fit(experiment: Experiment, seen: Observed, Method: typeof Comparison): Promise<Fitted>;
+}
+
+/** All schedules of the same requests share their serial runs, which the lab plays as cheaply as it can. */
+export class SharedReferences implements References {
+  readonly #system: TestedSystem;
+  readonly #lab: Lab;
+  readonly #others: OtherRequests;
+  /** Each comparison lists the requests as the first experiment that has needed it does. */
+  readonly #known = new Map<string, { readonly round: readonly string[]; readonly comparison: Comparison }>();
+
+  constructor(system: TestedSystem, lab: Lab, others: OtherRequests) {
+    this.#system = system;
+    this.#lab = lab;
+    this.#others = others;
+  }
+
+  async fit(experiment: Experiment, played: Observed, Method: typeof Comparison): Promise<Fitted> {
+    const comparison = this.comparisonFor(experiment, Method);
+    const unclaimed: (string | undefined)[] = textsOf(experiment.round);
+    const calls = this.#known.get(keyOf(experiment))!.round.map((move) => {
+      const at = unclaimed.indexOf(move);
+      unclaimed[at] = undefined;
+      return played.calls[at];
+    });
+    const seen = { ...played, calls };
+    return { seen, fit: await comparison.judge(seen) };
+  }
+
+  comparisonFor(experiment: Experiment, Method = Comparison): Comparison {
+    const key = keyOf(experiment);
+    if (!this.#known.has(key)) {
+      const sample: SerialSampler = (inTurn) => this.#lab.observe(experiment, inTurn);
+      const comparison = new Method(this.#system, experiment, sample, this.#others);
+      this.#known.set(key, { round: textsOf(experiment.round), comparison });
+    }
+    return this.#known.get(key)!.comparison;
+  }
+
+  /** False once a repetition of any order has taken another course. */
+  get areRepeatable(): boolean {
+    return [...this.#known.values()].every(({ comparison }) => comparison.isRepeatable);
+  }
+
+  /** Makes the next comparison of these requests play new serial runs. */
+  forget(experiment: Experiment): void {
+    const { round } = this.#known.get(keyOf(experiment))!;
+    const moves = textsOf(experiment.round);
+    this.#known.delete(keyOf(experiment));
+    this.comparisonFor({ ...experiment, round: round.map((move) => experiment.round[moves.indexOf(move)]!) });
+  }
+}
+
+const textsOf = (round: Round): string[] => round.map((move) => JSON.stringify(unscheduled(move)));
+const keyOf = ({ state, round, settleUs }: Experiment): string =>
+  JSON.stringify([state, textsOf(round).sort(), settleUs]);
+
+/**
+ * Each serial order begins with a fresh start, so nothing that was undone has a part in the verdict. There are two ways to repeat an
+ * order, and each takes more for noise than it should: after an undo, whatever counts up in memory; with another seed, the random ids
+ * of the state. So a result must be explained in both ways.
+ */
+export class FreshReferences implements References {
+  readonly #system: TestedSystem;
+  readonly #lab: Lab;
+
+  constructor(system: TestedSystem, lab: Lab) {
+    this.#system = system;
+    this.#lab = lab;
+  }
+
+  async fit(experiment: Experiment, seen: Observed, Method: typeof Comparison): Promise<Fitted> {
+    const [afterUndo, withOtherSeed] = this.#samplersFor(experiment, seen);
+    const others = await this.#othersFor(experiment, seen);
+    const fit = await new Method(this.#system, experiment, afterUndo, others).judge(seen);
+    const fails = ({ deviations }: Fit) => deviations.some(({ severity }) => severity !== 'warning');
+    if (fails(fit)) return { seen, fit };
+    const other = await new Method(this.#system, experiment, withOtherSeed, others).judge(seen);
+    return { seen, fit: fit.deviations.length === 0 || fails(other) ? other : fit };
+  }
+
+  #samplersFor(experiment: Experiment, seen: Observed): [SerialSampler, SerialSampler] {
+    const lab = this.#lab;
+    const cache = new Map<string, Observed[]>();
+    const remembered = async (key: unknown, observe: () => Promise<Observed[]>) => {
+      if (!cache.has(JSON.stringify(key))) cache.set(JSON.stringify(key), await observe());
+      return cache.get(JSON.stringify(key))!;
+    };
+    const inOneWorld = ({ order, isPatient }: InTurn) =>
+      remembered([order, isPatient], async () => {
+        const samples = [await lab.observe(experiment, { order, isPatient }, 'cold')];
+        for (let repetition = 1; repetition <= repetitionsMax; repetition += 1) {
+          // Without a change in a store, all that the requests have done is in memory, where no undo reaches.
+          if (seen.changes.length === 0 || lab.isFresh) break;
+          const inTurn = { order, isPatient, repetition, changesReplica: true };
+          const sample = await unlessAbandoned(lab.observe(experiment, inTurn));
+          if (sample === undefined || outlineOf(sample) !== outlineOf(samples[0]!)) break;
+          samples.push(sample);
+        }
+        return samples;
+      });
+    const inAnotherWorld = (inTurn: InTurn) =>
+      remembered(inTurn, async () => [await lab.observe(experiment, inTurn, 'cold')]);
+    const withOtherSeed: SerialSampler = async (inTurn) =>
+      (await (inTurn.repetition === 0 ? inOneWorld(inTurn) : inAnotherWorld(inTurn)))[0]!;
+    return [
+      async (inTurn) => (await inOneWorld(inTurn))[inTurn.repetition] ?? withOtherSeed(inTurn),
+      withOtherSeed,
+    ];
+  }
+
+  /** A single experiment comes without a survey, so this finds out what it can from the probes. */
+  async #othersFor(experiment: Experiment, seen: Observed): Promise<OtherRequests> {
+    const { scenario, support } = this.#system;
+    // A scenario that tolerates no warning takes all data to be read.
+    const read = scenario.warnings === 'fail' ? seen.changes.map(({ place }) => place) : [];
+    // What reads change only matters if a request has not got through.
+    const needsRoutine =
+      (hasFault(seen) || !callsOf(seen).every(hasSucceeded)) &&
+      seen.probes.some(({ footprint }) => writtenBy(footprint).length > 0);
+    const alone: Observed[] = [];
+    for (const move of needsRoutine
+      ? distinctBy(experiment.probes.filter(support.isRead), ({ f }) => f)
+      : []) {
+      const beginning = alone.length === 0 ? 'cold' : 'restored';
+      alone.push(
+        await this.#lab.observe(sequenceOf([...experiment.state, [move]]), { order: [0] }, beginning),
+      );
+    }
+    return { read, routine: Routine.forLeftovers(alone) };
+  }
+}

@@ -1,0 +1,96 @@
+/** The *assertion* of a targeted test takes the place of the comparison with serial orders. */
+
+import { testCheck } from '../../../engine/run/driver.ts';
+import type { Interruption } from '../../../engine/scenario/interruption.ts';
+import type { Experiment, Round } from '../experiment.ts';
+import { roundUs } from '../experiment.ts';
+import type { Order } from '../judge/judge.ts';
+import { unlessAbandoned } from '../lab/lab.ts';
+import type { Call } from '../observation.ts';
+import { callsOf, durationUsOf } from '../observation.ts';
+import { CollisionSearch } from './collision.ts';
+import type { AgendaItem, Kind, Subject } from './kind.ts';
+import { nothingWrong, subjectLike } from './kind.ts';
+import type { Judged } from './schedule-search.ts';
+import { itemSearchedBy } from './schedule-search.ts';
+import { disturbances } from './schedules.ts';
+import { judgeSerially } from './serial.ts';
+
+const assertionCause = { name: 'the assertion of the test', severity: 'data' } as const;
+
+export const assertion: Kind = {
+  name: 'assertion',
+  about: 'The requests of `collide` overlap, or meet a crash. The assertion of that test must hold.',
+  readsEverything: false,
+  // Only a test has an assertion, and it names its requests.
+  propose: () => [],
+  itemsLike: (experiment) => [assertionItem(subjectLike(experiment))],
+  async judge(experiment, seen, context) {
+    if (seen.failure === undefined) return nothingWrong;
+    // If the requests differ from all serial orders, that explains the failure best.
+    const race = (await unlessAbandoned(judgeSerially(experiment, seen, context)))?.suspects[0]?.violation;
+    const about = { operations: callsOf(seen).map(({ operation }) => operation) };
+    const violation = { about, ...race, check: testCheck, message: seen.failure, cause: assertionCause };
+    return {
+      suspects: [{ experiment, violation, cause: assertionCause, mayFade: false, routine: [] }],
+      omissions: [],
+    };
+  },
+};
+
+export const assertionItem = (subject: Subject): AgendaItem =>
+  itemSearchedBy(AssertionSearch, 'colliding', subject);
+
+class AssertionSearch extends CollisionSearch {
+  protected override experimentOf(round: Round): Experiment {
+    return { ...super.experimentOf(round), kind: assertion.name, probes: [] };
+  }
+
+  /** The requests also follow each other, with and without a crash of each. */
+  protected override schedules(order: Order, round: Round): Round[][] {
+    const { lab, allowed } = this.context;
+    const { calls, background } = this.serial.get(order)!;
+    const crashes = order.map((index, at) =>
+      disturbances(
+        round[at]!,
+        { call: calls[index]!, background, isRetried: false, usesMemory: this.usesMemory },
+        allowed,
+      ).flatMap(({ interrupt }) => (interrupt?.by === 'kill' ? interrupt : [])),
+    );
+    const inTurn = oneAtATime(
+      round,
+      order.map((index) => calls[index]!),
+      crashes,
+      lab.startUs + 1_000_000,
+    );
+    // An assertion sees every schedule, also after one in which a request has had to wait.
+    return [...inTurn, ...(round.length > 1 ? super.schedules(order, round).flat() : [])].map((each) => [
+      each,
+    ]);
+  }
+
+  protected override async trySchedule(_: Order, experiment: Experiment): Promise<Judged> {
+    const seen = await this.context.lab.observe(experiment);
+    return { ...(await assertion.judge(experiment, seen, this.context)), experiment, seen };
+  }
+}
+
+/**
+ * The schedules in which requests follow each other, which an assertion must hold for, too.
+ * @param calls what they usually do, in this order
+ * @param crashes the ways in which each request can crash. One of them does at a time, and the next waits `restartUs` longer
+ */
+function oneAtATime(
+  round: Round,
+  calls: readonly Call[],
+  crashes: readonly (readonly Interruption[])[],
+  restartUs: number,
+): Round[] {
+  const scheduled = (victim: number, interrupt?: Interruption): Round =>
+    round.map((move, at) => {
+      const waitUs = calls.slice(0, at).reduce((sum, call) => sum + durationUsOf(call) + roundUs, 0);
+      const delayUs = waitUs + (at > victim ? restartUs : 0);
+      return { ...move, delayUs, ...(at === victim && { interrupt: interrupt! }) };
+    });
+  return [scheduled(round.length), ...crashes.flatMap((ways, at) => ways.map((way) => scheduled(at, way)))];
+}

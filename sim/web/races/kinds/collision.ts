@@ -1,0 +1,165 @@
+/** A *collision* lets requests overlap in a chosen way. What they answer and leave must be that of some serial order. */
+
+import { distinctBy } from '../../../check/collections.ts';
+import type { Footprint } from '../../../engine/world/programs/footprints.ts';
+import { changedBy } from '../../../engine/world/programs/footprints.ts';
+import type { Experiment, Round } from '../experiment.ts';
+import { isFaulty } from '../experiment.ts';
+import type { Order } from '../judge/judge.ts';
+import type { Lab } from '../lab/lab.ts';
+import type { Observed } from '../observation.ts';
+import { callsOf } from '../observation.ts';
+import type { Meeting } from '../survey/pairs.ts';
+import { accessCountOf, ranks, titleOfRound } from '../survey/pairs.ts';
+import type { AgendaItem, Judgement, JudgingContext, Kind, Proposal, SurveyResult } from './kind.ts';
+import { assumingMemory, subjectLike, subjectOf, workOf } from './kind.ts';
+import { ReplicaPlan, readsReplicas, replicas } from './replicas.ts';
+import type { ScheduledSubject } from './schedule-search.ts';
+import { itemSearchedBy, ScheduleSearch } from './schedule-search.ts';
+import type { HoldOptions } from './schedules.ts';
+import {
+  interleavings,
+  interleavingsMax,
+  lateMessages,
+  numbersOf,
+  overtakings,
+  simultaneous,
+  switchPoints,
+} from './schedules.ts';
+import { judgeSerially } from './serial.ts';
+
+/** Of a pair with more accesses, the likely schedules come first, and the others at the end of the agenda. */
+const shortAccessesMax = 40;
+
+export const collision: Kind = {
+  name: 'collision',
+  about: 'Up to four requests overlap. Some serial order must explain their answers and their data.',
+  readsEverything: true,
+  propose,
+  itemsLike: (experiment) => [collisionItem(subjectLike(experiment))],
+  judge: judgeCollision,
+};
+
+/** What varies in the serial orders may still have to be the same on all replicas. */
+async function judgeCollision(
+  experiment: Experiment,
+  seen: Observed,
+  context: JudgingContext,
+): Promise<Judgement> {
+  const judged = await judgeSerially(experiment, seen, context);
+  if (judged.suspects.length > 0 || experiment.round.some(isFaulty)) return judged;
+  const { suspects, omissions } = await replicas.judge(experiment, seen, context);
+  return { suspects, omissions: [...judged.omissions, ...omissions] };
+}
+
+export interface CollisionSubject extends ScheduledSubject, Pick<HoldOptions, 'share'> {}
+
+export const collisionItem = (subject: CollisionSubject): AgendaItem =>
+  itemSearchedBy(CollisionSearch, 'colliding', subject);
+
+function propose({ meetings, profiler, moves }: SurveyResult): Proposal[] {
+  const { lab, system } = profiler;
+  const pairs = meetings.filter(({ round }) => round.length > 1);
+  const chosen = distinctBy(pairs.map(({ round }) => titleOfRound(round))).slice(
+    0,
+    system.scenario.workload.rounds,
+  );
+  const all = acrossReplicas(
+    pairs.filter(({ round }) => chosen.includes(titleOfRound(round))),
+    new ReplicaPlan(profiler, moves),
+    lab,
+  );
+  const isLong = (meeting: Meeting) => accessCountOf(meeting) > shortAccessesMax;
+  const shares = [
+    ...all.map((meeting) => [meeting, isLong(meeting) ? 'likely' : undefined] as const),
+    ...all.filter(isLong).map((meeting) => [meeting, 'rest'] as const),
+  ];
+  const names = new Set<string>();
+  return shares.map(([meeting, share]) => {
+    const { round, probes, rank } = meeting;
+    const [subject, accesses] = [subjectOf(meeting, profiler), accessCountOf(meeting)];
+    const item = collisionItem({ ...subject, share, isVariant: names.has(subject.name) });
+    names.add(subject.name);
+    // No undo empties the caches of replicas.
+    const needsMemory = readsReplicas(meeting);
+    const schedules = 2 + accesses / (share === 'likely' ? 12 : 3);
+    const beginning = workOf[needsMemory || lab.isExact(round) ? 'freshStart' : 'experiment'];
+    return {
+      item: needsMemory ? assumingMemory(item) : item,
+      work: (3 + schedules) * (accesses + probes.length + beginning),
+      rank: share === 'rest' ? 2 * ranks.read + rank : rank,
+    };
+  });
+}
+
+/** Of the meetings of the same requests, only the first is tried on chosen replicas. */
+function acrossReplicas(meetings: readonly Meeting[], plan: ReplicaPlan, lab: Lab): Meeting[] {
+  const firsts = distinctBy(meetings, ({ round }) => titleOfRound(round));
+  return meetings.flatMap((meeting) => {
+    const added = firsts.includes(meeting) ? plan.collisionsFor(meeting) : [];
+    // Two writes also meet as usual, unless that would take as many fresh starts again.
+    const isReplaced = added.length > (lab.isExact(meeting.round) ? 0 : 1);
+    return isReplaced ? added : [meeting, ...added];
+  });
+}
+
+export class CollisionSearch extends ScheduleSearch<CollisionSubject> {
+  protected judge(experiment: Experiment, seen: Observed): Promise<Judgement> {
+    return judgeCollision(experiment, seen, this.context);
+  }
+
+  protected schedules(order: Order, round: Round): Round[][] {
+    const { system, allowed } = this.context;
+    const [seen, all] = [this.serial.get(order)!, [...this.serial.values()]];
+    const usual = this.usualCourseIn(order);
+    const rivals = all
+      .flatMap((each) => callsOf(each).filter((_, index) => all.length === 1 || index !== order[0]))
+      .flatMap(({ footprint }) => footprint);
+    // Triggers and cascades write to tables that no statement names.
+    const named = changedBy(all.flatMap(callsOf).flatMap(({ footprint }) => footprint));
+    const writes = all
+      .flatMap(({ changes }) => changes.map(({ place }) => place))
+      .filter((place) => !named.includes(place));
+    const implied = rivals.slice(0, 1).map((access) => ({ ...access, writes }));
+    const { share } = this.item;
+    const held = overtakings(round, usual.call, [...rivals, ...implied], {
+      usesMemory: this.usesMemory,
+      share,
+    });
+    if (share === 'rest') return held;
+    const others = [
+      ...(seen === all[0]
+        ? simultaneous(
+            round,
+            callsOf(seen).flatMap(({ footprint }) => footprint),
+          )
+        : []),
+      ...lateMessages(round, usual, allowed),
+      ...(system.targeted && round.length === 2 ? this.#interleavings(order, round, implied) : []),
+    ];
+    return [...held, ...others.map((each) => [each])];
+  }
+
+  /** Each request is expected to do what it does when it comes first. */
+  #interleavings(order: Order, round: Round, implied: Footprint): Round[] {
+    const all = [...this.serial].flatMap(([[lead], { calls }]) => ({ lead, call: calls[lead!]! }));
+    const calls = order.map((index) => (all.find(({ lead }) => lead === index) ?? all[0]!).call);
+    const rivals = [
+      ...[...this.serial.values()].flatMap(callsOf).flatMap(({ footprint }) => footprint),
+      ...implied,
+    ];
+    const points = calls.map(({ footprint, operation }) =>
+      numbersOf(
+        (this.usesMemory ? footprint : switchPoints(footprint, rivals)).filter(
+          ({ atUs }) => atUs <= operation.returnUs!,
+        ),
+        footprint,
+      ),
+    );
+    const rounds: Round[] = [];
+    for (const each of interleavings(round, points)) if (rounds.push(each) > interleavingsMax) break;
+    if (rounds.length > interleavingsMax)
+      this.tried.omissions.push({ reason: 'too-many', path: [this.item.name] });
+    return rounds.slice(0, interleavingsMax);
+  }
+}

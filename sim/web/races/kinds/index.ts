@@ -1,0 +1,27 @@
+/** All kinds of experiments. To add one, write its file and list it here. */
+import type { Experiment } from '../experiment.ts';
+import { assertion } from './assertion.ts';
+import { burst } from './burst.ts';
+import { collision } from './collision.ts';
+import { endlessRefusal } from './endless-refusal.ts';
+import { fault } from './fault.ts';
+import type { Kind } from './kind.ts';
+import { replicas } from './replicas.ts';
+import { sequence } from './sequence.ts';
+import { stampede } from './stampede.ts';
+import { startUp } from './start-up.ts';
+
+/** Among proposals of the same rank, those of an earlier kind come first. */
+export const kinds: readonly Kind[] = [
+  sequence,
+  collision,
+  fault,
+  replicas,
+  startUp,
+  burst,
+  endlessRefusal,
+  stampede,
+  assertion,
+];
+
+export const kindOf = ({ kind }: Experiment): Kind => kinds.find(({ name }) => name === kind)!;

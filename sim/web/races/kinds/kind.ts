@@ -1,0 +1,202 @@
+/** What a kind of experiment must provide. Each kind has a file in this folder, and an entry in `index.ts`. */
+
+import type { z } from 'zod';
+import type { Cause, Violation } from '../../../check/index.ts';
+import type { Experiment, Round } from '../experiment.ts';
+import { sequenceOf, unscheduled } from '../experiment.ts';
+import type { OtherRequests } from '../judge/judge.ts';
+import type { References } from '../judge/references.ts';
+import type { Bench } from '../lab/bench.ts';
+import type { Concern, Lab } from '../lab/lab.ts';
+import { unlessAbandoned } from '../lab/lab.ts';
+import type { Moves } from '../moves.ts';
+import type { Observed } from '../observation.ts';
+import { behaviourOf } from '../observation.ts';
+import type { Omission, Tally } from '../results.ts';
+import type { Meeting } from '../survey/pairs.ts';
+import { titleOfRound } from '../survey/pairs.ts';
+import type { Profiler } from '../survey/profiles.ts';
+import type { TestedSystem } from '../system.ts';
+import type { AllowedFaults } from './schedules.ts';
+
+export interface Kind<E extends Experiment = Experiment, Seen extends Observed = Observed> {
+  readonly name: E['kind'];
+  /** What it looks for, as a sentence for the reference of scenario files. */
+  readonly about: string;
+  /** The fields that it has in a file, beyond those of all experiments. */
+  readonly fields?: z.ZodRawShape;
+  /** Whether all reads of the scenario follow its round when a fresh start is to confirm it. They are then not stored with it. */
+  readonly readsEverything: boolean;
+  /** The items that it adds to the agenda. It may guess, since this decides no verdict. */
+  propose(survey: SurveyResult): Proposal[];
+  /** The items that try all other schedules of an experiment, since any change to a program moves its accesses. */
+  itemsLike(experiment: E, system: TestedSystem): AgendaItem[];
+  /** The requests between its state and its probes, if there are more than those of its round. */
+  roundsOf?(experiment: E): Round[];
+  /** Plays an experiment that has `roundsOf`. */
+  play?(experiment: E, bench: Pick<Bench, 'observe' | 'retry'>): Promise<Seen>;
+  /** Says what is wrong with an observation, with the help of further runs. The search and the confirmation both call this. */
+  judge(experiment: E, seen: Seen, context: JudgingContext): Promise<Judgement>;
+}
+
+/** What is known about a system once its requests have been sent one at a time. */
+export interface SurveyResult {
+  readonly profiler: Profiler;
+  readonly moves: Moves;
+  /** The requests that may get in each other's way, and each write by itself. */
+  readonly meetings: readonly Meeting[];
+  /** The faults that the scenario allows. */
+  readonly allowed: AllowedFaults;
+}
+
+/** Some experiments that belong together, such as all schedules of two requests. */
+export interface AgendaItem {
+  /** `book × cancel`, or the name of a single request. */
+  readonly name: string;
+  /** Its state and its requests, without a schedule. */
+  readonly subject: Experiment;
+  /** @throws WorldEnded the system cannot be simulated */
+  search(context: SearchContext): Promise<TriedItem>;
+}
+
+/** An item with what decides its place in the agenda. */
+export interface Proposal {
+  readonly item: AgendaItem;
+  /** One of `ranks`, or a little more. */
+  readonly rank: number;
+  /** An estimate, in accesses. */
+  readonly work: number;
+}
+
+/** What the parts of an experiment cost, in accesses. */
+export const workOf = { experiment: 6, freshStart: 60, request: 2 };
+
+/** Keeps what a kind has learnt in one item for the next ones. */
+export class Notes {
+  readonly #byType = new Map<unknown, unknown>();
+
+  of<T>(Type: new () => T): T {
+    if (!this.#byType.has(Type)) this.#byType.set(Type, new Type());
+    return this.#byType.get(Type) as T;
+  }
+}
+
+export interface JudgingContext {
+  readonly system: TestedSystem;
+  readonly lab: Lab;
+  readonly references: References;
+  readonly notes: Notes;
+}
+
+export interface SearchContext extends Omit<JudgingContext, 'references'> {
+  readonly allowed: AllowedFaults;
+  readonly others: OtherRequests;
+  /** Whether to try all schedules, whatever the earlier ones have shown. */
+  readonly isExhaustive: boolean;
+}
+
+/** An experiment that has gone wrong during the search. It only counts once a fresh start has confirmed it. */
+export interface Suspect {
+  readonly experiment: Experiment;
+  /** The first cause that its item has given to this request. Other schedules mostly show the same bug under another name. */
+  readonly cause: Cause;
+  /** The name of the request that is to blame, if one is. */
+  readonly culprit?: string | undefined;
+  /** Whether all that is wrong may be gone a little later: keys that expire, and what programs have in memory. */
+  readonly mayFade: boolean;
+  /** Entries for `ignore`. A single experiment may lack the reads which have shown that these differences are routine. */
+  readonly routine: readonly string[];
+}
+
+export interface Judgement {
+  /** The experiment of each may be simpler than the one that was judged. */
+  readonly suspects: readonly (Suspect & { readonly violation: Violation })[];
+  readonly omissions: readonly Omission[];
+}
+
+export const nothingWrong: Judgement = { suspects: [], omissions: [] };
+
+/** The judgement for a violation that rests on no comparison of data. */
+export const judgementOf = (experiment: Experiment, violation: Violation | undefined): Judgement =>
+  violation === undefined
+    ? nothingWrong
+    : {
+        suspects: [{ experiment, violation, cause: violation.cause!, mayFade: true, routine: [] }],
+        omissions: [],
+      };
+
+/** What the search of an item has done. */
+export class TriedItem {
+  readonly suspects: Suspect[] = [];
+  readonly omissions: Omission[] = [];
+  /** What the report says about it. */
+  readonly coverage: Partial<Tally>[] = [];
+  /** The items that it has discovered. They are tried next. */
+  readonly next: AgendaItem[] = [];
+  /** The number of its experiments, without their serial runs. */
+  experiments = 0;
+  /** Whether schedules were left out because of the suspects so far. */
+  isCutShort = false;
+  /** What has ended the world, and with it the item. */
+  endedBy: Concern | undefined;
+
+  /** Notes that a violation of another check has ended the item. */
+  abandoned(name: string, { concerns }: Lab): this {
+    this.omissions.push({ reason: 'abandoned', path: [name] });
+    this.endedBy = concerns.at(-1);
+    return this;
+  }
+}
+
+/** @param attempt notes what it has tried, and resolves with whether its states were restored. If not, it begins again */
+export async function tryUntilRestored(
+  { name, subject: { round } }: Omit<AgendaItem, 'search'>,
+  { system, lab }: SearchContext,
+  activity: string,
+  attempt: (tried: TriedItem) => Promise<boolean>,
+): Promise<TriedItem> {
+  system.announce(activity + (lab.isExact(round) ? ', each time from a fresh start' : ''));
+  let tried!: TriedItem;
+  const finished = lab.untilRestored(round, () => {
+    tried = new TriedItem();
+    return attempt(tried);
+  });
+  return (await unlessAbandoned(finished.then(() => true))) ? tried : tried.abandoned(name, lab);
+}
+
+/** The same item for requests that programs may remember, although the survey has not seen them do so. */
+export const assumingMemory = (item: AgendaItem): AgendaItem => ({
+  ...item,
+  search: (context) => context.lab.assumingMemoryOf(item.subject.round, () => item.search(context)),
+});
+
+/** An experiment in which a move is known to behave in a certain way. If it no longer does, the state was not restored. */
+export interface KnownBehaviour {
+  readonly experiment: Experiment;
+  readonly behaviour: string;
+}
+
+export const stillHolds = async ({ experiment, behaviour }: KnownBehaviour, lab: Lab): Promise<boolean> =>
+  behaviourOf((await lab.observe(experiment, { order: [0] })).calls[0]!) === behaviour;
+
+/** Some requests and the state from which they are sent. */
+export interface Subject extends Omit<AgendaItem, 'search'> {
+  /** One for each move, or none at all. */
+  readonly known: readonly KnownBehaviour[];
+}
+
+export function subjectOf(meeting: Meeting, profiler: Profiler): Subject {
+  const { state, round, probes, situations } = meeting;
+  const known = situations.map(({ walk, call }) => ({
+    experiment: profiler.experimentOf(walk.slice(0, -1), walk.slice(-1)),
+    behaviour: behaviourOf(call),
+  }));
+  return { name: titleOfRound(round), subject: profiler.experimentOf(state, round, probes), known };
+}
+
+/** The requests of an experiment, without their schedule. */
+export const subjectLike = ({ state, round, probes, settleUs }: Experiment): Subject => ({
+  name: round.map(({ f }) => f).join(' × '),
+  subject: sequenceOf([...state, round.map(unscheduled)], settleUs, probes),
+  known: [],
+});

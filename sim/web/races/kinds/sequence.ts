@@ -1,0 +1,13 @@
+/** A *sequence* sends requests one at a time. Nothing is compared, but the other checks still apply, such as that for crashes. */
+import type { Kind } from './kind.ts';
+import { nothingWrong } from './kind.ts';
+
+export const sequence: Kind = {
+  name: 'sequence',
+  about: 'Requests follow each other. Only the other checks apply.',
+  readsEverything: false,
+  // The survey has sent them.
+  propose: () => [],
+  itemsLike: () => [],
+  judge: async () => nothingWrong,
+};

@@ -1,0 +1,139 @@
+/** In a *start-up*, two replicas of a program start together. They must leave the data that they do if one starts after the other. */
+
+import type { Violation } from '../../../check/index.ts';
+import { isOn } from '../../../engine/run/drivers/interruptions.ts';
+import { entriesOf } from '../../../engine/scenario/machines/spec.ts';
+import { publishes } from '../../../engine/world/programs/footprints.ts';
+import type { Experiment, Round } from '../experiment.ts';
+import { roundUs, sequenceOf } from '../experiment.ts';
+import type { Fit, Order } from '../judge/judge.ts';
+import { violationOf } from '../judge/violation.ts';
+import type { Lab } from '../lab/lab.ts';
+import { withValues } from '../moves.ts';
+import type { Call, Observed } from '../observation.ts';
+import { callsOf, routeOf, routeTextOf } from '../observation.ts';
+import type { Tally } from '../results.ts';
+import { ranks } from '../survey/pairs.ts';
+import type { Profiler, Situation } from '../survey/profiles.ts';
+import type { AgendaItem, Judgement, Kind, Subject } from './kind.ts';
+import { assumingMemory, subjectLike } from './kind.ts';
+import { itemSearchedBy, ScheduleSearch } from './schedule-search.ts';
+import type { HoldOptions } from './schedules.ts';
+import { overtakings, simultaneous, unholdableUs } from './schedules.ts';
+import { judgeSerially } from './serial.ts';
+
+/** So many requests go to each replica after a start-up. */
+const probesMax = 4;
+const work = 3_000;
+
+export const startUp: Kind = {
+  name: 'start-up',
+  about:
+    'Replicas start together: the `client` of each move names one, and its `f` is `start-up`. They must leave what they do one after the other.',
+  readsEverything: false,
+  propose: ({ profiler }) =>
+    entriesOf(profiler.system.scenario.machines, 'program').flatMap(([entry, { count }]) =>
+      count > 1 && profiler.lab.startWriters.includes(entry)
+        ? { item: itemOf(entry, profiler), rank: ranks.startUp, work }
+        : [],
+    ),
+  itemsLike: (experiment) => [startUpItem(subjectLike(experiment))],
+  judge: (experiment, seen, context) => judgeSerially(experiment, seen, context, { describe }),
+};
+
+const startUpItem = ({ subject, ...rest }: Subject): AgendaItem =>
+  assumingMemory(
+    itemSearchedBy(StartUpSearch, 'colliding', { ...rest, subject: { ...subject, kind: startUp.name } }),
+  );
+
+function itemOf(entry: string, { lab, profiles }: Profiler): AgendaItem {
+  const ids = [...lab.entries.keys()].filter((id) => lab.entries.get(id) === entry).slice(0, 2);
+  const isServed = ({ walk, call }: Situation) =>
+    walk.length === 1 && lab.entries.get(call.servedBy ?? '') === entry;
+  const probes = [...profiles.values()]
+    .map(({ situations }) => situations[0]!)
+    .filter(isServed)
+    .slice(0, probesMax)
+    .flatMap(({ walk: [move] }, at) =>
+      ids.map((replica) => withValues(move!, { label: `${replica}.${at + 1}`, replica })),
+    );
+  const round = ids.map((client) => ({ client, f: 'start-up' }));
+  return startUpItem({
+    name: `the start-up of ${entry}`,
+    subject: sequenceOf([round], 0, probes),
+    known: [],
+  });
+}
+
+function describe(seen: Observed, fit: Fit, entries: Lab['entries']): Violation {
+  const calls = callsOf(seen);
+  const occasion = `${calls.map(({ operation }) => operation.client).join(' and ')} started together`;
+  const violation = violationOf(seen, fit, entries, occasion);
+  const [stuck] = fit.deviations.flatMap((wrong) => (wrong.part === 'answers' ? calls[wrong.index]! : []));
+  return {
+    ...violation,
+    ...(stuck && {
+      message: `after ${occasion}, ${stuck.operation.client} never listened; one at a time, it does`,
+    }),
+    cause: {
+      name: `race condition in the ${routeTextOf(calls[0]!)}`,
+      identity: { kind: 'start-up race', routes: [routeOf(calls[0]!)] },
+      kind: 'start-up race',
+      severity: violation.cause!.severity,
+    },
+  };
+}
+
+class StartUpSearch extends ScheduleSearch {
+  /** Replicas are all alike. */
+  protected override leads(): number[] {
+    return [0];
+  }
+
+  protected schedules(order: Order, round: Round): Round[][] {
+    return startUpSchedules(round, this.usualCourseIn(order).call).map((each) => [each]);
+  }
+
+  protected override experimentOf(round: Round): Experiment {
+    return { ...this.item.subject, round };
+  }
+
+  protected judge(experiment: Experiment, seen: Observed): Promise<Judgement> {
+    return startUp.judge(experiment, seen, this.context);
+  }
+
+  protected override tallyOf({ round }: Experiment): Partial<Tally>[] {
+    return [{ startUps: { [this.context.lab.entries.get(round[0]!.client)!]: 1 } }];
+  }
+}
+
+/** Each takes a fresh start, so a replica is held at so many points. */
+const startUpPointsMax = 6;
+
+/** The schedules in which two replicas start together. The first is held after the reads on which its writes are likeliest to rest. */
+function startUpSchedules(round: Round, lead: Call): Round[] {
+  // What follows the last change is mostly a worker that polls.
+  const footprint = lead.footprint.slice(0, lead.footprint.findLastIndex(publishes) + 1);
+  const resumptions = footprint.filter(
+    ({ atUs }, at) => at === 0 || atUs - footprint[at - 1]!.atUs > roundUs,
+  );
+  const heldWith = (share: HoldOptions['share']) =>
+    overtakings(round, { ...lead, footprint }, footprint, { usesMemory: false, share })
+      .flat()
+      .flatMap(([first, second]): Round[] => {
+        const { after, on } = first!.interrupt ?? {};
+        const point = after && footprint.filter((access) => isOn(access, on))[after - 1];
+        if (!point) return [];
+        // A start may take longer than a hold lasts, so the second is timed to come out of its last pause just after that point.
+        const { atUs } = resumptions.findLast((access) => access.atUs <= point.atUs)!;
+        return [[first!, { ...second!, delayUs: point.atUs - atUs + unholdableUs }]];
+      });
+  const spread = (all: Round[], most: number) =>
+    all.filter((_, at) => Math.floor((at * most) / all.length) > Math.floor(((at - 1) * most) / all.length));
+  const likely = spread(heldWith('likely'), startUpPointsMax - 1);
+  return [
+    ...likely,
+    ...simultaneous(round, lead.footprint),
+    ...spread(heldWith('rest'), startUpPointsMax - likely.length),
+  ];
+}

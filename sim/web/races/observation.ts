@@ -1,0 +1,96 @@
+/** What a lab sees of an experiment, as plain data. */
+
+import type { Operation, Violation } from '../../check/index.ts';
+import { answerOf, isThrottled } from '../../check/index.ts';
+import type { Interruption } from '../../engine/scenario/interruption.ts';
+import type { Change } from '../../engine/world/programs/changes.ts';
+import type { Footprint } from '../../engine/world/programs/footprints.ts';
+import { changedBy, isSql } from '../../engine/world/programs/footprints.ts';
+import type { Route } from '../evidence.ts';
+import { routeText } from '../evidence.ts';
+import type { OperationTraits } from '../serial-support.ts';
+import { roundUs } from './experiment.ts';
+
+/** What has become of a move. */
+export interface Call extends OperationTraits {
+  readonly operation: Operation;
+  readonly footprint: Footprint;
+  /** It is not meant to change anything. */
+  readonly isRead: boolean;
+  /** It could not be sent, because an earlier response lacks what it refers to. */
+  readonly isUnsent?: boolean;
+  /** The program has answered it without waiting for anything, so nothing can have got in between. */
+  readonly isInstant?: boolean;
+  /** The machine that has answered it. */
+  readonly servedBy?: string | undefined;
+  /** The fault that has struck it. */
+  readonly fault?: Interruption | undefined;
+}
+
+/** All that an experiment has shown. */
+export interface Observed {
+  /** For each move of the round; undefined for those that a serial order leaves out. */
+  readonly calls: readonly (Call | undefined)[];
+  readonly probes: readonly Call[];
+  readonly changes: readonly Change[];
+  /** The accesses of workers and webhooks. */
+  readonly background: Footprint;
+  /** The calls that have led to the state. */
+  readonly earlier: readonly Call[];
+  /** When it has begun and ended, in virtual microseconds. */
+  readonly periodUs: readonly [from: number, to: number];
+  /** The UUIDs of a burst, or the names of the replicas that start. It does not matter which of them has got what. */
+  readonly interchangeable?: readonly string[];
+  /** Whether a program still owes an answer to one of its requests. Another check reports that. */
+  readonly hasHung?: boolean;
+  /** What the assertion of a targeted test has found wrong. */
+  readonly failure?: string | undefined;
+  /** For a burst: whether each request has had a connection to the database for itself. */
+  readonly hasSpareConnections?: boolean;
+  /** For a burst: the longest time in which nothing moved, since its requests waited for a second connection or for each other. */
+  readonly stall?: { readonly violation: Violation; readonly silentUs: number } | undefined;
+}
+
+/**
+ * Whether a burst has deadlocked. A request that can go on without the others is never silent for longer than it takes by itself.
+ */
+export const isStalled = ({ stall }: Observed, usualUs: number): boolean =>
+  stall !== undefined && stall.silentUs > usualUs + roundUs;
+
+export const callsOf = ({ calls }: Observed): Call[] => calls.flatMap((call) => call ?? []);
+
+/** For a workload that does not classify its answers, `false` says that a condition did not hold. */
+export const hasSucceeded = ({ operation }: Pick<Call, 'operation'>): boolean =>
+  answerOf(operation) === 'success' && (operation.answer !== undefined || operation.output !== false);
+
+/** Whether the service has said that it cannot take a request now, as HTTP does with 429 and 503. */
+export const isTurnedAway = ({ operation }: Call): boolean =>
+  isThrottled(operation) || operation.answer?.kind === 'unavailable';
+
+/** Whether it was turned away, has failed on the server, or has got no answer. */
+export const isUnserved = (call: Call): boolean => isTurnedAway(call) || call.operation.type === 'info';
+
+export const durationUsOf = ({ operation }: Call): number =>
+  (operation.returnUs ?? operation.callUs!) - operation.callUs!;
+
+export const statusOf = ({ operation }: Call): string => operation.answer?.label ?? answerOf(operation);
+export const routeOf = ({ route, operation }: Call): Route => route ?? { name: `"${operation.f}"` };
+export const routeTextOf = (call: Call): string => routeText(routeOf(call));
+
+/** Each route once, in alphabetical order. */
+export function sortedRoutes(routes: readonly Route[]): Route[] {
+  const byText = new Map(routes.map((route) => [routeText(route), route]));
+  return [...byText.keys()].sort().map((text) => byText.get(text)!);
+}
+
+/** What a call has done, without any values. The names of keys and files may be random, so only their machines count. */
+export function behaviourOf(call: Call): string {
+  const places = call.footprint.flatMap((access) =>
+    changedBy([access]).map((place) => (isSql(access) ? `${access.syntax?.command} ${place}` : access.store)),
+  );
+  return JSON.stringify([statusOf(call), [...new Set(places)].sort()]);
+}
+
+/** Two runs of one order that differ in this have not begun in the same state. That is never noise. */
+export const outlineOf = (observation: Observed): string =>
+  JSON.stringify([callsOf(observation).map(behaviourOf), observation.probes.map(statusOf)]);

@@ -1,0 +1,228 @@
+/** Works through the items of an agenda, and has a fresh start confirm what they suspect. */
+
+import type { Violation } from '../../check/index.ts';
+import { bySeverity } from '../../check/index.ts';
+import type { Outcome } from '../../engine/run/outcome.ts';
+import { isClient } from '../../engine/scenario/hosts.ts';
+import type { Scenario } from '../../engine/scenario/scenario.ts';
+import { serialEquivalenceCheck } from '../evidence.ts';
+import type { Agenda } from './agenda.ts';
+import type { Experiment } from './experiment.ts';
+import { isDisturbed, isFaulty } from './experiment.ts';
+import type { AgendaItem, SearchContext, Suspect, TriedItem } from './kinds/kind.ts';
+import { isEndlessRefusal } from './kinds/refusals.ts';
+import { isGrave } from './kinds/schedule-search.ts';
+import { quietUs } from './lab/bench.ts';
+import type { Concern } from './lab/lab.ts';
+import { duplicateOf, Moves, valuesOf } from './moves.ts';
+import type { HiddenExperiments, Omission } from './results.ts';
+
+/** So many suspects of one bug are replayed before it counts as unconfirmed. */
+const replaysMax = 4;
+
+/** How the scenario that replays an experiment differs from that of the search. */
+export interface ReplayChanges {
+  /** The check that it is expected to violate. Default: the comparison with serial orders. */
+  readonly check?: string;
+  /** Further entries for `ignore`. */
+  readonly ignore?: readonly string[];
+  readonly recoveryUs?: number;
+  /** Whether it takes all data to be read, and fails at a warning. */
+  readonly isStrict?: boolean;
+}
+
+interface Replayed {
+  readonly scenario: Scenario;
+  readonly outcome: Outcome;
+}
+
+/** Runs an experiment from a fresh start, as its failure file would. */
+type Replay = (experiment: Experiment, changes: ReplayChanges) => Promise<Replayed>;
+
+const isDamage = ({ cause }: Pick<Violation, 'cause'>): boolean => cause!.severity === 'data';
+const isWarning = ({ outcome }: Replayed): boolean => outcome.violations[0]?.cause?.severity === 'warning';
+
+export class AgendaSearch {
+  readonly tried = new Map<AgendaItem, TriedItem>();
+  readonly #context: SearchContext;
+  readonly #stopsAtDamage: boolean;
+  readonly #replay: Replay;
+  /** The suspects that have not been replayed yet. */
+  readonly #pending: Suspect[] = [];
+  /** By the name of their cause. */
+  readonly #findings = new Map<string, Replayed & { readonly violation: Violation }>();
+  /** By the name that the search has given a bug: how often it was replayed in vain. */
+  readonly #replays = new Map<string, number>();
+  /** By the same name: what the replay has shown that confirmed it. */
+  readonly #confirmed = new Map<string, Violation>();
+
+  /** @param stopsAtDamage whether it ends at the first confirmed bug that damages data */
+  constructor(context: SearchContext, stopsAtDamage: boolean, replay: Replay) {
+    this.#context = context;
+    this.#stopsAtDamage = stopsAtDamage;
+    this.#replay = replay;
+  }
+
+  /** The confirmed bugs, the worst first. */
+  get findings(): (Replayed & { readonly violation: Violation })[] {
+    return [...this.#findings.values()].sort((left, right) =>
+      bySeverity(left.violation.cause!, right.violation.cause!),
+    );
+  }
+
+  get omissions(): Omission[] {
+    return [...this.tried.values()].flatMap(({ omissions, suspects }) => [
+      ...omissions,
+      ...suspects.flatMap(({ cause: { name } }): Omission[] =>
+        this.#confirmed.has(name) ? [] : [{ reason: 'unconfirmed', path: [name] }],
+      ),
+    ]);
+  }
+
+  /** What the findings have kept from being tried. */
+  get hidden(): HiddenExperiments[] {
+    return [...this.tried].flatMap(([item, tried]) => {
+      const finding = this.#stoppedBy(tried);
+      return finding ? { of: item.name, by: finding.cause!.name, isBlocked: this.#context.isExhaustive } : [];
+    });
+  }
+
+  /** A write that runs into a bug whenever it is sent has no experiments at all. */
+  hiddenInSurvey({ unreached, concerns }: Agenda): HiddenExperiments[] {
+    return concerns.flatMap((concern) => {
+      const f = concern.experiment.round.at(-1)?.f ?? '';
+      const finding = concern.cause && unreached.includes(f) && this.#confirmed.get(this.#nameOf(concern));
+      return finding ? { of: f, by: finding.cause!.name, isBlocked: true } : [];
+    });
+  }
+
+  /** @throws WorldEnded the system cannot be simulated */
+  async workThrough(items: readonly AgendaItem[]): Promise<void> {
+    const queue = [...items];
+    // Only one world runs at a time, so suspects wait for the end unless they may end the sweep.
+    do {
+      await this.#context.lab.during(async () => {
+        while (queue.length > 0) {
+          queue.unshift(...(await this.#try(queue.shift()!, this.#context)).next);
+          if (this.#stopsAtDamage && this.#hasUrgentSuspect) break;
+        }
+      });
+      await this.#confirmAll();
+    } while (queue.length > 0 && !(this.#stopsAtDamage && this.#hasFoundDamage));
+    // Suspects that turn out to be false, or mere warnings, must not hide the schedules after them.
+    for (const [item, tried] of this.tried) {
+      if (!tried.isCutShort || this.#stoppedBy(tried)) continue;
+      await this.#context.lab.during(() => this.#try(item, { ...this.#context, isExhaustive: true }));
+      this.#pending.splice(0, tried.suspects.length);
+      for (const { cause } of this.#pending) this.#replays.delete(cause.name);
+      await this.#confirmAll();
+    }
+  }
+
+  async #try(item: AgendaItem, context: SearchContext): Promise<TriedItem> {
+    const tried = await item.search(context);
+    this.tried.set(item, tried);
+    this.#pending.push(...tried.suspects);
+    return tried;
+  }
+
+  get #hasFoundDamage(): boolean {
+    return this.findings.some(({ violation }) => isDamage(violation));
+  }
+
+  get #hasUrgentSuspect(): boolean {
+    return (
+      this.#pending.some((suspect) => isDamage(suspect) && this.#mayReplay(suspect.cause.name)) ||
+      this.#context.lab.concerns.some(
+        (concern) => concern.check === 'invariants' && this.#mayReplay(this.#nameOf(concern)),
+      )
+    );
+  }
+
+  /** The confirmed bug because of which an item has left out experiments. */
+  #stoppedBy({ isCutShort, suspects, endedBy }: TriedItem): Violation | undefined {
+    if (endedBy !== undefined) return this.#confirmed.get(this.#nameOf(endedBy));
+    return (isCutShort ? suspects : [])
+      .filter(isGrave)
+      .flatMap(({ cause }) => this.#confirmed.get(cause.name) ?? [])
+      .find(({ cause }) => cause!.severity !== 'warning');
+  }
+
+  /** An accepted crash must not stand for other crashes of the same request. */
+  #nameOf({ check, cause, experiment }: Concern): string {
+    return `${(this.#context.isExhaustive && cause) || check} after ${experiment.round.at(-1)?.f ?? 'the set-up'}`;
+  }
+
+  #mayReplay(name: string): boolean {
+    return !this.#confirmed.has(name) && (this.#replays.get(name) ?? 0) < replaysMax;
+  }
+
+  async #confirmAll(): Promise<void> {
+    for (const concern of this.#context.lab.concerns.splice(0)) await this.#confirmConcern(concern);
+    for (const suspect of this.#pending.splice(0)) await this.#confirmSuspect(suspect);
+  }
+
+  async #confirmSuspect({ experiment, cause: { name, severity }, mayFade, routine }: Suspect): Promise<void> {
+    const { scenario, support } = this.#context.system;
+    const { state, round, settleUs } = experiment;
+    // A fix may move some work to the background, so a failure file leaves time for that if it can.
+    const changes = {
+      ignore: routine,
+      recoveryUs: Math.max(settleUs, mayFade ? quietUs : scenario.recoveryUs),
+    };
+    await this.#confirm(name, async () => {
+      const first = await this.#replay(experiment, changes);
+      // The search knows of requests that read the data, which a single experiment lacks.
+      const strict =
+        severity !== 'warning' && isWarning(first)
+          ? await this.#replay(experiment, { ...changes, isStrict: true })
+          : first;
+      return isWarning(strict) ? first : strict;
+    });
+    // Two statements only overlap if the program has two connections open already.
+    const [read] = new Moves(support.requests, 1).probes(state.flat(), round, false);
+    const isOverlap =
+      isDisturbed(round) && !round.some(isFaulty) && round.every(({ client }) => isClient(client));
+    if (read === undefined || !isOverlap || isEndlessRefusal(experiment)) return;
+    const warmUp = round.map(({ client }, at) => duplicateOf({ ...read, client }, `w${at}`));
+    await this.#confirm(name, () => this.#replay({ ...experiment, state: [...state, warmUp] }, changes));
+  }
+
+  async #confirmConcern(concern: Concern): Promise<void> {
+    const { check, experiment } = concern;
+    const { state, round } = experiment;
+    // An invariant may count on `{value}` and `{uuid}` being new in each request, which they are not in a duplicate.
+    const fresh = [...state.flat(), ...round].flatMap((move) => {
+      const variables =
+        this.#context.system.support.requests.find(({ name }) => name === move.f)?.variables ?? [];
+      return variables.flatMap(({ name, source }) =>
+        source === 'fresh' ? `${name} ${valuesOf(move)[name]}` : [],
+      );
+    });
+    if (check === 'invariants' && new Set(fresh).size < fresh.length) return;
+    // One connection may be kept on purpose.
+    const suffixes = check === 'connections-returned' && round.length > 0 ? ['x', 'y', 'z'] : [];
+    const copies = suffixes.map((suffix) => round.map((move) => duplicateOf(move, suffix)));
+    await this.#confirm(
+      this.#nameOf(concern),
+      () => this.#replay({ ...experiment, state: [...state, ...copies] }, { check }),
+      true,
+    );
+  }
+
+  /** @param isHint whether the search has seen no violation, but only a sign of one. Any violation then confirms it, and it gets fewer replays */
+  async #confirm(name: string, replay: () => Promise<Replayed>, isHint = false): Promise<void> {
+    if (!this.#mayReplay(name)) return;
+    this.#context.system.announce(`confirming from a fresh start: ${name}`);
+    const replayed = await replay();
+    const { violations } = replayed.outcome;
+    const confirming = violations.find(
+      ({ check, cause }) => isHint || check === serialEquivalenceCheck || cause!.severity === 'data',
+    );
+    if (confirming) this.#confirmed.set(name, confirming);
+    else this.#replays.set(name, (this.#replays.get(name) ?? 0) + (isHint ? 2 : 1));
+    for (const violation of violations)
+      if (!this.#findings.has(violation.cause!.name))
+        this.#findings.set(violation.cause!.name, { ...replayed, violation });
+  }
+}
