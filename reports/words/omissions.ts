@@ -2,33 +2,21 @@
 
 import type { Outcome } from '../../sim/engine/index.ts';
 import type { Omission } from '../../sim/web/index.ts';
+import type { ExcuseName } from '../../sim/web/races/judge/excuses.ts';
+import { excuseTable } from '../../sim/web/races/judge/excuses.ts';
 import { raceCoveragesOf } from '../../sim/web/races/results.ts';
 import { listed } from './faults.ts';
 
-/** In the order of the report: first what the scenario itself decides. */
-const titles: Readonly<Record<Omission['reason'], string>> = {
-  ignored: 'what the scenario ignores',
-  stale: 'reads while they may be stale',
-  partial: 'partial writes after a fault',
+const gaps: Readonly<Record<Exclude<Omission['reason'], ExcuseName>, string>> = {
   unconfirmed: 'suspects that a fresh start did not confirm',
-  expired: 'collisions during which a session or another deadline has run out',
   abandoned: 'the other schedules of requests that violate another check',
   'too-many': 'the interleavings with the most switches',
-  varying: 'values that also vary one at a time, such as new ids and times',
-  replica: 'fields or words that differ between replicas, with no sign that a write is the cause',
-  order: 'the order of lists, which differs between replicas (write consistency: strict if it counts)',
   unrelated: "the replicas' answers after writes that do not seem to concern them",
-  ambient: 'data that changes without any request',
-  dead: 'entries of a cache that are no longer looked up',
-  routine: 'what even reads change, if a request did not get through',
-  overlap: 'reads during a write',
-  refusal: 'the wording of refusals under contention',
-  overload: 'errors and harmless differences in bursts',
-  error: 'error responses after faults',
-  rejected: 'reads that were rejected after a fault (was the login lost?)',
-  retry: 'the bodies of responses after faults',
   unrecorded: 'never recorded',
 };
+
+/** In the order of the report. */
+const titles = { ...Object.fromEntries(excuseTable.map(({ name, title }) => [name, title])), ...gaps };
 
 const pathsMax = 8;
 

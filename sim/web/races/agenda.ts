@@ -5,7 +5,7 @@ import type { Outcome } from '../../engine/run/outcome.ts';
 import { entriesOf } from '../../engine/scenario/machines/spec.ts';
 import { kindOfData, readBy, writtenBy } from '../../engine/world/programs/footprints.ts';
 import type { ClientMove } from './experiment.ts';
-import type { OtherRequests } from './judge/judge.ts';
+import type { OtherRequests } from './judge/difference.ts';
 import { assertionItem } from './kinds/assertion.ts';
 import { burstSizes } from './kinds/burst.ts';
 import { schedulesOf } from './kinds/fault.ts';

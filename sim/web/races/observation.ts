@@ -21,6 +21,8 @@ export interface Call extends OperationTraits {
   readonly isUnsent?: boolean;
   /** The program has answered it without waiting for anything, so nothing can have got in between. */
   readonly isInstant?: boolean;
+  /** Its status is that of a success, but its answer is not. The judge sets this to try whether it has had no effect. */
+  readonly isSoftRefusal?: boolean;
   /** The machine that has answered it. */
   readonly servedBy?: string | undefined;
   /** The fault that has struck it. */
@@ -41,6 +43,8 @@ export interface Observed {
   readonly periodUs: readonly [from: number, to: number];
   /** The UUIDs of a burst, or the names of the replicas that start. It does not matter which of them has got what. */
   readonly interchangeable?: readonly string[];
+  /** Whether its requests have called `Math.random`. */
+  readonly hasTossedCoins?: boolean;
   /** Whether a program still owes an answer to one of its requests. Another check reports that. */
   readonly hasHung?: boolean;
   /** What the assertion of a targeted test has found wrong. */
@@ -60,8 +64,13 @@ export const isStalled = ({ stall }: Observed, usualUs: number): boolean =>
 export const callsOf = ({ calls }: Observed): Call[] => calls.flatMap((call) => call ?? []);
 
 /** For a workload that does not classify its answers, `false` says that a condition did not hold. */
-export const hasSucceeded = ({ operation }: Pick<Call, 'operation'>): boolean =>
-  answerOf(operation) === 'success' && (operation.answer !== undefined || operation.output !== false);
+export const hasSucceeded = ({
+  operation,
+  isSoftRefusal,
+}: Pick<Call, 'operation' | 'isSoftRefusal'>): boolean =>
+  !isSoftRefusal &&
+  answerOf(operation) === 'success' &&
+  (operation.answer !== undefined || operation.output !== false);
 
 /** Whether the service has said that it cannot take a request now, as HTTP does with 429 and 503. */
 export const isTurnedAway = ({ operation }: Call): boolean =>
@@ -94,3 +103,7 @@ export function behaviourOf(call: Call): string {
 /** Two runs of one order that differ in this have not begun in the same state. That is never noise. */
 export const outlineOf = (observation: Observed): string =>
   JSON.stringify([callsOf(observation).map(behaviourOf), observation.probes.map(statusOf)]);
+
+/** Whether a fault has struck a request, or it had to be sent again. */
+export const hasFault = (seen: Observed): boolean =>
+  callsOf(seen).some(({ fault, wasRepeated }) => fault ?? wasRepeated);

@@ -7,7 +7,7 @@ import type { KindCounts, Outcome } from '../../engine/run/outcome.ts';
 import type { Interruption } from '../../engine/scenario/interruption.ts';
 import { guessRoute } from '../../programs/requests.ts';
 import { serialEquivalenceCheck } from '../evidence.ts';
-import type { Omission, Tally } from './results.ts';
+import type { Omission, RaceResults, Tally } from './results.ts';
 import type { TestedSystem } from './system.ts';
 
 /** Makes a run inconclusive, unless it has failed. */
@@ -112,3 +112,6 @@ export function totalTally(all: readonly Partial<Tally>[]): Tally {
     startUps: sumOf(valuesFor('startUps')),
   };
 }
+
+export const countsOf = (omissions: readonly Omission[]): RaceResults['excused'] =>
+  sumOf(omissions.map(({ reason }) => ({ [reason]: 1 })));

@@ -1,13 +1,17 @@
 /** What the race finder reports about a seed, as plain data. It travels in `Outcome.methodResults`. */
+
 import type { Outcome } from '../../engine/run/outcome.ts';
 import type { Interruption } from '../../engine/scenario/interruption.ts';
 import type { Scenario } from '../../engine/scenario/scenario.ts';
+import type { ExcuseName } from './judge/excuses.ts';
 import type { PremiseStep } from './premise-notation.ts';
 
 /** What the experiments of `model: self` add to an outcome. */
 export interface RaceResults {
   /** What was left out of the comparison with serial orders. */
   readonly notCompared?: readonly Omission[];
+  /** For each reason in `notCompared`: how often a comparison has needed it. */
+  readonly excused?: Readonly<Partial<Record<Omission['reason'], number>>>;
   /** What was tried, if the seed is a part of an agenda. */
   readonly raceCoverage?: RaceCoverage;
   /** How many schedules were tried, if the seed stands for the other timings of a script. */
@@ -110,57 +114,14 @@ export interface HiddenExperiments {
 /** Something that a pass says nothing about. */
 export interface Omission {
   /**
-   * Because the scenario says so:
-   * - `ignored`: the path is the one that it gives.
-   * - `stale`: a read is only compared once it must be up to date.
-   * - `partial`: a write may be done in part if a fault makes it fail.
-   *
-   * Because of evidence:
-   * - `varying`: a field differs between runs of the same serial order, or holds the ids of new things.
-   * - `replica`: a field differs between replicas, and nothing shows that a write is the cause.
-   * - `order`: replicas have returned a list in different orders, and the consistency is `relaxed`.
+   * A row of the table in `judge/excuses.ts`, or one of these gaps:
    * - `unrelated`: a read has not gone to each replica after a write that does not seem to concern it.
-   * - `ambient`: a table, key or file changes without any request.
-   * - `dead`: a read has put an entry that expires into a cache, and no longer looks it up.
-   * - `routine`: reads change this, too, so a request that was refused or met a fault may have. The path is an entry for `ignore`.
-   *
-   * Of answers. What their requests have changed is still compared:
-   * - `overlap`: a read overlapped a write, and the consistency is `relaxed`.
-   * - `refusal`: a request was turned down under contention, or by a rate limit.
-   * - `overload`: a request of a burst has failed, or has left something that would only be a warning.
-   * - `error`: a request has failed after a fault.
-   * - `retry`: a request that met a fault only had to succeed.
-   * - `rejected`: a read was rejected after a fault, as it is when a login is lost.
    * - `unrecorded`: operations do not contain this part. The path is its name.
-   *
-   * Of experiments:
    * - `abandoned`: another check has ended one of a pair, so its other schedules were not tried.
-   * - `expired`: time alone makes a request fail during it, as when a session ends.
-   * - `too-many`: a targeted test has more interleavings than were tried.
-   * - `unconfirmed`: no serial order explained it, but that did not happen again from a fresh start.
+   * - `too-many`: two requests have more interleavings than were tried.
+   * - `unconfirmed`: no serial order explained it, but that did not happen again from a fresh start, with any schedule.
    */
-  readonly reason:
-    | 'ignored'
-    | 'stale'
-    | 'partial'
-    | 'varying'
-    | 'replica'
-    | 'order'
-    | 'unrelated'
-    | 'ambient'
-    | 'dead'
-    | 'routine'
-    | 'overlap'
-    | 'overload'
-    | 'expired'
-    | 'refusal'
-    | 'error'
-    | 'retry'
-    | 'rejected'
-    | 'unrecorded'
-    | 'abandoned'
-    | 'too-many'
-    | 'unconfirmed';
+  readonly reason: ExcuseName | 'unrelated' | 'unrecorded' | 'abandoned' | 'too-many' | 'unconfirmed';
   /** The name of a request or table, followed by its fields. `*` is any element of a list. */
   readonly path: readonly string[];
 }

@@ -14,6 +14,7 @@ import type { Scenario } from '../../engine/scenario/scenario.ts';
 import { serialEquivalenceCheck } from '../evidence.ts';
 import { agendaOf } from './agenda.ts';
 import { type Experiment, replicaOf, sequenceOf } from './experiment.ts';
+import { ControlRuns } from './judge/controls.ts';
 import { kindOf } from './kinds/index.ts';
 import type { AgendaItem, SearchContext } from './kinds/kind.ts';
 import { Notes } from './kinds/kind.ts';
@@ -22,7 +23,7 @@ import { WorldEnded } from './lab/bench.ts';
 import { Lab } from './lab/lab.ts';
 import { forever } from './lab/retention.ts';
 import { duplicateOf, Moves } from './moves.ts';
-import { notComparedIn, onlyKinds, totalOf, totalTally, undecided } from './outcomes.ts';
+import { countsOf, notComparedIn, onlyKinds, totalOf, totalTally, undecided } from './outcomes.ts';
 import { needsPremise, sendInTurn } from './premise.ts';
 import { experimentsOf, replayExperiments } from './replay.ts';
 import type { Omission, OneAtATime } from './results.ts';
@@ -237,10 +238,10 @@ class RaceRun {
     );
   }
 
-  #searchIn(context: Omit<SearchContext, 'notes' | 'isExhaustive'>): AgendaSearch {
+  #searchIn(context: Omit<SearchContext, 'notes' | 'controls' | 'isExhaustive'>): AgendaSearch {
     const { isExhaustive = false, stopsAtDamage = false, remember = (_, __, run) => run() } = this.#options;
     return new AgendaSearch(
-      { ...context, notes: new Notes(), isExhaustive },
+      { ...context, notes: new Notes(), controls: new ControlRuns(context.lab), isExhaustive },
       stopsAtDamage,
       async (experiment, changes) => {
         const scenario = this.#scenarioFor(experiment, context.system.scenario, changes);
@@ -315,7 +316,10 @@ class RaceRun {
     const shown = () => findings[0]?.scenario ?? this.#scenarioFor(first?.subject ?? sequenceOf([]), steady);
     if (this.#options.untilUs !== undefined) return this.replay(shown(), this.#options);
     const { record } = this.#options.record === 'full' ? await this.replay(shown(), this.#options) : {};
-    const passed = { ...withResults(total, { notCompared }), ...(record && { record }) };
+    const passed = {
+      ...withResults(total, { notCompared, excused: countsOf(search.omissions) }),
+      ...(record && { record }),
+    };
     if (findings.length === 0) return passed;
     const { unhealthy } = findings[0]!.outcome;
     const scripts = Object.fromEntries(

@@ -3,8 +3,8 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import type { Change } from '../../../sim/engine/world/programs/changes.ts';
-import { ordersOf } from '../../../sim/web/races/judge/judge.ts';
 import { isFields } from '../../../sim/web/races/judge/noise.ts';
+import { ordersOf } from '../../../sim/web/races/judge/serial-runs.ts';
 import type { Call, Observed } from '../../../sim/web/races/observation.ts';
 import { call, footprintOf, judged, row, type SerialBehaviour, seen, verdictOf } from './observations.ts';
 
@@ -14,7 +14,12 @@ const times = <T>(count: number, make: (at: number) => T): T[] =>
 const counted = (n: number) => (n === 0 ? [] : [row('usage', { n: 0 }, { n })]);
 const added = (table: string, ...ids: number[]) => ids.map((id) => row(table, undefined, { id }));
 const killed = (more: Partial<Call> = {}) => call(502, undefined, { fault: { by: 'kill' }, ...more });
-const lock: Change = { store: 'redis', place: 'cache/lock', after: { value: '1', expires: true } };
+const lock: Change = {
+  store: 'redis',
+  place: 'cache/lock',
+  after: { value: '1', expires: true },
+  lifetimeMs: 90_000,
+};
 const logFile = (text: string): Change => ({
   store: 'file',
   place: 'api/log',
@@ -157,7 +162,7 @@ const cases: [title: string, collision: Observed, serial: SerialBehaviour, verdi
   ['a crash that leaves a lock to expire', seen([killed()], [lock]), transfer, 'warning'],
   [
     'a crash that leaves a lock for ever',
-    seen([killed()], [{ ...lock, after: { value: '1' } }]),
+    seen([killed()], [{ ...lock, after: { value: '1' }, lifetimeMs: undefined }]),
     transfer,
     'error',
   ],

@@ -6,7 +6,9 @@ import { classify } from '../../../sim/web/http/responses/classify.ts';
 import { sequenceOf } from '../../../sim/web/races/experiment.ts';
 import { BurstComparison } from '../../../sim/web/races/judge/burst-comparison.ts';
 import { Comparison, type SerialSampler } from '../../../sim/web/races/judge/comparison.ts';
+import { ControlRuns } from '../../../sim/web/races/judge/controls.ts';
 import type { Fit } from '../../../sim/web/races/judge/judge.ts';
+import type { Lab } from '../../../sim/web/races/lab/lab.ts';
 import type { Call, Observed } from '../../../sim/web/races/observation.ts';
 import { Routine } from '../../../sim/web/races/survey/routine.ts';
 import type { TestedSystem } from '../../../sim/web/races/system.ts';
@@ -94,7 +96,10 @@ export function judged(
   };
   const experiment = { ...sequenceOf([round]), kind: round.length > 2 ? 'burst' : 'collision' };
   const Method = round.length > 2 ? BurstComparison : Comparison;
-  return new Method(system, experiment, sample, { read: [], routine: Routine.forLeftovers(reads) }).judge(
+  const others = { read: [], routine: Routine.forLeftovers(reads) };
+  // In a control run, all keys have expired and no request is rejected.
+  const lab = { observe: async () => seen([call(200)]), noteLeftovers() {} } as unknown as Lab;
+  return new Method(system, experiment, { sample, others, controls: new ControlRuns(lab) }).judge(
     observation,
   );
 }

@@ -5,6 +5,7 @@ import type { HostEventFields, StatementFacts } from '../events.ts';
 import type { Observers } from '../observers.ts';
 import { Absences } from './absences.ts';
 import { Accesses } from './accesses.ts';
+import { Coins } from './coins.ts';
 import type { DatabaseServer } from './database-server.ts';
 import { Disturbances } from './disturbances.ts';
 import { ExportedFunctions } from './exported.ts';
@@ -35,6 +36,7 @@ export class SharedRunState {
   /** Are called when a process gets SIGTERM. */
   readonly stopListeners: ((stop: OrderlyStop) => void)[] = [];
   readonly accesses = new Accesses();
+  readonly coins = new Coins();
   readonly absences = new Absences();
   readonly exported = new ExportedFunctions();
   readonly sqlite = new SqliteDatabases();

@@ -11,6 +11,8 @@ export interface Change {
   readonly before?: unknown;
   /** Plain JSON data. Absent if it no longer exists. */
   readonly after?: unknown;
+  /** Only for a key that expires: how long it still has to live, or would have if it had not been removed. */
+  readonly lifetimeMs?: number;
 }
 
 /** Tracking begins with the first `save`. */

@@ -78,9 +78,11 @@ export class RedisStore implements Store {
     return [...this.#current.keys()].sort().flatMap((id): Change[] => {
       const [before, after] = [this.#saved.get(id), this.#alive(this.#current.get(id))];
       if (after === undefined ? !this.#alive(before) : after.json === before?.json) return [];
+      const lifetimeMs = (after ?? before)!.expiresMs - this.#server.wallMs();
       const sides = {
         ...(before && { before: JSON.parse(before.json) }),
         ...(after && { after: JSON.parse(after.json) }),
+        ...(Number.isFinite(lifetimeMs) && { lifetimeMs }),
       };
       return [{ store: 'redis', place: `${this.#server.id}/${keyOf(id)}`, ...sides }];
     });

@@ -56,6 +56,12 @@ const isHashingPassword = (): boolean =>
 
 const callerHere = (): string | undefined => unguarded(() => whereIn(framesOf(stackHere()))?.file);
 
+/** The innermost line of the program or of its packages. */
+export function lineHere(): string {
+  const where = unguarded(() => whereIn(framesOf(stackHere())));
+  return `${where?.file.split(/[/\\]/).at(-1)}:${where?.line}`;
+}
+
 /** @param name is unique in the run, so that two threads differ even when shrinking has simplified all choices */
 export function sourcesOf({ random, run }: ProcessHost, name: string): RandomSources {
   let stream: ByteStream | undefined;

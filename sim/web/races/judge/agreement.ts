@@ -206,7 +206,7 @@ export function judgeAgreement(
         reason === undefined ? [] : { reason, path: pathOf(disagreement) },
       ),
       ...reordered.map(({ calls }): Omission => ({ reason: 'order', path: [calls[0].operation.f] })),
-      ...unanswered.map(({ operation }): Omission => ({ reason: 'refusal', path: [operation.f] })),
+      ...unanswered.map(({ operation }): Omission => ({ reason: 'throttled', path: [operation.f] })),
     ],
   };
 }

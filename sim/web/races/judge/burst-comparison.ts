@@ -5,12 +5,14 @@ import type { Observed } from '../observation.ts';
 import type { Sampled } from './comparison.ts';
 import { Comparison, isRefuted, repetitionsMax } from './comparison.ts';
 import { completeOrderOf, hasWorkedInVain, partialOrdersOf, realigned, withCommonNoise } from './copies.ts';
-import type { Deviation, Fit, SerialRuns } from './judge.ts';
-import { closestOf, serialRunsOf } from './judge.ts';
+import type { Deviation, Fit } from './judge.ts';
+import { closestOf } from './judge.ts';
 import { resultLike } from './result.ts';
+import type { SerialRuns } from './serial-runs.ts';
+import { serialRunsOf } from './serial-runs.ts';
 
 export class BurstComparison extends Comparison {
-  override async judge(seen: Observed): Promise<Fit> {
+  protected override async closestFit(seen: Observed): Promise<Fit> {
     const complete = await this.runsOf(completeOrderOf(seen), false);
     const orders = [complete.runs.order, ...partialOrdersOf(seen, complete.runs.samples[0]!)];
     const candidates: Sampled[] = [];

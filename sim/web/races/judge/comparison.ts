@@ -1,26 +1,32 @@
 /** Judges the schedules of one round, and performs only as many serial runs as that takes. */
+
 import type { Experiment } from '../experiment.ts';
 import type { InTurn } from '../lab/bench.ts';
 import type { Observed } from '../observation.ts';
-import { callsOf, hasSucceeded, outlineOf } from '../observation.ts';
+import { hasFault, outlineOf } from '../observation.ts';
 import { finishesLater, type TestedSystem } from '../system.ts';
-import {
-  closestOf,
-  type Fit,
-  fitOf,
-  hasFault,
-  type Order,
-  type OtherRequests,
-  ordersOf,
-  type SerialRuns,
-  serialRunsOf,
-} from './judge.ts';
+import type { ControlRuns } from './controls.ts';
+import type { Difference, OtherRequests } from './difference.ts';
+import type { Excuse } from './excuses.ts';
+import { allExcuses } from './excuses.ts';
+import { closestOf, type Fit, fitOf } from './judge.ts';
 import { mismatches } from './noise.ts';
+import type { Order, SerialRuns } from './serial-runs.ts';
+import { ordersOf, serialRunsOf } from './serial-runs.ts';
+import { withSoftRefusals } from './soft-refusals.ts';
 
 /** Performs a serial run of the round from its state. */
 export type SerialSampler = (inTurn: InTurn & { readonly repetition: number }) => Promise<Observed>;
 
-/** Before a value counts as wrong, its order is repeated so often.  */
+export interface ComparisonMeans {
+  readonly sample: SerialSampler;
+  readonly others: OtherRequests;
+  readonly controls: ControlRuns;
+  /** Default: all. */
+  readonly excuses?: readonly Excuse[];
+}
+
+/** Before a value counts as wrong, its order is repeated so often. */
 export const repetitionsMax = 3;
 
 /** A serial order with its runs so far. */
@@ -34,24 +40,19 @@ export class Comparison {
   /** False once a repetition of an order has taken another course. */
   isRepeatable = true;
   protected readonly system: TestedSystem;
-  readonly #sample: SerialSampler;
-  readonly #others: OtherRequests;
+  readonly #experiment: Experiment;
+  readonly #means: ComparisonMeans;
   /** Whether a request goes on after its response, so that the next one waits for that. */
   protected readonly isPatient: boolean;
-  readonly #kind: string;
+  /** Whether other random numbers have made an order take another course. */
+  #dependsOnCoins = false;
   readonly #sampled = new Map<string, Sampled>();
 
-  constructor(
-    system: TestedSystem,
-    { kind, round }: Experiment,
-    sample: SerialSampler,
-    others: OtherRequests,
-  ) {
+  constructor(system: TestedSystem, experiment: Experiment, means: ComparisonMeans) {
     this.system = system;
-    this.#sample = sample;
-    this.#others = others;
-    this.isPatient = round.some((move) => finishesLater(system, move));
-    this.#kind = kind;
+    this.#experiment = experiment;
+    this.#means = means;
+    this.isPatient = experiment.round.some((move) => finishesLater(system, move));
   }
 
   async serial(order: Order): Promise<Observed> {
@@ -64,16 +65,38 @@ export class Comparison {
     return this.isRepeatable;
   }
 
-  /** How well the closest serial order explains an observation. */
-  async judge(seen: Observed): Promise<Fit> {
-    const orders = ordersOf(seen);
-    const torn = callsOf(seen).find(
-      (call) => call.mayBePartial && call.fault && (call.wasRepeated || !hasSucceeded(call)),
+  /**
+   * How well the closest serial order explains an observation.
+   * @param played the experiment with the schedule that has led to it
+   */
+  async judge(seen: Observed, played = this.#experiment): Promise<Fit> {
+    const fit = await this.#borneOut(seen, played);
+    if (fit.deviations.length === 0) return fit;
+    const marked = withSoftRefusals(
+      seen,
+      [...this.#sampled.values()].flatMap(({ runs }) => runs.samples),
     );
-    if (torn !== undefined) {
-      const { runs: serial } = await this.runsOf(orders[0]!);
-      return { serial, deviations: [], omissions: [{ reason: 'partial', path: [torn.operation.f] }] };
+    return marked === seen ? fit : closestOf([fit, await this.#borneOut(marked, played)]);
+  }
+
+  /** The closest fit whose excuses withstand their control runs. */
+  async #borneOut(seen: Observed, played: Experiment): Promise<Fit> {
+    for (;;) {
+      const fit = await this.closestFit(seen);
+      if (
+        await this.#means.controls.bearOut(fit, {
+          played,
+          experiment: this.#experiment,
+          seen,
+          serial: fit.serial,
+        })
+      )
+        return fit;
     }
+  }
+
+  protected async closestFit(seen: Observed): Promise<Fit> {
+    const orders = ordersOf(seen);
     const candidates: Sampled[] = [];
     const fitTo = ({ runs }: Pick<Sampled, 'runs'>) => this.fitTo(seen, runs);
     const explains = (candidate: Sampled, repetitions: number) => this.explains(seen, candidate, repetitions);
@@ -123,7 +146,17 @@ export class Comparison {
   /** How well some runs of one order explain an observation. */
   protected fitTo(seen: Observed, runs: SerialRuns): Fit {
     const noise = [...this.#sampled.values()].flatMap((other) => other.runs.noise);
-    return fitOf(seen, runs, { ...this.system, ...this.#others, noise, kind: this.#kind });
+    const { others, controls, excuses = allExcuses } = this.#means;
+    const refuted = (excuse: Excuse, difference: Difference) =>
+      controls.hasRefuted(excuse, difference, this.#experiment);
+    return fitOf(seen, runs, {
+      ...this.system,
+      ...others,
+      noise,
+      kind: this.#experiment.kind,
+      excuses,
+      refuted,
+    });
   }
 
   /** Repeats an order, up to so many times in all, for as long as more noise could explain what differs. */
@@ -142,7 +175,7 @@ export class Comparison {
   protected async runsOf(order: Order, isPatient = this.isPatient): Promise<Sampled> {
     const key = JSON.stringify([order, isPatient]);
     if (!this.#sampled.has(key)) {
-      const sample = await this.#sample({ order, isPatient, repetition: 0 });
+      const sample = await this.#means.sample({ order, isPatient, repetition: 0 });
       this.#sampled.set(key, {
         isPatient,
         runs: serialRunsOf(order, [sample], this.system),
@@ -155,15 +188,18 @@ export class Comparison {
   protected async addRun(sampled: Sampled): Promise<void> {
     const { order, samples } = sampled.runs;
     const repetition = 1 + (sampled.repetitions++ % repetitionsMax);
-    const sample = await this.#sample({
-      order,
-      isPatient: sampled.isPatient,
-      repetition,
-      changesReplica: true,
-    });
-    if (outlineOf(sample) === outlineOf(samples[0]!))
-      sampled.runs = serialRunsOf(order, [...samples, sample], this.system);
-    else this.isRepeatable = false;
+    const inTurn = { order, isPatient: sampled.isPatient, repetition, changesReplica: true };
+    // Other random numbers show what varies, unless they change what the requests do, as when a trace is sampled.
+    for (const flipsCoins of this.#dependsOnCoins ? [false] : [true, false]) {
+      const sample = await this.#means.sample({ ...inTurn, flipsCoins });
+      if (outlineOf(sample) === outlineOf(samples[0]!)) {
+        sampled.runs = serialRunsOf(order, [...samples, sample], this.system);
+        this.#dependsOnCoins = !flipsCoins;
+        return;
+      }
+      if (!sample.hasTossedCoins) break;
+    }
+    this.isRepeatable = false;
   }
 }
 

@@ -10,9 +10,10 @@ import type { ClientMove, Round } from '../experiment.ts';
 import { duplicateOf, valuesOf, withValues } from '../moves.ts';
 import type { Call, Observed } from '../observation.ts';
 import { callsOf, hasSucceeded, isUnserved, statusOf } from '../observation.ts';
-import type { Order, SerialRuns } from './judge.ts';
 import { type FieldPath, leavesOf, mapLeaves, mismatches, scalarsIn, Varying } from './noise.ts';
 import type { ComparedResult } from './result.ts';
+import type { Order, SerialRuns } from './serial-runs.ts';
+import { timeOf } from './times.ts';
 
 /** A burst is doubled until a pool runs out of connections, up to this size. Postgres allows 100 by default. */
 export const sizeMax = 96;
@@ -109,18 +110,24 @@ export function partialOrdersOf(seen: Observed, complete: Observed): Order[] {
  * the copy that has got its answer, and returns the samples as if the copies had been sent in that order.
  */
 export function realigned(
-  { order, samples, template }: SerialRuns,
+  { order, samples, results, template }: SerialRuns,
   seen: Observed,
   { answers }: ComparedResult,
 ): { order: Order; samples: Observed[] } {
-  const free = new Set(order);
+  // Answers that only differ in a time that varies, such as a date that each copy extends, are paired in the order of that time.
+  const byTimeIn = (all: ComparedResult['answers']) => {
+    const timeAt = (index: number) =>
+      leavesOf(all[index]).reduce((sum, { value }) => sum + (timeOf(value) || 0), 0);
+    return order.toSorted((left, right) => timeAt(left) - timeAt(right));
+  };
+  const [places, free] = [byTimeIn(results[0]!.answers), new Set(byTimeIn(answers))];
   const owners = new Map<number, number>();
   const isAlike = (place: number, index: number) =>
     statusOf(samples[0]!.calls[place]!) === statusOf(seen.calls[index]!);
   const isEqual = (place: number, index: number) =>
     isAlike(place, index) && mismatches(template.answers[place], answers[index]).length === 0;
   for (const fits of [isEqual, isAlike, () => true])
-    for (const place of order.filter((open) => !owners.has(open))) {
+    for (const place of places.filter((open) => !owners.has(open))) {
       const index = [...free].find((other) => fits(place, other));
       if (index !== undefined && free.delete(index)) owners.set(place, index);
     }

@@ -3,11 +3,12 @@
  * or skip some. So an id may have any value, but things that have different ids one at a time must still have different ones.
  */
 
-import { addTo } from '../../../check/collections.ts';
+import { addTo, distinctBy, groupBy } from '../../../check/collections.ts';
 import type { Observed } from '../observation.ts';
 import { callsOf } from '../observation.ts';
 import { type FieldPath, leavesOf, type Mismatch, mapLeaves, scalarsIn, Varying } from './noise.ts';
 import type { ComparedResult } from './result.ts';
+import { isTime } from './times.ts';
 
 /**
  * Joins the same field of all answers. Undefined for a value that replaces an earlier one, as a balance does: that is never an id.
@@ -104,4 +105,60 @@ export function repeatedIds(
       )!;
       return { field, observed: value, serial: theirs.findLast((leaf) => leaf.value !== value)?.value };
     });
+}
+
+/** Shorter values may be equal by chance. */
+const linkLengthMin = 8;
+
+/**
+ * The forks of a chain. In a *chain*, each new row names the one before it by a value that varies, such as a random id or a hash. If all
+ * serial runs show one, two rows may not name the same predecessor. Fields begin with the part of the result.
+ */
+export function forksIn(seen: ComparedResult, [first, ...others]: readonly ComparedResult[]): Mismatch[] {
+  if (others.length === 0) return [];
+  const repeats = (values: readonly unknown[]) => values.filter((value, at) => values.indexOf(value) < at);
+  const valuesIn = ({ data }: ComparedResult, group: string, field: string) =>
+    (data[group] ?? [])
+      .flatMap(leavesOf)
+      .flatMap((leaf) => (leaf.field.join() === field ? [leaf.value] : []));
+  return Object.keys(first!.data).flatMap((group) => {
+    const stable = new Set(leavesOf(others[0]!.data[group]).map(({ value }) => value));
+    const links = linkedFieldsIn(first!.data[group]!, stable).filter((field) =>
+      others.every(({ data }) =>
+        linkedFieldsIn(data[group] ?? [], new Set()).some((other) => other.join() === field.join()),
+      ),
+    );
+    return links.flatMap((field) => {
+      const [observed, ...serial] = [seen, first!, ...others].map((result) =>
+        valuesIn(result, group, field.join()),
+      );
+      const forks = repeats(observed!);
+      return serial.every((values) => repeats(values).length < forks.length)
+        ? {
+            field: ['data', group, '*', ...field],
+            observed: forks[0],
+            serial: serial[0]!.findLast((value) => value !== forks[0]),
+          }
+        : [];
+    });
+  });
+}
+
+/** The fields in which a new row has a value that another row has in another field. Times are left out, since they may well coincide. */
+function linkedFieldsIn(entries: readonly unknown[], excluded: ReadonlySet<unknown>): FieldPath[] {
+  const leaves = entries.flatMap((entry, row) => leavesOf(entry).map((leaf) => ({ ...leaf, row })));
+  const candidates = leaves.filter(
+    ({ field, value }) =>
+      field[0] === 'added' &&
+      typeof value === 'string' &&
+      value.length >= linkLengthMin &&
+      !excluded.has(value) &&
+      !isTime(value),
+  );
+  const linked = [...groupBy(candidates, ({ value }) => value).values()].flatMap((equal) =>
+    equal.filter((leaf) =>
+      equal.some(({ row, field }) => row !== leaf.row && field.join() !== leaf.field.join()),
+    ),
+  );
+  return distinctBy(linked.map(({ field }) => field));
 }

@@ -8,13 +8,14 @@ import type { InTurn } from '../lab/bench.ts';
 import type { Lab } from '../lab/lab.ts';
 import { unlessAbandoned } from '../lab/lab.ts';
 import type { Observed } from '../observation.ts';
-import { callsOf, hasSucceeded, outlineOf } from '../observation.ts';
+import { callsOf, hasFault, hasSucceeded, outlineOf } from '../observation.ts';
 import { Routine } from '../survey/routine.ts';
 import type { TestedSystem } from '../system.ts';
-import type { SerialSampler } from './comparison.ts';
+import type { ComparisonMeans, SerialSampler } from './comparison.ts';
 import { Comparison, repetitionsMax } from './comparison.ts';
-import type { Fit, OtherRequests } from './judge.ts';
-import { hasFault } from './judge.ts';
+import { ControlRuns } from './controls.ts';
+import type { OtherRequests } from './difference.ts';
+import type { Fit } from './judge.ts';
 
 /** An observation, and how well the closest serial order explains it. The calls of both are in the same order. */
 export interface Fitted {
@@ -27,18 +28,20 @@ export interface References {
   fit(experiment: Experiment, seen: Observed, Method: typeof Comparison): Promise<Fitted>;
 }
 
+/** What all comparisons of a search have in common. */
+export interface SharedMeans extends Pick<ComparisonMeans, 'others' | 'controls'> {
+  readonly system: TestedSystem;
+  readonly lab: Lab;
+}
+
 /** All schedules of the same requests share their serial runs, which the lab plays as cheaply as it can. */
 export class SharedReferences implements References {
-  readonly #system: TestedSystem;
-  readonly #lab: Lab;
-  readonly #others: OtherRequests;
+  readonly #context: SharedMeans;
   /** Each comparison lists the requests as the first experiment that has needed it does. */
   readonly #known = new Map<string, { readonly round: readonly string[]; readonly comparison: Comparison }>();
 
-  constructor(system: TestedSystem, lab: Lab, others: OtherRequests) {
-    this.#system = system;
-    this.#lab = lab;
-    this.#others = others;
+  constructor(context: SharedMeans) {
+    this.#context = context;
   }
 
   async fit(experiment: Experiment, played: Observed, Method: typeof Comparison): Promise<Fitted> {
@@ -50,14 +53,18 @@ export class SharedReferences implements References {
       return played.calls[at];
     });
     const seen = { ...played, calls };
-    return { seen, fit: await comparison.judge(seen) };
+    return { seen, fit: await comparison.judge(seen, experiment) };
   }
 
   comparisonFor(experiment: Experiment, Method = Comparison): Comparison {
     const key = keyOf(experiment);
     if (!this.#known.has(key)) {
-      const sample: SerialSampler = (inTurn) => this.#lab.observe(experiment, inTurn);
-      const comparison = new Method(this.#system, experiment, sample, this.#others);
+      const { system, lab, others, controls } = this.#context;
+      const comparison = new Method(system, experiment, {
+        sample: (inTurn) => lab.observe(experiment, inTurn),
+        others,
+        controls,
+      });
       this.#known.set(key, { round: textsOf(experiment.round), comparison });
     }
     return this.#known.get(key)!.comparison;
@@ -97,11 +104,11 @@ export class FreshReferences implements References {
 
   async fit(experiment: Experiment, seen: Observed, Method: typeof Comparison): Promise<Fitted> {
     const [afterUndo, withOtherSeed] = this.#samplersFor(experiment, seen);
-    const others = await this.#othersFor(experiment, seen);
-    const fit = await new Method(this.#system, experiment, afterUndo, others).judge(seen);
+    const means = { others: await this.#othersFor(experiment, seen), controls: new ControlRuns(this.#lab) };
+    const fit = await new Method(this.#system, experiment, { ...means, sample: afterUndo }).judge(seen);
     const fails = ({ deviations }: Fit) => deviations.some(({ severity }) => severity !== 'warning');
     if (fails(fit)) return { seen, fit };
-    const other = await new Method(this.#system, experiment, withOtherSeed, others).judge(seen);
+    const other = await new Method(this.#system, experiment, { ...means, sample: withOtherSeed }).judge(seen);
     return { seen, fit: fit.deviations.length === 0 || fails(other) ? other : fit };
   }
 
@@ -119,8 +126,12 @@ export class FreshReferences implements References {
           // Without a change in a store, all that the requests have done is in memory, where no undo reaches.
           if (seen.changes.length === 0 || lab.isFresh) break;
           const inTurn = { order, isPatient, repetition, changesReplica: true };
-          const sample = await unlessAbandoned(lab.observe(experiment, inTurn));
-          if (sample === undefined || outlineOf(sample) !== outlineOf(samples[0]!)) break;
+          const isAlike = (sample: Observed | undefined): sample is Observed =>
+            sample !== undefined && outlineOf(sample) === outlineOf(samples[0]!);
+          let sample = await unlessAbandoned(lab.observe(experiment, { ...inTurn, flipsCoins: true }));
+          if (sample?.hasTossedCoins && outlineOf(sample) !== outlineOf(samples[0]!))
+            sample = await unlessAbandoned(lab.observe(experiment, inTurn));
+          if (!isAlike(sample)) break;
           samples.push(sample);
         }
         return samples;

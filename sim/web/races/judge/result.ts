@@ -3,13 +3,7 @@
 import { addTo } from '../../../check/collections.ts';
 import { withoutSelected } from '../../../engine/scenario/json-path.ts';
 import type { Change } from '../../../engine/world/programs/changes.ts';
-import {
-  intersect,
-  isSql,
-  kindOfData,
-  readBy,
-  writtenBy,
-} from '../../../engine/world/programs/footprints.ts';
+import { isSql, kindOfData } from '../../../engine/world/programs/footprints.ts';
 import type { Consistency } from '../../serial-support.ts';
 import type { Call, Observed } from '../observation.ts';
 import { callsOf } from '../observation.ts';
@@ -87,26 +81,12 @@ export function resultLike(
 /** By table or mock. Keys and files may have random names, so each of the two is one group. */
 export function groupedChanges(seen: Observed, { ignore }: Declarations): Map<string, Change[]> {
   const groups = new Map<string, Change[]>();
-  for (const change of seen.changes.filter(
-    (each) => entryOf(each, ignore) !== undefined && !isDeadEntry(each, seen),
-  ))
-    addTo(groups, isNamed(change) ? change.store : change.place, change);
+  for (const change of seen.changes.filter((each) => entryOf(each, ignore) !== undefined))
+    addTo(groups, groupOf(change), change);
   return groups;
 }
 
-/** Whether a read has filled an entry of a cache that expires, and no longer looks at that entry when it is repeated. */
-export function isDeadEntry({ store, place, after }: Change, seen: Observed): boolean {
-  if (store !== 'redis' || Object(after).expires !== true) return false;
-  const writers = callsOf(seen).filter(({ footprint }) => writtenBy(footprint).includes(place));
-  const [filler] = writers;
-  if (filler === undefined || !writers.every(({ isRead }) => isRead)) return false;
-  const { title, client } = filler.operation;
-  const ofClient = seen.probes.filter(({ operation }) => operation.client === client);
-  return (
-    (ofClient.length > 0 ? ofClient : seen.probes).some(({ operation }) => operation.title === title) &&
-    !intersect([place], readBy(seen.probes.flatMap(({ footprint }) => footprint)))
-  );
-}
+export const groupOf = (change: Change): string => (isNamed(change) ? change.store : change.place);
 
 const isNamed = ({ store }: Change): boolean => store === 'redis' || store === 'file';
 

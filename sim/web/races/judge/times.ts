@@ -18,7 +18,7 @@ const months = 'Jan Feb Mar Apr May Jun Jul Aug Sep Oct Nov Dec'.split(' ');
 const isoPattern = /^(\d{4})-(\d\d?)-(\d\d)[T ](\d\d):(\d\d):([\d.]+) ?(?:Z|([+-])(\d\d):?(\d\d)?)?$/;
 
 /** In milliseconds. It reads ISO 8601, SQL, HTTP dates, and the Unix times of this century in seconds or milliseconds. Otherwise NaN. */
-function timeOf(value: unknown): number {
+export function timeOf(value: unknown): number {
   const text = String(value);
   if (/^[1-3]\d{9}(\.\d+)?$/.test(text)) return 1000 * Number(text);
   if (/^[1-3]\d{12}(\.\d+)?$/.test(text)) return Number(text);

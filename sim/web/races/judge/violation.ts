@@ -1,19 +1,21 @@
 /** Says what no serial order explains, in the words of the workload. */
 
 import { type Cause, shownByOperations, type Violation } from '../../../check/index.ts';
-import type { Change } from '../../../engine/world/programs/changes.ts';
 import { isSql, readBy, writtenBy } from '../../../engine/world/programs/footprints.ts';
 import type { ChangedData, SerialEvidence, SerialRow } from '../../evidence.ts';
 import { serialEquivalenceCheck } from '../../evidence.ts';
 import type { Call, Observed } from '../observation.ts';
 import { callsOf, hasSucceeded, isTurnedAway, routeOf, routeTextOf, statusOf } from '../observation.ts';
+import { conflictCountersIn } from './conflict-counters.ts';
 import { dataIn, diagnose } from './diagnosis.ts';
+import type { AnswerDifference, DataDifference } from './difference.ts';
+import { changeOf } from './difference.ts';
 import type { Deviation, Fit } from './judge.ts';
 import { isFields, type Mismatch } from './noise.ts';
 import { ignoreEntriesFor, parsed } from './result.ts';
 
-type WrongData = Deviation & { readonly part: 'data' };
-type WrongAnswer = Exclude<Deviation, WrongData>;
+type WrongData = Deviation & DataDifference;
+type WrongAnswer = Deviation & AnswerDifference;
 
 const shownMax = 4;
 const columnsMax = 3;
@@ -67,14 +69,13 @@ export function violationOf(
   const isTorn = diagnosis.cause.kind === 'partial write' && severity === 'data' && !calls.some(hasSucceeded);
   const isMild = answer === undefined && data[0] !== undefined && severity !== 'data';
   const advice = isMild
-    ? ` (if that is harmless, write ignore: [${ignoring(data[0]!)
-        .map((entry) => `'${entry}'`)
-        .join(', ')}] in the workload)`
+    ? ` (if that is harmless, write ignore: [${quotedList(ignoring(data[0]!))}] in the workload)`
     : '';
+  const counters = conflictCountersIn(seen, { ...fit, deviations: telling });
   const message = answer
     ? answerText(answer, calls, sample) +
       (isWorse && leftText ? `. It also leaves wrong data: ${leftText}` : '')
-    : `after ${occasion ?? occasionOf(calls, culprits.length === 0)}, ${leftText}${isTorn ? '; the request was neither finished nor undone' : advice}`;
+    : `after ${occasion ?? occasionOf(calls, culprits.length === 0)}, ${leftText}${isTorn ? '; the request was neither finished nor undone' : counters ? '' : advice}`;
   const leaves = isWorse ? 'wrong data' : severity === 'error' && !broken ? 'an unread row' : undefined;
   const named =
     severity !== 'warning'
@@ -126,10 +127,10 @@ export function violationOf(
   const { about } = shownByOperations(calls.map(({ operation }) => operation));
   return {
     check: serialEquivalenceCheck,
-    message,
+    message: counters ? `${message}. ${counterAdvice(counters)}` : message,
     about,
     evidence,
-    cause: { ...diagnosis.cause, ...named, severity },
+    cause: counters ? counterCause(counters) : { ...diagnosis.cause, ...named, severity },
   };
 }
 
@@ -164,12 +165,22 @@ const harmlessRaceIn = (call: Call): Named => ({
   identity: { kind: 'harmless race condition', routes: [routeOf(call)] },
 });
 
+const quotedList = (entries: readonly string[]): string => entries.map((entry) => `'${entry}'`).join(', ');
+
+const counterAdvice = (entries: readonly string[]): string =>
+  `All other data agrees, so this may only count a conflict that the service has handled. If so, write ignore: [${quotedList(entries)}] in the workload`;
+
+/** It has no kind, so that a report names no pattern. */
+const counterCause = (entries: readonly string[]): Cause => ({
+  name: `different count of conflicts in ${entries[0]}`,
+  identity: { kind: 'count of conflicts', details: entries },
+  severity: 'error',
+});
+
 const leftoversIn = (data: string[]): Named => ({
   name: `leftovers in ${data.join()}`,
   identity: { kind: 'leftovers', data },
 });
-
-const changeOf = ({ observed, serial }: WrongData): Change => (observed ?? serial)!;
 
 const ignoring = (wrong: WrongData): string[] =>
   ignoreEntriesFor(

@@ -4,7 +4,7 @@ import { testCheck } from '../../../engine/run/driver.ts';
 import type { Interruption } from '../../../engine/scenario/interruption.ts';
 import type { Experiment, Round } from '../experiment.ts';
 import { roundUs } from '../experiment.ts';
-import type { Order } from '../judge/judge.ts';
+import type { Order } from '../judge/serial-runs.ts';
 import { unlessAbandoned } from '../lab/lab.ts';
 import type { Call } from '../observation.ts';
 import { callsOf, durationUsOf } from '../observation.ts';

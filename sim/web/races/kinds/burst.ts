@@ -283,8 +283,8 @@ class BurstSearch {
 
   /** Resolves with whether the states were restored. */
   async #compare(experiment: Experiment, seen: Observed): Promise<boolean> {
-    const { system, lab, others } = this.#context;
-    const references = new SharedReferences(system, lab, others);
+    const { lab } = this.#context;
+    const references = new SharedReferences(this.#context);
     const judge = async (subject: Experiment, known?: Observed) =>
       judgeSerially(
         subject,

@@ -5,7 +5,7 @@ import type { Footprint } from '../../../engine/world/programs/footprints.ts';
 import { changedBy } from '../../../engine/world/programs/footprints.ts';
 import type { Experiment, Round } from '../experiment.ts';
 import { isFaulty } from '../experiment.ts';
-import type { Order } from '../judge/judge.ts';
+import type { Order } from '../judge/serial-runs.ts';
 import type { Lab } from '../lab/lab.ts';
 import type { Observed } from '../observation.ts';
 import { callsOf } from '../observation.ts';

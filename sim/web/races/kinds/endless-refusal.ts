@@ -3,7 +3,7 @@
 import type { Violation } from '../../../check/index.ts';
 import { whole } from '../../../engine/scenario/notation/values.ts';
 import { isDisturbed, longWaitUs } from '../experiment.ts';
-import { serialRunsOf } from '../judge/judge.ts';
+import { serialRunsOf } from '../judge/serial-runs.ts';
 import { occasionOf, violationOf } from '../judge/violation.ts';
 import type { Retried } from '../lab/bench.ts';
 import { clientMove, microseconds } from '../move-notation.ts';
@@ -69,7 +69,7 @@ function refusalViolation(
   const minutes = Math.round(waitedUs / 60_000_000);
   const wait = minutes < 120 ? `${minutes} minutes` : `${Math.round(minutes / 60)} hours`;
   return {
-    ...violationOf({ ...seen, probes: [call] }, { serial, deviations, omissions: [] }, entries),
+    ...violationOf({ ...seen, probes: [call] }, { serial, deviations, omissions: [], excused: [] }, entries),
     message: `after ${occasionOf(callsOf(seen))}${times > 1 ? `, ${times} times over` : ''}, ${routeTextOf(call)} still got ${call.operation.answer?.label ?? 'no response'} when the service had been idle for ${wait}; after the same requests one at a time, it gets ${statusOf(usual.retried.call)}`,
     cause: refusalCause(routeOf(call)),
   };

@@ -1,7 +1,7 @@
 /** A *fault* strikes a request after one of its writes or calls. The request must then be finished or undone. */
 
 import type { Experiment, Round } from '../experiment.ts';
-import type { Order } from '../judge/judge.ts';
+import type { Order } from '../judge/serial-runs.ts';
 import type { Observed } from '../observation.ts';
 import { accessCountOf } from '../survey/pairs.ts';
 import { collisionItem } from './collision.ts';

@@ -4,8 +4,7 @@ import type { z } from 'zod';
 import type { Cause, Violation } from '../../../check/index.ts';
 import type { Experiment, Round } from '../experiment.ts';
 import { sequenceOf, unscheduled } from '../experiment.ts';
-import type { OtherRequests } from '../judge/judge.ts';
-import type { References } from '../judge/references.ts';
+import type { References, SharedMeans } from '../judge/references.ts';
 import type { Bench } from '../lab/bench.ts';
 import type { Concern, Lab } from '../lab/lab.ts';
 import { unlessAbandoned } from '../lab/lab.ts';
@@ -88,9 +87,9 @@ export interface JudgingContext {
   readonly notes: Notes;
 }
 
-export interface SearchContext extends Omit<JudgingContext, 'references'> {
+export interface SearchContext extends SharedMeans {
+  readonly notes: Notes;
   readonly allowed: AllowedFaults;
-  readonly others: OtherRequests;
   /** Whether to try all schedules, whatever the earlier ones have shown. */
   readonly isExhaustive: boolean;
 }

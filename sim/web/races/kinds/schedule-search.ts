@@ -4,8 +4,8 @@ import { distinctBy } from '../../../check/collections.ts';
 import { changedBy } from '../../../engine/world/programs/footprints.ts';
 import type { Experiment, Round } from '../experiment.ts';
 import { isFaulty, kindOfSchedule } from '../experiment.ts';
-import type { Order } from '../judge/judge.ts';
 import { SharedReferences } from '../judge/references.ts';
+import type { Order } from '../judge/serial-runs.ts';
 import { unlessAbandoned } from '../lab/lab.ts';
 import { withValues } from '../moves.ts';
 import type { Observed } from '../observation.ts';
@@ -59,10 +59,10 @@ export abstract class ScheduleSearch<S extends ScheduledSubject = ScheduledSubje
   readonly #isExact: boolean;
 
   constructor(item: S, context: SearchContext, tried: TriedItem) {
-    const { system, lab, others } = context;
+    const { lab } = context;
     this.item = item;
     this.tried = tried;
-    this.#references = new SharedReferences(system, lab, others);
+    this.#references = new SharedReferences(context);
     this.context = { ...context, references: this.#references };
     this.#isExact = lab.isExact(item.subject.round);
     this.usesMemory = lab.retentionUsOf(item.subject.round) > 0;

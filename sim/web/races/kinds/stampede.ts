@@ -187,7 +187,7 @@ class StampedeSearch {
           this.#burstOf(read, sizes.cold, lifetimes.length + 1),
         );
       if (cold !== undefined && isServed(cold)) watched.push({ ...read, cold, later: [] });
-      else this.tried.omissions.push({ reason: 'refusal', path: [read.move.f] });
+      else this.tried.omissions.push({ reason: 'throttled', path: [read.move.f] });
     }
     for (;;) {
       watched = watched.filter((read) => !this.#isSettled(read));

@@ -29,7 +29,7 @@ import {
   unscheduled,
 } from '../experiment.ts';
 import { silenceUntilFailureUs, uuidsOf } from '../judge/copies.ts';
-import type { Order } from '../judge/judge.ts';
+import type { Order } from '../judge/serial-runs.ts';
 import { duplicateOf, labelAfter, labelOf, withValues } from '../moves.ts';
 import type { Call, Observed } from '../observation.ts';
 import { isUnserved } from '../observation.ts';
@@ -53,6 +53,8 @@ export interface InTurn {
   readonly isPatient?: boolean;
   /** From 0. Each repetition is slower than the one before, so that durations differ. */
   readonly repetition?: number;
+  /** Whether the requests get other numbers from `Math.random` than they do in all other runs. */
+  readonly flipsCoins?: boolean;
   /** Whether the sequences of databases and mocks leave out a number first. */
   readonly skipsIds?: boolean;
   /** Whether the repetition sends its requests to another replica than the one before it, unless they name one. */
@@ -148,6 +150,7 @@ export class Bench {
     };
     this.#outcome = system.launch(system.scenario, seed, driver, (run) => {
       this.#run = run;
+      run.world.programs.coins.areLoaded = true;
       if (hasStartUp) {
         this.#startUps = new StartUps(run, this.#clients);
         run.world.at(0, build);
@@ -222,6 +225,7 @@ export class Bench {
   }
 
   #noteSaved(): void {
+    this.#run.world.programs.coins.save();
     this.#credentials.saved = this.#system.support.saveCredentials(this.#clients.context);
     this.#effects = new Map(
       this.#run.world.serverMachines.map((machine) => [machine.id, this.#effectsOf(machine).length]),
@@ -235,6 +239,7 @@ export class Bench {
       return false;
     if (!(to === 'saved' ? this.#stores.undo() : this.#stores.reset())) return false;
     this.#credentials[to]();
+    world.programs.coins.undo(to);
     if (to === 'first') this.earlier = [];
     this.#noteSaved();
     return true;
@@ -313,6 +318,9 @@ export class Bench {
     const { interruptions } = this.#clients;
     const [{ log }, fromUs] = [world.programs.accesses, world.nowUs];
     log.length = 0;
+    const { coins } = world.programs;
+    const tossed = coins.tosses;
+    coins.variation = inTurn?.flipsCoins ? (inTurn.repetition ?? 0) : 0;
     const calls = (await play()).map(
       (call) => call && { ...call, fault: interruptions.faultOf(call.operation.id) },
     );
@@ -326,7 +334,7 @@ export class Bench {
       ...stored.filter(({ store, place }) => store !== 'file' || disks.includes(place.split('/')[0]!)),
       ...this.#newEffects(),
     ];
-    this.#repetition = 0;
+    [this.#repetition, coins.variation] = [0, 0];
     return {
       calls,
       probes: answers,
@@ -334,6 +342,7 @@ export class Bench {
       background: log.filter(({ task }) => task.operation === undefined),
       earlier: this.earlier,
       periodUs: [fromUs, world.nowUs],
+      hasTossedCoins: coins.tosses > tossed,
       hasHung: this.#hasOpenRequests,
       failure,
     };

@@ -1,0 +1,51 @@
+/**
+ * A service that handles a conflict well may count it: the attempts of a retry, or the refusals in its statistics. No serial order has
+ * that conflict, so the count is reported. But nothing shows that it is a bug, and the report must not name one.
+ */
+
+import { distinctBy } from '../../../check/collections.ts';
+import type { Access } from '../../../engine/world/programs/accesses.ts';
+import { changedBy, intersect, readBy, writtenBy } from '../../../engine/world/programs/footprints.ts';
+import type { Call, Observed } from '../observation.ts';
+import { callsOf, hasFault } from '../observation.ts';
+import { callsAt, changeOf } from './difference.ts';
+import type { Fit } from './judge.ts';
+import type { Mismatch } from './noise.ts';
+import { ignoreEntriesFor } from './result.ts';
+
+/** A write that has failed, or has found nothing left to change. */
+const isLost = ({ writes, committedUs, error }: Access): boolean =>
+  error !== undefined || (writes.length > 0 && committedUs === undefined);
+
+const isIncrease = ({ serial, observed }: Mismatch): boolean => Number(observed) > Number(serial);
+
+/** The entries for `ignore` that leave out all deviations, if each of them is a count that has grown after a conflict. */
+export function conflictCountersIn(
+  seen: Observed,
+  { deviations, serial }: Pick<Fit, 'deviations' | 'serial'>,
+): string[] | undefined {
+  const lostBy = (call: Call | undefined) => call?.footprint.filter(isLost).length ?? 0;
+  const losers = callsOf(seen).filter((call, at) => lostBy(call) > lostBy(serial.samples[0]!.calls[at]));
+  if (losers.length === 0 || hasFault(seen)) return undefined;
+  // What a request has written up to its conflict is its real work, and so is what it writes again when it retries.
+  const counters = losers.flatMap(({ footprint }) => {
+    const conflict = footprint.findIndex(isLost);
+    const work = writtenBy(footprint.slice(0, conflict + 1));
+    return changedBy(footprint.slice(conflict + 1)).filter((place) => !work.includes(place));
+  });
+  const entries = deviations.map((wrong): string[] => {
+    if (wrong.part === 'data') {
+      const change = changeOf(wrong);
+      const hasGrown =
+        wrong.serial === undefined || (wrong.observed !== undefined && wrong.mismatches.every(isIncrease));
+      return hasGrown && counters.includes(change.place) ? ignoreEntriesFor(change, []) : [];
+    }
+    const [call] = callsAt(wrong, seen, serial);
+    const isCount =
+      wrong.part === 'answers'
+        ? losers.includes(call) && wrong.mismatches.every(isIncrease)
+        : intersect(readBy(call.footprint), counters);
+    return isCount ? wrong.mismatches.map(({ field }) => [call.operation.f, ...field].join('.')) : [];
+  });
+  return entries.every(({ length }) => length > 0) ? distinctBy(entries.flat()) : undefined;
+}

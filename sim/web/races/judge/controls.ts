@@ -1,0 +1,134 @@
+/** The control runs that some excuses need. Each takes a fresh start or a long wait, so they are only played on demand. */
+
+import { answerOf } from '../../../check/index.ts';
+import type { Experiment, Round } from '../experiment.ts';
+import { sequenceOf, unscheduled } from '../experiment.ts';
+import type { Lab } from '../lab/lab.ts';
+import { unlessAbandoned } from '../lab/lab.ts';
+import type { Observed } from '../observation.ts';
+import { statusOf } from '../observation.ts';
+import { patternOf } from '../survey/routine.ts';
+import type { DataDifference, Difference } from './difference.ts';
+import { changeOf, changesOf } from './difference.ts';
+import type { Excuse } from './excuses.ts';
+import type { Fit } from './judge.ts';
+import type { SerialRuns } from './serial-runs.ts';
+
+export interface Control {
+  /** Is equal for the differences that one run decides. */
+  subjectOf(difference: Difference, experiment: Experiment): string;
+  holds(difference: Difference, compared: ComparedRuns, lab: Lab): Promise<boolean>;
+}
+
+interface ComparedRuns {
+  /** The experiment with its schedule. */
+  readonly played: Experiment;
+  /** The same requests in the order of the calls of `seen`. */
+  readonly experiment: Experiment;
+  readonly seen: Observed;
+  readonly serial: SerialRuns;
+}
+
+/** Plays each control run once, and remembers what it has shown. */
+export class ControlRuns {
+  readonly #lab: Lab;
+  readonly #results = new Map<string, boolean>();
+
+  constructor(lab: Lab) {
+    this.#lab = lab;
+  }
+
+  hasRefuted({ name, control }: Excuse, difference: Difference, experiment: Experiment): boolean {
+    return (
+      control !== undefined &&
+      this.#results.get(`${name} ${control.subjectOf(difference, experiment)}`) === false
+    );
+  }
+
+  /** Whether the control runs bear out all excuses that a fit rests on. One that violates another check bears out nothing. */
+  async bearOut({ excused }: Pick<Fit, 'excused'>, compared: ComparedRuns): Promise<boolean> {
+    for (const {
+      by: { name, control },
+      difference,
+    } of excused) {
+      if (control === undefined) continue;
+      const key = `${name} ${control.subjectOf(difference, compared.experiment)}`;
+      if (!this.#results.has(key))
+        this.#results.set(
+          key,
+          (await unlessAbandoned(control.holds(difference, compared, this.#lab))) === true,
+        );
+      if (!this.#results.get(key)) return false;
+    }
+    return true;
+  }
+}
+
+/** A little more than an hour, which is the longest usual window of a rate limit or lease of a lock. */
+export const healingMsMax = 3_660_000;
+
+/** Plays the side that has the key again, waits for as long as that has to live, and looks whether it is gone. */
+export const goneAfterWaiting: Control = {
+  subjectOf: (difference) => patternOf(changeOf(difference as DataDifference).place),
+  async holds(difference, { played, experiment, serial: { order } }, lab) {
+    const { observed, serial } = difference as DataDifference;
+    const changes = changesOf(difference as DataDifference);
+    const waitUs = 1000 * (Math.max(...changes.map(({ lifetimeMs }) => lifetimeMs!)) + 1000);
+    const isInCollision = observed ? observed.after !== undefined : serial!.after === undefined;
+    const waited = {
+      ...(isInCollision ? played : experiment),
+      probes: [],
+      settleUs: played.settleUs + Math.ceil(waitUs),
+    };
+    const later = await lab.observe(waited, isInCollision ? undefined : { order });
+    // Sessions may have expired, too.
+    lab.noteLeftovers();
+    const patterns = changes.map(({ place }) => patternOf(place));
+    return later.changes.every(
+      ({ place, after }) => after === undefined || !patterns.includes(patternOf(place)),
+    );
+  },
+};
+
+/** The last request that only one side has rejected, as it is once its session has ended. */
+export function latestRejectionIn(seen: Observed, { samples: [sample] }: SerialRuns) {
+  const rejections = (['calls', 'probes'] as const).flatMap((part) =>
+    [
+      [seen, sample!],
+      [sample!, seen],
+    ].flatMap(([side, other]) =>
+      side![part].flatMap((call, index) => {
+        const opposite = other![part][index];
+        const isRejected =
+          call &&
+          opposite &&
+          answerOf(call.operation) === 'rejected' &&
+          statusOf(call) !== statusOf(opposite);
+        return isRejected ? { part, index, call, afterUs: call.operation.callUs! - side!.periodUs[0] } : [];
+      }),
+    ),
+  );
+  return rejections.sort((left, right) => left.afterUs - right.afterUs).at(-1);
+}
+
+/**
+ * Serial runs take another time than a collision does, so a session may end in only one of them. The request must then also be rejected at
+ * that time if nothing else is sent.
+ */
+export const rejectedByTime: Control = {
+  subjectOf: (_, { state, round, settleUs }) => JSON.stringify([state, round.map(unscheduled), settleUs]),
+  async holds(_, { experiment, seen, serial }, lab) {
+    const { part, index, call, afterUs } = latestRejectionIn(seen, serial)!;
+    const move = unscheduled(experiment[part === 'calls' ? 'round' : 'probes'][index]!);
+    const isRejectedIn = async (round: Round, settleUs: number, probes: Round) => {
+      const alone = await lab.observe(
+        sequenceOf([...experiment.state, round], settleUs, probes),
+        undefined,
+        'cold',
+      );
+      return statusOf(alone.calls[0] ?? alone.probes[0]!) === statusOf(call);
+    };
+    // A request that is rejected from the beginning needs another one before it.
+    return (await isRejectedIn([], afterUs, [move])) && !(await isRejectedIn([move], 0, []));
+  },
+};

@@ -1,0 +1,83 @@
+/** The ways in which an observation can differ from a serial run, and the evidence by which each is weighed. */
+
+import type { Change } from '../../../engine/world/programs/changes.ts';
+import { intersect, kindOfData, readBy } from '../../../engine/world/programs/footprints.ts';
+import type { Call, Observed } from '../observation.ts';
+import { callsOf } from '../observation.ts';
+import type { Omission } from '../results.ts';
+import type { Routine } from '../survey/routine.ts';
+import type { Excuse } from './excuses.ts';
+import type { Mismatch } from './noise.ts';
+import type { ComparedResult, Declarations } from './result.ts';
+import type { SerialRuns } from './serial-runs.ts';
+
+/** It has no mismatches if it is another kind of answer altogether, or if the serial order leaves the request out. */
+export interface AnswerDifference {
+  readonly part: 'answers' | 'probes';
+  readonly index: number;
+  readonly mismatches: readonly Mismatch[];
+}
+
+/** One side is undefined if it has made no such change. */
+export interface DataDifference {
+  readonly part: 'data';
+  readonly observed: Change | undefined;
+  readonly serial: Change | undefined;
+  readonly mismatches: readonly Mismatch[];
+}
+
+export type Difference = AnswerDifference | DataDifference;
+
+/** What is known from the requests that are not in the round. */
+export interface OtherRequests {
+  /** The tables and keys that they read. */
+  readonly read: readonly string[];
+  readonly routine: Routine;
+}
+
+export interface JudgeContext extends Declarations, OtherRequests {
+  /** The kind of the experiment. */
+  readonly kind: string;
+  /** The fields that vary in any order of these requests. */
+  readonly noise: readonly Omission[];
+  readonly excuses: readonly Excuse[];
+  /** Whether the control run of an excuse has spoken against it. */
+  readonly refuted: (excuse: Excuse, difference: Difference) => boolean;
+}
+
+export interface Evidence extends JudgeContext {
+  readonly seen: Observed;
+  /** The part of it that is compared. */
+  readonly result: ComparedResult;
+  readonly serial: SerialRuns;
+}
+
+/** The call whose answer differs, and the same one in the serial run. */
+export function callsAt(
+  { part, index }: Omit<AnswerDifference, 'mismatches'>,
+  seen: Observed,
+  { samples }: SerialRuns,
+): [Call, Call | undefined] {
+  const callIn = ({ calls, probes }: Observed) => (part === 'answers' ? calls : probes)[index];
+  return [callIn(seen)!, callIn(samples[0]!)];
+}
+
+export const changeOf = ({ observed, serial }: DataDifference): Change => (observed ?? serial)!;
+
+export const changesOf = ({ observed, serial }: DataDifference): Change[] =>
+  [observed, serial].flatMap((change) => change ?? []);
+
+/** Whether it is a new row, key or file that the serial run lacks. */
+export const isSurplus = ({ observed, serial }: DataDifference): boolean =>
+  serial === undefined && observed!.before === undefined;
+
+/** Whether any request has been seen to query data of this kind. */
+export function isQueried(difference: DataDifference, { seen, serial, read }: Evidence): boolean {
+  const queries = [seen, serial.samples[0]!]
+    .flatMap((each) => [...each.earlier, ...callsOf(each), ...each.probes])
+    .flatMap(({ footprint }) => footprint.filter(({ writes }) => writes.length === 0));
+  return intersect(
+    changesOf(difference).map(({ place }) => kindOfData(place)),
+    [...read, ...readBy(queries)].map(kindOfData),
+  );
+}

@@ -1,0 +1,58 @@
+/** Tells a second success that does no harm, such as that of a deletion, from one that hands something out twice. */
+
+import { answerOf } from '../../../check/index.ts';
+import { changedBy } from '../../../engine/world/programs/footprints.ts';
+import { callsOf, hasSucceeded } from '../observation.ts';
+import type { Evidence } from './difference.ts';
+import { leavesOf, mismatches, scalarsIn, Varying } from './noise.ts';
+
+/**
+ * Whether an idempotent request has succeeded where a serial order finds nothing left to do, and has given its client nothing by that.
+ * A request is idempotent if its protocol says so, or if the same client has sent it twice and all that it does is to remove data.
+ */
+export function isHarmless(
+  index: number,
+  {
+    seen,
+    serial: {
+      samples: [sample],
+      template,
+    },
+    result,
+  }: Evidence,
+): boolean {
+  const [call, other] = [seen.calls[index]!, sample!.calls[index]];
+  if (other === undefined || call.setsCookie) return false;
+  const { idempotence, operation } = call;
+  // What has become of a call to another program is unknown.
+  const called = changedBy(call.footprint.filter(({ store }) => store === 'call'));
+  if (called.some((machine) => !seen.changes.some(({ place }) => place === machine))) return false;
+  if (hasSucceeded(other))
+    return (
+      idempotence !== undefined && mismatches(template.answers[index], result.answers[index]).length === 0
+    );
+  const twin = callsOf(seen).find(
+    (rival) =>
+      rival !== call && JSON.stringify(rival.operation.request) === JSON.stringify(operation.request),
+  );
+  const onlyRemoves = seen.changes.length > 0 && seen.changes.every(({ after }) => after === undefined);
+  const kind = answerOf(other.operation);
+  const isDone =
+    (idempotence !== undefined && kind === 'missing') ||
+    (idempotence === 'removes' && kind === 'conflict' && twin !== undefined) ||
+    (onlyRemoves && twin !== undefined);
+  // An answer may describe the thing that its request has named, but not hand out anything else, such as the head of a queue.
+  const [given, named] = [scalarsIn(operation.output), scalarsIn(call.sent)];
+  if (idempotence !== undefined && given.some((text) => named.includes(text))) return isDone;
+  const stored = scalarsIn([seen.changes.map(({ before }) => before), seen.earlier.map(({ sent }) => sent)]);
+  // A field that also varies in the refusal, such as the id of the request, is no token.
+  const varyingIn = (answer: unknown) =>
+    leavesOf(answer).flatMap(({ field, value }) => (value instanceof Varying ? field.join() : []));
+  const usual = varyingIn(template.answers[index]);
+  const hasToken =
+    idempotence === undefined &&
+    Object.values(template.answers)
+      .flatMap(varyingIn)
+      .some((field) => !usual.includes(field));
+  return isDone && !hasToken && !given.some((text) => stored.includes(text));
+}

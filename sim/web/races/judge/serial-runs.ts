@@ -1,0 +1,70 @@
+/** Serial orders, and what their runs have in common. */
+
+import type { Observed } from '../observation.ts';
+import { callsOf, hasSucceeded } from '../observation.ts';
+import type { Omission } from '../results.ts';
+import { idColumns, withVaryingIds } from './ids.ts';
+import type { FieldPath } from './noise.ts';
+import { generalized, leavesOf, Varying } from './noise.ts';
+import type { ComparedResult, Declarations } from './result.ts';
+import { resultLike } from './result.ts';
+
+/** The indexes of the moves of a round, in the order in which they are sent. It may leave some out. */
+export type Order = readonly number[];
+
+/** The orders that respect real time, the complete ones first. A request that has not succeeded may have had no effect. */
+export function ordersOf(seen: Observed): Order[] {
+  const calls = callsOf(seen);
+  const mustPrecede = (early: number, late: number) =>
+    calls[early]!.operation.type === 'ok' && calls[early]!.operation.return! < calls[late]!.operation.call;
+  const extend = (order: Order, rest: Order): Order[] => [
+    ...rest
+      .filter((next) => !order.some((placed) => mustPrecede(next, placed)))
+      .flatMap((next) =>
+        extend(
+          [...order, next],
+          rest.filter((other) => other !== next),
+        ),
+      ),
+    ...(rest.some((index) => hasSucceeded(calls[index]!)) ? [] : [order]),
+  ];
+  return extend([], [...calls.keys()]).sort((left, right) => right.length - left.length);
+}
+
+/** What the runs of one serial order have shown. */
+export interface SerialRuns {
+  readonly order: Order;
+  readonly samples: readonly Observed[];
+  readonly results: readonly ComparedResult[];
+  readonly template: ComparedResult;
+  readonly ids: ReadonlySet<string>;
+  /** The fields that vary. */
+  readonly noise: readonly Omission[];
+}
+
+export function serialRunsOf(
+  order: Order,
+  samples: readonly Observed[],
+  declarations: Declarations,
+): SerialRuns {
+  const results = samples.map((sample) => resultLike(samples[0]!, sample, declarations));
+  // A table that only some runs have changed is an empty list in the others.
+  const empty = Object.fromEntries(
+    results.flatMap(({ data }) => Object.keys(data).map((group) => [group, []])),
+  );
+  const common = results
+    .map((result): unknown => ({ ...result, data: { ...empty, ...result.data } }))
+    .reduce(generalized) as ComparedResult;
+  const ids = samples.length > 1 ? idColumns(samples[0]!, results[0]!, common) : new Set<string>();
+  const template = withVaryingIds(common, ids);
+  const noise = leavesOf(template).flatMap(({ field, value }): Omission[] =>
+    value instanceof Varying ? [{ reason: 'varying', path: readablePathOf(field, samples[0]!) }] : [],
+  );
+  return { order, samples, results, template, ids, noise };
+}
+
+/** A field of a result as people know it: after its request or table. */
+function readablePathOf([part, index, ...rest]: FieldPath, { calls, probes }: Observed): FieldPath {
+  if (part === 'data') return [index!, ...rest.slice(rest.length > 2 ? 2 : 1)];
+  return [(part === 'answers' ? calls : probes)[Number(index)]?.operation.f ?? '', ...rest];
+}
