@@ -272,12 +272,16 @@ function writeDeclarations() {
   }
 }
 
-/** The benchmarks and the generator of the reference import the sources, which expect package.json one folder up. */
+/** The benchmarks, the generated services and the generator of the reference import the sources, which expect package.json one folder up. */
 async function bundleTools() {
   if (!existsSync('test/bench/main.ts')) return;
   await build({
     ...options,
-    entryPoints: { bench: 'test/bench/main.ts', reference: 'tools/reference.ts' },
+    entryPoints: {
+      bench: 'test/bench/main.ts',
+      reference: 'tools/reference.ts',
+      verdicts: 'test/generated-services/main.ts',
+    },
     outdir: 'dist-bench',
     sourcemap: 'linked',
   });

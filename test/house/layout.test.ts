@@ -57,7 +57,17 @@ test('the files and folders that the READMEs of the source code name exist', asy
 });
 
 test('each folder of tests belongs to a folder of the source, or tests skerry as a whole', () => {
-  const asAWhole = ['bench', 'contract', 'determinism', 'house', 'packages', 'probes', 'transcripts', 'zoo'];
+  const asAWhole = [
+    'bench',
+    'contract',
+    'determinism',
+    'generated-services',
+    'house',
+    'packages',
+    'probes',
+    'transcripts',
+    'zoo',
+  ];
   const others = foldersIn('test').filter((name) => !existsSync(`sim/${name}`) && !existsSync(name));
   expect(others.sort()).toEqual(asAWhole);
   const strays = foldersIn('sim').flatMap((layer) =>

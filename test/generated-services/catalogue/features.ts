@@ -1,0 +1,14 @@
+import type { Feature } from './entries.ts';
+import { inserts } from './features/inserts.ts';
+import { jobs } from './features/jobs.ts';
+import { outsidePostgres } from './features/outside-postgres.ts';
+import { sequelize } from './features/sequelize.ts';
+import { updates } from './features/updates.ts';
+
+export const features: Readonly<Record<string, Feature>> = {
+  ...updates,
+  ...inserts,
+  ...outsidePostgres,
+  ...jobs,
+  ...sequelize,
+};

@@ -1,0 +1,111 @@
+/** One round of the hammer: it starts a service on empty servers, sends a crowd to one feature, and checks the invariant. */
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { Aftermath, Row } from '../catalogue/entries.ts';
+import { features } from '../catalogue/features.ts';
+import { schemaOf } from '../program.ts';
+import { envelopeOf } from '../scenario.ts';
+import type { Spec } from '../spec.ts';
+import { Processes } from './processes.ts';
+import type { Servers } from './servers.ts';
+import { surround } from './surroundings.ts';
+import { type Answer, type Crowd, Traffic } from './traffic.ts';
+
+export interface Target {
+  readonly spec: Spec;
+  readonly feature: string;
+  /** The folder to which the service has been written. */
+  readonly folder: string;
+  readonly servers: Servers;
+}
+
+export interface Attack extends Crowd {
+  readonly kills?: boolean;
+}
+
+const backlogWaitMs = 30_000;
+
+/** Returns what went wrong, if anything did. */
+export async function playRound(target: Target, attack: Attack): Promise<string | undefined> {
+  const { spec, feature, folder, servers } = target;
+  await servers.reset(schemaOf(spec));
+  const surroundings = await surround(servers);
+  const processes = new Processes(spec, folder, surroundings.env);
+  const traffic = new Traffic(feature, envelopeOf(spec));
+  const readAll = () => Promise.all(processes.ports.map((port) => traffic.send('read', port, 'reader')));
+  try {
+    await processes.start();
+    await traffic.prepare(processes.ports[0]!);
+    const crowd = traffic.sendCrowd(attack, processes.ports);
+    if (attack.kills) await crashDuring(crowd, traffic, processes);
+    await crowd;
+    const failures = ['server error', 'hang', ...(attack.kills ? [] : ['lost connection'])];
+    const failed = traffic.answers.find(({ result }) => failures.includes(result));
+    if (failed !== undefined) return `a request ended in a ${failed.result}`;
+    await processes.start();
+    if (!(await becomesIdle(target))) return 'a job was never done';
+    const reads = await readAll();
+    if (reads.some(({ result }) => result !== 'success')) return 'the read failed';
+    const hasWritten = traffic.answers.some(
+      ({ request, result }) => request !== 'read' && result === 'success',
+    );
+    if (attack.clients === 1 && !hasWritten) return 'no write succeeded';
+    const calls = surroundings.calls.filter(({ path }) => path === `/${feature}`).map(({ body }) => body);
+    const shown = reads.map(({ body }) => body);
+    const holds = await features[feature]!.holds(aftermathOf(servers, traffic.answers, calls, shown));
+    return holds ? undefined : 'the invariant was violated';
+  } finally {
+    await processes.stop();
+    surroundings.close();
+  }
+}
+
+/** Waits for a few answers first, so that the crash meets a busy service however slow the machine is. */
+async function crashDuring(crowd: Promise<void>, { answers }: Traffic, processes: Processes): Promise<void> {
+  const enough = answers.length + Math.floor(Math.random() * 16);
+  let hasEnded = false;
+  void crowd.finally(() => {
+    hasEnded = true;
+  });
+  while (answers.length < enough && !hasEnded) await sleep(1);
+  await sleep(Math.random() * 20);
+  await processes.crash();
+}
+
+async function becomesIdle({ feature, servers }: Target): Promise<boolean> {
+  const { backlog } = features[feature]!;
+  // The last statements of a killed process may still be on their way.
+  await sleep(backlog === undefined ? 100 : 500);
+  if (backlog === undefined) return true;
+  const deadline = Date.now() + backlogWaitMs;
+  while ((await numberFrom(servers, backlog)) > 0) {
+    if (Date.now() > deadline) return false;
+    await sleep(50);
+  }
+  // A worker that marks its job first has yet to make the call.
+  await sleep(500);
+  return true;
+}
+
+async function numberFrom(servers: Servers, sql: string): Promise<number> {
+  const [row = {}] = await servers.rows(sql);
+  return Number(Object.values(row)[0]);
+}
+
+function aftermathOf(servers: Servers, all: readonly Answer[], calls: Row[], shown: Row[]): Aftermath {
+  const having = (write: string, wanted: Answer['result']) =>
+    all.filter(({ request, result }) => request === write && result === wanted);
+  const answers = (write: string) => having(write, 'success').map(({ body }) => body);
+  const unanswered = (write: string) => having(write, 'lost connection').length;
+  return {
+    number: (sql) => numberFrom(servers, sql),
+    rows: servers.rows,
+    stored: async (key) => Number(await servers.redis.get(key)),
+    keys: async (pattern) => (await servers.redis.keys(pattern)).length,
+    answers,
+    unanswered,
+    tookEffect: (write, times) =>
+      times >= answers(write).length && times <= answers(write).length + unanswered(write),
+    calls,
+    shown,
+  };
+}

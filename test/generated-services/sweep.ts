@@ -1,0 +1,91 @@
+/** Runs skerry on one service. */
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { existsSync, readFileSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { text } from 'node:stream/consumers';
+import { isRight, judge, type Outcome, type ReportedViolation } from './outcome.ts';
+import { writeService } from './scenario.ts';
+import { labelOf, nameOf, type Spec } from './spec.ts';
+
+export interface SweepSettings {
+  /** The absolute path of `dist/skerry.js` in some build. */
+  readonly skerry: string;
+  readonly workspace: string;
+  readonly limitSeconds: number;
+}
+
+/** One line of the results file. */
+export interface Measurement {
+  readonly spec: string;
+  readonly isDefective: boolean;
+  readonly exception?: string;
+  readonly outcome: Outcome;
+  readonly cpuSeconds: number;
+  readonly headline?: string;
+  /** Where the service and the output of skerry are kept, unless the verdict was right. */
+  readonly folder?: string;
+}
+
+interface Report {
+  readonly results?: readonly { readonly violations: readonly ReportedViolation[] }[];
+  readonly sweeps?: readonly { readonly reasons: readonly unknown[] }[];
+}
+
+/** `--seeds` only limits the random runs that follow the experiments. */
+const options = '--jobs 1 --seeds 2 --bail --no-shrink --reporter default --reporter json:report.json'.split(
+  ' ',
+);
+
+/** Node cannot measure the processor time of its children, but the shell can, and includes the database servers. */
+const timed = 'timeout --foreground --kill-after=20 "$@" >output.txt 2>&1; status=$?; times; exit $status';
+
+export async function sweep(
+  spec: Spec,
+  { skerry, workspace, limitSeconds }: SweepSettings,
+): Promise<Measurement> {
+  const folder = writeService(spec, workspace);
+  const command = [String(limitSeconds), process.execPath, skerry, 'run', ...options];
+  const shell = spawn('sh', ['-c', timed, 'sh', ...command], {
+    cwd: folder,
+    stdio: ['ignore', 'pipe', 'inherit'],
+  });
+  const [times, [exitCode]] = await Promise.all([text(shell.stdout), once(shell, 'close')]);
+  const { results = [], sweeps = [] } = exitCode <= 2 ? reportIn(folder) : {};
+  const label = labelOf(spec);
+  const { outcome, violation } = judge(
+    label,
+    exitCode,
+    results.flatMap(({ violations }) => violations),
+  );
+  const headlines: Partial<Record<Outcome, string>> = {
+    unfinished: exitCode === 124 ? `no verdict within ${limitSeconds} s` : `exit code ${exitCode}`,
+    inconclusive: JSON.stringify(sweeps.flatMap(({ reasons }) => reasons)),
+  };
+  if (isRight(outcome)) rmSync(folder, { recursive: true });
+  return {
+    spec: nameOf(spec),
+    isDefective: label.defect !== undefined,
+    exception: label.exception,
+    outcome,
+    cpuSeconds: secondsIn(times),
+    headline:
+      headlines[outcome] ?? (violation && `${violation.cause?.severity ?? 'error'}: ${violation.message}`),
+    folder: isRight(outcome) ? undefined : folder,
+  };
+}
+
+function reportIn(folder: string): Report {
+  const file = join(folder, 'report.json');
+  return existsSync(file) ? JSON.parse(readFileSync(file, 'utf8')) : {};
+}
+
+/** Adds up the output of `times`, whose entries look like `1m2.5s`. */
+function secondsIn(times: string): number {
+  const entries = [...times.matchAll(/(\d+)m([\d.]+)s/g)];
+  const total = entries.reduce(
+    (sum, [, minutes, seconds]) => sum + 60 * Number(minutes) + Number(seconds),
+    0,
+  );
+  return Math.round(total * 10) / 10;
+}
