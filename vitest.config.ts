@@ -25,6 +25,7 @@ const programs = [
   'test/cli/',
   'test/web/http/verdicts/',
   'test/web/http/servers/',
+  'test/generated-services/services.test.ts',
   'test/programs/functions/',
   'test/programs/databases/',
   'test/testing/',

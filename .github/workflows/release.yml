@@ -25,3 +25,34 @@ jobs:
         with:
           init-shell: none
       - run: .ci/release
+
+  verdicts:
+    name: Wrong verdicts on generated services
+    runs-on: ubuntu-latest
+    timeout-minutes: 300
+    container:
+      image: node:20-bookworm
+      options: --privileged --init --shm-size 2g
+    defaults:
+      run:
+        shell: bash
+    steps:
+      - uses: actions/checkout@v4
+      - run: npm install --global npm@11
+      - name: Install servers and packages
+        run: source .ci/steps.sh && install_from_debian && install_from_npm
+      - name: Choose seeds that no earlier night has tried
+        run: echo "FIRST=$((GITHUB_RUN_NUMBER * 1000))" >>"$GITHUB_ENV"
+      - name: Check some of the labels
+        run: npm run verdicts -- --hammer "$FIRST..$((FIRST + 59))" --out .skerry/hammer
+      - name: Measure the rates
+        run: npm run verdicts -- "$FIRST..$((FIRST + 299))" --jobs "$(nproc)" --reduce --out .skerry/verdicts
+      - uses: actions/upload-artifact@v4
+        if: ${{ !cancelled() }}
+        with:
+          name: wrong-verdicts
+          include-hidden-files: true
+          path: |
+            .skerry/hammer/services
+            .skerry/verdicts/services
+            .skerry/verdicts/results.jsonl
