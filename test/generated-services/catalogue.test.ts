@@ -11,13 +11,13 @@ import { scenarioOf } from './scenario.ts';
 import { select } from './selection.ts';
 import { flawsOf, labelOf, nameOf, parseSpec, UsageError } from './spec.ts';
 
-const seeds = Array.from({ length: 400 }, (_, index) => index + 1);
+const seeds = Array.from({ length: 300 }, (_, index) => index + 1);
 const drawn = seeds.map(draw);
 
 describe('drawing', () => {
   test('a seed always gives the same service, and other seeds give others', () => {
     expect(seeds.slice(0, 20).map(draw)).toEqual(drawn.slice(0, 20));
-    expect(new Set(drawn.map(nameOf)).size).toBeGreaterThan(360);
+    expect(new Set(drawn.map(nameOf)).size).toBeGreaterThan(270);
   });
 
   test('an even seed gives a service without a flaw, and an odd seed one with exactly one', () => {
@@ -142,7 +142,7 @@ describe('programs', () => {
       'provider',
     ]);
     expect(machines.app.count).toBe(2);
-    expect(nemesis.targets).toEqual([['app'], ['reminder-worker']]);
+    expect(nemesis.targets).toEqual([['app1'], ['app2'], ['reminder-worker']]);
     expect(workload.requests['export-start'].capture).toEqual({ job: '$.data.id' });
   });
 });

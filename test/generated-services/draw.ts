@@ -31,10 +31,9 @@ class Dice {
   }
 }
 
-const allParts = (): Part[] =>
-  Object.keys(features).flatMap((feature) =>
-    Object.keys(guardsOf(feature)).map((guard) => ({ feature, guard })),
-  );
+const allParts: readonly Part[] = Object.keys(features).flatMap((feature) =>
+  Object.keys(guardsOf(feature)).map((guard) => ({ feature, guard })),
+);
 
 const isShared = ({ feature, guard }: Part) => features[feature]!.guards?.[guard] === undefined;
 
@@ -43,7 +42,7 @@ export function draw(seed: number): Spec {
   const dice = new Dice(seed);
   const deployed = deploymentNames.filter((name) => dice.chance(deployments[name].percent, name));
   const withFlaws = (count: number) =>
-    allParts().filter(
+    allParts.filter(
       (part) =>
         fitsDeployments(features[part.feature]!, deployed) && flawsOf(part, deployed).length === count,
     );
@@ -97,7 +96,7 @@ function deploymentsThatMatter(part: Part): Spec[] {
 }
 
 /** Every feature with every guard that fits it. */
-export const everyPair = (): Spec[] => allParts().flatMap(deploymentsThatMatter);
+export const everyPair = (): Spec[] => allParts.flatMap(deploymentsThatMatter);
 
 /** Every guard of a feature, and every shared guard with one feature for each label and deployment that it can have. */
 export function everyGuard(): Spec[] {

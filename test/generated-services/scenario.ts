@@ -78,9 +78,10 @@ function workloadOf(spec: Spec) {
   };
 }
 
-function crashesOf({ parts }: Spec) {
+function crashesOf({ parts, deployments }: Spec) {
+  const servers = deployments.includes('replicas') ? ['app1', 'app2'] : ['app'];
   const workers = parts.filter(({ feature }) => features[feature]!.worker?.crashes);
-  const victims = ['app', ...workers.map(({ feature }) => `${feature}-worker`)];
+  const victims = [...servers, ...workers.map(({ feature }) => `${feature}-worker`)];
   // The service only recovers once the lease of a dead process has run out.
   return { recovery: '15s', nemesis: { faults: ['kill'], targets: victims.map((name) => [name]) } };
 }

@@ -1,4 +1,5 @@
 /** A few cheap services from end to end. The nightly run tries several hundred. */
+import { spawnSync } from 'node:child_process';
 import { existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
@@ -6,6 +7,8 @@ import { afterAll, describe, expect, test } from 'vitest';
 import { hasPackages, withoutPackages } from '../packages/installed.ts';
 import { hasServers, withoutServers } from '../programs/databases/servers.ts';
 import { checkLabels } from './hammer/labels.ts';
+import { writeService } from './scenario.ts';
+import { select } from './selection.ts';
 import { parseSpec } from './spec.ts';
 import { sweep } from './sweep.ts';
 
@@ -17,6 +20,13 @@ describe.skipIf(!hasServers || !hasPackages)(
     afterAll(() => folder && rmSync(folder, { recursive: true }));
     const sweepOf = (name: string, limitSeconds: number) =>
       sweep(parseSpec(name), { skerry: resolve('dist/skerry.js'), workspace: workspace(), limitSeconds });
+
+    test('skerry accepts the scenarios of many seeds', () => {
+      const files = select(['1..60']).map((spec) => join(writeService(spec, workspace()), 'skerry.yaml'));
+      const args = ['dist/skerry.js', 'run', '--dry-run', ...files];
+      const { status, stdout, stderr } = spawnSync(process.execPath, args, { encoding: 'utf8' });
+      expect(status, stdout + stderr).toBe(0);
+    });
 
     test.each([
       ['shipment:one-statement+envelope', 'passed'],

@@ -54,7 +54,8 @@ export function guardsOf(feature: string): Readonly<Record<string, Guard>> {
   return { ...Object.fromEntries(shared), ...guards };
 }
 
-export const guardOf = ({ feature, guard }: Part): Guard => guardsOf(feature)[guard]!;
+export const guardOf = ({ feature, guard }: Part): Guard =>
+  features[feature]!.guards?.[guard] ?? sharedGuards[guard]!;
 
 /** The flaws of a part's guard that do harm in these deployments. */
 export function flawsOf(part: Part, deployed: readonly Deployment[]): string[] {

@@ -49,8 +49,7 @@ export class Traffic {
   async sendCrowd({ clients, requestsEach, pauseMs }: Crowd, ports: readonly number[]): Promise<void> {
     const uuids = Array.from({ length: requestsEach }, () => randomUUID());
     // Only a read that fills a cache can do damage.
-    const hasCache = this.#feature.hasCache === true;
-    const requests = [...Object.keys(this.#feature.writes), ...(hasCache ? ['read'] : [])];
+    const requests = [...Object.keys(this.#feature.writes), ...(this.#feature.hasCache ? ['read'] : [])];
     const runClient = async (_: unknown, index: number) => {
       for (const uuid of uuids) {
         if (pauseMs > 0) await sleep(Math.random() * pauseMs);

@@ -54,6 +54,7 @@ const price: Feature = {
         return [200, row];`,
     },
   },
+  hasCache: true,
   read: `const cached = await redis.get('price:cents');
     if (cached) return [200, { cents: Number(cached) }];
     return guarded(request, async (query) => {
@@ -78,6 +79,7 @@ const banner: Feature = {
         return [200, row];`,
     },
   },
+  hasCache: true,
   read: `const row = cached ?? await guarded(request, async (query) => {
       cached ??= (await query('select edition from banner'))[0];
       return cached;

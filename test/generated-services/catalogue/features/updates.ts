@@ -266,7 +266,7 @@ const chain = (name: string, link: string): Feature => ({
   },
 });
 
-export const updates = {
+export const updates: Record<string, Feature> = {
   likes,
   balance,
   shipment,
@@ -276,4 +276,4 @@ export const updates = {
   purchase,
   revision: chain('revision', 'randomUUID()'),
   ledger: { ...chain('ledger', 'sha(parent + Date.now())'), exception: 'forked-chain' },
-} satisfies Record<string, Feature>;
+};
