@@ -1,4 +1,5 @@
 /** Writes the scenario of a service, as a user who follows the guides would, and the folder that contains all its files. */
+import { createHash } from 'node:crypto';
 import { existsSync, mkdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { stringify } from 'yaml';
@@ -93,8 +94,7 @@ function crashesOf({ parts, deployments }: Spec) {
 export function writeService(spec: Spec, workspace: string): string {
   if (!existsSync(packagesFolder))
     throw new UsageError('The services need published packages. Run npm ci in scenarios/packages.');
-  // Archives of CI runs may not contain colons.
-  const folder = resolve(workspace, 'services', nameOf(spec).replaceAll(':', '_'));
+  const folder = resolve(workspace, 'services', folderNameOf(spec));
   rmSync(folder, { recursive: true, force: true });
   mkdirSync(folder, { recursive: true });
   const link = join(workspace, 'node_modules');
@@ -104,4 +104,11 @@ export function writeService(spec: Spec, workspace: string): string {
   writeFileSync(join(folder, 'schema.sql'), schemaOf(spec));
   writeFileSync(join(folder, 'skerry.yaml'), scenarioOf(spec));
   return folder;
+}
+
+/** Archives of CI runs may not contain colons, and file systems limit the length of a name. */
+function folderNameOf(spec: Spec): string {
+  const name = nameOf(spec).replaceAll(':', '_');
+  if (name.length <= 160) return name;
+  return `${name.slice(0, 150)}-${createHash('sha256').update(name).digest('hex').slice(0, 9)}`;
 }

@@ -21,6 +21,8 @@ const crowds: readonly Attack[] = [
 ];
 
 const oneAtATime: Attack = { clients: 1, requestsEach: 16, pauseMs: 2 };
+/** Each write repairs a stale cache, so only the last race of a crowd counts. Many tiny crowds give more chances. */
+const forCaches: Attack = { clients: 3, requestsEach: 1, pauseMs: 2, waves: 40 };
 const crash: Attack = { clients: 4, requestsEach: 12, pauseMs: 0, kills: true };
 
 /** The hammer stops at the first damage, so it can afford more rounds for a defect. */
@@ -55,20 +57,25 @@ export async function checkLabels(
 
 async function checkService(spec: Spec, folder: string, servers: Servers): Promise<Check> {
   const { defect } = labelOf(spec);
-  const attacks = spec.deployments.includes('crashes') ? crowds.flatMap((crowd) => [crash, crowd]) : crowds;
   for (const { feature } of spec.parts) {
     const rounds = [
       ...(isRaceFree(feature) ? [oneAtATime] : []),
-      ...(feature === defect?.feature ? [] : attacks),
+      ...(feature === defect?.feature ? [] : attacksOn(feature, spec)),
     ];
     const damage = await firstDamage({ spec, feature, folder, servers }, rounds);
     if (damage !== undefined) return { result: 'wrong label', evidence: damage };
   }
   if (defect === undefined) return { result: 'confirmed', evidence: 'no round did damage' };
+  const attacks = attacksOn(defect.feature, spec);
   const rounds = Array.from({ length: roundsForDefect }, (_, index) => attacks[index % attacks.length]!);
   const damage = await firstDamage({ spec, feature: defect.feature, folder, servers }, rounds);
   if (damage !== undefined) return { result: 'confirmed', evidence: damage };
   return { result: 'not shown', evidence: `${rounds.length} rounds did not show that ${defect.flaw}` };
+}
+
+function attacksOn(feature: string, { deployments }: Spec): readonly Attack[] {
+  const attacks = features[feature]!.hasCache ? [forCaches, ...crowds] : crowds;
+  return deployments.includes('crashes') ? attacks.flatMap((attack) => [crash, attack]) : attacks;
 }
 
 /** Whether a single client has no rival. Even a defective feature must then keep its invariant, or that invariant proves nothing. */

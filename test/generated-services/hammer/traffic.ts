@@ -39,10 +39,10 @@ export class Traffic {
     this.#values = new Map(Object.entries(this.#feature.variables ?? {}));
   }
 
-  /** Sends the writes whose ids other writes need. */
+  /** Sends the writes whose ids other writes need, and those that clear a cache. */
   async prepare(port: number): Promise<void> {
     for (const [write, { capture }] of Object.entries(this.#feature.writes))
-      if (capture !== undefined) await this.send(write, port, 'first');
+      if (capture !== undefined || this.#feature.hasCache) await this.send(write, port, 'first');
   }
 
   /** The n-th requests of all clients share their `{uuid}`, so they are duplicates. A client stops once it gets no answer. */
