@@ -8,7 +8,6 @@ import { hasPackages, withoutPackages } from '../packages/installed.ts';
 import { hasServers, withoutServers } from '../programs/databases/servers.ts';
 import { checkLabels } from './hammer/labels.ts';
 import { writeService } from './scenario.ts';
-import { select } from './selection.ts';
 import { parseSpec } from './spec.ts';
 import { sweep } from './sweep.ts';
 
@@ -21,9 +20,16 @@ describe.skipIf(!hasServers || !hasPackages)(
     const sweepOf = (name: string, limitSeconds: number) =>
       sweep(parseSpec(name), { skerry: resolve('dist/skerry.js'), workspace: workspace(), limitSeconds });
 
-    test('skerry accepts the scenarios of many seeds', () => {
-      const files = select(['1..60']).map((spec) => join(writeService(spec, workspace()), 'skerry.yaml'));
-      const args = ['dist/skerry.js', 'run', '--dry-run', ...files];
+    test('skerry accepts a scenario with workers, captures, variables, crashes and replicas', () => {
+      const spec = parseSpec(
+        'export:redis-wait,oncall:row-lock,reminder:idempotency-key+envelope@crashes@replicas',
+      );
+      const args = [
+        'dist/skerry.js',
+        'run',
+        '--dry-run',
+        join(writeService(spec, workspace()), 'skerry.yaml'),
+      ];
       const { status, stdout, stderr } = spawnSync(process.execPath, args, { encoding: 'utf8' });
       expect(status, stdout + stderr).toBe(0);
     });

@@ -6,7 +6,7 @@
 export type Deployment = 'crashes' | 'replicas';
 
 /** The facts about a feature that decide which of the shared guards fit it, and whether they protect it. */
-export type Trait =
+type Trait =
   /** Rival requests write different rows, so Postgres does not notice their conflict below the serializable level. */
   | 'write skew'
   /** A request makes two writes that belong together. */
@@ -26,7 +26,7 @@ export type Condition = 'always' | 'write skew' | 'several processes' | 'crashes
 /** The wrong verdicts that skerry is allowed to give. The rates count them separately. */
 export type KnownException = 'retry-counter' | 'counted-refusal' | 'forked-chain';
 
-export type ConflictHandling = 'refuses' | 'retries';
+type ConflictHandling = 'refuses' | 'retries';
 
 /** A way to protect a feature's critical sections, which may be flawed. */
 export interface Guard {

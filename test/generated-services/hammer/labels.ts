@@ -23,7 +23,7 @@ const crowds: readonly Attack[] = [
 const oneAtATime: Attack = { clients: 1, requestsEach: 16, pauseMs: 2 };
 /** Each write repairs a stale cache, so only the last race of a crowd counts. Many tiny crowds give more chances. */
 const forCaches: Attack = { clients: 3, requestsEach: 1, pauseMs: 2, waves: 40 };
-const crash: Attack = { clients: 4, requestsEach: 12, pauseMs: 0, kills: true };
+const crash: Attack = { clients: 4, requestsEach: 12, pauseMs: 0, avoidsDuplicates: true, kills: true };
 
 /** The hammer stops at the first damage, so it can afford more rounds for a defect. */
 const roundsForDefect = 48;

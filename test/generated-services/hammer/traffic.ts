@@ -17,6 +17,8 @@ export interface Crowd {
   readonly requestsEach: number;
   /** The longest pause before a request. */
   readonly pauseMs: number;
+  /** By default, the n-th requests of all clients share their `{uuid}`, which makes them duplicates. */
+  readonly avoidsDuplicates?: boolean;
 }
 
 /** Longer than the lease of a dead process, which a request may have to wait for. */
@@ -45,13 +47,17 @@ export class Traffic {
       if (capture !== undefined || this.#feature.hasCache) await this.send(write, port, 'first');
   }
 
-  /** The n-th requests of all clients share their `{uuid}`, so they are duplicates. A client stops once it gets no answer. */
-  async sendCrowd({ clients, requestsEach, pauseMs }: Crowd, ports: readonly number[]): Promise<void> {
+  /** A client stops once it gets no answer. */
+  async sendCrowd(
+    { clients, requestsEach, pauseMs, avoidsDuplicates }: Crowd,
+    ports: readonly number[],
+  ): Promise<void> {
     const uuids = Array.from({ length: requestsEach }, () => randomUUID());
     // Only a read that fills a cache can do damage.
     const requests = [...Object.keys(this.#feature.writes), ...(this.#feature.hasCache ? ['read'] : [])];
     const runClient = async (_: unknown, index: number) => {
-      for (const uuid of uuids) {
+      for (const shared of uuids) {
+        const uuid = avoidsDuplicates ? randomUUID() : shared;
         if (pauseMs > 0) await sleep(Math.random() * pauseMs);
         const { result } = await this.send(anyOf(requests), ports[index % ports.length]!, `u${index}`, uuid);
         if (result === 'hang' || result === 'lost connection') return;
