@@ -68,6 +68,8 @@ export type RequestVariable = {
   | {
       readonly source: 'pool';
       readonly values: readonly unknown[];
+      /** Whether the scenario lists each of them, rather than giving a range. */
+      readonly isListed: boolean;
       /** Whether it is known to say which thing the request is about. */
       readonly isAddress: boolean;
     }

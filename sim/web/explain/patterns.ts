@@ -152,7 +152,7 @@ function ofRace(
       return 'missing transaction';
     return isDecision ? 'check-then-act' : statementsIn().length === 0 ? 'lost update' : undefined;
   }
-  if (writes.every(({ task }) => task.name === 'background')) return 'job taken twice';
+  if ([...writes, ...changes].every(({ task }) => task.name === 'background')) return 'job taken twice';
   const copiesElsewhere = writes.every(
     (write) => write.reads.length === 0 && reads.some(({ host }) => host !== write.host),
   );

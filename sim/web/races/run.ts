@@ -219,7 +219,7 @@ class RaceRun {
       this.#seed,
       moves.map(({ f }) => [f, forever]),
     );
-    const items = experiments.flatMap((experiment) => kindOf(experiment).itemsLike(experiment, system));
+    const items = experiments.flatMap((experiment) => kindOf(experiment).itemsLike(experiment));
     const search = this.#searchIn({
       system,
       lab,

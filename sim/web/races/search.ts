@@ -1,5 +1,6 @@
 /** Works through the items of an agenda, and has a fresh start confirm what they suspect. */
 
+import { distinctBy } from '../../check/collections.ts';
 import type { Violation } from '../../check/index.ts';
 import { bySeverity } from '../../check/index.ts';
 import type { Outcome } from '../../engine/run/outcome.ts';
@@ -9,9 +10,12 @@ import { serialEquivalenceCheck } from '../evidence.ts';
 import type { Agenda } from './agenda.ts';
 import type { Experiment } from './experiment.ts';
 import { isDisturbed, isFaulty } from './experiment.ts';
+import { kindOf } from './kinds/index.ts';
 import type { AgendaItem, SearchContext, Suspect, TriedItem } from './kinds/kind.ts';
+import { assumingMemory } from './kinds/kind.ts';
 import { isEndlessRefusal } from './kinds/refusals.ts';
 import { isGrave } from './kinds/schedule-search.ts';
+import { allowedLike } from './kinds/schedules.ts';
 import { quietUs } from './lab/bench.ts';
 import type { Concern } from './lab/lab.ts';
 import { duplicateOf, Moves, valuesOf } from './moves.ts';
@@ -115,6 +119,30 @@ export class AgendaSearch {
       await this.#context.lab.during(() => this.#try(item, { ...this.#context, isExhaustive: true }));
       this.#pending.splice(0, tried.suspects.length);
       for (const { cause } of this.#pending) this.#replays.delete(cause.name);
+      await this.#confirmAll();
+    }
+    await this.#pursueUnconfirmed();
+  }
+
+  /**
+   * A suspect may be a real bug that needs another schedule from a fresh start, where caches and pools are cold. So it gets all of its
+   * schedules from there, before a sweep may pass.
+   */
+  async #pursueUnconfirmed(): Promise<void> {
+    const { lab } = this.#context;
+    const suspects = [...this.tried.values()]
+      .flatMap((tried) => tried.suspects)
+      .filter(({ cause }) => cause.severity !== 'warning');
+    for (const { experiment, cause } of distinctBy(suspects, (suspect) => suspect.cause.name)) {
+      if (
+        this.#confirmed.has(cause.name) ||
+        this.findings.some(({ violation }) => violation.cause!.severity !== 'warning')
+      )
+        continue;
+      const context = { ...this.#context, allowed: allowedLike(experiment.round), isThorough: true };
+      for (const item of kindOf(experiment).itemsLike(experiment))
+        await lab.during(() => this.#try(assumingMemory(item), context));
+      for (const pending of this.#pending) this.#replays.delete(pending.cause.name);
       await this.#confirmAll();
     }
   }

@@ -39,17 +39,17 @@ export class AgendaPlan implements SweepPlan {
 
   /**
    * One seed for each part of the agenda, however many those are, and then the given ones as random runs for the checks that need no
-   * comparison. Without any faults, one random run is enough, and a limited sweep has none, since they send all requests. Until a part has told how many there are, each shard gets one.
+   * comparison. Without faults or invariants, one random run is enough, and a limited sweep has none, since they send all requests. Until a part has told how many there are, each shard gets one.
    */
   due(
     { seeds, shard: { index, count } = { index: 1, count: 1 } }: AskedSeeds,
     outcomes: readonly Outcome[],
   ): string[] {
-    const { nemesis, faults, machines, varied = [], seeds: pinned } = this.#scenario;
+    const { nemesis, faults, machines, varied = [], invariants = {}, seeds: pinned } = this.#scenario;
     const length = raceCoveragesOf(outcomes)[0]?.parts ?? count;
     const isVaried =
       nemesis !== undefined ||
-      faults.length + varied.length > 0 ||
+      faults.length + varied.length + Object.keys(invariants).length > 0 ||
       withoutMachineFaults(machines) !== machines;
     const parts = Array.from({ length }, (_, at) => String(at + 1));
     const first = seeds.find((seed) => !pinned.includes(seed));

@@ -2,6 +2,7 @@
 
 import { expect, test } from 'vitest';
 import { sequenceOf } from '../../../sim/web/races/experiment.ts';
+import { ControlRuns } from '../../../sim/web/races/judge/controls.ts';
 import { collisionItem } from '../../../sim/web/races/kinds/collision.ts';
 import type { SearchContext } from '../../../sim/web/races/kinds/kind.ts';
 import { subjectLike } from '../../../sim/web/races/kinds/kind.ts';
@@ -35,6 +36,7 @@ function tried(collide: (index: number) => ReturnType<typeof adding>, isExhausti
     system,
     lab,
     isExhaustive,
+    controls: new ControlRuns(lab as never),
     allowed: () => [],
     others: { read: [], routine: new Routine() },
   };

@@ -101,6 +101,7 @@ function variableOf(
       domain: JSON.stringify(pool),
       source: 'pool',
       values,
+      isListed: name !== 'key' && Array.isArray(pool),
       isAddress: variablesIn(url).includes(name),
     };
   }

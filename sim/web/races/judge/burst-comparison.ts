@@ -2,8 +2,7 @@
 
 import { isSql } from '../../../engine/world/programs/footprints.ts';
 import type { Observed } from '../observation.ts';
-import type { Sampled } from './comparison.ts';
-import { Comparison, isRefuted, repetitionsMax } from './comparison.ts';
+import { Comparison, isRefuted } from './comparison.ts';
 import { completeOrderOf, hasWorkedInVain, partialOrdersOf, realigned, withCommonNoise } from './copies.ts';
 import type { Deviation, Fit } from './judge.ts';
 import { closestOf } from './judge.ts';
@@ -15,21 +14,14 @@ export class BurstComparison extends Comparison {
   protected override async closestFit(seen: Observed): Promise<Fit> {
     const complete = await this.runsOf(completeOrderOf(seen), false);
     const orders = [complete.runs.order, ...partialOrdersOf(seen, complete.runs.samples[0]!)];
-    const candidates: Sampled[] = [];
-    for (const isPatient of new Set([false, this.isPatient]))
-      for (const order of orders) {
-        candidates.push(await this.runsOf(order, isPatient));
-        if (await this.explains(seen, candidates.at(-1)!, 1))
-          return this.fitTo(seen, candidates.at(-1)!.runs);
-      }
-    for (const candidate of candidates) {
-      if (await this.explains(seen, candidate, repetitionsMax)) return this.fitTo(seen, candidate.runs);
-      if (candidate.repetitions === 0) await this.addRun(candidate);
-    }
-    // What has been turned away is best shown by what it has changed, rather than by its status.
-    const fits = candidates.map(({ runs }) => this.fitTo(seen, runs));
-    const plausible = fits.filter((fit) => !isRefuted(fit));
-    return closestOf(plausible.length > 0 ? plausible : fits);
+    const all = [...new Set([false, this.isPatient])].flatMap((isPatient) =>
+      orders.map((order) => [order, isPatient] as const),
+    );
+    return this.closestAmong(seen, all, (fits) => {
+      // What has been turned away is best shown by what it has changed, rather than by its status.
+      const plausible = fits.filter((fit) => !isRefuted(fit));
+      return closestOf(plausible.length > 0 ? plausible : fits);
+    });
   }
 
   protected override fitTo(seen: Observed, runs: SerialRuns): Fit {

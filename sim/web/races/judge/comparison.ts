@@ -30,7 +30,7 @@ export interface ComparisonMeans {
 export const repetitionsMax = 3;
 
 /** A serial order with its runs so far. */
-export interface Sampled {
+interface Sampled {
   readonly isPatient: boolean;
   runs: SerialRuns;
   repetitions: number;
@@ -61,7 +61,7 @@ export class Comparison {
 
   /** Runs an order once more, and returns `isRepeatable`. */
   async repeat(order: Order): Promise<boolean> {
-    await this.addRun(await this.runsOf(order));
+    await this.#addRun(await this.runsOf(order));
     return this.isRepeatable;
   }
 
@@ -99,7 +99,8 @@ export class Comparison {
     const orders = ordersOf(seen);
     const candidates: Sampled[] = [];
     const fitTo = ({ runs }: Pick<Sampled, 'runs'>) => this.fitTo(seen, runs);
-    const explains = (candidate: Sampled, repetitions: number) => this.explains(seen, candidate, repetitions);
+    const explains = (candidate: Sampled, repetitions: number) =>
+      this.#explains(seen, candidate, repetitions);
     // The orders that were repeated already cost nothing more.
     for (const { runs } of [...this.#sampled.values()].filter(
       ({ isPatient, runs }) =>
@@ -118,7 +119,7 @@ export class Comparison {
       ? candidates.filter(({ runs }) => runs.order.length > 1)
       : []) {
       const hurried = await this.runsOf(patient.runs.order, false);
-      if (patient.repetitions === 0) await this.addRun(patient);
+      if (patient.repetitions === 0) await this.#addRun(patient);
       const { template, samples } = patient.runs;
       const isAlike =
         outlineOf(samples[0]!) === outlineOf(hurried.runs.samples[0]!) &&
@@ -132,7 +133,7 @@ export class Comparison {
     for (const candidate of candidates)
       if (await explains(candidate, repetitionsMax)) return fitTo(candidate);
     // How severe the differences are also depends on which of them are noise.
-    for (const candidate of candidates) if (candidate.repetitions === 0) await this.addRun(candidate);
+    for (const candidate of candidates) if (candidate.repetitions === 0) await this.#addRun(candidate);
     const closest = closestOf(candidates.map(fitTo));
     const { order } = closest.serial;
     const complete = candidates.find(({ runs }) => order.every((index, at) => runs.order[at] === index));
@@ -141,6 +142,28 @@ export class Comparison {
       completed: complete!.runs,
       omissions: [...closest.omissions, ...candidates.flatMap(({ runs }) => runs.noise)],
     };
+  }
+
+  /**
+   * Repeats each of some orders only once, until none of them explains an observation, and only then as often as it takes.
+   * @param orders each with whether it is patient
+   * @param choose picks the one to report if none does
+   */
+  protected async closestAmong(
+    seen: Observed,
+    orders: readonly (readonly [Order, boolean])[],
+    choose = closestOf,
+  ): Promise<Fit> {
+    for (const repetitions of [1, repetitionsMax])
+      for (const order of orders) {
+        const candidate = await this.runsOf(...order);
+        if (await this.#explains(seen, candidate, repetitions)) return this.fitTo(seen, candidate.runs);
+        // How severe the differences are also depends on which of them are noise.
+        if (repetitions > 1 && candidate.repetitions === 0) await this.#addRun(candidate);
+      }
+    const fits: Fit[] = [];
+    for (const order of orders) fits.push(this.fitTo(seen, (await this.runsOf(...order)).runs));
+    return choose(fits);
   }
 
   /** How well some runs of one order explain an observation. */
@@ -160,14 +183,14 @@ export class Comparison {
   }
 
   /** Repeats an order, up to so many times in all, for as long as more noise could explain what differs. */
-  protected async explains(seen: Observed, candidate: Sampled, repetitions: number): Promise<boolean> {
+  async #explains(seen: Observed, candidate: Sampled, repetitions: number): Promise<boolean> {
     for (
       let now = this.fitTo(seen, candidate.runs);
       now.deviations.length > 0;
       now = this.fitTo(seen, candidate.runs)
     ) {
       if (candidate.repetitions >= repetitions || isRefuted(now)) return false;
-      await this.addRun(candidate);
+      await this.#addRun(candidate);
     }
     return true;
   }
@@ -185,7 +208,7 @@ export class Comparison {
     return this.#sampled.get(key)!;
   }
 
-  protected async addRun(sampled: Sampled): Promise<void> {
+  async #addRun(sampled: Sampled): Promise<void> {
     const { order, samples } = sampled.runs;
     const repetition = 1 + (sampled.repetitions++ % repetitionsMax);
     const inTurn = { order, isPatient: sampled.isPatient, repetition, changesReplica: true };

@@ -172,6 +172,20 @@ function blameTasks(tasks: readonly Call[], entries: Entries): Diagnosis | undef
   return { cause: { name, identity, severity: 'data', kind: 'race condition' }, conflicts, culprits: [] };
 }
 
+/** Blames a request and the job that it has met together, since either of them may lack the lock. */
+export function blameMeeting(request: Call, job: Footprint, entries: Entries): Diagnosis {
+  const task: Call = { operation: { ...request.operation, id: undefined }, isRead: false, footprint: job };
+  const found = staleReadOf(request, task, false) ?? staleReadOf(task, request, false);
+  const data = dataIn(found?.names ?? [], entries);
+  const name = `race condition between ${routeTextOf(request)} and a worker${data.length > 0 ? ` on ${listed(data)}` : ''}`;
+  const identity = { kind: 'race condition', routes: [routeOf(request)], data, details: ['worker'] };
+  return {
+    cause: { name, identity, severity: 'data', kind: 'race condition' },
+    conflicts: found?.conflicts ?? [request, task].flatMap((call) => marked(call, writesOf(call), 'write')),
+    culprits: [],
+  };
+}
+
 function deadlockOf(group: readonly Call[]): Diagnosis {
   const writers = group.filter(({ isRead }) => !isRead);
   const culprits = writers.length > 1 ? writers : group;

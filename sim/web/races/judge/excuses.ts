@@ -176,6 +176,13 @@ export const excuseTable = [
     title: 'reads during a write',
     covers: ofAnswer(seesPartOfWrite),
   }),
+  // The control is a serial order in which the request also succeeds. A job has several steps by design, and an answer may show any.
+  excuse({
+    name: 'mid-job',
+    basis: 'control run',
+    title: 'the bodies of responses while a job is half done',
+    covers: ofAnswer((call, other, { kind }) => kind === 'worker' && hasSucceeded(call) && succeeds(other)),
+  }),
   excuse({
     name: 'second-success',
     basis: 'declaration',
@@ -250,9 +257,7 @@ export const excuseTable = [
     basis: 'control run',
     title: 'leftovers in keys that were seen to expire within an hour',
     leavesWarning: true,
-    covers: ofLeftovers((difference) =>
-      changesOf(difference).every(({ lifetimeMs = Number.POSITIVE_INFINITY }) => lifetimeMs <= healingMsMax),
-    ),
+    covers: ofLeftovers(mayHeal),
     control: goneAfterWaiting,
   }),
 ] as const;
@@ -325,5 +330,13 @@ function isTrace(difference: DataDifference, { seen, serial }: Evidence): boolea
   return intersect(
     changesOf(difference).map(({ place }) => kindOfData(place)),
     ofWorkers.map(kindOfData),
+  );
+}
+
+/** A key that a refused request has removed, such as the lock of another, does not come back with time. */
+function mayHeal(difference: DataDifference, { seen }: Evidence): boolean {
+  return (
+    (hasFault(seen) || difference.observed?.after !== undefined) &&
+    changesOf(difference).every(({ lifetimeMs = Number.POSITIVE_INFINITY }) => lifetimeMs <= healingMsMax)
   );
 }

@@ -7,6 +7,7 @@ import { serialEquivalenceCheck } from '../../evidence.ts';
 import type { Call, Observed } from '../observation.ts';
 import { callsOf, hasSucceeded, isTurnedAway, routeOf, routeTextOf, statusOf } from '../observation.ts';
 import { conflictCountersIn } from './conflict-counters.ts';
+import type { Diagnosis } from './diagnosis.ts';
 import { dataIn, diagnose } from './diagnosis.ts';
 import type { AnswerDifference, DataDifference } from './difference.ts';
 import { changeOf } from './difference.ts';
@@ -23,12 +24,13 @@ const columnsMax = 3;
 /**
  * @param entries the entry of each machine, such as `api` for `api2`
  * @param occasion what has happened, if the calls do not tell: `api1 and api2 started together`
+ * @param diagnosis who is to blame, if that is known
  */
 export function violationOf(
   seen: Observed,
   fit: Fit,
   entries: ReadonlyMap<string, string>,
-  occasion?: string,
+  { occasion, diagnosis: given }: { readonly occasion?: string; readonly diagnosis?: Diagnosis } = {},
 ): Violation {
   const [calls, { deviations }] = [callsOf(seen), fit];
   const { severity } = deviations[0]!;
@@ -46,7 +48,7 @@ export function violationOf(
     ...data.map((wrong) => changeOf(wrong).place),
     ...(probe ? readBy(seen.probes[probe.index]!.footprint) : []),
   ];
-  const diagnosis = diagnose(seen, { broken, places, entries });
+  const diagnosis = given ?? diagnose(seen, { broken, places, entries });
   const { conflicts } = diagnosis;
   // Of a burst, two requests are shown side by side, one of which was turned away if any was.
   const [first, second] = diagnosis.culprits;

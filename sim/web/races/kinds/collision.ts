@@ -19,10 +19,10 @@ import { itemSearchedBy, ScheduleSearch } from './schedule-search.ts';
 import type { HoldOptions } from './schedules.ts';
 import {
   interleavings,
-  interleavingsMax,
   lateMessages,
   numbersOf,
   overtakings,
+  pastTheLock,
   simultaneous,
   switchPoints,
 } from './schedules.ts';
@@ -30,6 +30,9 @@ import { judgeSerially } from './serial.ts';
 
 /** Of a pair with more accesses, the likely schedules come first, and the others at the end of the agenda. */
 const shortAccessesMax = 40;
+
+/** For each of the two requests that may begin: in a targeted test, and for a suspect that a fresh start has not confirmed. */
+const interleavingsMax = { ofTest: 150, ofSuspect: 16 };
 
 export const collision: Kind = {
   name: 'collision',
@@ -109,7 +112,7 @@ export class CollisionSearch extends ScheduleSearch<CollisionSubject> {
   }
 
   protected schedules(order: Order, round: Round): Round[][] {
-    const { system, allowed } = this.context;
+    const { allowed } = this.context;
     const [seen, all] = [this.serial.get(order)!, [...this.serial.values()]];
     const usual = this.usualCourseIn(order);
     const rivals = all
@@ -135,15 +138,19 @@ export class CollisionSearch extends ScheduleSearch<CollisionSubject> {
           )
         : []),
       ...lateMessages(round, usual, allowed),
-      ...(system.targeted && round.length === 2 ? this.#interleavings(order, round, implied) : []),
+      ...(round.length === 2 ? this.#withMoreSwitches(order, round, implied) : []),
     ];
     return [...held, ...others.map((each) => [each])];
   }
 
   /** Each request is expected to do what it does when it comes first. */
-  #interleavings(order: Order, round: Round, implied: Footprint): Round[] {
+  #withMoreSwitches(order: Order, round: Round, implied: Footprint): Round[] {
     const all = [...this.serial].flatMap(([[lead], { calls }]) => ({ lead, call: calls[lead!]! }));
     const calls = order.map((index) => (all.find(({ lead }) => lead === index) ?? all[0]!).call);
+    const most = this.context.system.targeted
+      ? interleavingsMax.ofTest
+      : this.context.isThorough && interleavingsMax.ofSuspect;
+    if (!most) return pastTheLock(round, calls);
     const rivals = [
       ...[...this.serial.values()].flatMap(callsOf).flatMap(({ footprint }) => footprint),
       ...implied,
@@ -157,9 +164,8 @@ export class CollisionSearch extends ScheduleSearch<CollisionSubject> {
       ),
     );
     const rounds: Round[] = [];
-    for (const each of interleavings(round, points)) if (rounds.push(each) > interleavingsMax) break;
-    if (rounds.length > interleavingsMax)
-      this.tried.omissions.push({ reason: 'too-many', path: [this.item.name] });
-    return rounds.slice(0, interleavingsMax);
+    for (const each of interleavings(round, points)) if (rounds.push(each) > most) break;
+    if (rounds.length > most) this.tried.omissions.push({ reason: 'too-many', path: [this.item.name] });
+    return rounds.slice(0, most);
   }
 }

@@ -1,4 +1,5 @@
 /** All kinds of experiments. To add one, write its file and list it here. */
+
 import type { Experiment } from '../experiment.ts';
 import { assertion } from './assertion.ts';
 import { burst } from './burst.ts';
@@ -10,6 +11,7 @@ import { replicas } from './replicas.ts';
 import { sequence } from './sequence.ts';
 import { stampede } from './stampede.ts';
 import { startUp } from './start-up.ts';
+import { worker } from './worker.ts';
 
 /** Among proposals of the same rank, those of an earlier kind come first. */
 export const kinds: readonly Kind[] = [
@@ -19,6 +21,7 @@ export const kinds: readonly Kind[] = [
   replicas,
   startUp,
   burst,
+  worker,
   endlessRefusal,
   stampede,
   assertion,

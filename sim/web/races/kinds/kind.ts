@@ -29,7 +29,7 @@ export interface Kind<E extends Experiment = Experiment, Seen extends Observed =
   /** The items that it adds to the agenda. It may guess, since this decides no verdict. */
   propose(survey: SurveyResult): Proposal[];
   /** The items that try all other schedules of an experiment, since any change to a program moves its accesses. */
-  itemsLike(experiment: E, system: TestedSystem): AgendaItem[];
+  itemsLike(experiment: E): AgendaItem[];
   /** The requests between its state and its probes, if there are more than those of its round. */
   roundsOf?(experiment: E): Round[];
   /** Plays an experiment that has `roundsOf`. */
@@ -92,6 +92,8 @@ export interface SearchContext extends SharedMeans {
   readonly allowed: AllowedFaults;
   /** Whether to try all schedules, whatever the earlier ones have shown. */
   readonly isExhaustive: boolean;
+  /** Whether two requests also get the schedules with several switches, whatever they do. */
+  readonly isThorough?: boolean;
 }
 
 /** An experiment that has gone wrong during the search. It only counts once a fresh start has confirmed it. */

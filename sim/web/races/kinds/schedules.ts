@@ -40,6 +40,12 @@ function pointOf(access: Access, counted: Footprint): Pick<Interruption, 'after'
   return { after: counted.filter((other) => isOn(other, on)).indexOf(access) + 1, ...(on && { on }) };
 }
 
+/** The same move, held back after one of its accesses while others go ahead. */
+export const heldAfter = (move: ClientMove, access: Access, footprint: Footprint): ClientMove => ({
+  ...move,
+  interrupt: { by: 'others', ...pointOf(access, footprint) },
+});
+
 /** The accesses after which a rival can get in between two that it would notice or affect. A switch anywhere else gives nothing new. */
 export function switchPoints(footprint: Footprint, rivals: Footprint): Footprint {
   const [read, written] = [readBy(rivals).map(kindOfData), writtenBy(rivals).map(kindOfData)];
@@ -87,10 +93,7 @@ export function overtakings(
   const groups: Round[][] = [[]];
   for (const access of answered) {
     if (!isSql(access) || publishes(access) || access.syntax?.command === 'end') groups.push([]);
-    if (points.includes(access))
-      groups
-        .at(-1)!
-        .push([{ ...first!, interrupt: { by: 'others', ...pointOf(access, footprint) } }, ...others]);
+    if (points.includes(access)) groups.at(-1)!.push([heldAfter(first!, access, footprint), ...others]);
   }
   const moments = [operation.callUs!, ...answered.map(({ atUs }) => atUs), operation.returnUs!];
   const isSilent =
@@ -122,6 +125,34 @@ export function overtakings(
     ]),
   );
   return [...groups, ...delayed, ...ambushes];
+}
+
+/** A rival is held after so many of its reads while the lead gets past a lock. */
+const lockedReadsMax = 3;
+
+/**
+ * The schedules with two switches for a request that looks at a lock, takes it and later gives it back. It is held once it has found the
+ * lock free, its rival is held after a read under that lock, and then the first runs to its end.
+ * @param calls what each of the two does when it comes first
+ */
+export function pastTheLock([first, second]: Round, [lead, rival]: readonly Call[]): Round[] {
+  const { footprint } = lead!;
+  const isLock = (place: string, from: number) => {
+    const writes = footprint.flatMap((access, at) => (at > from && access.writes.includes(place) ? at : []));
+    return writes.length > 1 && writes.at(-1)! - writes[0]! > 1;
+  };
+  const check = footprint.find(
+    ({ reads, writes, syntax }, at) =>
+      writes.length === 0 && !syntax?.takesLock && reads.some((place) => isLock(place, at)),
+  );
+  const taken = rival!.footprint.findIndex(({ writes }) =>
+    intersect(writes.map(kindOfData), check?.reads.map(kindOfData) ?? []),
+  );
+  if (check === undefined || taken < 0) return [];
+  return switchPoints(rival!.footprint, footprint)
+    .filter((access) => access.writes.length === 0 && rival!.footprint.indexOf(access) > taken)
+    .slice(0, lockedReadsMax)
+    .map((read) => [heldAfter(first!, check, footprint), heldAfter(second!, read, rival!.footprint)]);
 }
 
 /** Whether a rival has got stuck while the lead was held, for much longer than it ever pauses by itself. */
@@ -285,9 +316,6 @@ export function lateMessages([first, second]: Round, usual: UsualCourse, allowed
       { ...second!, delayUs: roundUs * Math.ceil(1 + durationUsOf(usual.call) / roundUs) },
     ]);
 }
-
-/** For each of the two requests that may begin. */
-export const interleavingsMax = 150;
 
 /**
  * The interleavings of two requests in which both are held, those with the fewest switches first. Together with those that hold only the

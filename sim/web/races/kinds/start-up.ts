@@ -69,7 +69,7 @@ function itemOf(entry: string, { lab, profiles }: Profiler): AgendaItem {
 function describe(seen: Observed, fit: Fit, entries: Lab['entries']): Violation {
   const calls = callsOf(seen);
   const occasion = `${calls.map(({ operation }) => operation.client).join(' and ')} started together`;
-  const violation = violationOf(seen, fit, entries, occasion);
+  const violation = violationOf(seen, fit, entries, { occasion });
   const [stuck] = fit.deviations.flatMap((wrong) => (wrong.part === 'answers' ? calls[wrong.index]! : []));
   return {
     ...violation,

@@ -35,6 +35,8 @@ import type { Call, Observed } from '../observation.ts';
 import { isUnserved } from '../observation.ts';
 import type { TestedSystem } from '../system.ts';
 import { StartUps } from './start-ups.ts';
+import type { WorkerExperiment } from './workers.ts';
+import { meetsWorker, Workers } from './workers.ts';
 
 /** The world has ended by itself: at a violation, or at a limit of skerry. */
 export class WorldEnded extends Error {
@@ -117,6 +119,7 @@ export class Bench {
   #effects = new Map<string, number>();
   #abort: (error: unknown) => void = () => {};
   #startUps: StartUps | undefined;
+  #workers: Workers | undefined;
   #activeUs = 0;
   #idleEventsPerUs = 0;
   #repetition = 0;
@@ -252,6 +255,7 @@ export class Bench {
   /** Plays the round of an experiment from the saved state, as it is scheduled or one move at a time. */
   observe(experiment: Experiment, inTurn?: InTurn): Promise<Observed> {
     return this.#guarded(() => {
+      if (meetsWorker(experiment)) return this.#observeWorker(experiment, inTurn);
       if (experiment.kind === 'start-up') return this.#observeStartUp(experiment, inTurn);
       return experiment.kind === 'burst'
         ? this.#observeBurst(experiment, inTurn)
@@ -282,6 +286,57 @@ export class Bench {
       return calls;
     });
     return { ...seen, ...load, interchangeable };
+  }
+
+  /** One at a time, the request comes after the job if the order is patient, and otherwise before the worker has seen the job. */
+  #observeWorker(experiment: WorkerExperiment, inTurn?: InTurn): Promise<Observed> {
+    if (inTurn?.isPatient) return this.#observeRound(experiment, inTurn);
+    const { round, places, steps, settleUs } = experiment;
+    const [queuing, meeting] = round as [ClientMove, ClientMove];
+    this.#workers ??= new Workers(this.#run.world, (us) => this.#clients.sleep(us));
+    const workers = this.#workers;
+    const meet = async (): Promise<Call> => {
+      if (steps !== undefined) return workers.after(steps, places, () => this.#send(meeting));
+      // A request is only held for a moment, so one that meets a slow poll begins shortly before that.
+      if (meeting.delayUs) workers.release();
+      await this.#clients.sleep(meeting.delayUs ?? 0);
+      const running = this.#send(meeting);
+      await this.#clients.sleep(1);
+      await this.#clients.interruptions.awaited;
+      workers.release();
+      return running;
+    };
+    return this.#record(experiment, inTurn, () =>
+      this.#withSingleWorkers(async (machines) => {
+        await workers.keepAway(places, machines);
+        const calls: (Call | undefined)[] = [undefined, undefined];
+        this.#repetition = inTurn?.repetition ?? 0;
+        for (const index of inTurn?.order ?? [0, 1]) {
+          this.#credentials.saved();
+          calls[index] = await (index === 0
+            ? this.#send(queuing)
+            : inTurn
+              ? this.#send(unscheduled(meeting))
+              : meet());
+        }
+        workers.release();
+        await this.#settle(settleUs);
+        return calls;
+      }),
+    );
+  }
+
+  /** Performs a task while only one copy of each worker runs, so that jobs are done one at a time. It gets the machines of those copies. */
+  async #withSingleWorkers<T>(
+    task: (running: readonly Machine[], hasPaused: boolean) => Promise<T>,
+  ): Promise<T> {
+    const workers = this.#programs.filter(({ listened, up }) => up && listened.length === 0);
+    const running = distinctBy(workers, ({ entry }) => entry);
+    const spare = workers.filter((worker) => !running.includes(worker));
+    for (const worker of spare) worker.pause();
+    const result = await task(running, spare.length > 0);
+    for (const worker of spare) worker.resume();
+    return result;
   }
 
   /** The data of a start-up is read before the clients set up theirs. Its probes only show whether each replica works. */
@@ -561,7 +616,6 @@ export class Bench {
     return Promise.all(running);
   }
 
-  /** Only one copy of each worker runs meanwhile, so that jobs are done one at a time, too. */
   async #inTurn(
     round: Round,
     { order, isPatient, repetition = 0, skipsIds }: InTurn,
@@ -569,21 +623,18 @@ export class Bench {
     send = (move: ClientMove) => this.#send(move),
   ): Promise<Observed['calls']> {
     const calls: (Call | undefined)[] = round.map(() => undefined);
-    const workers = this.#programs.filter(({ listened, up }) => up && listened.length === 0);
-    const spare = workers.filter(
-      (worker) => settleUs > 0 && workers.find(({ entry }) => entry === worker.entry) !== worker,
-    );
-    for (const worker of spare) worker.pause();
-    this.#repetition = repetition;
-    if (skipsIds) await this.#skipIds(1);
-    for (const index of order) {
-      if (index !== order[0]) await this.#settle(isPatient ? settleUs : 0);
-      this.#credentials.saved();
-      calls[index] = await send(unscheduled(round[index]!));
-    }
-    if (spare.length > 0) await this.#settle(settleUs);
-    for (const worker of spare) worker.resume();
-    return calls;
+    const sendAll = async (_: unknown, hasPaused: boolean) => {
+      this.#repetition = repetition;
+      if (skipsIds) await this.#skipIds(1);
+      for (const index of order) {
+        if (index !== order[0]) await this.#settle(isPatient ? settleUs : 0);
+        this.#credentials.saved();
+        calls[index] = await send(unscheduled(round[index]!));
+      }
+      if (hasPaused) await this.#settle(settleUs);
+      return calls;
+    };
+    return settleUs > 0 ? this.#withSingleWorkers(sendAll) : sendAll([], false);
   }
 
   async #probe(probes: readonly ClientMove[]): Promise<Call[]> {

@@ -33,7 +33,9 @@ export const ranks = {
   burst: 19,
   twin: 20,
   alone: 30,
+  worker: 35,
   pair: 40,
+  otherValue: 48,
   limit: 49,
   read: 50,
   stampedes: 60,
@@ -149,6 +151,19 @@ export function meetingsOf(
         meetings.push(meeting(walk, [first.situation, second.situation], rank + Math.min(at, 4) + lateness));
     }
   }
+  // A check may pass for one value and fail for another, with the same statements. So each listed value meets itself.
+  const ofValues = known.flatMap(({ f, isSimplest, isWrite, data, usesMemory }) =>
+    isSimplest &&
+    isWrite &&
+    only === undefined &&
+    system.scenario.workload.clients > 1 &&
+    (usesMemory || isUnguarded(data, data))
+      ? (profiles.get(f)!.otherValues ?? []).map((situation) => {
+          const [walk] = walksOf(situation.walk, situation.walk, moves, { isTwin: true, hasUsers });
+          return meeting(walk!, [situation, situation], ranks.otherValue);
+        })
+      : [],
+  );
   // Each meeting tries both orders, so two that differ in nothing else are the same.
   const keyOf = ({ state, round, situations }: Meeting) => {
     const [mine, other = mine] = round.map(valuesOf) as [ReturnType<typeof valuesOf>];
@@ -166,7 +181,7 @@ export function meetingsOf(
     ];
   };
   return distinctBy(
-    meetings.sort((left, right) => left.rank - right.rank),
+    [...meetings, ...ofValues].sort((left, right) => left.rank - right.rank),
     keyOf,
   );
 }
@@ -248,6 +263,10 @@ export function walksOf(
     ...pools
       .filter(({ isAddress }) => isTwin || (maySkew && isAddress))
       .map((pool) => walkWith(sameUser, (move) => moves.shifted(move, [pool]))),
+    // Each of two users may act on what belongs to the other.
+    ...pools
+      .filter(({ isAddress }) => isTwin && maySkew && hasUsers && isAddress)
+      .map((pool) => walkWith(1, (move) => moves.shifted(move, [pool]))),
     ...(isTwin ? producers : maySkew ? producers.slice(-1) : []).map((producer) =>
       walkWith(sameUser, undefined, (move) => move === producer),
     ),

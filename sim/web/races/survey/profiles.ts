@@ -52,6 +52,8 @@ export interface Situation {
 export interface RequestProfile {
   /** The first is the simplest. In the others it takes another course, or uses the last of something. */
   readonly situations: Situation[];
+  /** Those in which it has other listed values, and takes the same course as in one of `situations`. */
+  otherValues?: Situation[];
   /** Whether it has changed a store, called a mock, or changed a later response. */
   hasEffect: boolean;
   /** Whether it has made fewer accesses when it was repeated, or none at all. */

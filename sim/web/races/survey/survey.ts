@@ -14,8 +14,10 @@ import { affects, courseOf, dataOf, type Profiler, type RequestProfile, type Sit
 
 /** How many walks are tried for a request that is refused, and for one that succeeds without a visible effect. */
 const attemptsMax = { refused: 60, idle: 8 };
-/** So many values of each pool are tried. */
+/** So many values of a range are tried. Twice as many variants of a request are repeated until something runs out. */
 const valuesMax = 4;
+/** A request that is refused is tried after so many other writes in further ways. */
+const statesMax = 4;
 /** A request is repeated this often in search of the last item in stock, or the end of a quota. `limits.ts` goes on from there. */
 const repeatsMax = 12;
 /** After so many other requests, a request is tried in search of another course. */
@@ -200,6 +202,7 @@ export class RequestSurvey {
     yield* after(base);
     yield* this.#withOtherValues(after(base)[1]!);
     for (const places of [1, 2]) yield* after(base, moves.clientAfter(client, places));
+    yield* this.#withOtherPairsOfValues(after(base)[1]!);
     // The first `{value}` may happen to be the one that is there.
     if (request.variables.some(({ source }) => source === 'fresh') && this.#idle.has(request.name))
       yield* after(after(base)[1]!);
@@ -211,28 +214,40 @@ export class RequestSurvey {
       .map(({ name }) => this.#walkOf(name)!);
     const states = writes.slice(0, 2 * neighboursMax).map((walk) => moves.joined(base, walk));
     for (const state of states) yield* after(state);
-    for (const state of states.slice(0, valuesMax)) yield* after(state, moves.clientAfter(client));
+    for (const state of states.slice(0, statesMax)) yield* after(state, moves.clientAfter(client));
     // It may need the same write several times, or several different ones.
-    for (let state of states.slice(0, valuesMax)) {
-      for (let count = 1; count < valuesMax; count += 1) {
+    for (let state of states.slice(0, statesMax)) {
+      for (let count = 1; count < statesMax; count += 1) {
         state = [...state, moves.placed(state, moves.shifted(state.at(-1)!))];
         yield* after(state);
       }
     }
     for (let count = 2; count <= Math.min(writes.length, neighboursMax); count += 1)
       yield* after(writes.slice(0, count).reduceRight((state, walk) => moves.joined(state, walk), base));
-    for (const state of states.slice(0, valuesMax)) yield* this.#withOtherValues(after(state)[1]!);
+    for (const state of states.slice(0, statesMax)) yield* this.#withOtherValues(after(state)[1]!);
   }
 
+  /** The walk with other values for one variable: all that the scenario lists, and a few of a range. */
   #withOtherValues(walk: MoveSequence): MoveSequence[] {
     const move = walk.at(-1)!;
     return this.#moves
       .poolsOf(move)
       .flatMap((pool) =>
         pool.values
-          .slice(1, valuesMax)
+          .slice(1, pool.isListed ? undefined : valuesMax)
           .map((_, at) => walk.with(-1, this.#moves.shifted(move, [pool], at + 1))),
       );
+  }
+
+  /** The walk with other values for two variables at once. */
+  #withOtherPairsOfValues(walk: MoveSequence): MoveSequence[] {
+    const changedIn = (other: MoveSequence) =>
+      Object.entries(valuesOf(other.at(-1)!)).filter(
+        ([name, value]) => value !== valuesOf(walk.at(-1)!)[name],
+      ).length;
+    return distinctBy(this.#withOtherValues(walk).flatMap((once) => this.#withOtherValues(once))).filter(
+      (other) => changedIn(other) === 2,
+    );
   }
 
   /** Adds the further situations of each write. */
@@ -257,7 +272,14 @@ export class RequestSurvey {
         const { situation: control } = await this.#profiler.attempt(first.walk);
         return control !== undefined && behaviourOf(control.call) === behaviourOf(first.call);
       });
-      profile.situations.push(...found.slice(1, situationsMax));
+      profile.situations.push(
+        ...found
+          .slice(1)
+          .filter((situation, at) => at + 1 < situationsMax || profile.otherValues!.includes(situation)),
+      );
+      profile.otherValues = profile.otherValues!.filter(
+        (situation) => !profile.situations.includes(situation),
+      );
       profile.hasEffect ||= found.length > 1;
     }
   }
@@ -303,9 +325,11 @@ export class RequestSurvey {
     const starts = this.#withOtherValues(first.walk).filter(
       (walk) => valuesOf(walk.at(-1)!).key === valuesOf(move).key,
     );
-    for (const start of [first.walk, ...starts]) {
+    profile.otherValues = [];
+    for (const [place, start] of [first.walk, ...starts].entries()) {
       let latest = start === first.walk ? first : (await attempt(start)).situation;
-      const isSought = mayRunOut(first) && lasts.length === 0;
+      if (latest !== undefined && latest !== first) profile.otherValues.push(latest);
+      const isSought = mayRunOut(first) && lasts.length === 0 && place < 2 * valuesMax;
       // The index of the kind of repetition that has worked last. Those before it have been refused, and are not tried again.
       let kind = 0;
       for (let count = 0; latest !== undefined; count += 1) {

@@ -1,0 +1,209 @@
+/**
+ * A request meets a *worker* in the middle of a job, as a cancellation may. The result must be that of the request before the job, or
+ * after it.
+ */
+
+import { z } from 'zod';
+import { distinctBy } from '../../../check/collections.ts';
+import type { Violation } from '../../../check/index.ts';
+import { text, whole } from '../../../engine/scenario/notation/values.ts';
+import type { Footprint } from '../../../engine/world/programs/footprints.ts';
+import {
+  changedBy,
+  intersect,
+  kindOfData,
+  readBy,
+  writtenBy,
+} from '../../../engine/world/programs/footprints.ts';
+import type { ClientMove } from '../experiment.ts';
+import { Comparison } from '../judge/comparison.ts';
+import { blameMeeting } from '../judge/diagnosis.ts';
+import type { Fit } from '../judge/judge.ts';
+import { SharedReferences } from '../judge/references.ts';
+import { ordersOf } from '../judge/serial-runs.ts';
+import { nameOf, violationOf } from '../judge/violation.ts';
+import type { Lab } from '../lab/lab.ts';
+import type { WorkerExperiment } from '../lab/workers.ts';
+import { isOfWorker, stepsIn, touches } from '../lab/workers.ts';
+import type { Call, Observed } from '../observation.ts';
+import { callsOf, hasSucceeded } from '../observation.ts';
+import { ranks } from '../survey/pairs.ts';
+import type { Situation } from '../survey/profiles.ts';
+import { dataOf } from '../survey/profiles.ts';
+import type { AgendaItem, Kind, Proposal, SearchContext, Subject, SurveyResult } from './kind.ts';
+import { subjectLike, tryUntilRestored, workOf } from './kind.ts';
+import { isGrave } from './schedule-search.ts';
+import { heldAfter, switchPoints } from './schedules.ts';
+import { judgeSerially } from './serial.ts';
+
+/** So many steps of a job and of a request are tried. */
+const pointsMax = { job: 8, request: 4 };
+/** A request that waits for a slow poll is sent so long before it. */
+const leadUs = 100_000;
+
+export const worker: Kind<WorkerExperiment> = {
+  name: 'worker',
+  about:
+    'The first request queues a job, and the second meets the worker that does it. It must take effect before the job or after it.',
+  fields: {
+    places: z.array(text(1000)).min(1).describe('The tables, keys and services that the job uses.'),
+    steps: whole(1, 100_000)
+      .optional()
+      .describe('After how many accesses to them the worker waits for the request.'),
+  },
+  readsEverything: true,
+  propose,
+  itemsLike: (experiment) => [workerItem(subjectLike(experiment), experiment.places)],
+  judge: (experiment, seen, context) =>
+    judgeSerially(experiment, seen, context, {
+      Method: WorkerComparison,
+      describe: (observed, fit, entries) => describe(experiment, observed, fit, entries),
+    }),
+};
+
+/** The accesses of the job that a request has queued. Empty if no worker has taken one. */
+function jobOf({ call, background }: Pick<Situation, 'call' | 'background'>): Footprint {
+  const queuedUs = call.footprint.find(({ committedUs }) => committedUs !== undefined)?.committedUs ?? 0;
+  const later = background.filter((access) => isOfWorker(access) && access.atUs >= queuedUs);
+  const first = later.findIndex((access) => touches(access, changedBy(call.footprint).map(kindOfData)));
+  const end = later.findLastIndex(({ committedUs, isCommit }) => committedUs !== undefined || isCommit) + 1;
+  return first < 0 ? [] : later.slice(first, end);
+}
+
+/** Each write that queues a job meets the writes that use the job's data, and those that have never worked once the job was done. */
+function propose({ profiler, moves }: SurveyResult): Proposal[] {
+  const { profiles, system } = profiler;
+  if (system.scenario.workload.clients < 2) return [];
+  const writes = distinctBy(
+    system.support.requests.filter(({ isChosen, isRead }) => isChosen && !isRead),
+    ({ signature }) => signature,
+  );
+  return writes.flatMap(({ name }) => {
+    const queuing = profiles.get(name)?.situations[0];
+    const job = queuing ? jobOf(queuing) : [];
+    if (queuing === undefined || job.length === 0) return [];
+    const [read, written] = [readBy(job).map(kindOfData), writtenBy(job).map(kindOfData)];
+    return writes.flatMap((request) => {
+      const usual = profiles.get(request.name)?.situations[0];
+      const used =
+        usual &&
+        dataOf(
+          usual.call.footprint.length > 0
+            ? { ...usual, background: [], changed: changedBy(usual.call.footprint) }
+            : usual,
+        );
+      // A request that only adds rows, as one that queues another job does, cannot get in a worker's way.
+      if (
+        used &&
+        !intersect(used.dependsOn, written) &&
+        !(intersect(used.writes, read) && intersect(used.dependsOn, read))
+      )
+        return [];
+      const move = moves.next(queuing.walk, request.name, queuing.walk.at(-1)!.client);
+      const walk = usual ? moves.joined(queuing.walk, usual.walk) : move && [...queuing.walk, move];
+      // What prepares the second request cannot come between the two.
+      if (walk?.length !== queuing.walk.length + 1) return [];
+      const [state, round] = [walk.slice(0, -2), walk.slice(-2)];
+      const subject = {
+        name: `${name} × ${request.name} × worker`,
+        subject: profiler.experimentOf(state, round),
+        known: [],
+      };
+      const work = (5 + job.length) * (job.length + queuing.call.footprint.length + workOf.freshStart);
+      return { item: workerItem(subject, distinctBy([...read, ...written])), rank: ranks.worker, work };
+    });
+  });
+}
+
+function workerItem({ name, subject }: Subject, places: readonly string[]): AgendaItem {
+  const base: WorkerExperiment = { ...subject, kind: 'worker', places };
+  const search = (context: SearchContext) =>
+    tryUntilRestored({ name, subject }, context, `colliding ${name}`, async (tried) => {
+      const { lab, isExhaustive } = context;
+      const references = new SharedReferences(context);
+      const before = await lab.observe(base, { order: [0, 1] });
+      if (!hasSucceeded(before.calls[0]!) && !lab.isExact(base.round)) return false;
+      if (before.calls[1]!.isUnsent) return true;
+      for (const experiment of schedulesFor(
+        base,
+        await lab.observe(base, { order: [0] }),
+        before.calls[1]!,
+      )) {
+        tried.isCutShort = !isExhaustive && tried.suspects.some(isGrave);
+        if (tried.isCutShort) break;
+        const judged = await worker.judge(experiment, await lab.observe(experiment), {
+          ...context,
+          references,
+        });
+        tried.experiments += 1;
+        tried.coverage.push({ collisions: 1 });
+        tried.suspects.push(...judged.suspects);
+        tried.omissions.push(...judged.omissions);
+      }
+      return references.areRepeatable;
+    });
+  return { name, subject, search };
+}
+
+/**
+ * The worker waits for the request after each step that matters to it, and the request for the worker.
+ * @param alone the job without the request
+ * @param request what the request does before the job
+ */
+function schedulesFor(
+  base: WorkerExperiment,
+  { calls: [queuing], background }: Observed,
+  request: Call,
+): WorkerExperiment[] {
+  const { returnUs } = queuing!.operation;
+  const all = stepsIn(
+    background.filter(({ atUs }) => atUs > returnUs!),
+    base.places,
+  );
+  const job = all.slice(
+    0,
+    all.findLastIndex(({ committedUs, isCommit }) => committedUs !== undefined || isCommit) + 1,
+  );
+  if (job.length === 0) return [];
+  // A call to another service conflicts with nothing, but it is what cannot be taken back.
+  const points = switchPoints(job, request.footprint);
+  const steps = job
+    .slice(0, -1)
+    .flatMap((access, at) => (points.includes(access) || access.store === 'call' ? at + 1 : []));
+  const delayUs = Math.max(0, Math.round(job[0]!.atUs - returnUs! - leadUs));
+  const [first, second] = base.round as [ClientMove, ClientMove];
+  return [
+    ...steps.slice(0, pointsMax.job).map((count) => ({ ...base, steps: count })),
+    ...switchPoints(request.footprint, job)
+      .slice(0, pointsMax.request)
+      .map((access) => ({
+        ...base,
+        round: [first, { ...heldAfter(second, access, request.footprint), ...(delayUs > 0 && { delayUs }) }],
+      })),
+  ];
+}
+
+/** The request comes after the job, or before it. */
+class WorkerComparison extends Comparison {
+  protected override async closestFit(seen: Observed): Promise<Fit> {
+    return this.closestAmong(
+      seen,
+      ordersOf(seen).flatMap((order) => [true, false].map((isPatient) => [order, isPatient] as const)),
+    );
+  }
+}
+
+function describe(
+  { places }: WorkerExperiment,
+  seen: Observed,
+  fit: Fit,
+  entries: Lab['entries'],
+): Violation {
+  const [queuing, request] = callsOf(seen) as [Call, Call];
+  const job = stepsIn(
+    seen.background.filter(({ atUs }) => atUs > queuing.operation.returnUs!),
+    places,
+  );
+  const occasion = `${nameOf(request)} arrived while a worker was doing the job of ${nameOf(queuing)}`;
+  return violationOf(seen, fit, entries, { occasion, diagnosis: blameMeeting(request, job, entries) });
+}

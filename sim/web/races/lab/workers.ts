@@ -1,0 +1,102 @@
+/** Keeps a worker away from a job, or stops it in the middle of one, so that a request can meet it at each of its steps. */
+
+import type { Machine } from '../../../engine/world/machines/machine.ts';
+import type { Access } from '../../../engine/world/programs/accesses.ts';
+import type { Footprint } from '../../../engine/world/programs/footprints.ts';
+import { intersect, kindOfData } from '../../../engine/world/programs/footprints.ts';
+import type { World } from '../../../engine/world/world.ts';
+import type { Experiment } from '../experiment.ts';
+
+/** Its round has two moves: the first queues a job, and the second meets the worker. */
+export interface WorkerExperiment extends Experiment {
+  readonly kind: 'worker';
+  /** The kinds of data that the job uses. An access to one of them is a *step*, and so is a commit. */
+  readonly places: readonly string[];
+  /** After how many steps the worker waits for the request. Without it, the request's own `interrupt` makes it wait for the worker. */
+  readonly steps?: number | undefined;
+}
+
+export const meetsWorker = (experiment: Experiment): experiment is WorkerExperiment =>
+  experiment.kind === 'worker';
+
+/** The longest wait for a worker to look for jobs. */
+const pollUsMax = 6_000_000;
+/** A worker in the middle of a job may hold a lock that the request needs. */
+const heldUsMax = 450_000;
+
+export const isOfWorker = ({ task }: Access): boolean =>
+  task.operation === undefined && task.name === 'background';
+
+export const touches = ({ reads, writes }: Access, places: readonly string[]): boolean =>
+  intersect([...reads, ...writes].map(kindOfData), places);
+
+/** The steps among some accesses, from the first one to the data of the job. */
+export function stepsIn(accesses: Footprint, places: readonly string[]): Footprint {
+  const steps = accesses.filter(
+    (access) => isOfWorker(access) && (touches(access, places) || access.isCommit),
+  );
+  const first = steps.findIndex((access) => touches(access, places));
+  return first < 0 ? [] : steps.slice(first);
+}
+
+export class Workers {
+  readonly #world: World;
+  readonly #sleep: (us: number) => Promise<void>;
+  /** Is told of each access of a worker, and says whether to hold back its result. */
+  #holds: ((access: Access) => boolean) | undefined;
+  #held: (() => void)[] = [];
+
+  constructor(world: World, sleep: (us: number) => Promise<void>) {
+    this.#world = world;
+    this.#sleep = sleep;
+    world.programs.accesses.subscribe((access, result) => {
+      const letGo = isOfWorker(access) && this.#holds?.(access) ? result.hold?.() : undefined;
+      if (letGo !== undefined) this.#held.push(letGo);
+    });
+  }
+
+  /**
+   * Keeps the workers from noticing new jobs, until `release`. One that shares its process with a server cannot be paused, so the result of
+   * its next poll is held back.
+   * @param machines those that run nothing but a worker
+   */
+  async keepAway(places: readonly string[], machines: readonly Machine[]): Promise<void> {
+    for (const machine of machines) {
+      machine.pause();
+      this.#held.push(() => machine.resume());
+    }
+    await this.#holdAt((access) => touches(access, places), false);
+  }
+
+  release(): void {
+    this.#holds = undefined;
+    for (const letGo of this.#held.splice(0)) letGo();
+  }
+
+  /** Releases the workers, and performs a task while one of them waits after so many steps. */
+  async after<T>(steps: number, places: readonly string[], task: () => Promise<T>): Promise<T> {
+    this.release();
+    const accesses: Access[] = [];
+    await this.#holdAt(
+      (access) => accesses.push(access) > 0 && stepsIn(accesses, places)[steps - 1] === access,
+      true,
+    );
+    const running = task();
+    await Promise.race([running, this.#sleep(heldUsMax)]);
+    this.release();
+    return running;
+  }
+
+  /** Resolves once an access has been held, or none has come for too long. */
+  #holdAt(isDue: (access: Access) => boolean, isOnce: boolean): Promise<void> {
+    const reached = new Promise<void>((resolve) => {
+      this.#holds = (access) => {
+        if (!isDue(access)) return false;
+        if (isOnce) this.#holds = undefined;
+        this.#world.at(this.#world.nowUs, resolve);
+        return true;
+      };
+    });
+    return Promise.race([reached, this.#sleep(pollUsMax)]);
+  }
+}
