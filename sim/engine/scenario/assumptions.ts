@@ -50,7 +50,7 @@ export const assumes = map({
     ),
   )
   .describe(
-    "What the system may count on. Random faults respect it, except where the scenario says otherwise. Its entries take precedence over those of the protocol's own `assumes`.",
+    "What the system may count on. Random faults respect it, except where the scenario says otherwise. Its entries take precedence over those of the protocol's own `assumes`. If there are several protocols, the strictest of their assumptions hold.",
   );
 
 export const writeAssumptions = ({
@@ -64,6 +64,16 @@ export const writeAssumptions = ({
   ...(skewUsMax !== undefined && { maxSkew: formatDuration(skewUsMax) }),
   ...(outageUsMax !== undefined && { maxOutage: formatDuration(outageUsMax) }),
 });
+
+/** What several protocols assume together: every flag that one of them sets, and the tightest of their bounds. */
+export function strictestOf(all: readonly AssumedSpec[]): AssumedSpec {
+  const strictest: Record<string, number | boolean> = {};
+  for (const [name, value] of all.flatMap((assumed) => Object.entries(assumed))) {
+    const other = strictest[name] ?? value;
+    strictest[name] = typeof value === 'number' ? Math.min(value, Number(other)) : value || other;
+  }
+  return strictest;
+}
 
 /**
  * The nemesis without what the assumptions rule out.

@@ -1,6 +1,9 @@
 /** Scenarios whose machines run several protocols, and ordinary programs. */
 import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
+import { catalogue } from '../../../scenarios/catalogue.ts';
+import { parseScenario } from '../../../sim/engine/index.ts';
+import { strictestOf } from '../../../sim/engine/scenario/assumptions.ts';
 import { assertBody, check, type ScenarioValue } from '../../../sim/main.ts';
 import { releaseTest } from '../../release.ts';
 
@@ -25,6 +28,25 @@ describe('protocols under machines', () => {
     await assertBody('names', { machines, seeds: ['1'] }, async (world) => {
       expect(world.nodes).toEqual(['idle', 'kv-n1', 'cache-n1', 'cache-n2', 'cache-s1']);
     });
+  });
+
+  test('keep their assumptions, of which the strictest hold unless the scenario has its own', () => {
+    const assumedBy = (more: object) => {
+      const machines = { kv: { protocol: 'raft' }, cache: { protocol: 'caching' } };
+      const parsed = parseScenario(JSON.stringify({ ...twoClusters, machines, ...more }), {
+        catalogue,
+        file: 'mixed.yaml',
+      });
+      return parsed.ok ? parsed.scenario.assumes : parsed.problems;
+    };
+    expect(assumedBy({})).toEqual({ driftPpmMax: 1000 });
+    expect(assumedBy({ assumes: { maxDrift: '5000ppm' } })).toEqual({ driftPpmMax: 5000 });
+    expect(
+      strictestOf([
+        { skewUsMax: 5, synchrony: true },
+        { skewUsMax: 9, synchrony: false, outageUsMax: 1 },
+      ]),
+    ).toEqual({ skewUsMax: 5, synchrony: true, outageUsMax: 1 });
   });
 
   test('form separate clusters, which invariants judge one by one', async () => {

@@ -1,12 +1,19 @@
 /** The defaults of a scenario that depend on what its machines run. They only fill in what the file leaves out. */
 
-import { assumes, respecting } from '../assumptions.ts';
+import { assumes, respecting, strictestOf } from '../assumptions.ts';
 import type { Catalogue } from '../catalogue/catalogue.ts';
 import { notationsOf } from '../catalogue/plugin.ts';
 import { callsFunctions, isCluster } from '../cluster.ts';
 import { nemesis as nemesisSection } from '../faults/nemesis.ts';
 import { serverCount } from '../hosts.ts';
-import { entriesOf, isMaelstromNode, type Machines, shortForm, soleProtocol } from '../machines/spec.ts';
+import {
+  entriesOf,
+  isMaelstromNode,
+  type Machines,
+  protocolsOf,
+  shortForm,
+  soleProtocol,
+} from '../machines/spec.ts';
 import { nothingRequired } from '../regression.ts';
 import type { Scenario, WorkloadSpec } from '../scenario.ts';
 import { isComparedSerially } from '../self-model.ts';
@@ -28,17 +35,17 @@ export function withDefaults(parsed: Sections, written: DataMap, catalogue: Cata
   const { protocol } = soleProtocol(machines) ?? {};
   // Protocols and libraries are meant to survive faults, so they get some unless the file says what happens.
   const isFaultTolerant = protocol === undefined ? callsFunctions(given) : !isMaelstromNode(protocol);
+  const declared = protocolsOf(machines).flatMap((name) => assumptionsOf(name, catalogue).data ?? []);
   const sections = {
     ...given,
     machines,
+    ...(declared.length > 0 && { assumes: { ...strictestOf(declared), ...given.assumes } }),
     ...(isFaultTolerant && !describesRun(written) && { nemesis: nemesisSection.parse({}) }),
   };
   if (protocol === undefined) return withAssumptions(forAnySystem(sections, written, catalogue), written);
   // A majority of all servers might lack a whole role.
   const roles = Object.keys(catalogue.protocols.get(protocol)?.roles ?? {});
-  const ofProtocol = assumptionsOf(protocol, catalogue).data;
-  const assumed = (ofProtocol ?? given.assumes) && { assumes: { ...ofProtocol, ...given.assumes } };
-  return withAssumptions({ ...sections, ...assumed }, written, roles.length > 1);
+  return withAssumptions(sections, written, roles.length > 1);
 }
 
 /** What a protocol declares as `assumes`, which is written as in a scenario. */
