@@ -6,6 +6,15 @@ const omitted = '…';
 
 type CopyOf = (part: unknown) => unknown;
 
+/** Nothing outside a class can read its private fields, so instances that differ only in those would look equal. */
+export class HiddenFieldsError extends Error {
+  constructor(className: unknown) {
+    super(
+      `a fact contains an instance of ${className || 'a class'}, whose private fields no check can compare; report plain data, or give the class a toJSON method`,
+    );
+  }
+}
+
 /** Facts and logs differ in how they read a field, and in what they make of objects that are more than data. */
 interface Manner {
   read(value: object, name: string): unknown;
@@ -16,9 +25,10 @@ interface Manner {
 }
 
 /**
- * Copies a value that its program may go on changing, and never throws. Lists, maps, sets and bytes keep their types, and an error becomes
+ * Copies a value that its program may go on changing. Lists, maps, sets and bytes keep their types, and an error becomes
  * its name, message and fields. An instance of any other class becomes its items, what its `toJSON` returns, or else its own fields.
  * A cycle is cut off with `…`. What cannot be copied is kept as it is, so that different values do not come to look equal.
+ * @throws HiddenFieldsError if it would have to copy an instance by its fields, and some of those are private
  */
 export const deepCopyOf = (value: unknown): unknown => copier(ofFacts)(value);
 
@@ -41,6 +51,7 @@ const ofFacts: Manner = {
     if (Symbol.iterator in value && !('next' in value)) return Array.from(value as Iterable<unknown>, copyOf);
     const json = 'toJSON' in value && typeof value.toJSON === 'function' ? value.toJSON() : value;
     if (json !== value) return copyOf(json);
+    if (hasPrivateFields(value)) throw new HiddenFieldsError(classesOf(value)[0]);
     return Object.keys(value).length === 0 ? value : fieldsOf(value, ofFacts, copyOf);
   },
   substitute: (value) => value,
@@ -71,7 +82,8 @@ function copier(manner: Manner): CopyOf {
     depth += 1;
     try {
       copies.set(value, rebuilt(value, manner, copyOf));
-    } catch {
+    } catch (error) {
+      if (error instanceof HiddenFieldsError) throw error;
       copies.set(value, manner.substitute(value));
     }
     depth -= 1;
@@ -124,4 +136,13 @@ function classesOf(value: object): unknown[] {
   const prototype = Object.getPrototypeOf(value);
   if (prototype === null) return [];
   return [storedValue(Object(storedValue(prototype, 'constructor')), 'name'), ...classesOf(prototype)];
+}
+
+/** Only the source of a class shows its private fields. Private methods hold no data, so they do not count. */
+function hasPrivateFields(value: object): boolean {
+  const prototype = Object.getPrototypeOf(value);
+  if (prototype === null) return false;
+  const type = storedValue(prototype, 'constructor');
+  const source = typeof type === 'function' ? Function.prototype.toString.call(type) : '';
+  return /\bthis\.#[\w$]+(?![\w$(])/.test(source) || hasPrivateFields(prototype);
 }

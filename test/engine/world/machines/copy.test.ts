@@ -72,7 +72,21 @@ test('an error keeps its name, its message, its cause and its fields', () => {
 });
 
 test('an instance without enumerable fields is kept as it is', () => {
-  for (const value of [/a/, new Secret(1)]) expect(deepCopyOf(value)).toBe(value);
+  const pattern = /a/;
+  expect(deepCopyOf(pattern)).toBe(pattern);
+});
+
+test('an instance with private fields is rejected, unless it says what it holds', () => {
+  class Labelled extends Secret {
+    label = 'a';
+  }
+  class Written extends Labelled {
+    toJSON = () => [this.label, this.value];
+  }
+  expect(() => deepCopyOf({ value: new Secret(1) })).toThrow(/Secret.*toJSON/);
+  expect(() => deepCopyOf([new Labelled(1)])).toThrow(/Labelled.*toJSON/);
+  expect(deepCopyOf(new Written(1))).toEqual(['a', 1]);
+  expect(loggedFieldsOf({ value: new Labelled(1) })).toEqual({ value: { label: 'a' } });
 });
 
 test('a collection with a size keeps its duplicates', () => {
