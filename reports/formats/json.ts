@@ -180,6 +180,7 @@ function jsonResult(scenario: string, outcome: Outcome, expected: boolean): Json
       'handled',
       'sometimes',
       'skippedChecks',
+      'joinedChecks',
       'reportedFacts',
       'isAborted',
     ),

@@ -2,6 +2,7 @@
 
 import { distinctBy } from '../../sim/check/collections.ts';
 import type { FaultKind, Outcome, Scenario, Sweep } from '../../sim/engine/index.ts';
+import { checksIn, hasJudged } from '../../sim/engine/scenario/standby-checks.ts';
 import { counted, duration, grouped } from '../numbers.ts';
 import type { Result } from '../result.ts';
 import { assumedText } from './assumptions.ts';
@@ -39,14 +40,12 @@ const largest = (
 ): number => outcomes.reduce((most, outcome) => Math.max(most, outcome[field] ?? 0), 0);
 
 /** A seed only passes if each of its checks had something to judge, or was skipped. Coverage points that were never true are left out. */
-function checkedText(
-  { checks, invariants = {} }: Scenario,
-  { outcomes, sometimes, unusedChecks = [] }: Sweep,
-): string {
-  const all = [...checks.map(({ name }) => name), ...Object.keys(invariants)].filter(
+function checkedText(scenario: Scenario, { outcomes, sometimes, unusedChecks = [] }: Sweep): string {
+  const checks = checksIn(scenario, outcomes);
+  const all = [...checks.map(({ name }) => name), ...Object.keys(scenario.invariants ?? {})].filter(
     (name) => sometimes[name] !== 0 && !unusedChecks.some(({ check }) => check === name),
   );
-  const skipped = all.filter((name) => outcomes.every(({ skippedChecks }) => skippedChecks?.includes(name)));
+  const skipped = all.filter((name) => !outcomes.some((outcome) => hasJudged(name, scenario, outcome)));
   const recoveredUs = largest(outcomes, 'recoveredUs');
   const names = all
     .filter((name) => !skipped.includes(name))

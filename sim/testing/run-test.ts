@@ -28,6 +28,7 @@ import {
   testHostId,
   type Violation,
 } from '../engine/index.ts';
+import { checksIn } from '../engine/scenario/standby-checks.ts';
 import { withVariable } from '../platform/shell.ts';
 import { masked } from '../programs/secrets/secrets.ts';
 import { ModuleError } from '../sandbox/modules/module-error.ts';
@@ -172,7 +173,7 @@ export async function runTest(
     failing: failing.map(({ seed }) => seed),
     findings: groupFailures([result]),
     nondeterministic,
-    checks: scenario.checks
+    checks: checksIn(scenario, sweep.outcomes)
       .map((check) => check.name)
       .filter((name) => !sweep.unusedChecks?.some(({ check }) => check === name)),
   };

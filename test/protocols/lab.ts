@@ -115,7 +115,7 @@ export async function endingOf({ servers, execute, checks }: Transaction, crash?
       },
     },
   });
-  for (const contract of facts.contracts) world.checkedContracts.add(contract);
+  world.factReaders = { accepts: (contract) => facts.contracts.includes(contract) };
   const recover = ({ host, downUs = 120 * ms, thenDown }: Crash) => {
     if (!(host in servers)) return;
     world.at(world.nowUs + downUs, () => {

@@ -118,6 +118,8 @@ export interface Diagnostics {
   readonly sometimes: Readonly<Record<string, boolean>>;
   /** The checks that had nothing to judge, as `fencing-tokens` has for a lock without tokens. Absent if there are none. */
   readonly skippedChecks?: readonly string[];
+  /** The `standbyChecks` of the scenario that were applied, because a machine reported to their contract. */
+  readonly joinedChecks?: readonly string[];
   /** The kinds of facts that were reported to the checks, such as `saga/done`. */
   readonly reportedFacts?: readonly string[];
   /** The messages that went to an unknown machine, or whose kind had no handler on any machine. Absent if there are none. */

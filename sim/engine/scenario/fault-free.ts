@@ -31,6 +31,7 @@ export function faultFreeScenario(scenario: Scenario): Scenario {
     workload,
     faults: [],
     checks: [],
+    standbyChecks: [],
     seeds: [],
     expect: { verdict: 'passed' },
     atLeast: nothingRequired,

@@ -5,6 +5,7 @@ import { notationsOf } from './catalogue/plugin.ts';
 import { withExistingHosts } from './hosts-named.ts';
 import { systemOf } from './machines/system.ts';
 import type { Scenario } from './scenario.ts';
+import { checksIn } from './standby-checks.ts';
 
 /** A saved failure only has to say whether it still happens, however little it does. */
 export const nothingRequired: Scenario['atLeast'] = { operations: 0, overlapping: [0, 1], faults: 0 };
@@ -13,8 +14,10 @@ export const nothingRequired: Scenario['atLeast'] = { operations: 0, overlapping
  * The scenario as a regression test for a violation: it is judged by the check that was violated, and by the invariants that
  * hold at any time. Other checks may need a phase or operations that a shrunk run no longer has.
  */
-export function asRegression(scenario: Scenario, check: string, catalogue: Catalogue): Scenario {
+export function asRegression(failed: Scenario, check: string, catalogue: Catalogue): Scenario {
   const { checks } = catalogue;
+  // A file has no standby checks, so it must list the one that was violated.
+  const scenario = { ...failed, checks: checksIn(failed, [{ joinedChecks: [check] }]) };
   const regression: Scenario = {
     ...withExistingHosts(scenario, systemOf(scenario, catalogue)),
     checks: scenario.checks.filter(({ name }) => name === check || checks.get(name)?.kind === 'always'),

@@ -59,6 +59,8 @@ export interface Scenario {
   /** The settings that each seed draws anew. This object has the values of the file, or their defaults. */
   readonly varied?: readonly VariedSetting[];
   readonly checks: readonly CheckSpec[];
+  /** Set if the file lists no checks. Each of these joins `checks` in a run as soon as a machine reports to its contract. */
+  readonly standbyChecks?: readonly CheckSpec[];
   /** What must hold for the data of databases, by name. */
   readonly invariants?: Readonly<Record<string, InvariantSpec>>;
   /** Seeds that run first, before any others. */

@@ -3,6 +3,7 @@
 import type { Outcome } from '../run/outcome.ts';
 import { isBuiltIn } from '../scenario/catalogue/catalogue.ts';
 import { described, type FactDescription, lackOf } from '../scenario/catalogue/facts.ts';
+import { checksIn, hasJudged } from '../scenario/standby-checks.ts';
 import type { Searchable } from './method.ts';
 import type { SweepReason, UnusedCheck } from './sweep-result.ts';
 
@@ -12,7 +13,7 @@ export function unusedChecks(
   outcomes: readonly Outcome[],
 ): UnusedCheck[] {
   const reported = reportedIn(outcomes);
-  const optional = scenario.checks.flatMap(({ name, options }) => {
+  const optional = checksIn(scenario, outcomes).flatMap(({ name, options }) => {
     const facts = options.optional ? catalogue.checks.get(name)?.facts : undefined;
     return facts === undefined ? [] : [{ name, facts }];
   });
@@ -33,10 +34,10 @@ export function neverJudged(
 ): SweepReason[] {
   if (scenario.workload.script !== undefined) return [];
   const reported = reportedIn(outcomes);
-  return scenario.checks.flatMap(({ name: check, options }): SweepReason[] => {
+  return checksIn(scenario, outcomes).flatMap(({ name: check, options }): SweepReason[] => {
     const facts = options.optional ? catalogue.checks.get(check)?.facts : undefined;
     if (facts === undefined || facts.mayBeIdle || lackOf(facts, reported) !== undefined) return [];
-    if (!outcomes.every(({ skippedChecks }) => skippedChecks?.includes(check))) return [];
+    if (outcomes.some((outcome) => hasJudged(check, scenario, outcome))) return [];
     return [
       {
         type: 'never-judged',

@@ -14,6 +14,7 @@ import { createLatencies, Disks } from './disk/disks.ts';
 import { Dispatcher } from './dispatcher.ts';
 import type { EventOrder } from './event-order.ts';
 import { startUsOf } from './machines/clock.ts';
+import type { FactReaders } from './machines/context.ts';
 import { eventKind, type WorldContext } from './machines/context.ts';
 import { HandlerSites } from './machines/handler-sites.ts';
 import type { Incarnation } from './machines/incarnation.ts';
@@ -87,7 +88,7 @@ export class World implements WorldContext, NetworkContext {
   readonly freezer = new MessageFreezer();
   readonly handlerSites: HandlerSites;
   readonly undelivered = new Undelivered();
-  readonly checkedContracts = new Set<string>();
+  factReaders: FactReaders | undefined;
   readonly names: readonly HostId[];
   readonly servers: readonly HostId[];
   /** The machines by index. Wherever a number refers to a machine, it is an index into this list. */

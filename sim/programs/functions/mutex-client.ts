@@ -27,7 +27,9 @@ export class MutexClient {
     const { holdUs, leaseUs = 2 * holdUs } = this.#locks.terms;
     for (const us of [holdUs, leaseUs]) caller.host.noteTimer(us / 1000, true);
     const held = () => (this.#hold ? [{ key: this.#hold.key }] : []);
-    caller.host.report(lockContract, () => ({ type: 'holds', locks: held() }));
+    // A report would bring the checks of locks, which unlike `lease` do not excuse a lost lease.
+    if (context.isNeeded!(lockContract.facts.holds))
+      caller.host.report(lockContract, () => ({ type: 'holds', locks: held() }));
     caller.host.expose(() => ({ role: 'client', held: held() }));
   }
 

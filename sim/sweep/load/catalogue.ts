@@ -3,7 +3,7 @@
 import { resolve } from 'node:path';
 import { callsFunctions } from '../../engine/scenario/cluster.ts';
 import type { Programs } from '../../engine/scenario/index.ts';
-import { runsProcesses, unnamed } from '../../engine/scenario/machines/spec.ts';
+import { protocolsOf, runsProcesses, unnamed } from '../../engine/scenario/machines/spec.ts';
 import { isModulePath } from '../../engine/scenario/module-path.ts';
 import { noteProject } from '../../programs/secrets/secrets.ts';
 import { type CatalogueOptions, type Resolved, withProtocol } from './protocols.ts';
@@ -20,11 +20,15 @@ export async function loadCatalogue(
 ): Promise<Resolved> {
   const { catalogue } = await import('../../../scenarios/catalogue.ts');
   if (machines === undefined) return { catalogue };
+  const { withContractChecks } = await import('./contract-checks.ts');
   // The short form needs no simulated process, and its module is loaded as itself, so that bugs can be planted in it.
   const single = machines[unnamed];
   if (single?.kind !== 'protocol' || isModulePath(single.protocol))
     noteProject(options.from ?? (single ? '.' : options.module) ?? '.');
-  if (single?.kind === 'protocol') return withProtocol(catalogue, single.protocol, options);
+  if (single?.kind === 'protocol') {
+    const resolved = await withProtocol(catalogue, single.protocol, options);
+    return isModulePath(single.protocol) ? withContractChecks(resolved) : resolved;
+  }
   const { loadMachines } = await import('./machines.ts');
   const folder = resolve(options.module ?? options.from ?? '.');
   let loaded = await loadMachines(catalogue, machines, folder, options.recorded, date);
@@ -40,7 +44,6 @@ export async function loadCatalogue(
     const { withWorkloadModule } = await import('./workload-module.ts');
     loaded = { ...loaded, ...(await withWorkloadModule(loaded, run)) };
   }
-  if (!runsProcesses(machines)) return loaded;
-  const { withContractChecks } = await import('./contract-checks.ts');
-  return withContractChecks(loaded, workload?.type);
+  const isOurs = !runsProcesses(machines) && !protocolsOf(machines).some(isModulePath);
+  return isOurs ? loaded : withContractChecks(loaded);
 }

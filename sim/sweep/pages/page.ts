@@ -225,7 +225,7 @@ async function simulatorOf(
   const names = loaded.flatMap(({ scenario, catalogue: { workloads } }) => [
     ...protocolsOf(scenario.machines),
     scenario.workload.type,
-    ...scenario.checks.map(({ name }) => name),
+    ...[...scenario.checks, ...(scenario.standbyChecks ?? [])].map(({ name }) => name),
     // Workloads of users' modules may refer to anything that is built in.
     ...[...workloads.values()]
       .filter((workload) => builtIn.workloads.get(workload.name) !== workload)

@@ -35,6 +35,7 @@ const shared: ReadonlySet<string> = new Set<Field>([
   'clientFaults',
   'serverFaults',
   'skippedChecks',
+  'joinedChecks',
   'reportedFacts',
 ]);
 const sharedMax = 10_000;

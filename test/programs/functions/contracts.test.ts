@@ -32,3 +32,20 @@ test('a service gets the checks of the facts that it reports, although its workl
   );
   expect(outcomes[0]!.violations[0]?.check).toBe('atomic-commitment');
 });
+
+const hidden = { run: fixture('computed-import') };
+const requests = { requests: { pay: 'POST http://n/pay' } };
+
+test('facts are checked although no file that is known before the run reports them', async () => {
+  const scenario = { faults: [], machines: { n: hidden }, workload: requests } as ScenarioValue;
+  const { outcomes, checks } = await check(scenario, { seed: '1', shrink: false });
+  expect(outcomes[0]!.violations[0]?.check).toBe('atomic-commitment');
+  expect(checks).toContain('atomic-commitment');
+  expect(checks).not.toContain('fencing');
+});
+
+test('a scenario that lists its checks gets no others', async () => {
+  const scenario = { faults: [], machines: { n: hidden }, workload: requests, checks: ['progress'] };
+  const { outcomes } = await check(scenario as ScenarioValue, { seed: '1', shrink: false });
+  expect(outcomes[0]!.verdict).toBe('passed');
+});

@@ -4,6 +4,7 @@ import type { AnyProgram, Host, HostId } from '../../../../protocols/host.ts';
 import type { Reader, SetUpFailure, WorkloadContext } from '../../scenario/catalogue/content.ts';
 import { isCluster } from '../../scenario/cluster.ts';
 import { clientIds, hostsOf, keyNames } from '../../scenario/hosts.ts';
+import { isNeededBy } from '../../scenario/standby-checks.ts';
 import { alarm } from '../../world/machines/host.ts';
 import type { Incarnation } from '../../world/machines/incarnation.ts';
 import type { DriverContext } from '../driver.ts';
@@ -85,7 +86,7 @@ export class Clients {
   }
 
   #createContext(): WorkloadContext {
-    const { scenario, system, workload, world, recorder, recovery, faults, locks } = this.run;
+    const { scenario, catalogue, system, workload, world, recorder, recovery, faults, locks } = this.run;
     const { clients, keys } = scenario.workload;
     const connect = workload.needs.of(system);
     if (connect === undefined) throw new TypeError(`${system.name} has no ${workload.needs.name} client`);
@@ -114,6 +115,7 @@ export class Clients {
       },
       isCluster: isCluster(scenario),
       locks,
+      isNeeded: (kind) => isNeededBy(scenario, kind, catalogue),
       keys: keyNames(keys),
       connect: (host: Host<never>) =>
         withStandIns(connect(host, servers, scenario.options as never), workload, used, world),

@@ -17,7 +17,10 @@ import { type Catalogue, entryOf } from '../../scenario/catalogue/catalogue.ts';
 import type { Check, FinishedRun } from '../../scenario/catalogue/content.ts';
 import { type Lack, lackOf } from '../../scenario/catalogue/facts.ts';
 import type { Scenario } from '../../scenario/index.ts';
+import type { CheckSpec } from '../../scenario/scenario.ts';
+import { standbyChecksOf } from '../../scenario/standby-checks.ts';
 import { actingAs } from '../../world/machines/actor.ts';
+import type { FactReaders } from '../../world/machines/context.ts';
 import type { Machine } from '../../world/machines/machine.ts';
 import type { World } from '../../world/world.ts';
 import { type FactSource, FactWatch } from './fact-watch.ts';
@@ -48,9 +51,13 @@ interface LivenessCheck {
   readonly graceUs: number;
 }
 
-export class CheckRunner {
+export class CheckRunner implements FactReaders {
   readonly #scenario: Scenario;
   readonly #catalogue: Catalogue;
+  /** The checks of the scenario, followed by those of its `standbyChecks` that have joined them. */
+  readonly applied: CheckSpec[] = [];
+  /** For each contract that a machine has reported to, whether a check reads its facts. */
+  readonly #contracts = new Map<string, boolean>();
   /** What was violated so far. */
   readonly violations: Violation[] = [];
   #always: WatchedInvariant[] = [];
@@ -94,25 +101,39 @@ export class CheckRunner {
   constructor(scenario: Scenario, catalogue: Catalogue) {
     this.#scenario = scenario;
     this.#catalogue = catalogue;
-    for (const { name, options } of scenario.checks) {
-      const check = this.#check(name);
-      const source = check.facts && this.#facts.sourceOf(check.facts.reader);
-      if (check.kind === 'always') {
-        const { reads } = check;
-        this.#always.push({
-          name,
-          fold: check.start(options),
-          source,
-          ...(reads && { reads }),
-          hasJudged: false,
-          readsState: false,
-        });
-      } else if (check.kind === 'finally')
-        this.#finally.set(name, { name, fold: check.start(options), source });
-      else if (check.kind === 'sometimes') {
-        this.#sometimes.push({ name, fold: check.start(options), source, isTrue: false });
-      }
+    for (const spec of scenario.checks) this.#apply(spec);
+  }
+
+  #apply(spec: CheckSpec): void {
+    const { name, options } = spec;
+    this.applied.push(spec);
+    const check = this.#check(name);
+    const source = check.facts && this.#facts.sourceOf(check.facts.reader);
+    if (check.kind === 'always') {
+      const { reads } = check;
+      this.#always.push({
+        name,
+        fold: check.start(options),
+        source,
+        ...(reads && { reads }),
+        hasJudged: false,
+        readsState: false,
+      });
+    } else if (check.kind === 'finally')
+      this.#finally.set(name, { name, fold: check.start(options), source });
+    else if (check.kind === 'sometimes') {
+      this.#sometimes.push({ name, fold: check.start(options), source, isTrue: false });
     }
+  }
+
+  /** The first report to a contract brings the checks that have waited for it. They have missed nothing, since they only observe facts. */
+  accepts(contract: string): boolean {
+    if (!this.#contracts.has(contract)) {
+      for (const spec of standbyChecksOf(contract, this.#scenario, this.#catalogue))
+        if (!this.applied.some(({ name }) => name === spec.name)) this.#apply(spec);
+      this.#contracts.set(contract, this.#facts.contracts.includes(contract));
+    }
+    return this.#contracts.get(contract)!;
   }
 
   /** Shows a machine to the invariants after its turn. Returns whether one was violated. */
@@ -163,7 +184,7 @@ export class CheckRunner {
   /** Asks a world for the facts and the messages that the checks need. */
   watch(world: World): void {
     this.#world = world;
-    for (const contract of this.#facts.contracts) world.checkedContracts.add(contract);
+    world.factReaders = this;
     const folds = this.#always.map(({ fold }) => fold).filter(({ sending }) => sending !== undefined);
     if (folds.length === 0) return;
     world.observers.subscribe({
@@ -180,7 +201,7 @@ export class CheckRunner {
 
   /** The verdict of one check so far; undefined if the scenario does not apply it. */
   verdictOf(name: string, run: FinishedRun): Verdict | undefined {
-    const spec = this.#scenario.checks.find((check) => check.name === name);
+    const spec = this.applied.find((check) => check.name === name);
     if (spec === undefined) return undefined;
     const check = this.#check(name);
     const lacking = this.#lackOf(name)?.facts.map(({ type }) => `'${type}'`);
@@ -204,7 +225,7 @@ export class CheckRunner {
    * @param kind judges only the checks of this kind
    */
   conclude(run: FinishedRun, kind?: Check['kind']): void {
-    for (const { name, options } of this.#scenario.checks) {
+    for (const { name, options } of this.applied) {
       const check = this.#check(name);
       if (this.#concluded.has(name) || (kind !== undefined && check.kind !== kind)) continue;
       if (isAboutTime(check) && !check.needsQuiet && !this.#isWaived(check))
@@ -215,12 +236,12 @@ export class CheckRunner {
 
   /** Whether there are checks for `settle`. */
   get needsQuiet(): boolean {
-    return this.#scenario.checks.some(({ name }) => this.#check(name).needsQuiet && !this.#lackOf(name));
+    return this.applied.some(({ name }) => this.#check(name).needsQuiet && !this.#lackOf(name));
   }
 
   /** Judges the checks that need quiet. Returns false while one fails that may still pass. */
   settle(run: FinishedRun, quietUs: number): boolean {
-    return this.#scenario.checks.every(({ name, options }) => {
+    return this.applied.every(({ name, options }) => {
       if (!this.#check(name).needsQuiet || this.#concluded.has(name)) return true;
       const verdict = this.#final(name, run);
       if (verdict.verdict === 'failed' && quietUs < Number(options.settle ?? 0) * 1000) return false;
@@ -237,7 +258,7 @@ export class CheckRunner {
   /** Applies the checks that need the finished run, and adds their violations. Returns why checks could not decide. */
   finish(run: FinishedRun): (UndecidedCheck | MissingFacts)[] {
     const reasons: (UndecidedCheck | MissingFacts)[] = [];
-    for (const { name, options } of this.#scenario.checks) {
+    for (const { name, options } of this.applied) {
       const check = this.#check(name);
       const lack = this.#lackOf(name);
       if (lack !== undefined) {
@@ -297,7 +318,7 @@ export class CheckRunner {
   }
 
   #liveness(): LivenessCheck[] {
-    return this.#scenario.checks.flatMap(({ name, options: { grace = 0 } }) => {
+    return this.applied.flatMap(({ name, options: { grace = 0 } }) => {
       const check = this.#check(name);
       const kind = check.kind === 'history' && Number(grace) > 0 ? 'finally' : check.kind;
       if ((kind !== 'eventually' && kind !== 'finally') || this.#isWaived(check)) return [];
@@ -319,7 +340,7 @@ export class CheckRunner {
       this.#idle.has(check.name) ||
       this.#lackOf(check.name) !== undefined ||
       ('judge' in check && check.hasSubject?.(finished()) === false);
-    return this.#scenario.checks.map(({ name }) => name).filter((name) => isSkipped(this.#check(name)));
+    return this.applied.map(({ name }) => name).filter((name) => isSkipped(this.#check(name)));
   }
 
   /** The ids of the kinds of facts that were reported to the checks. */
@@ -337,8 +358,7 @@ export class CheckRunner {
     const isIdle =
       verdict.verdict === 'inconclusive' && !verdict.isUnreadable && verdict.budget === undefined;
     this.#idle.delete(name);
-    if (!isIdle || !this.#scenario.checks.find((check) => check.name === name)!.options.optional)
-      return verdict;
+    if (!isIdle || !this.applied.find((check) => check.name === name)!.options.optional) return verdict;
     this.#idle.add(name);
     return passed;
   }
@@ -348,7 +368,7 @@ export class CheckRunner {
     const points = Object.fromEntries(this.#sometimes.map(({ name, isTrue }) => [name, isTrue]));
     // A regression test need not reach the coverage points of its invariants.
     if (this.#scenario.regression !== undefined) return points;
-    for (const { name } of this.#scenario.checks) {
+    for (const { name } of this.applied) {
       const { fold } =
         this.#finally.get(name) ?? this.#always.find((candidate) => candidate.name === name) ?? {};
       for (const [what, isTrue] of fold?.coverage?.() ?? []) points[`${name}: "${what}"`] = isTrue;
@@ -358,7 +378,7 @@ export class CheckRunner {
 
   /** What checks have measured, by name. */
   figures(finished: () => FinishedRun): Record<string, number> {
-    const judges = this.#scenario.checks.flatMap(({ name }) => {
+    const judges = this.applied.flatMap(({ name }) => {
       const check = this.#check(name);
       return 'judge' in check && check.figures !== undefined ? [check.figures(finished())] : [];
     });

@@ -22,6 +22,7 @@ export function describeRun(
   const { readBack } = run.driving.report();
   const skippedChecks = run.checks.skipped(() => finishedRun(run));
   const reportedFacts = run.checks.reported;
+  const joinedChecks = run.checks.applied.slice(scenario.checks.length).map(({ name }) => name);
   return {
     fingerprint: world.fingerprint.hex(),
     events: world.loop.event + 1,
@@ -29,6 +30,7 @@ export function describeRun(
     exercised: exercisedIn(run),
     sometimes: Object.assign(run.checks.sometimes(), run.assertions.sometimes),
     ...(skippedChecks.length > 0 && { skippedChecks }),
+    ...(joinedChecks.length > 0 && { joinedChecks }),
     ...(reportedFacts.length > 0 && { reportedFacts }),
     ...measurements,
     ...unhealthyIn(run),
@@ -40,7 +42,7 @@ export function describeRun(
       record: recording.finish(world, run.faults, {
         history: run.recorder.history(),
         settings: run.settings,
-        checks: scenario.checks,
+        checks: run.checks.applied,
         core: scenario.core,
         phases: run.phases.lengths,
         ...(readBack && { readBack }),

@@ -40,18 +40,20 @@ export function withTimeToRecover(
     const waits = check.needsQuiet || ('judge' in check && check.readsAgain);
     return waits && options.settle === check.options?.settle?.default ? 'settle' : undefined;
   };
-  const checks = drawn.checks.map((check) => {
+  const patient = (check: CheckSpec): CheckSpec => {
     const bound = boundOf(check);
     const wantedMs = bound === 'settle' ? Math.max(ms, (2 * longestUs(timescales, expiryUsMax)) / 1000) : ms;
     const isTooShort = bound !== undefined && Number(check.options[bound]) < wantedMs;
     return isTooShort ? { ...check, options: { ...check.options, [bound]: wantedMs } } : check;
-  });
+  };
+  const checks = drawn.checks.map(patient);
+  const standbyChecks = drawn.standbyChecks?.map(patient);
   const factor = withinMs(checks) / withinMs(drawn.checks);
   const recoveryUs = Math.min(
     rounded(factor * drawn.recoveryUs),
     1000 * ms + lastPartFactor * drawn.recoveryUs,
   );
-  return { ...drawn, checks, ...(factor > 1 && { recoveryUs }) };
+  return { ...drawn, checks, ...(standbyChecks && { standbyChecks }), ...(factor > 1 && { recoveryUs }) };
 }
 
 /**

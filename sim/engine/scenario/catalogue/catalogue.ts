@@ -38,7 +38,7 @@ export interface Catalogue {
   readonly clients?: Clients;
   /** Makes sense of what those machines send to each other. */
   readonly messageReader?: MessageReader;
-  /** The default checks of the contracts that those machines report to. They apply beside those of the workload. */
+  /** The default checks of all contracts, if the machines run a user's code. They become the `standbyChecks` of a scenario. */
   readonly contractChecks?: readonly string[];
   /** The functions among the `invariants` of a scenario, by their paths. Each run creates its own. */
   readonly invariants?: ReadonlyMap<string, () => DataInvariant>;

@@ -1,6 +1,7 @@
 /** What protocol families and users' modules add to a catalogue: protocols, workloads, checks and models. */
 
 import type { z } from 'zod';
+import type { FactKind } from '../../../../protocols/building-blocks/fact.ts';
 import type { ClientKind } from '../../../../protocols/clients.ts';
 import type { AnyProgram, Host, HostId } from '../../../../protocols/host.ts';
 import type { Option, OptionTable, OptionValues } from '../../../../protocols/options.ts';
@@ -174,6 +175,8 @@ export interface WorkloadContext<Client = unknown> {
   readonly isCluster?: boolean;
   /** Where clients note the locks that they hold. Available only to the workload `mutex`. */
   readonly locks?: LockLog | undefined;
+  /** Whether a check that the scenario has from the start needs facts of this kind. Available only in simulations. */
+  isNeeded?(kind: FactKind): boolean;
 
   /** The options of the workload. */
   readonly options: OptionValues;

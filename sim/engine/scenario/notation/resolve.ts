@@ -65,7 +65,8 @@ class Resolver {
     if (workload !== undefined && !('recovery' in written)) this.#fitRecovery(workload.info);
     const checks = this.#checks(workload);
     this.#checkModel(checks, workload?.info);
-    this.#checkExpectation(checks, 'checks' in written);
+    const standbyChecks = this.#standbyChecks(workload?.info);
+    this.#checkExpectation(checks, standbyChecks, 'checks' in written);
     this.#checkRegression();
     this.#checkTimes();
     this.#checkMembers(system);
@@ -89,7 +90,7 @@ class Resolver {
       const hosts = hostsOf(system, { nodes, spares, clients: workload.spec.clients });
       this.issues.push(...hostIssues(hosts, this.#sections, written));
     }
-    return this.#scenario({ nodes, options, workload: workload?.spec, checks });
+    return this.#scenario({ nodes, options, workload: workload?.spec, checks, standbyChecks });
   }
 
   /** Undefined if a section is invalid. */
@@ -98,8 +99,9 @@ class Resolver {
     readonly options: OptionValues | undefined;
     readonly workload: WorkloadSpec | undefined;
     readonly checks: readonly CheckSpec[] | undefined;
+    readonly standbyChecks: readonly CheckSpec[];
   }): Scenario | undefined {
-    const { nodes, options, workload, checks } = resolved;
+    const { nodes, options, workload, checks, standbyChecks } = resolved;
     const { schema, name, about, machines, duration, recovery, network, clocks, disk } = this.#sections;
     const { faults, nemesis, seeds, expect, limits, ties, atLeast, core, buggify, without, spares } =
       this.#sections;
@@ -138,6 +140,7 @@ class Resolver {
       ...(buggify && { buggify }),
       ...(without && { without }),
       checks,
+      ...(standbyChecks.length > 0 && { standbyChecks }),
       ...(invariants && { invariants }),
       seeds,
       expect,
@@ -339,13 +342,7 @@ class Resolver {
   #checks(workload: { readonly info: Workload } | undefined): CheckSpec[] | undefined {
     const written = this.#sections.checks;
     const info = workload?.info;
-    if (written === undefined) {
-      const names = new Set([...(info?.checks ?? []), ...(this.#catalogue.contractChecks ?? [])]);
-      const specs = info && [...names].flatMap((name) => this.#defaultCheck(name, info));
-      return specs?.filter(
-        ({ name, options }) => this.#excess(this.#catalogue.checks.get(name)!, options) === undefined,
-      );
-    }
+    if (written === undefined) return info && this.#defaultChecks(info.checks, info);
     for (const [index, { name }] of written.entries()) {
       if (written.findIndex((check) => check.name === name) === index) continue;
       const message = `check "${name}" is listed twice`;
@@ -354,6 +351,19 @@ class Resolver {
       this.#reject(['checks', index], { code: 'duplicate', name, message, ...(hint && { hint }) });
     }
     return written.flatMap((check, index) => this.#check(check, index, info?.checkOptions, info));
+  }
+
+  #standbyChecks(workload: Workload | undefined): CheckSpec[] {
+    if (workload === undefined || this.#sections.checks !== undefined) return [];
+    const { contractChecks = [] } = this.#catalogue;
+    const others = contractChecks.filter((name) => !workload.checks.includes(name));
+    return this.#defaultChecks(others, workload);
+  }
+
+  #defaultChecks(names: readonly string[], workload: Workload): CheckSpec[] {
+    return [...new Set(names)]
+      .flatMap((name) => this.#defaultCheck(name, workload))
+      .filter(({ name, options }) => this.#excess(this.#catalogue.checks.get(name)!, options) === undefined);
   }
 
   /** A default check is left out if it is for other protocols, and may do without its facts. */
@@ -500,9 +510,14 @@ class Resolver {
   }
 
   /** @param isListed whether the scenario lists its checks */
-  #checkExpectation(checks: readonly CheckSpec[] | undefined, isListed: boolean): void {
+  #checkExpectation(
+    checks: readonly CheckSpec[] | undefined,
+    standby: readonly CheckSpec[],
+    isListed: boolean,
+  ): void {
     const { expect } = this.#sections;
     if (expect?.verdict !== 'failed' || expect.by === undefined || checks === undefined) return;
+    if (standby.some(({ name }) => name === expect.by)) return;
     const known = this.#catalogue.checks;
     const applied = checks.map(({ name }) => name);
     if (applied.includes(expect.by) || known.get(expect.by)?.everywhere) return;

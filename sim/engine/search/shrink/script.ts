@@ -24,7 +24,10 @@ export function toScript(
   const { record } = outcome;
   if (record === undefined) throw new TypeError('only a recorded run can be written as a script');
 
-  const { nemesis, shortRunEvents, killsOutsideCore, ...rest } = withSettings(scenario, settings);
+  const { nemesis, shortRunEvents, killsOutsideCore, standbyChecks, ...rest } = withSettings(
+    scenario,
+    settings,
+  );
   const { workload } = rest;
   const { readBack } = record;
   const operations = record.history.slice(0, readBack?.operationsBefore);

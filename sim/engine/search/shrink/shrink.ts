@@ -15,6 +15,7 @@ import type { Scenario, ScriptedOperation } from '../../scenario/index.ts';
 import { systemOf } from '../../scenario/machines/system.ts';
 import { workloadOf } from '../../scenario/notation/workload-model.ts';
 import { asRegression } from '../../scenario/regression.ts';
+import { checksIn } from '../../scenario/standby-checks.ts';
 import type { TimedFault } from '../../world/spec.ts';
 import type { SearchPlugin } from '../method.ts';
 import { methodOf } from '../method.ts';
@@ -131,7 +132,7 @@ export async function shrink(
     (method.isMinimal
       ? {
           ...asRegression(scenario, check, options.catalogue),
-          checks: scenario.checks,
+          checks: checksIn(scenario, [outcome]),
           seeds: [outcome.seed],
         }
       : undefined);

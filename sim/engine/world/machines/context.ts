@@ -56,8 +56,8 @@ export interface WorldContext extends HasActor {
   readonly freezer: MessageFreezer;
   readonly handlerSites: HandlerSites;
   readonly undelivered: Undelivered;
-  /** The names of the contracts whose facts a check reads. */
-  readonly checkedContracts: ReadonlySet<string>;
+  /** The checks of the run, as far as they read facts. */
+  readonly factReaders: FactReaders | undefined;
   /** Whether the order of events at one instant is random, rather than first in, first out. */
   readonly hasRandomTies: boolean;
   /** See `WorldSpec.hasReplicas`. */
@@ -92,4 +92,9 @@ export interface MachineContext {
   schedule(delayUs: number, kind: number, payload: unknown): EventHandle;
   kill(storage: Storage): number;
   exit(status: number, restartMs?: number): void;
+}
+
+export interface FactReaders {
+  /** Called for each report of a machine. Returns whether a check reads the facts of that contract. */
+  accepts(contract: string): boolean;
 }

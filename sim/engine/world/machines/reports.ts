@@ -2,7 +2,7 @@
 import type { Fact, FactKind, FactTable, Reportable } from '../../../../protocols/building-blocks/fact.ts';
 import { actingAs } from './actor.ts';
 import type { MachineContext } from './context.ts';
-import { deepCopyOf } from './copy.ts';
+import { deepCopyOf, HiddenFieldsError } from './copy.ts';
 
 /** A valid fact. It may be live data, so a check must copy what it keeps. */
 export interface ReportedFact<F extends Fact = Fact> {
@@ -45,10 +45,10 @@ export class Reports {
    */
   add(contract: FactTable, given: Reportable, mount: string, depth: number): void {
     const { alive, machine } = this.#incarnation;
-    const { observers, checkedContracts } = machine.world;
+    const { observers, factReaders } = machine.world;
     if (!alive) return;
     try {
-      const isChecked = checkedContracts.has(contract?.name);
+      const isChecked = factReaders?.accepts(contract?.name) === true;
       // Checks read a fact at the end of the turn. Only one that describes the current state may have changed by then.
       const isCopied = isChecked && !contract.facts?.[(given as Fact)?.type]?.isState;
       const fact = isCopied ? (deepCopyOf(given) as Reportable) : given;
@@ -65,7 +65,11 @@ export class Reports {
       this.#queued.push(report);
       observers.reports(machine.index, report.kind);
     } catch (error) {
-      observers.uncaught(machine.index, error);
+      const caller = { trace: new Error(), ownFrames: depth + 1 };
+      observers.uncaught(
+        machine.index,
+        error instanceof HiddenFieldsError ? mistake(error.message, caller) : error,
+      );
     }
   }
 
