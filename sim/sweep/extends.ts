@@ -3,10 +3,11 @@
  * by key, `null` removes a key, and everything else replaces the inherited value.
  */
 
+import { isMap } from '../check/plain.ts';
 import { isFunctionPath } from '../engine/scenario/invariants.ts';
 import { withPaths } from '../engine/scenario/machines/section.ts';
 import { withModulePath } from '../engine/scenario/module-path.ts';
-import { type DataMap, type Draft, isMap, type SourceData } from '../engine/scenario/notation/source.ts';
+import type { DataMap, Draft, SourceData } from '../engine/scenario/notation/source.ts';
 
 /** These keys describe the results of one particular scenario, and would be wrong for any other. */
 const notInherited = ['seeds', 'expect', 'regression', 'premise'];

@@ -156,7 +156,7 @@ function stepsOfService(scene: Scene, explainer: Explainer | undefined): Counter
   const events = [...survivors, ...choose(others, Math.max(othersMin, stepsMax - 1 - survivors.length))];
   const servers = new Set(record.hosts.flatMap(({ host, isServer }) => (isServer ? host : [])));
   const { messageReader } = scene.options;
-  const calls = () => (messageReader === undefined ? [] : failingCalls(scene.trace, servers, messageReader));
+  const calls = () => (messageReader === undefined ? [] : failingCalls(scene, servers, messageReader));
   const usualSteps = () =>
     rowSteps(events, scene) ?? [...events, ...withSidesOfDeadlock(statementsAround(events, scene), scene)];
   const chosen = explainer?.stepsOf(violation, events, scene) ?? [

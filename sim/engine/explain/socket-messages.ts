@@ -6,12 +6,13 @@ import { addTo, getOrCreate, groupBy } from '../../check/collections.ts';
 import { isMap } from '../../check/plain.ts';
 import type { TraceEvent, TraceEventOf } from '../world/events.ts';
 import type { MessageReader } from '../world/sockets/bytes.ts';
+import { isContinuing, type ReadEvent } from './continuation.ts';
 import { isBlank, textOf } from './values.ts';
 
 /** The arrival or the loss of a packet. */
 export type PacketEnd = TraceEventOf<'deliver' | 'lost'>;
 
-export const isPacket = (event: TraceEvent): event is PacketEnd =>
+export const isPacket = (event: ReadEvent): event is PacketEnd =>
   event.type === 'deliver' || event.type === 'lost';
 
 /** Whether a packet of a program only opens or closes a connection. */
@@ -113,7 +114,7 @@ const withoutAddresses = (body: unknown, { from, to }: PacketEnd): unknown =>
  * Numbers the calls. A response belongs to the open request on its connection. Any other message answers one from its receiver if
  * only the two share an identifier, or else if it is the only one of its kind that is sent in reaction to it.
  */
-export function withAnswers(trace: readonly TraceEvent[]): TraceEvent[] {
+export function withAnswers(trace: readonly ReadEvent[]): ReadEvent[] {
   const packets = trace.filter(isPacket).filter(({ content }) => content !== undefined);
   const requests = new Map<PacketEnd, PacketEnd>();
 
@@ -149,7 +150,7 @@ export function withAnswers(trace: readonly TraceEvent[]): TraceEvent[] {
     answered.add(request);
   }
 
-  return trace.map((event): TraceEvent => {
+  return trace.map((event): ReadEvent => {
     if (!isPacket(event) || event.content === undefined) return event;
     const request = requests.get(event);
     const body = withoutFields(event.body, (field) => field === identifier && callKinds.has(event.message));
@@ -171,10 +172,10 @@ const sendingOf = ({ type, event, cause, sentUs, atUs }: PacketEnd): number =>
   type === 'lost' && (sentUs ?? atUs) === atUs ? event : cause;
 
 /** By event: the message to which a machine reacts in it. */
-function occasionsIn(trace: readonly TraceEvent[]): Map<number, PacketEnd> {
+function occasionsIn(trace: readonly ReadEvent[]): Map<number, PacketEnd> {
   const occasions = new Map<number, PacketEnd>();
   for (const event of trace) {
-    const occasion = event.type === 'deliver' ? event : event.type === 'disk' && occasions.get(event.cause);
+    const occasion = event.type === 'deliver' ? event : isContinuing(event) && occasions.get(event.cause);
     if (occasion && occasion.to === event.host) occasions.set(event.event, occasion);
   }
   return occasions;

@@ -1,10 +1,12 @@
 /** What a program keeps trying in vain. A library may swallow the errors, but the database or the network has seen them. */
 
 import { groupBy } from '../../check/collections.ts';
-import { isMap } from '../../check/plain.ts';
 import type { TraceEvent, TraceEventOf } from '../world/events.ts';
 import type { MessageReader } from '../world/sockets/bytes.ts';
 import type { Candidate } from './candidates.ts';
+import type { Scene } from './scene.ts';
+import { passageOf } from './slice/passage.ts';
+import { readRun } from './slice/reading.ts';
 import {
   directionOf,
   isPacket,
@@ -13,13 +15,13 @@ import {
   withAnswers,
   withReadMessages,
 } from './socket-messages.ts';
-import type { MessagePassage, Repetition } from './steps.ts';
+import type { Repetition } from './steps.ts';
 import { textOf } from './values.ts';
 
 const timesMin = 3;
 const shownMax = 2;
-const fieldsMax = 3;
-const fieldLengthMax = 50;
+/** The room for the contents of a message, in characters. */
+const room = 75;
 
 interface Attempt {
   readonly atUs: number;
@@ -70,14 +72,9 @@ export function withFailingStatements(
  * The requests and the connections that other machines have refused at each of the last attempts of their kind, each shown once.
  * @param servers the machines whose attempts count. Those of clients are operations.
  */
-export function failingCalls(
-  trace: readonly TraceEvent[],
-  servers: ReadonlySet<string>,
-  reader: MessageReader,
-): Candidate[] {
-  const packets = withAnswers(withReadMessages(trace, reader))
-    .filter(isPacket)
-    .filter(({ type }) => type === 'deliver');
+export function failingCalls(scene: Scene, servers: ReadonlySet<string>, reader: MessageReader): Candidate[] {
+  const trace = withAnswers(withReadMessages(scene.trace, reader));
+  const packets = trace.filter(isPacket).filter(({ type }) => type === 'deliver');
   const open = new Map<unknown, PacketEnd>();
   const attempts = packets.flatMap((answer) => {
     const { from, to, ports, message, role, call, atUs } = answer;
@@ -95,11 +92,19 @@ export function failingCalls(
       : undefined;
     return [{ request, answer, atUs, identity: kind, failure }];
   });
-  return stuckAmong(attempts, trace).map((alike) => {
+  const series = stuckAmong(attempts, scene.trace);
+  if (series.length === 0) return [];
+  const { gists } = readRun(scene, trace);
+  const shown = (end: PacketEnd) =>
+    passageOf(
+      { end, sent: { event: end.cause, atUs: end.sentUs ?? end.atUs } },
+      gists.ofMessage({ end }, [], room),
+    );
+  return series.map((alike) => {
     const { request, answer, atUs } = alike[0]!;
     const refusal = { role: 'refusal', gist: `port ${answer.ports?.[0]}` } as const;
-    const requests = [passageOf(request)];
-    const answers = [{ ...passageOf(answer), ...(answer.message === 'tcp/reset' && refusal) }];
+    const requests = [shown(request)];
+    const answers = [{ ...shown(answer), ...(answer.message === 'tcp/reset' && refusal) }];
     const step = {
       type: 'exchange',
       event: answer.event,
@@ -110,37 +115,6 @@ export function failingCalls(
     } as const;
     return { step, seq: answer.seq, score: 0 };
   });
-}
-
-/** The fields of a request that are short enough for a line. */
-function briefFieldsOf(body: Readonly<Record<string, unknown>>): object {
-  const brief = Object.entries(body)
-    .filter(([, value]) => textOf(value).length <= fieldLengthMax)
-    .slice(0, fieldsMax);
-  return { ...Object.fromEntries(brief), ...(brief.length < Object.keys(body).length && { '…': '…' }) };
-}
-
-function passageOf({
-  from,
-  to,
-  message,
-  role,
-  body,
-  event,
-  cause,
-  atUs,
-  sentUs = atUs,
-}: PacketEnd): MessagePassage {
-  const isEmpty = ['', '{}', 'null'].includes(textOf(body));
-  return {
-    from,
-    to,
-    message,
-    role,
-    ...(!isEmpty && { gist: isMap(body) ? briefFieldsOf(body) : body }),
-    sent: { event: cause, atUs: sentUs },
-    ended: { event, atUs },
-  };
 }
 
 /** The longest series of attempts that have failed in the same way, have not succeeded since, and still go on. */

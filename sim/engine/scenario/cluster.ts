@@ -1,5 +1,6 @@
 /** Which systems are clusters. This decides how they are searched, and never how a run is judged. */
 
+import { calledFunctions } from './called-functions.ts';
 import { entriesOf, type Machines, protocolsOf, runsProcesses, soleProtocol } from './machines/spec.ts';
 import type { Scenario } from './scenario.ts';
 import { isComparedSerially } from './self-model.ts';
@@ -9,12 +10,9 @@ interface Subject {
   readonly workload?: { readonly type?: string | undefined; readonly model?: string | undefined } | undefined;
 }
 
-/** The workloads that can call the functions which a program exports. */
-const callers = ['kv', 'mutex', 'transfer', 'book', 'cache'];
-
 /** Whether clients call the functions that programs export, instead of sending messages or requests. */
 export const callsFunctions = ({ machines = {}, workload }: Subject): boolean =>
-  callers.includes(workload?.type ?? '') && protocolsOf(machines).length === 0;
+  Object.hasOwn(calledFunctions, workload?.type ?? '') && protocolsOf(machines).length === 0;
 
 /**
  * Whether the system keeps its own state on several machines: a protocol, a library, or copies of a program. Copies that share a

@@ -1,12 +1,13 @@
 /** Which settings vary between seeds: those that a file leaves open, and those for which it asks. `run/settings/draw.ts` has their values. */
 import type { OptionTable } from '../../../protocols/options.ts';
+import { isMap } from '../../check/plain.ts';
 import { allowsFault } from '../world/faults/permissions.ts';
 import { alternativesOf, countsOf } from './alternatives.ts';
 import type { Catalogue } from './catalogue/catalogue.ts';
 import { hasShortRuns, isCluster, isClusterOfPrograms, runsClientCode } from './cluster.ts';
 import { protocolsOf, soleProtocol } from './machines/spec.ts';
 import { systemOf } from './machines/system.ts';
-import { type DataMap, isMap } from './notation/source.ts';
+import type { DataMap } from './notation/source.ts';
 import { workloadOf } from './notation/workload-model.ts';
 import type { Scenario, VariedSetting } from './scenario.ts';
 

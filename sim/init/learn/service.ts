@@ -1,6 +1,7 @@
 /** Learns the service in the working directory: starts it, finds out what each route can do, and writes that down for its scenario. */
 
-import { type DataMap, isMap } from '../../engine/scenario/notation/source.ts';
+import { isMap } from '../../check/plain.ts';
+import type { DataMap } from '../../engine/scenario/notation/source.ts';
 import type { Problem } from '../../engine/scenario/problem.ts';
 import { badScenarios, UsageError } from '../../platform/usage-error.ts';
 import { performWatched } from '../../sandbox/harness/watched.ts';

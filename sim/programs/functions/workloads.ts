@@ -3,6 +3,7 @@ import { type KvClient, programClients, type Value } from '../../../protocols/cl
 import type { Host } from '../../../protocols/host.ts';
 import { duration } from '../../../protocols/options.ts';
 import type { Answer } from '../../check/index.ts';
+import { calledFunctions } from '../../engine/scenario/called-functions.ts';
 import type {
   ConfiguredWorkload,
   Workload,
@@ -29,6 +30,19 @@ const keys = {
     ),
   env: variables.optional().describe('The environment variables of that program.'),
 };
+
+/**
+ * The workloads that call functions.
+ * @param originals has those of the same names for protocols
+ */
+export const workloadsForPrograms = (
+  originals: ReadonlyMap<string, Workload>,
+  startClient?: StartClient,
+): Workload[] =>
+  Object.keys(calledFunctions).map((name) => {
+    if (name === 'mutex') return createMutexWorkload(startClient);
+    return (name === 'kv' ? createKvWorkload : createContractWorkload)(originals.get(name)!, startClient);
+  });
 
 function forPrograms(workload: Omit<ConfiguredWorkload, 'needs'>): Workload {
   const listed = {
@@ -63,7 +77,7 @@ function forPrograms(workload: Omit<ConfiguredWorkload, 'needs'>): Workload {
 }
 
 /** @param kv the workload of that name for protocols, which does all the work */
-export function createKvWorkload(kv: Workload, startClient?: StartClient): Workload {
+function createKvWorkload(kv: Workload, startClient?: StartClient): Workload {
   const callerOn = (context: WorkloadContext, host: Host<never>) =>
     new FunctionCaller(context, host, startClient);
   return forPrograms({
@@ -79,7 +93,7 @@ export function createKvWorkload(kv: Workload, startClient?: StartClient): Workl
 }
 
 /** @param workload that of a contract, such as `transfer`. Programs export the functions and the constants of its client. */
-export function createContractWorkload(workload: Workload, startClient?: StartClient): Workload {
+function createContractWorkload(workload: Workload, startClient?: StartClient): Workload {
   const { calls: functions = [], uses, ...rest } = workload;
   const callerOn = (context: WorkloadContext, host: Host<never>) =>
     new FunctionCaller(context, host, startClient);

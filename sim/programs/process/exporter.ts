@@ -1,5 +1,6 @@
 /** Lets a workload call the functions that the main module of a process exports. */
 import type { Host } from '../../../protocols/host.ts';
+import { calledFunctions } from '../../engine/scenario/called-functions.ts';
 import type { Exporter } from '../../engine/world/programs/exported.ts';
 import type { ProcessHost } from '../../engine/world/programs/process-host.ts';
 import type { EventLoop } from './loop/event-loop.ts';
@@ -17,7 +18,7 @@ export function offerExports(host: ProcessHost, loop: EventLoop, exports: Export
   ) as Exports[];
   const ownerOf = (name: string) => owners.find((owner) => typeof owner[name] === 'function');
   const isServer = host.peers.includes(host.id);
-  if (isServer && ['get', 'acquire', 'transfer', 'book'].every((name) => ownerOf(name) === undefined)) return;
+  if (isServer && Object.values(calledFunctions).every((name) => ownerOf(name) === undefined)) return;
   loop.keepAliveWhile(() => true);
   const waiting = new Set<(error: Error) => void>();
   const endedError = () => new Error('its process ended');

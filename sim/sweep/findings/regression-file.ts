@@ -3,12 +3,12 @@
 import { dirname, resolve } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { Document, isCollection, isSeq, visit } from 'yaml';
+import { isMap } from '../../check/plain.ts';
 import { type Catalogue, type Outcome, type Scenario, writeScenario } from '../../engine/index.ts';
 import { parseDraft } from '../../engine/scenario/notation/parse.ts';
 import {
   type DataMap,
   type Draft,
-  isMap,
   readValue,
   type SourceData,
 } from '../../engine/scenario/notation/source.ts';

@@ -2,8 +2,9 @@
 
 import { readFile, realpath } from 'node:fs/promises';
 import { dirname, isAbsolute, join, resolve } from 'node:path';
+import { isMap } from '../../check/plain.ts';
 import { nearest } from '../../engine/scenario/nearest.ts';
-import { type Draft, isMap, readValue, Source } from '../../engine/scenario/notation/source.ts';
+import { type Draft, readValue, Source } from '../../engine/scenario/notation/source.ts';
 import { readYaml } from '../../engine/scenario/notation/yaml.ts';
 import type { ProblemDetails } from '../../engine/scenario/problem.ts';
 import { relativePath } from '../../platform/paths.ts';

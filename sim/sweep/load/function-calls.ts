@@ -2,11 +2,7 @@
 
 import { programSchema } from '../../engine/scenario/machines/program.ts';
 import type { ProcessHost } from '../../engine/world/programs/process-host.ts';
-import {
-  createContractWorkload,
-  createKvWorkload,
-  createMutexWorkload,
-} from '../../programs/functions/workloads.ts';
+import { workloadsForPrograms } from '../../programs/functions/workloads.ts';
 import { joinModules, type WithMachines } from './machines.ts';
 import { loadCommand } from './programs.ts';
 
@@ -23,11 +19,7 @@ export async function withFunctionCalls(
   const client = spec && (await loadCommand(spec, module.file, ['workload', 'run']));
   const startClient = client && ((host: ProcessHost) => client.start(host, () => {}));
   const workloads = new Map(catalogue.workloads);
-  for (const workload of [
-    createKvWorkload(workloads.get('kv')!, startClient),
-    createMutexWorkload(startClient),
-    ...['transfer', 'book', 'cache'].map((name) => createContractWorkload(workloads.get(name)!, startClient)),
-  ])
+  for (const workload of workloadsForPrograms(catalogue.workloads, startClient))
     workloads.set(workload.name, workload);
   return {
     catalogue: { ...catalogue, workloads },

@@ -1,13 +1,13 @@
 /** Turns the parts of a slice into steps, in the order of time. What belongs together becomes one step, unless that would hide an order. */
 
 import type { Operation } from '../../../check/index.ts';
-import { isMap } from '../../../check/plain.ts';
 import type { CounterexampleStep } from '../candidates.ts';
 import { fieldsOf } from '../notes.ts';
 import type { MessagePassage } from '../steps.ts';
 import { textOf } from '../values.ts';
 import { lengthOf } from './gist.ts';
 import type { Part, TracePlace } from './part.ts';
+import { passageOf } from './passage.ts';
 import type { ReadableRun } from './reading.ts';
 import type { TracedMessage } from './turns.ts';
 
@@ -42,7 +42,7 @@ export function arranged(
 ): { steps: CounterexampleStep[]; lines: number } {
   const operations = parts.filter((part) => part.type === 'operation');
   const single = parts
-    .flatMap((part) => rowsOf(part, (message) => passageOf(message, operations, reading, room)))
+    .flatMap((part) => rowsOf(part, (message) => passageWithFate(message, operations, reading, room)))
     .sort(({ place: left }, { place: right }) => left.event - right.event || left.seq - right.seq);
   const rows = [withBoots, withRounds, withAlikeSteps, withAnswers].reduce(folded, single);
   return {
@@ -85,7 +85,7 @@ function rowsOf(part: Part, describe: (message: TracedMessage) => MessagePassage
   return [{ step, place, hosts: [end.from, end.to], round: request?.round ?? round }];
 }
 
-function passageOf(
+function passageWithFate(
   message: TracedMessage,
   operations: readonly OperationPart[],
   { turns, gists, scene }: ReadableRun,
@@ -106,18 +106,8 @@ function passageOf(
     begun ? known(begun.operation) : ended ? [ended.operation.output ?? null] : [],
     room,
   );
-  const isEmpty =
-    gist === undefined ||
-    (gist === null && role !== 'reply') ||
-    (isMap(gist) && Object.keys(gist).length === 0);
   return {
-    from,
-    to,
-    message: end.message,
-    role,
-    ...(!isEmpty && { gist }),
-    sent,
-    ended: { event, atUs },
+    ...passageOf(message, gist),
     ...(lost !== undefined && { lost }),
     ...(atUs - sent.atUs > lateFactor * turns.usualLatencyUs(message) && { isLate: true }),
     ...(isCopy && { isCopy }),

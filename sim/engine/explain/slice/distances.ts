@@ -3,6 +3,7 @@
  * one run). Happened-before alone would not do: it includes everything that a machine has ever done.
  */
 
+import { isContinuing } from '../continuation.ts';
 import { fieldsOf } from '../notes.ts';
 import { isSignal } from '../socket-messages.ts';
 import { eachLeaf, textOf } from '../values.ts';
@@ -95,7 +96,7 @@ export class Distances {
     if (received !== undefined) {
       for (const vote of [received, ...turn.alsoReceived, ...this.#votesBefore(turn, received)])
         this.link(vote, distance + links.message);
-    } else if (first.type === 'disk') this.put(cause, distance + (isCalling(cause) ? links.detour : 0));
+    } else if (isContinuing(first)) this.put(cause, distance + (isCalling(cause) ? links.detour : 0));
     else if (first.type === 'timeout') this.link(this.#turns.timedOutIn(turn), distance + links.message);
     // Most timers only keep a loop going.
     else if (cause !== undefined && this.isAboutTopic(cause)) this.put(cause, distance + links.timer);
@@ -148,7 +149,7 @@ const isCalling = (turn: Turn | undefined): boolean =>
 /** Whether two messages follow from one broadcast, or say the same apart from who has sent them and whether it agrees. */
 function isSameBallot(left: TracedMessage, right: TracedMessage): boolean {
   const occasionOf = ({ sender }: TracedMessage) => {
-    while (sender?.first.type === 'disk') sender = sender.cause;
+    while (sender !== undefined && isContinuing(sender.first)) sender = sender.cause;
     return sender?.received?.round;
   };
   const subjectOf = ({ end: { body, from } }: TracedMessage) => {

@@ -56,14 +56,14 @@ export class Gists {
    * @param known values that the reader sees anyway
    * @param room in characters
    */
-  ofMessage(message: TracedMessage, known: readonly unknown[], room: number): unknown {
+  ofMessage(message: Pick<TracedMessage, 'end'>, known: readonly unknown[], room: number): unknown {
     return getOrCreate(this.#gists, `${message.end.seq} ${known.length} ${room}`, () =>
       this.#gistOf(message, known, room),
     );
   }
 
   #gistOf(
-    { end: { body, message, role, from } }: TracedMessage,
+    { end: { body, message, role, from } }: Pick<TracedMessage, 'end'>,
     known: readonly unknown[],
     room: number,
   ): unknown {

@@ -5,6 +5,7 @@
 import { addTo, getOrCreate, groupBy } from '../../../check/collections.ts';
 import type { TraceEvent, TraceEventOf } from '../../world/events.ts';
 import type { MessageReader } from '../../world/sockets/bytes.ts';
+import { continuationAt, isContinuing, type ReadEvent } from '../continuation.ts';
 import { directionOf, isPacket, type PacketEnd, withAnswers, withReadMessages } from '../socket-messages.ts';
 
 /** What a program does within this time, after waiting for Node's thread pool or for a short timer, is still part of a reaction. */
@@ -19,7 +20,7 @@ export function asProtocolTrace(
   trace: readonly TraceEvent[],
   reader: MessageReader,
   isRoutine: (event: TraceEventOf<'log'>) => boolean,
-): TraceEvent[] {
+): ReadEvent[] {
   const databases = new Set(
     trace.flatMap((event) => (event.type === 'statement' && event.connection ? [event.host] : [])),
   );
@@ -29,18 +30,12 @@ export function asProtocolTrace(
       event.message === 'tcp/accept' ||
       ((databases.has(event.from) || databases.has(event.to)) &&
         event.atUs - (event.sentUs ?? event.atUs) < databaseDelayUsMin));
-  const events = withReadMessages(deliveredWhenRead(trace), reader).flatMap((event): TraceEvent[] => {
-    if (isPacket(event) && isPlumbing(event)) return [continuationAt(event)];
+  const events = withReadMessages(deliveredWhenRead(trace), reader).flatMap((event): ReadEvent[] => {
+    if (isPacket(event) && isPlumbing(event)) return [continuationAt(event, event.host)];
     return event.type === 'log' && isRoutine(event) ? [] : [event];
   });
   return withAnswers(withWholeReactions(events));
 }
-
-/** The end of a file operation is how a protocol goes on with what it has begun, so that type stands for all such events. */
-const continuationAt = ({ seq, event, cause, atUs, host }: TraceEvent & { host: string }): TraceEvent => ({
-  ...{ seq, event, cause, atUs, host },
-  type: 'disk',
-});
 
 /**
  * The kernel takes packets that a program cannot read yet: a segment that has overtaken another, and all of them while the program is paused.
@@ -102,23 +97,23 @@ function inSequence(trace: readonly TraceEvent[]): TraceEvent[] {
  * Marks the turns that only continue another one, also that of a function which a client has called on another machine. Those which
  * do nothing but send are left out, so that a broadcast comes from one turn.
  */
-function withWholeReactions(trace: readonly TraceEvent[]): TraceEvent[] {
+function withWholeReactions(trace: readonly ReadEvent[]): ReadEvent[] {
   const sizes = new Map<number, number>();
   for (const event of trace)
     if (!isPacket(event) || event.type === 'deliver')
       sizes.set(event.event, (sizes.get(event.event) ?? 0) + 1);
   /** By event: where and when it happened, when its reaction began, and the event that stands for it. */
   const known = new Map<number, { host: string; atUs: number; beganUs: number; shownAs: number }>();
-  return trace.flatMap((original): TraceEvent[] => {
+  return trace.flatMap((original): ReadEvent[] => {
     const cause = known.get(original.cause);
     const event = { ...original, cause: cause?.shownAs ?? original.cause };
     const { type, host, atUs } = event;
     const begun = known.get(event.event);
     if (begun !== undefined) return [{ ...event, event: begun.shownAs }];
     if (host === undefined || (isPacket(event) && type !== 'deliver')) return [event];
-    const isWait = type === 'timer' || type === 'socket' || type === 'disk';
+    const isWait = type === 'timer' || type === 'socket' || isContinuing(event);
     const isContinuation =
-      isWait && cause !== undefined && (type === 'disk' || atUs - cause.beganUs < reactionUsMax);
+      isWait && cause !== undefined && (isContinuing(event) || atUs - cause.beganUs < reactionUsMax);
     const isLeftOut =
       isContinuation &&
       cause.host === host &&
@@ -127,9 +122,9 @@ function withWholeReactions(trace: readonly TraceEvent[]): TraceEvent[] {
     known.set(event.event, {
       host,
       atUs: isLeftOut ? cause.atUs : atUs,
-      beganUs: isContinuation && type !== 'disk' && cause.host === host ? cause.beganUs : atUs,
+      beganUs: isContinuation && !isContinuing(event) && cause.host === host ? cause.beganUs : atUs,
       shownAs: isLeftOut ? cause.shownAs : event.event,
     });
-    return isLeftOut ? [] : [isContinuation ? continuationAt({ ...event, host }) : event];
+    return isLeftOut ? [] : [isContinuation ? continuationAt(event, host) : event];
   });
 }

@@ -1,7 +1,8 @@
+import type { ReadEvent } from '../continuation.ts';
 import type { Scene } from '../scene.ts';
-import type { Gists } from './gist.ts';
-import type { Topic } from './topic.ts';
-import type { Turns } from './turns.ts';
+import { Gists } from './gist.ts';
+import { Topic } from './topic.ts';
+import { Turns } from './turns.ts';
 
 /** A recorded run, with what is needed to read it. */
 export interface ReadableRun {
@@ -9,4 +10,10 @@ export interface ReadableRun {
   readonly turns: Turns;
   readonly topic: Topic;
   readonly gists: Gists;
+}
+
+export function readRun(scene: Scene, trace: readonly ReadEvent[]): ReadableRun {
+  const turns = new Turns(trace, scene.record.states);
+  const topic = new Topic(scene.violation, scene.evidence, turns);
+  return { scene, turns, topic, gists: new Gists(turns, topic) };
 }

@@ -2,16 +2,15 @@
  * The counterexample of a protocol or a cluster of programs: a causal slice of its run. It starts from the operations and states that the
  * violation names, follows them back to their causes, and keeps the closest of those that fit on a screen.
  */
+
 import { groupBy } from '../../../check/collections.ts';
 import type { CounterexampleStep } from '../candidates.ts';
+import type { ReadEvent } from '../continuation.ts';
 import type { Scene } from '../scene.ts';
 import { arranged } from './arrange.ts';
-import { Gists } from './gist.ts';
 import type { Part } from './part.ts';
 import { partsOf } from './parts.ts';
-import type { ReadableRun } from './reading.ts';
-import { Topic } from './topic.ts';
-import { Turns } from './turns.ts';
+import { readRun } from './reading.ts';
 
 /** How much a slice may show: about so many lines, and nothing that is further from the violation than `distance`. */
 interface Extent {
@@ -45,10 +44,8 @@ export interface Slice {
 }
 
 /** @param trace that of the scene, or its translation if the machines run ordinary programs */
-export function sliceOf(scene: Scene, trace = scene.trace): Slice {
-  const turns = new Turns(trace, scene.record.states);
-  const topic = new Topic(scene.violation, scene.evidence, turns);
-  const reading: ReadableRun = { scene, turns, topic, gists: new Gists(turns, topic) };
+export function sliceOf(scene: Scene, trace: readonly ReadEvent[] = scene.trace): Slice {
+  const reading = readRun(scene, trace);
   const parts = partsOf(reading).sort((left, right) => left.distance - right.distance);
   const groups = [...groupBy(parts, groupOf).values()];
   const shown: Part[] = [];

@@ -3,6 +3,7 @@
 import { addTo, countWhile, getOrCreate, upperMedian } from '../../../check/collections.ts';
 import type { StateChange } from '../../run/outcome.ts';
 import type { TraceEvent, TraceEventOf } from '../../world/events.ts';
+import { isContinuing, type ReadEvent } from '../continuation.ts';
 import type { ProgramNote } from '../notes.ts';
 import { segmentOf } from '../socket-messages.ts';
 import type { RunPoint, StateDifference } from '../steps.ts';
@@ -12,8 +13,8 @@ import { differencesOf } from '../values.ts';
 export interface Turn extends RunPoint {
   readonly host: string;
   /** What has started it. */
-  readonly first: TraceEvent;
-  readonly events: TraceEvent[];
+  readonly first: ReadEvent;
+  readonly events: ReadEvent[];
   readonly notes: ProgramNote[];
   readonly differences: StateDifference[];
   readonly sent: TracedMessage[];
@@ -69,7 +70,7 @@ export class Turns {
   readonly #byEvent = new Map<number, Turn[]>();
   readonly #calls = new Map<number, TracedMessage>();
 
-  constructor(trace: readonly TraceEvent[], states: readonly StateChange[]) {
+  constructor(trace: readonly ReadEvent[], states: readonly StateChange[]) {
     for (const event of trace) this.#add(event);
     this.#connect(trace);
     this.#compare(states);
@@ -111,7 +112,7 @@ export class Turns {
     return this.at(cause, from) ?? (then?.atUs === sentUs ? then : undefined);
   }
 
-  #add(event: TraceEvent): void {
+  #add(event: ReadEvent): void {
     // What happens to a packet on its way is traced for its sender, which does not run then.
     if (event.host === undefined || ('role' in event && event.type !== 'deliver')) return;
     const { host, atUs } = event;
@@ -123,15 +124,15 @@ export class Turns {
       addTo(this.#byHost, host, turn);
       addTo(this.#byEvent, event.event, turn);
       turn.cause = this.at(event.cause, host);
-      if (event.type === 'disk') turn.cause ??= this.#byEvent.get(event.cause)?.[0];
-      if (event.type === 'disk') turn.cause?.continuations.push(turn);
+      if (isContinuing(event)) turn.cause ??= this.#byEvent.get(event.cause)?.[0];
+      if (isContinuing(event)) turn.cause?.continuations.push(turn);
     }
     turn.events.push(event);
     // What protocols print is shown separately.
     if (event.type === 'fact' || (event.type === 'log' && event.name !== 'console')) turn.notes.push(event);
   }
 
-  #connect(trace: readonly TraceEvent[]): void {
+  #connect(trace: readonly ReadEvent[]): void {
     const down = new Set<string>();
     const bounces = new Set<number>();
     const losses = new Map<string, TracedMessage>();

@@ -1,5 +1,6 @@
 /** The defaults of a scenario that depend on what its machines run. They only fill in what the file leaves out. */
 
+import { isMap } from '../../../check/plain.ts';
 import { assumes, respecting, strictestOf } from '../assumptions.ts';
 import type { Catalogue } from '../catalogue/catalogue.ts';
 import { notationsOf } from '../catalogue/plugin.ts';
@@ -19,7 +20,7 @@ import type { Scenario, WorkloadSpec } from '../scenario.ts';
 import { isComparedSerially } from '../self-model.ts';
 import { check } from './issues.ts';
 import type { Sections } from './schema.ts';
-import { type DataMap, isMap } from './source.ts';
+import type { DataMap } from './source.ts';
 
 /** Turns the short form into an entry of `machines`, and fills in what suits the entries. */
 export function withDefaults(parsed: Sections, written: DataMap, catalogue: Catalogue): Sections {

@@ -1,5 +1,6 @@
 /** Checks the machines that a scenario names. */
 import type { HostId } from '../../../../protocols/host.ts';
+import { isMap } from '../../../check/plain.ts';
 import { notationOf } from '../faults/kinds.ts';
 import { among, type Mention, mentionsOf } from '../faults/notation.ts';
 import type { Hosts } from '../hosts.ts';
@@ -7,7 +8,7 @@ import { listed } from '../nearest.ts';
 import type { Issue } from '../problem.ts';
 import { unknownName } from './issues.ts';
 import type { Sections } from './schema.ts';
-import { type DataMap, isMap } from './source.ts';
+import type { DataMap } from './source.ts';
 
 /** Reports every name in the scenario that is not the name of a machine, and links and regions that make no sense. */
 export function hostIssues({ servers, clients }: Hosts, sections: Sections, written: DataMap): Issue[] {

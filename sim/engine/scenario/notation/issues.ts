@@ -1,9 +1,9 @@
 /** Turns zod's issues into skerry's problems. It uses their fields, because zod's messages depend on its locale. */
 import { z } from 'zod';
+import { isMap } from '../../../check/plain.ts';
 import { hintFor, listed, nearest } from '../nearest.ts';
 import { formatPath, type Issue, type Path, type ProblemDetails } from '../problem.ts';
 import { removalHint } from '../removed.ts';
-import { isMap } from './source.ts';
 import { type Notation, notText, nounOf, shown } from './units.ts';
 
 /** What zod passes to refinements and transformations. */

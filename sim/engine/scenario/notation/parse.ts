@@ -1,5 +1,6 @@
 /** Turns a text, or a value that a module exports, into a scenario, or into all its problems. */
 import { distinctBy } from '../../../check/collections.ts';
+import { isMap } from '../../../check/plain.ts';
 import type { Catalogue } from '../catalogue/catalogue.ts';
 import { shortForm } from '../machines/spec.ts';
 import { variedSettings, withIncidents } from '../open.ts';
@@ -8,7 +9,7 @@ import type { Scenario } from '../scenario.ts';
 import { check, unknownKey } from './issues.ts';
 import { resolve } from './resolve.ts';
 import { type Sections, sectionsOf } from './schema.ts';
-import { type Draft, isMap, readValue, reserved, Source } from './source.ts';
+import { type Draft, readValue, reserved, Source } from './source.ts';
 import { shown } from './units.ts';
 import { parseVariations } from './variations.ts';
 import { readYaml } from './yaml.ts';

@@ -5,6 +5,7 @@
 import { z } from 'zod';
 import type { OptionValues } from '../../../../protocols/options.ts';
 import type { Protocol } from '../../../../protocols/protocol.ts';
+import { isMap } from '../../../check/plain.ts';
 import { faultInjectors } from '../../world/faults/injectors.ts';
 import { type Catalogue, isBuiltIn, lookUp, workloadKeysOf } from '../catalogue/catalogue.ts';
 import type { Check, Workload } from '../catalogue/content.ts';
@@ -23,7 +24,7 @@ import { hostIssues } from './host-mentions.ts';
 import { check as checkValue, unknownKey, unknownName } from './issues.ts';
 import { readOptions } from './options.ts';
 import type { Sections, WrittenCheck } from './schema.ts';
-import { type DataMap, isMap } from './source.ts';
+import type { DataMap } from './source.ts';
 import { formatDuration } from './units.ts';
 import { optionValue } from './values.ts';
 import { workloadIssues, workloadOf } from './workload-model.ts';

@@ -2,6 +2,7 @@
  * A scenario before it is checked: plain data, and where each part of it was written. The data is a small tree of maps,
  * lists, strings, finite numbers, booleans and null.
  */
+import { isMap } from '../../../check/plain.ts';
 import { formatPath, type Issue, type Path, type Problem, type ProblemDetails } from '../problem.ts';
 
 /** The deepest nesting of lists and maps. No scenario needs more. */
@@ -34,9 +35,6 @@ export const reserved = (key: string): ProblemDetails | undefined =>
   reservedKeys.has(key)
     ? { code: 'reserved-key', name: key, message: `"${key}" is not allowed as a key` }
     : undefined;
-
-export const isMap = (value: unknown): value is DataMap =>
-  typeof value === 'object' && value !== null && !Array.isArray(value);
 
 const pathKey = (path: Path): string => path.join('\u0000');
 

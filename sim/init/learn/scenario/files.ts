@@ -6,7 +6,8 @@
 import { existsSync, rmSync } from 'node:fs';
 import { isDeepStrictEqual } from 'node:util';
 import { type Document, type Node, parse, parseDocument, type YAMLMap } from 'yaml';
-import { type DataMap, isMap } from '../../../engine/scenario/notation/source.ts';
+import { isMap } from '../../../check/plain.ts';
+import type { DataMap } from '../../../engine/scenario/notation/source.ts';
 import { readYaml } from '../../../engine/scenario/notation/yaml.ts';
 import { badScenarios, UsageError, unwritable } from '../../../platform/usage-error.ts';
 import { textIn } from '../../../programs/commands/files.ts';

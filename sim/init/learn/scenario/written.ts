@@ -1,6 +1,7 @@
 /** What the owner's part of a scenario means for learning. */
 import { z } from 'zod';
-import { type DataMap, isMap } from '../../../engine/scenario/notation/source.ts';
+import { isMap } from '../../../check/plain.ts';
+import type { DataMap } from '../../../engine/scenario/notation/source.ts';
 import { mergePatch } from '../../../sweep/extends.ts';
 import { asRequest } from '../../../web/http/requests/local-steps.ts';
 import {
@@ -15,7 +16,7 @@ import { learntStep } from '../sign-in/entry.ts';
 import type { ChangedRequests } from './workload.ts';
 
 const withoutNulls = (map: unknown): DataMap =>
-  Object.fromEntries(Object.entries(isMap(map) ? map : {}).filter(([, value]) => value !== null));
+  Object.fromEntries(Object.entries(isMap(map) ? map : {}).filter(([, value]) => value !== null)) as DataMap;
 
 /** The keys of a scenario's workload, without those that `null` removes. Undefined if one of them is invalid. */
 export function settingsOf({ workload }: DataMap): RequestSettings | undefined {

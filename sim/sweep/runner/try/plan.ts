@@ -1,9 +1,10 @@
 /** Turns a scenario and the arguments of `skerry try` into a workload. The scenario needs nothing but its machines. */
 import { existsSync, readFileSync } from 'node:fs';
 import { dirname } from 'node:path';
+import { isMap } from '../../../check/plain.ts';
 import { hintFor } from '../../../engine/scenario/nearest.ts';
 import { check } from '../../../engine/scenario/notation/issues.ts';
-import { type DataMap, type Draft, isMap } from '../../../engine/scenario/notation/source.ts';
+import type { DataMap, Draft } from '../../../engine/scenario/notation/source.ts';
 import { readYaml } from '../../../engine/scenario/notation/yaml.ts';
 import type { Issue } from '../../../engine/scenario/problem.ts';
 import { badScenarios, UsageError } from '../../../platform/usage-error.ts';
@@ -41,7 +42,7 @@ const kept = {
 };
 
 const only = (map: unknown, keys: readonly string[]): DataMap =>
-  Object.fromEntries(Object.entries(isMap(map) ? map : {}).filter(([key]) => keys.includes(key)));
+  Object.fromEntries(Object.entries(isMap(map) ? map : {}).filter(([key]) => keys.includes(key))) as DataMap;
 
 /**
  * @param requests each is a line, a map or a list in YAML, or the name of an entry under `requests`
