@@ -25,7 +25,7 @@ export const oppositeOf = ({ from, to, ports }: PacketEnd) => `${to} ${from} ${p
 /** The same for all attempts to send one segment of a connection. */
 export const segmentOf = (packet: PacketEnd) => `${directionOf(packet)} ${packet.sequence ?? packet.message}`;
 
-/** A request or a response goes on in the segments that follow it within this time. Later ones, as of a stream, are messages of their own. */
+/** A chunked request or response goes on in the segments that follow it within this time. Later ones, as of a stream, are messages of their own. */
 const partUsMax = 10_000;
 /** Of a message in several segments, this many characters are read. */
 const lengthMax = 4096;
@@ -38,7 +38,10 @@ export function withReadMessages(trace: readonly TraceEvent[], reader: MessageRe
   const replaced = new Map<TraceEvent, TraceEvent[]>();
   const losses = new Set<string>();
   /** By direction of a connection: the last request or response, as far as it has arrived. */
-  const begun = new Map<string, { first: PacketEnd; last: PacketEnd; content: string; bytes: number }>();
+  const begun = new Map<
+    string,
+    { first: PacketEnd; last: PacketEnd; content: string; bytes: number; untilUs: number }
+  >();
   for (const segment of trace) {
     if (!isPacket(segment)) continue;
     const direction = directionOf(segment);
@@ -53,19 +56,19 @@ export function withReadMessages(trace: readonly TraceEvent[], reader: MessageRe
     if (content === undefined) continue;
     let read = reader.read(kind, content, bytes);
     const open = read.role === undefined && segment.type === 'deliver' ? begun.get(direction) : undefined;
-    const head =
-      open && segment.atUs - open.first.atUs <= partUsMax && open.content.length < lengthMax
-        ? open
-        : undefined;
+    const head = open && segment.atUs <= open.untilUs && open.content.length < lengthMax ? open : undefined;
     if (head !== undefined) {
       [kind, content, bytes] = [head.first.message, head.content + content, head.bytes + bytes];
       read = reader.read(kind, content, bytes);
       replaced.set(head.last, []);
     }
-    const { name, body, role, isLast } = read;
+    const { name, body, role, isLast, isChunked } = read;
     if (segment.type === 'deliver') begun.delete(direction);
-    if (segment.type === 'deliver' && role !== undefined && !isLast)
-      begun.set(direction, { first: head?.first ?? segment, last: segment, content, bytes });
+    if (segment.type === 'deliver' && role !== undefined && !isLast) {
+      const first = head?.first ?? segment;
+      const untilUs = isChunked ? first.atUs + partUsMax : Number.POSITIVE_INFINITY;
+      begun.set(direction, { first, last: segment, content, bytes, untilUs });
+    }
     const message = `${kind.slice(0, kind.indexOf('/'))}/${name}`;
     replaced.set(segment, [
       { ...segment, message, body: withoutAddresses(body, segment), ...(role && { role }) },

@@ -12,25 +12,26 @@ export function readMessage(kind: string, content: string, bytes: number): ReadM
   const { request, status = '', head, body } = http;
   const contents = body.trim() === '' ? {} : contentsIn(body, body.length);
   const fields = isMap(contents) ? withoutEnvelope(contents) : { body: contents };
-  const isLast = isWhole(head, content, bytes);
+  const extent = extentOf(head, content, bytes);
   if (request !== undefined) {
     const [method, url] = request.split(' ');
     const name = `${method} ${/^\/[a-z]{3,20}(?=[/?]|$)/.exec(url!)?.[0] ?? ''}`.trim();
-    return { name, body: { ...(name !== request && { url }), ...fields }, role: 'call', isLast };
+    return { name, body: { ...(name !== request && { url }), ...fields }, role: 'call', ...extent };
   }
   const code = Number.parseInt(status, 10);
   // The real response is still to come.
   if (code < 200 && code !== 101) return { name: 'response', body: { code } };
   // That something does not exist is an ordinary answer.
   if (code >= 400 && code !== 404)
-    return { name: 'response', body: bytesText(content), role: code < 500 ? 'refusal' : 'reset', isLast };
+    return { name: 'response', body: bytesText(content), role: code < 500 ? 'refusal' : 'reset', ...extent };
   const isPlain = code === 200 && Object.keys(fields).length > 0;
-  return { name: 'response', body: { ...(!isPlain && { code }), ...fields }, role: 'reply', isLast };
+  return { name: 'response', body: { ...(!isPlain && { code }), ...fields }, role: 'reply', ...extent };
 }
 
-function isWhole(head: string, content: string, bytes: number): boolean {
-  if (/^transfer-encoding: *chunked/im.test(head)) return content.endsWith('0\r\n\r\n');
-  return bytes >= head.length + 4 + Number(/^content-length: *(\d+)/im.exec(head)?.[1] ?? 0);
+function extentOf(head: string, content: string, bytes: number): Pick<ReadMessage, 'isLast' | 'isChunked'> {
+  if (/^transfer-encoding: *chunked/im.test(head))
+    return { isLast: content.endsWith('0\r\n\r\n'), isChunked: true };
+  return { isLast: bytes >= head.length + 4 + Number(/^content-length: *(\d+)/im.exec(head)?.[1] ?? 0) };
 }
 
 function contentsIn(content: string, bytes: number): unknown {

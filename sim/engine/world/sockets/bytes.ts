@@ -75,6 +75,8 @@ export interface ReadMessage {
   readonly role?: 'call' | 'reply' | 'refusal' | 'reset';
   /** With `role`: whether all of it is there. */
   readonly isLast?: boolean;
+  /** With `role`: whether it is sent in chunks, which may go on for as long as its connection. */
+  readonly isChunked?: boolean;
 }
 
 /** How much of the data in a packet the trace contains. */

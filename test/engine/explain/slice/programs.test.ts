@@ -142,6 +142,77 @@ test('a message for a paused program arrives when the program reads it', () => {
   expect(step).toMatchObject({ type: 'exchange', atUs: read.atUs, requests: [{ message: 'udp/commit' }] });
 });
 
+const post = (path: string, length = 0, headers = '') =>
+  `POST ${path} HTTP/1.1\r\n${headers}content-length: ${length}\r\n\r\n`;
+const ok = (json: string) => `HTTP/1.1 200 OK\r\ncontent-length: ${json.length}\r\n\r\n${json}`;
+
+test('a response to pipelined requests is not taken for the answer to the wrong one', () => {
+  const story = new Story();
+  const asking = story.timer('n1');
+  story.write(asking, 'n2', post('/first'), 'tcp');
+  const asked = story.write(asking, 'n2', post('/second'), 'tcp');
+  const told = story.write(asked, 'n1', ok('{"rev":1}') + ok('{"rev":2}'), 'tcp');
+  const third = story.write(told, 'n2', post('/third'), 'tcp');
+  const lines = linesOf(story, story.write(third, 'n1', ok('{"rev":3}'), 'tcp'));
+  expect(lines).toContain('n1 → n2: POST /second');
+  expect(lines.slice(-2)).toEqual(['n1 → n2: POST /third', 'n2 → n1: response (rev 3)']);
+});
+
+test('requests that follow each other on one connection each get their own response', () => {
+  const story = new Story();
+  const first = story.write(story.timer('n1'), 'n2', post('/first'), 'tcp');
+  const second = story.write(story.write(first, 'n1', ok('{"rev":1}'), 'tcp'), 'n2', post('/second'), 'tcp');
+  expect(linesOf(story, story.write(second, 'n1', ok('{"rev":2}'), 'tcp'))).toEqual([
+    'n1 → n2: POST /first → rev 1',
+    'n1 → n2: POST /second → rev 2',
+  ]);
+});
+
+test.each([0, 50])(
+  '100 Continue is no answer, and the body that follows it after %i ms belongs to the request',
+  (ms) => {
+    const story = new Story();
+    const asked = story.write(story.timer('n1'), 'n2', post('/votes', 10, 'expect: 100-continue\r\n'), 'tcp');
+    const invited = story.write(asked, 'n1', 'HTTP/1.1 100 Continue\r\n\r\n', 'tcp');
+    story.wait(ms);
+    const sent = story.write(invited, 'n2', '{"term":2}', 'tcp');
+    const lines = linesOf(story, story.write(sent, 'n1', ok('{"vote":true}'), 'tcp'));
+    expect(lines.filter((line) => !line.includes('code 100'))).toEqual([
+      expect.stringMatching(/^n1 → n2: POST \/votes \(term 2\).*→ vote true$/),
+    ]);
+  },
+);
+
+test('the segments of a request that wait for a paused program are one message, however far apart they came', () => {
+  const story = new Story();
+  story.turn('n2', 'pause');
+  const asking = story.timer('n1');
+  story.write(asking, 'n2', post('/votes', 10), 'tcp', { isStream: true, sequence: 0 });
+  story.wait(300);
+  story.write(asking, 'n2', '{"term":2}', 'tcp', { isStream: true, sequence: 1 });
+  story.wait(600);
+  const read = story.soon(story.turn('n2', 'resume'), 'socket', 0);
+  const { steps } = story.counterexample(shownIn([read]), options);
+  expect(steps.filter(({ type }) => type === 'exchange')).toMatchObject([
+    { atUs: read.atUs, requests: [{ message: 'tcp/POST /votes', gist: { term: 2 } }] },
+  ]);
+});
+
+test('after a pause, each connection is read in a turn of its own', () => {
+  const story = new Story();
+  story.turn('n2', 'pause');
+  for (const from of ['n1', 'n3'])
+    story.write(story.timer(from), 'n2', post(`/from${from}`), 'tcp', { isStream: true, sequence: 0 });
+  story.wait(600);
+  const resumed = story.turn('n2', 'resume');
+  const reads = [story.soon(resumed, 'socket', 0), story.soon(resumed, 'socket', 0)];
+  const { steps } = story.counterexample(shownIn(reads), options);
+  expect(steps.filter(({ type }) => type === 'exchange')).toMatchObject([
+    { event: reads[0]!.event, requests: [{ from: 'n1' }] },
+    { event: reads[1]!.event, requests: [{ from: 'n3' }] },
+  ]);
+});
+
 test('fields that a serialiser has filled with defaults are left out', () => {
   const story = new Story();
   const blank = { term: 0, index: 0, entries: [], reject: false };
