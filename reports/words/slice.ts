@@ -126,13 +126,15 @@ export const briefLossTexts: Readonly<Record<LossReason, string>> = {
   reset: 'lost with its connection',
 };
 
-function fateText({ lost, isLate, isCopy, isTooLate, isUnanswered, sent, ended }: MessagePassage): string {
+function fateText(passage: MessagePassage): string {
+  const { lost, isLate, isCopy, isTooLate, isUnanswered, isPending, sent, ended } = passage;
   if (lost !== undefined) return lost === 'killed' ? 'lost (receiver down)' : briefLossTexts[lost];
   return [
     ...(isCopy ? ['a duplicate'] : []),
     ...(isLate ? [`sent ${span(ended.atUs - sent.atUs)} earlier`] : []),
     ...(isTooLate ? ['too late to count'] : []),
     ...(isUnanswered ? ['got no answer'] : []),
+    ...(isPending ? ['not answered yet'] : []),
   ].join(', ');
 }
 

@@ -214,6 +214,13 @@ describe('a holder that has lost its lock', () => {
     expect(judged(logOf([releasing, successor, hold(3, 2510, 2600)], [pause], lease))).toBe('stale release');
   });
 
+  test('is blamed for a release that arrives long after it has given up on it', () => {
+    const gaveUp = hold(1, 900, 1000, { release: { fromUs: 1_000_000, toUs: 1_500_000 } });
+    const holds = [gaveUp, hold(2, 2200, 2550), hold(1, 2500, 2510)];
+    expect(judged(logOf(holds, [at('delay', 'w1', 1005, 2420)], lease))).toBe('stale release');
+    expect(judged(logOf(holds, [at('delay', 'w1', 1005, 2100)], lease))).toBe('two holders');
+  });
+
   test('is blamed for that even if the third client has been waiting on the same machine', () => {
     const third = hold(3, 2504, 2600, { machine: 'w1', askedUs: 1_100_000 });
     expect(judged(logOf([releasing, successor, third], [pause], lease))).toBe('stale release');

@@ -101,7 +101,12 @@ class Judge {
     const { atUs, loser, winner } = overlap;
     const intruder = this.#log.holds.findLast((hold) => this.#isStaleRelease(hold, overlap));
     if (intruder !== undefined) {
-      const message = `${intruder.client} released ${show(loser.key)} when it already belonged to ${loser.client}, and ${winner.client} then got it at ${moment(atUs)}, while ${loser.client} still held it`;
+      const { toUs = atUs } = intruder.release!;
+      const release =
+        toUs > this.#excuses.grantedUs(loser)
+          ? `${intruder.client} released ${show(loser.key)}`
+          : `${intruder.client}'s release of ${show(loser.key)} was held up, and arrived`;
+      const message = `${release} when it already belonged to ${loser.client}, and ${winner.client} then got it at ${moment(atUs)}, while ${loser.client} still held it`;
       return this.#violation('stale release', message, atUs, [intruder, loser, winner]);
     }
     const { leaseUs } = this.#log.terms;
@@ -197,7 +202,13 @@ class Judge {
   #isStaleRelease(hold: LockHold, { atUs, loser, winner }: Overlap): boolean {
     if (hold.key !== loser.key || hold === loser || hold === winner || hold.release === undefined)
       return false;
-    const { fromUs, toUs = this.#endUs } = hold.release;
+    const { fromUs, toUs: endedUs = this.#endUs } = hold.release;
+    // A release that has timed out may still be under way, because TCP goes on sending it.
+    const toUs = this.#log
+      .hindrances()
+      .filter((late) => late.kind === 'delay' && late.machine === hold.machine)
+      .filter((late) => late.fromUs <= endedUs && late.toUs > fromUs)
+      .reduce((latestUs, late) => Math.max(latestUs, late.toUs), endedUs);
     const mayHaveLost =
       hold.wasTold === true ||
       this.#overlaps.some((overlap) => overlap.loser === hold) ||

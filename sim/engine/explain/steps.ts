@@ -29,6 +29,8 @@ export interface MessagePassage {
   readonly isTooLate?: true;
   /** Set for a call that arrived, if no answer had come back by the time of the violation. */
   readonly isUnanswered?: true;
+  /** Set instead of `isUnanswered` if the answer might still have come when the run ended. */
+  readonly isPending?: true;
   /** Set if it begins or ends an operation that is shown. The gist leaves out what the operation says. */
   readonly isOfOperation?: true;
 }

@@ -3,13 +3,14 @@
 import type { Operation } from '../../../check/index.ts';
 import type { CounterexampleStep } from '../candidates.ts';
 import { fieldsOf } from '../notes.ts';
+import { directionOf, isSignal, oppositeOf, type PacketEnd } from '../socket-messages.ts';
 import type { MessagePassage } from '../steps.ts';
 import { textOf } from '../values.ts';
 import { lengthOf } from './gist.ts';
 import type { Part, TracePlace } from './part.ts';
 import { passageOf } from './passage.ts';
 import type { ReadableRun } from './reading.ts';
-import type { TracedMessage } from './turns.ts';
+import type { TracedMessage, Turn } from './turns.ts';
 
 /** A message is late if it was under way for this many times the median. */
 const lateFactor = 4;
@@ -88,9 +89,10 @@ function rowsOf(part: Part, describe: (message: TracedMessage) => MessagePassage
 function passageWithFate(
   message: TracedMessage,
   operations: readonly OperationPart[],
-  { turns, gists, scene }: ReadableRun,
+  reading: ReadableRun,
   room: number,
 ): MessagePassage {
+  const { turns, gists, scene } = reading;
   const { end, sent, lost, isCopy, answers, request } = message;
   const { from, to, role, event, atUs } = end;
   const begun = operations.find(
@@ -106,19 +108,44 @@ function passageWithFate(
     begun ? known(begun.operation) : ended ? [ended.operation.output ?? null] : [],
     room,
   );
+  const isUnanswered =
+    role === 'call' &&
+    !lost &&
+    answers.length === 0 &&
+    scene.seenUs - atUs > lateFactor * turns.usualLatencyUs(message);
   return {
     ...passageOf(message, gist),
     ...(lost !== undefined && { lost }),
     ...(atUs - sent.atUs > lateFactor * turns.usualLatencyUs(message) && { isLate: true }),
     ...(isCopy && { isCopy }),
     ...(isTooLate(message, (answer) => textOf(gists.ofMessage(answer, [], room))) && { isTooLate: true }),
-    ...(role === 'call' &&
-      !lost &&
-      answers.length === 0 &&
-      scene.seenUs - atUs > lateFactor * turns.usualLatencyUs(message) && { isUnanswered: true }),
+    ...(isUnanswered && (isAbandoned(message, begun, reading) ? { isUnanswered } : { isPending: true })),
     ...((begun ?? ended) !== undefined && { isOfOperation: true }),
   };
 }
+
+/** Whether it is known that no answer can count any more: the caller has stopped waiting, or either machine has gone down. */
+function isAbandoned(
+  request: TracedMessage,
+  begun: OperationPart | undefined,
+  { turns }: ReadableRun,
+): boolean {
+  const { from, to, atUs } = request.end;
+  const endsIt = (turn: Turn) =>
+    turns.timedOutIn(turn) === request ||
+    turn.events.some(({ type }) => type === 'kill' || type === 'halt') ||
+    (turn.received !== undefined &&
+      isSignal(turn.received.end) &&
+      isOnConnectionOf(turn.received.end, request.end));
+  return (
+    begun?.operation.returnUs !== undefined ||
+    turns.on(from).some((turn) => turn.atUs >= request.sent.atUs && endsIt(turn)) ||
+    turns.on(to).some((turn) => turn.atUs >= atUs && endsIt(turn))
+  );
+}
+
+const isOnConnectionOf = (packet: PacketEnd, other: PacketEnd): boolean =>
+  [directionOf(other), oppositeOf(other)].includes(directionOf(packet));
 
 function isTooLate(message: TracedMessage, contentsOf: (answer: TracedMessage) => string): boolean {
   const { request, end, lost } = message;

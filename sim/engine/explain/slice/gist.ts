@@ -78,9 +78,13 @@ export class Gists {
       this.#counts.get(`${from} ${message} ${field} ${value}`) === this.#counts.get(`${from} ${message}`) &&
       this.#counts.get(`${from} ${message}`)! > 2 &&
       role === 'reply';
-    const fields = Object.entries(body).filter(
-      ([field, value]) => !texts.has(textOf(value)) && !isSignature(field, value),
-    );
+    const all = Object.entries(body).filter(([field, value]) => !isSignature(field, value));
+    const news = all.filter(([, value]) => !texts.has(textOf(value)));
+    // By itself, a reading of a clock would look like the point of the message. So would a 0 that stands for the lack of one.
+    const isBare =
+      news.length > 0 &&
+      news.every(([, value]) => value === 0 || (typeof value === 'number' && value > readableMax));
+    const fields = isBare ? all : news;
     return this.#shortened(Object.fromEntries(fields), room, isConstant);
   }
 

@@ -52,6 +52,25 @@ describe('causes', () => {
     ]);
   });
 
+  test('a request that is still running when the run ends is not said to have got no answer', () => {
+    const story = new Story();
+    chatter(story, 'other');
+    const asked = story.call(story.timer('n1'), 'n2', 'prepare');
+    story.wait(100);
+    const voted = story.timer('n2', asked);
+    expect(story.lines(shownIn([asked, voted]))).toContain('n1 → n2: prepare: not answered yet');
+  });
+
+  test('a message that only adds a reading of a clock to its operation keeps its key and its value', () => {
+    const story = new Story();
+    const put = story.operate('c1', { f: 'put', key: 'a', value: 2 }, (called) => {
+      story.answer(story.call(called, 'n1', 'put', { key: 'a', value: 2, at: 1767225600175 }), null);
+    });
+    expect(story.lines({ about: { operations: [put] } }).join()).toContain(
+      'key a, value 2, at 1767225600175',
+    );
+  });
+
   test('a timeout names the request that got no answer', () => {
     const story = new Story();
     chatter(story, 'other');
