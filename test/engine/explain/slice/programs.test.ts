@@ -177,9 +177,11 @@ test.each([0, 50])(
     story.wait(ms);
     const sent = story.write(invited, 'n2', '{"term":2}', 'tcp');
     const lines = linesOf(story, story.write(sent, 'n1', ok('{"vote":true}'), 'tcp'));
-    expect(lines.filter((line) => !line.includes('code 100'))).toEqual([
-      expect.stringMatching(/^n1 → n2: POST \/votes \(term 2\).*→ vote true$/),
+    expect(lines.filter((line) => line.startsWith('n1'))).toEqual([
+      expect.stringContaining('POST /votes (term 2)'),
     ]);
+    expect(lines.join()).not.toContain('→ code 100');
+    expect(lines.at(-1)).toContain('vote true');
   },
 );
 
