@@ -73,20 +73,26 @@ export class FunctionCaller {
       .find((value) => value !== undefined);
   }
 
-  /** Resolves with whether a program has exported the function in time. */
-  async awaitExport(name: string, withinMs = Number.POSITIVE_INFINITY): Promise<boolean> {
+  /** Resolves once programs have exported all of these names, or the time is up. */
+  async awaitExports(names: readonly string[], withinMs = Number.POSITIVE_INFINITY): Promise<void> {
     const { clock } = this.host;
-    for (let waitedMs = 0; this.exporters(name).length === 0 && waitedMs < withinMs; ) {
+    const isMissing = (name: string) => this.constant(name) === undefined;
+    for (let waitedMs = 0; names.some(isMissing) && waitedMs < withinMs; ) {
       const ms = 2 + Math.min(waitedMs / 4, 250);
       await clock.sleep(ms);
       waitedMs += ms;
     }
-    return this.exporters(name).length > 0;
   }
 
-  /** Says what is wrong unless programs export, for each of these lists, one of its functions. */
-  async tryOut(...needed: readonly (readonly string[])[]): Promise<SetUpFailure | undefined> {
-    await this.awaitExport(needed[0]![0]!, loadMsMax);
+  /**
+   * Says what is wrong unless programs export, for each of these lists, one of its functions.
+   * @param awaited the exports to wait for first
+   */
+  async tryOut(
+    needed: readonly (readonly string[])[],
+    awaited = needed[0]!,
+  ): Promise<SetUpFailure | undefined> {
+    await this.awaitExports(awaited, loadMsMax);
     const missing = needed.find((names) => names.every((name) => this.exporters(name).length === 0));
     if (missing === undefined) return undefined;
     return {

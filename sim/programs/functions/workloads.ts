@@ -19,6 +19,7 @@ import { text } from '../../engine/scenario/notation/values.ts';
 import type { Issue } from '../../engine/scenario/problem.ts';
 import type { WorkloadSpec } from '../../engine/scenario/scenario.ts';
 import { timeoutOption } from '../../engine/scenario/temporary.ts';
+import { deepCopyOf } from '../../engine/world/machines/copy.ts';
 import { FunctionCaller, type StartClient } from './caller.ts';
 import { MutexClient } from './mutex-client.ts';
 
@@ -82,11 +83,11 @@ function createKvWorkload(kv: Workload, startClient?: StartClient): Workload {
     new FunctionCaller(context, host, startClient);
   return forPrograms({
     ...kv,
-    tryOut: (context, host) => callerOn(context, host).tryOut(['get'], ['put', 'cas']),
+    tryOut: (context, host) => callerOn(context, host).tryOut([['get'], ['put', 'cas']]),
     performer: (context, host) => kv.performer!(withStore(context, callerOn(context, host)), host),
     program: (context) => async (host: Host<never>) => {
       const caller = callerOn(context, host);
-      await caller.awaitExport('get');
+      await caller.awaitExports(['get']);
       await kv.program(withStore(context, caller))(host);
     },
   });
@@ -101,9 +102,9 @@ function createContractWorkload(workload: Workload, startClient?: StartClient): 
   const contextOf = (context: WorkloadContext, caller: FunctionCaller) =>
     withClient(context, caller, (call) => {
       const properties = usedIn(context).map((name) => {
-        // What a program returns belongs to its realm, and it may go on changing it.
+        // The arguments are part of the history, so the program gets copies that it may change.
         const method = async (...args: Value[]) =>
-          JSON.parse(JSON.stringify((await call(name, ...args)) ?? null));
+          resultOf(name, await call(name, ...(args.map(deepCopyOf) as Value[])));
         return [name, { get: () => (functions.includes(name) ? method : caller.constant(name)) }];
       });
       return Object.defineProperties({}, Object.fromEntries(properties));
@@ -114,7 +115,8 @@ function createContractWorkload(workload: Workload, startClient?: StartClient): 
       const caller = callerOn(context, host);
       const used = usedIn(context);
       const failure = await caller.tryOut(
-        ...used.flatMap((name) => (functions.includes(name) ? [[name]] : [])),
+        used.flatMap((name) => (functions.includes(name) ? [[name]] : [])),
+        used,
       );
       const missing = used.find((name) => !functions.includes(name) && caller.constant(name) === undefined);
       if (failure !== undefined || missing === undefined) return failure;
@@ -127,10 +129,16 @@ function createContractWorkload(workload: Workload, startClient?: StartClient): 
     performer: (context, host) => workload.performer!(contextOf(context, callerOn(context, host)), host),
     program: (context) => async (host: Host<never>) => {
       const caller = callerOn(context, host);
-      await caller.awaitExport(functions[0]!);
+      await caller.awaitExports(usedIn(context));
       await workload.program(contextOf(context, caller))(host);
     },
   });
+}
+
+/** What a workload makes of the result of a function. Numbers may return from a database as text, and only reads have results that count. */
+function resultOf(name: string, result: unknown): unknown {
+  if (name === 'booked') return Array.from(result as Iterable<unknown>, writtenValue);
+  return name === 'get' || name === 'balance' ? writtenValue(deepCopyOf(result)) : undefined;
 }
 
 type Call = (name: string, ...args: Value[]) => Promise<unknown>;
@@ -210,7 +218,7 @@ export function createMutexWorkload(startClient?: StartClient): Workload {
     },
     operations: ['acquire'],
     checks: ['lock-granted', 'lease'],
-    tryOut: (context, host) => holderOn(context, host).caller.tryOut(['acquire'], ['release']),
+    tryOut: (context, host) => holderOn(context, host).caller.tryOut([['acquire'], ['release']]),
     performer(context, host) {
       const holder = holderOn(context, host);
       return (invocation) => holder.use(invocation);
@@ -218,7 +226,7 @@ export function createMutexWorkload(startClient?: StartClient): Workload {
     program: (context) => async (host: Host<never>) => {
       const { random } = host;
       const holder = holderOn(context, host);
-      await holder.caller.awaitExport('acquire');
+      await holder.caller.awaitExports(['acquire']);
       for (;;) {
         await think(context, host);
         const longestMs = Number(context.options.hold) / [1, 1, 10, 100][random.below(4, 'hold')]!;

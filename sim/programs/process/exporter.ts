@@ -18,7 +18,13 @@ export function offerExports(host: ProcessHost, loop: EventLoop, exports: Export
   ) as Exports[];
   const ownerOf = (name: string) => owners.find((owner) => typeof owner[name] === 'function');
   const isServer = host.peers.includes(host.id);
-  if (isServer && Object.values(calledFunctions).every((name) => ownerOf(name) === undefined)) return;
+  if (
+    isServer &&
+    Object.values(calledFunctions)
+      .flat()
+      .every((name) => ownerOf(name) === undefined)
+  )
+    return;
   loop.keepAliveWhile(() => true);
   const waiting = new Set<(error: Error) => void>();
   const endedError = () => new Error('its process ended');

@@ -19,6 +19,25 @@ test.each([
   expect(violations.map((violation) => violation.check)).toContain(name);
 });
 
+test.each(['book', 'cache'])(
+  'with the workload %s, a program may change its arguments, and return sets, numbers as text, or anything from a write',
+  async (type) => {
+    const { outcomes } = await sweep({ run: fixture('loose-families') }, { type, clients: 2, rate: 5 });
+    expect(outcomes[0]).toMatchObject({ violations: [], verdict: 'passed', operations: { info: 0 } });
+  },
+);
+
+test('the exports of a client may be spread over programs that start at different times', async () => {
+  const machines = { teller: fixture('refusing-teller'), ledger: fixture('slow-ledger') };
+  const workload = { type: 'transfer', clients: 2, rate: 5, reads: 50 };
+  const { outcomes } = await check({ faults: [], machines, workload } as ScenarioValue, {
+    seed: '1',
+    shrink: false,
+  });
+  expect(outcomes[0]!.violations).toEqual([]);
+  expect(outcomes[0]!.operations.ok).toBeGreaterThan(0);
+});
+
 test('a missing constant is named before any seed runs', async () => {
   await expect(families('transfer', 'no-constant')).rejects.toThrow(
     'no program exports a constant called openingBalance',
