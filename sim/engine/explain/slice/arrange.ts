@@ -138,7 +138,7 @@ function isAbandoned(
       isSignal(turn.received.end) &&
       isOnConnectionOf(turn.received.end, request.end));
   return (
-    begun?.operation.returnUs !== undefined ||
+    typeof begun?.operation.returnUs === 'number' ||
     turns.on(from).some((turn) => turn.atUs >= request.sent.atUs && endsIt(turn)) ||
     turns.on(to).some((turn) => turn.atUs >= atUs && endsIt(turn))
   );

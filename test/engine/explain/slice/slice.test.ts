@@ -61,6 +61,16 @@ describe('causes', () => {
     expect(story.lines(shownIn([asked, voted]))).toContain('n1 → n2: prepare: not answered yet');
   });
 
+  test('nor is that of an operation which is still running', () => {
+    const story = new Story();
+    chatter(story, 'other');
+    const put = story.operate('c1', { f: 'put' }, (called) => story.call(called, 'n1', 'put'));
+    Object.assign(put, { type: 'info', return: null, returnUs: null });
+    story.wait(100);
+    story.timer('n1');
+    expect(story.lines({ about: { operations: [put] } }).join()).toContain('put: not answered yet');
+  });
+
   test('a message that only adds a reading of a clock to its operation keeps its key and its value', () => {
     const story = new Story();
     const put = story.operate('c1', { f: 'put', key: 'a', value: 2 }, (called) => {
