@@ -1,14 +1,12 @@
 /** The counterexample of a run next to its space-time diagram: every sentence stands at the height of what it describes. */
 import { useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks';
 import type { CounterexampleStep } from '../../sim/engine/index.ts';
-import { stepText } from '../words/counterexample.ts';
-import { plainOperation } from '../words/plain.ts';
+import { stepSentence } from '../words/sentences.ts';
 import type { PageRun } from './data.ts';
-import { Glyph, Lanes } from './lanes.tsx';
+import { Lanes } from './lanes.tsx';
 import { buildModel } from './model.ts';
 import { type Board as BoardData, buildBoard, outlineOf } from './moments.ts';
-import { capitalized, Named, seconds } from './text.tsx';
-import type { Sign } from './trace.ts';
+import { Named, seconds } from './text.tsx';
 
 /** The distance of a sentence's first line from the top of its row. */
 const lineMiddle = 15;
@@ -119,7 +117,7 @@ function Drawn({
                 {steps.map((step, index) => (
                   <p key={index} class={`is-${step.type}`}>
                     <button type="button" onClick={() => onOpen(seq)} title="Show the events around it">
-                      <Named text={sentence(step)} names={hosts} />
+                      <Named text={stepSentence(step, hosts)} names={hosts} />
                     </button>
                   </p>
                 ))}
@@ -142,95 +140,3 @@ function heightOf({ at, height }: Layout, moment: number): number {
 
 const kindOf = (steps: readonly CounterexampleStep[]): string =>
   steps.some(({ type }) => type === 'violation') ? 'step violation' : 'step';
-
-function sentence(step: CounterexampleStep): string {
-  // The reader has just read how the guarantee was violated, in `Verdict`.
-  if (step.type === 'violation') return 'This violates the guarantee.';
-  return capitalized(step.type === 'operation' ? plainOperation(step.operation) : stepText(step));
-}
-
-const signTexts: Readonly<Record<Sign, string>> = {
-  call: 'a client sends a request',
-  answer: 'the client gets a response',
-  unknown: 'the client gives up: outcome unknown',
-  refused: 'the request is refused',
-  kill: 'killed',
-  boot: 'started',
-  pause: 'paused',
-  resume: 'resumed',
-  fault: 'a fault begins',
-  heal: 'it ends',
-  log: 'logged or reported by the program',
-  violation: 'the guarantee is violated',
-  event: 'something else',
-};
-
-const fateTexts = {
-  lost: 'lost message',
-  late: 'late message',
-  duplicated: 'duplicated message',
-} as const;
-
-const stretchTexts = {
-  fault: 'a fault is active',
-  paused: 'paused',
-  down: 'down',
-  partition: 'partitioned: each colour is a side',
-} as const;
-
-function Legend({ signs, diagram }: { readonly signs: ReadonlySet<Sign>; readonly diagram: BoardData }) {
-  const { arrows, stretches } = diagram;
-  return (
-    <ul class="legend" aria-label="Legend">
-      {(Object.keys(signTexts) as Sign[])
-        .filter((sign) => signs.has(sign))
-        .map((sign) => (
-          <li key={sign}>
-            <svg width="18" height="18" viewBox="-9 -9 18 18" aria-hidden="true">
-              <g class={`mark ${sign}`}>
-                <Glyph sign={sign} />
-              </g>
-            </svg>
-            {signTexts[sign]}
-          </li>
-        ))}
-      {(Object.keys(fateTexts) as (keyof typeof fateTexts)[])
-        .filter((name) => arrows.some(({ fate }) => fate === name))
-        .map((name) => (
-          <li key={name}>
-            <svg width="30" height="12" viewBox="0 -6 30 12" aria-hidden="true">
-              <g class={`arrow ${name}`}>
-                <line
-                  x1="1"
-                  x2={name === 'lost' ? 22 : 28}
-                  {...(name !== 'lost' && { 'marker-end': 'url(#head)' })}
-                />
-                {name === 'lost' && <path class="cross" d="M19 -4l8 8m0 -8l-8 8" />}
-              </g>
-            </svg>
-            {fateTexts[name]}
-          </li>
-        ))}
-      {(Object.keys(stretchTexts) as (keyof typeof stretchTexts)[])
-        .filter((name) => stretches.some(({ kind }) => kind === name))
-        .map((name) => (
-          <li key={name}>
-            <svg width="16" height="18" viewBox="-8 -9 16 18" aria-hidden="true">
-              {name === 'partition' && (
-                <>
-                  <rect class="side-0" x="-8" y="-8" width="8" height="16" />
-                  <rect class="side-1" y="-8" width="8" height="16" />
-                </>
-              )}
-              {name === 'paused' && (
-                <rect class="paused" x="-5" y="-8" width="10" height="16" rx="3" fill="url(#hatch)" />
-              )}
-              {name === 'fault' && <rect class="trouble" x="-1.5" y="-8" width="3" height="16" />}
-              {name === 'down' && <path class="lane" d="M0 -9V-3M0 3V9" />}
-            </svg>
-            {stretchTexts[name]}
-          </li>
-        ))}
-    </ul>
-  );
-}

@@ -9,11 +9,12 @@ import { faultName } from '../words/faults.ts';
 import { packageRelativeText } from '../words/locations.ts';
 import { plainViolation } from '../words/plain.ts';
 import { reasonText } from '../words/reasons.ts';
+import { capitalized } from '../words/sentences.ts';
 import { drawnSettingTexts, neededSettingTexts } from '../words/settings.ts';
 import { Board } from './board.tsx';
 import type { PageRun } from './data.ts';
 import { RequestsView } from './requests.tsx';
-import { CommandLine, capitalized, Named } from './text.tsx';
+import { CommandLine, Named } from './text.tsx';
 
 export function CounterexampleView({
   run,
@@ -45,7 +46,7 @@ export function CounterexampleView({
           )}
           {neededSettingTexts(run).map((text) => (
             <p key={text}>
-              <Named text={`${/^\S+'s /.test(text) ? text : capitalized(text)}.`} names={hosts} />
+              <Named text={`${capitalized(text, hosts)}.`} names={hosts} />
             </p>
           ))}
           <Board run={run} onOpen={onOpen} />
@@ -98,7 +99,7 @@ function Verdict({ run, hosts }: { readonly run: PageRun; readonly hosts: readon
           <span class="sign">{violation.cause?.severity === 'warning' ? '!' : '✕'}</span> {headline}
         </h1>
         <p>
-          {hosts.some((host) => detail.startsWith(`${host} `)) ? detail : capitalized(detail)}
+          {capitalized(detail, hosts)}
           {rest.length > 0 && '. '}
           <code>{lines.filter((line) => !detail.includes(line)).join(', ')}</code>
         </p>
@@ -130,6 +131,7 @@ function Verdict({ run, hosts }: { readonly run: PageRun; readonly hosts: readon
             <Named
               text={capitalized(
                 guarantee === undefined ? violationText(violation) : plainViolation(violation),
+                hosts,
               )}
               names={hosts}
             />

@@ -1,7 +1,8 @@
 /** A `RequestTable` for the page: the requests side by side, next to the code that has sent their statements. */
 import { type ConflictMark, listingsOf, type RequestRow, type RequestTable } from '../requests/table.ts';
 import { packageRelativeText, shortLocationText } from '../words/locations.ts';
-import { capitalized, seconds } from './text.tsx';
+import { capitalized } from '../words/sentences.ts';
+import { seconds } from './text.tsx';
 
 type Props = { readonly table: RequestTable };
 

@@ -1,6 +1,7 @@
 /** Small pieces of text. */
-import { Fragment } from 'preact';
+
 import { useState } from 'preact/hooks';
+import { partsOfSentence } from '../words/sentences.ts';
 
 /** `0.738 s`. */
 export const seconds = (us: number): string => `${(us / 1_000_000).toFixed(3)} s`;
@@ -11,21 +12,14 @@ const rounded = (text: string): string =>
 
 /** A sentence in which the names of machines stand out. */
 export function Named({ text, names }: { readonly text: string; readonly names: readonly string[] }) {
-  const known = new Set(names);
   return (
     <>
-      {rounded(text)
-        .split(/((?<![\w/-])[A-Za-z_-]+\d+(?![\w/-]))/)
-        .map((part, index) => {
-          return known.has(part) ? <b key={index}>{part}</b> : <Fragment key={index}>{part}</Fragment>;
-        })}
+      {partsOfSentence(rounded(text), names).map(({ text: part, isName }, index) =>
+        isName ? <b key={index}>{part}</b> : part,
+      )}
     </>
   );
 }
-
-/** The first letter becomes a capital, unless it belongs to the name of a machine. */
-export const capitalized = (text: string): string =>
-  /^[a-z]+\d|^\S+:/.test(text) ? text : `${text[0]?.toUpperCase() ?? ''}${text.slice(1)}`;
 
 /** Copies texts to the clipboard, and tells for a moment that it has. */
 export function useCopy(): [isCopied: boolean, copy: (text: string) => void] {

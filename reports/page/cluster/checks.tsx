@@ -1,7 +1,8 @@
 /** The guarantees of the scenario, judged up to the time that is shown. */
 import { spoken } from '../../style.ts';
 import { plainContradiction } from '../../words/plain.ts';
-import { capitalized, Named } from '../text.tsx';
+import { capitalized } from '../../words/sentences.ts';
+import { Named } from '../text.tsx';
 import type { ClusterScene } from './scene.ts';
 import type { PageSetup } from './setup.ts';
 import { withoutOwnerIds } from './words.ts';
