@@ -126,6 +126,7 @@ const layers: readonly Layer[] = [
       'sim/check',
       'sim/engine/run/judging/programming-errors.ts',
       'sim/engine/scenario',
+      'sim/engine/world/machines/copy.ts',
       'protocols/contracts/lock.ts',
       ...interfaces,
     ],
@@ -134,6 +135,7 @@ const layers: readonly Layer[] = [
   onNode(
     'sim/programs/process',
     [
+      'sim/engine/scenario/called-functions.ts',
       'sim/sandbox/guards',
       'sim/sandbox/modules',
       'sim/programs/open-requests.ts',
@@ -222,7 +224,7 @@ const layers: readonly Layer[] = [
     isPortable: true,
   },
 
-  portable('sim/sweep/extends.ts', ['sim/engine/scenario']),
+  portable('sim/sweep/extends.ts', ['sim/check/plain.ts', 'sim/engine/scenario']),
   portable('sim/sweep/test-body', [...engine, 'sim/check', ...interfaces]),
   ...topLayers.map(
     (name, index): Layer => ({
@@ -293,6 +295,7 @@ const layers: readonly Layer[] = [
       'sim/engine/source-location.ts',
       'sim/engine/run/observing/exposed.ts',
       'sim/engine/scenario/machines/spec.ts',
+      'sim/engine/scenario/standby-checks.ts',
     ],
     mayImportTypes: ['sim/engine', 'sim/web/index.ts'],
     isPortable: true,
