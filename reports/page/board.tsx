@@ -3,10 +3,11 @@ import { useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks';
 import type { CounterexampleStep } from '../../sim/engine/index.ts';
 import { stepSentence } from '../words/sentences.ts';
 import type { PageRun } from './data.ts';
-import { Lanes } from './lanes.tsx';
+import { Glyph, Lanes } from './lanes.tsx';
 import { buildModel } from './model.ts';
 import { type Board as BoardData, buildBoard, outlineOf } from './moments.ts';
 import { Named, seconds } from './text.tsx';
+import type { Sign } from './trace.ts';
 
 /** The distance of a sentence's first line from the top of its row. */
 const lineMiddle = 15;
@@ -140,3 +141,89 @@ function heightOf({ at, height }: Layout, moment: number): number {
 
 const kindOf = (steps: readonly CounterexampleStep[]): string =>
   steps.some(({ type }) => type === 'violation') ? 'step violation' : 'step';
+
+const signTexts: Readonly<Record<Sign, string>> = {
+  call: 'a client sends a request',
+  answer: 'the client gets a response',
+  unknown: 'the client gives up: outcome unknown',
+  refused: 'the request is refused',
+  kill: 'killed',
+  boot: 'started',
+  pause: 'paused',
+  resume: 'resumed',
+  fault: 'a fault begins',
+  heal: 'it ends',
+  log: 'logged or reported by the program',
+  violation: 'the guarantee is violated',
+  event: 'something else',
+};
+
+const fateTexts = {
+  lost: 'lost message',
+  late: 'late message',
+  duplicated: 'duplicated message',
+} as const;
+
+const stretchTexts = {
+  fault: 'a fault is active',
+  paused: 'paused',
+  down: 'down',
+  partition: 'partitioned: each colour is a side',
+} as const;
+
+function Legend({ signs, diagram }: { readonly signs: ReadonlySet<Sign>; readonly diagram: BoardData }) {
+  const { arrows, stretches } = diagram;
+  return (
+    <ul class="legend" aria-label="Legend">
+      {(Object.keys(signTexts) as Sign[])
+        .filter((sign) => signs.has(sign))
+        .map((sign) => (
+          <li key={sign}>
+            <svg width="18" height="18" viewBox="-9 -9 18 18" aria-hidden="true">
+              <g class={`mark ${sign}`}>
+                <Glyph sign={sign} />
+              </g>
+            </svg>
+            {signTexts[sign]}
+          </li>
+        ))}
+      {(Object.keys(fateTexts) as (keyof typeof fateTexts)[])
+        .filter((name) => arrows.some(({ fate }) => fate === name))
+        .map((name) => (
+          <li key={name}>
+            <svg width="30" height="12" viewBox="0 -6 30 12" aria-hidden="true">
+              <g class={`arrow ${name}`}>
+                <line
+                  x1="1"
+                  x2={name === 'lost' ? 22 : 28}
+                  {...(name !== 'lost' && { 'marker-end': 'url(#head)' })}
+                />
+                {name === 'lost' && <path class="cross" d="M19 -4l8 8m0 -8l-8 8" />}
+              </g>
+            </svg>
+            {fateTexts[name]}
+          </li>
+        ))}
+      {(Object.keys(stretchTexts) as (keyof typeof stretchTexts)[])
+        .filter((name) => stretches.some(({ kind }) => kind === name))
+        .map((name) => (
+          <li key={name}>
+            <svg width="16" height="18" viewBox="-8 -9 16 18" aria-hidden="true">
+              {name === 'partition' && (
+                <>
+                  <rect class="side-0" x="-8" y="-8" width="8" height="16" />
+                  <rect class="side-1" y="-8" width="8" height="16" />
+                </>
+              )}
+              {name === 'paused' && (
+                <rect class="paused" x="-5" y="-8" width="10" height="16" rx="3" fill="url(#hatch)" />
+              )}
+              {name === 'fault' && <rect class="trouble" x="-1.5" y="-8" width="3" height="16" />}
+              {name === 'down' && <path class="lane" d="M0 -9V-3M0 3V9" />}
+            </svg>
+            {stretchTexts[name]}
+          </li>
+        ))}
+    </ul>
+  );
+}
