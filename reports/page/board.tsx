@@ -1,13 +1,12 @@
 /** The counterexample of a run next to its space-time diagram: every sentence stands at the height of what it describes. */
 import { useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks';
 import type { CounterexampleStep } from '../../sim/engine/index.ts';
-import { stepText } from '../words/counterexample.ts';
-import { plainOperation } from '../words/plain.ts';
+import { stepSentence } from '../words/sentences.ts';
 import type { PageRun } from './data.ts';
 import { Glyph, Lanes } from './lanes.tsx';
 import { buildModel } from './model.ts';
 import { type Board as BoardData, buildBoard, outlineOf } from './moments.ts';
-import { capitalized, Named, seconds } from './text.tsx';
+import { Named, seconds } from './text.tsx';
 import type { Sign } from './trace.ts';
 
 /** The distance of a sentence's first line from the top of its row. */
@@ -119,7 +118,7 @@ function Drawn({
                 {steps.map((step, index) => (
                   <p key={index} class={`is-${step.type}`}>
                     <button type="button" onClick={() => onOpen(seq)} title="Show the events around it">
-                      <Named text={sentence(step)} names={hosts} />
+                      <Named text={stepSentence(step, hosts)} names={hosts} />
                     </button>
                   </p>
                 ))}
@@ -142,12 +141,6 @@ function heightOf({ at, height }: Layout, moment: number): number {
 
 const kindOf = (steps: readonly CounterexampleStep[]): string =>
   steps.some(({ type }) => type === 'violation') ? 'step violation' : 'step';
-
-function sentence(step: CounterexampleStep): string {
-  // The reader has just read how the guarantee was violated, in `Verdict`.
-  if (step.type === 'violation') return 'This violates the guarantee.';
-  return capitalized(step.type === 'operation' ? plainOperation(step.operation) : stepText(step));
-}
 
 const signTexts: Readonly<Record<Sign, string>> = {
   call: 'a client sends a request',

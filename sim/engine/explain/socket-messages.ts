@@ -6,12 +6,13 @@ import { addTo, getOrCreate, groupBy } from '../../check/collections.ts';
 import { isMap } from '../../check/plain.ts';
 import type { TraceEvent, TraceEventOf } from '../world/events.ts';
 import type { MessageReader } from '../world/sockets/bytes.ts';
+import { isContinuing, type ReadEvent } from './continuation.ts';
 import { isBlank, textOf } from './values.ts';
 
 /** The arrival or the loss of a packet. */
 export type PacketEnd = TraceEventOf<'deliver' | 'lost'>;
 
-export const isPacket = (event: TraceEvent): event is PacketEnd =>
+export const isPacket = (event: ReadEvent): event is PacketEnd =>
   event.type === 'deliver' || event.type === 'lost';
 
 /** Whether a packet of a program only opens or closes a connection. */
@@ -24,7 +25,7 @@ export const oppositeOf = ({ from, to, ports }: PacketEnd) => `${to} ${from} ${p
 /** The same for all attempts to send one segment of a connection. */
 export const segmentOf = (packet: PacketEnd) => `${directionOf(packet)} ${packet.sequence ?? packet.message}`;
 
-/** A request or a response goes on in the segments that follow it within this time. Later ones, as of a stream, are messages of their own. */
+/** A chunked request or response goes on in the segments that follow it within this time. Later ones, as of a stream, are messages of their own. */
 const partUsMax = 10_000;
 /** Of a message in several segments, this many characters are read. */
 const lengthMax = 4096;
@@ -37,7 +38,10 @@ export function withReadMessages(trace: readonly TraceEvent[], reader: MessageRe
   const replaced = new Map<TraceEvent, TraceEvent[]>();
   const losses = new Set<string>();
   /** By direction of a connection: the last request or response, as far as it has arrived. */
-  const begun = new Map<string, { first: PacketEnd; last: PacketEnd; content: string; bytes: number }>();
+  const begun = new Map<
+    string,
+    { first: PacketEnd; last: PacketEnd; content: string; bytes: number; untilUs: number }
+  >();
   for (const segment of trace) {
     if (!isPacket(segment)) continue;
     const direction = directionOf(segment);
@@ -52,19 +56,19 @@ export function withReadMessages(trace: readonly TraceEvent[], reader: MessageRe
     if (content === undefined) continue;
     let read = reader.read(kind, content, bytes);
     const open = read.role === undefined && segment.type === 'deliver' ? begun.get(direction) : undefined;
-    const head =
-      open && segment.atUs - open.first.atUs <= partUsMax && open.content.length < lengthMax
-        ? open
-        : undefined;
+    const head = open && segment.atUs <= open.untilUs && open.content.length < lengthMax ? open : undefined;
     if (head !== undefined) {
       [kind, content, bytes] = [head.first.message, head.content + content, head.bytes + bytes];
       read = reader.read(kind, content, bytes);
       replaced.set(head.last, []);
     }
-    const { name, body, role, isLast } = read;
+    const { name, body, role, isLast, isChunked } = read;
     if (segment.type === 'deliver') begun.delete(direction);
-    if (segment.type === 'deliver' && role !== undefined && !isLast)
-      begun.set(direction, { first: head?.first ?? segment, last: segment, content, bytes });
+    if (segment.type === 'deliver' && role !== undefined && !isLast) {
+      const first = head?.first ?? segment;
+      const untilUs = isChunked ? first.atUs + partUsMax : Number.POSITIVE_INFINITY;
+      begun.set(direction, { first, last: segment, content, bytes, untilUs });
+    }
     const message = `${kind.slice(0, kind.indexOf('/'))}/${name}`;
     replaced.set(segment, [
       { ...segment, message, body: withoutAddresses(body, segment), ...(role && { role }) },
@@ -113,7 +117,7 @@ const withoutAddresses = (body: unknown, { from, to }: PacketEnd): unknown =>
  * Numbers the calls. A response belongs to the open request on its connection. Any other message answers one from its receiver if
  * only the two share an identifier, or else if it is the only one of its kind that is sent in reaction to it.
  */
-export function withAnswers(trace: readonly TraceEvent[]): TraceEvent[] {
+export function withAnswers(trace: readonly ReadEvent[]): ReadEvent[] {
   const packets = trace.filter(isPacket).filter(({ content }) => content !== undefined);
   const requests = new Map<PacketEnd, PacketEnd>();
 
@@ -149,7 +153,7 @@ export function withAnswers(trace: readonly TraceEvent[]): TraceEvent[] {
     answered.add(request);
   }
 
-  return trace.map((event): TraceEvent => {
+  return trace.map((event): ReadEvent => {
     if (!isPacket(event) || event.content === undefined) return event;
     const request = requests.get(event);
     const body = withoutFields(event.body, (field) => field === identifier && callKinds.has(event.message));
@@ -171,10 +175,10 @@ const sendingOf = ({ type, event, cause, sentUs, atUs }: PacketEnd): number =>
   type === 'lost' && (sentUs ?? atUs) === atUs ? event : cause;
 
 /** By event: the message to which a machine reacts in it. */
-function occasionsIn(trace: readonly TraceEvent[]): Map<number, PacketEnd> {
+function occasionsIn(trace: readonly ReadEvent[]): Map<number, PacketEnd> {
   const occasions = new Map<number, PacketEnd>();
   for (const event of trace) {
-    const occasion = event.type === 'deliver' ? event : event.type === 'disk' && occasions.get(event.cause);
+    const occasion = event.type === 'deliver' ? event : isContinuing(event) && occasions.get(event.cause);
     if (occasion && occasion.to === event.host) occasions.set(event.event, occasion);
   }
   return occasions;

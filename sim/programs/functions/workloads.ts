@@ -3,6 +3,7 @@ import { type KvClient, programClients, type Value } from '../../../protocols/cl
 import type { Host } from '../../../protocols/host.ts';
 import { duration } from '../../../protocols/options.ts';
 import type { Answer } from '../../check/index.ts';
+import { calledFunctions } from '../../engine/scenario/called-functions.ts';
 import type {
   ConfiguredWorkload,
   Workload,
@@ -18,6 +19,7 @@ import { text } from '../../engine/scenario/notation/values.ts';
 import type { Issue } from '../../engine/scenario/problem.ts';
 import type { WorkloadSpec } from '../../engine/scenario/scenario.ts';
 import { timeoutOption } from '../../engine/scenario/temporary.ts';
+import { deepCopyOf } from '../../engine/world/machines/copy.ts';
 import { FunctionCaller, type StartClient } from './caller.ts';
 import { MutexClient } from './mutex-client.ts';
 
@@ -29,6 +31,19 @@ const keys = {
     ),
   env: variables.optional().describe('The environment variables of that program.'),
 };
+
+/**
+ * The workloads that call functions.
+ * @param originals has those of the same names for protocols
+ */
+export const workloadsForPrograms = (
+  originals: ReadonlyMap<string, Workload>,
+  startClient?: StartClient,
+): Workload[] =>
+  Object.keys(calledFunctions).map((name) => {
+    if (name === 'mutex') return createMutexWorkload(startClient);
+    return (name === 'kv' ? createKvWorkload : createContractWorkload)(originals.get(name)!, startClient);
+  });
 
 function forPrograms(workload: Omit<ConfiguredWorkload, 'needs'>): Workload {
   const listed = {
@@ -63,23 +78,23 @@ function forPrograms(workload: Omit<ConfiguredWorkload, 'needs'>): Workload {
 }
 
 /** @param kv the workload of that name for protocols, which does all the work */
-export function createKvWorkload(kv: Workload, startClient?: StartClient): Workload {
+function createKvWorkload(kv: Workload, startClient?: StartClient): Workload {
   const callerOn = (context: WorkloadContext, host: Host<never>) =>
     new FunctionCaller(context, host, startClient);
   return forPrograms({
     ...kv,
-    tryOut: (context, host) => callerOn(context, host).tryOut(['get'], ['put', 'cas']),
+    tryOut: (context, host) => callerOn(context, host).tryOut([['get'], ['put', 'cas']]),
     performer: (context, host) => kv.performer!(withStore(context, callerOn(context, host)), host),
     program: (context) => async (host: Host<never>) => {
       const caller = callerOn(context, host);
-      await caller.awaitExport('get');
+      await caller.awaitExports(['get']);
       await kv.program(withStore(context, caller))(host);
     },
   });
 }
 
 /** @param workload that of a contract, such as `transfer`. Programs export the functions and the constants of its client. */
-export function createContractWorkload(workload: Workload, startClient?: StartClient): Workload {
+function createContractWorkload(workload: Workload, startClient?: StartClient): Workload {
   const { calls: functions = [], uses, ...rest } = workload;
   const callerOn = (context: WorkloadContext, host: Host<never>) =>
     new FunctionCaller(context, host, startClient);
@@ -87,9 +102,9 @@ export function createContractWorkload(workload: Workload, startClient?: StartCl
   const contextOf = (context: WorkloadContext, caller: FunctionCaller) =>
     withClient(context, caller, (call) => {
       const properties = usedIn(context).map((name) => {
-        // What a program returns belongs to its realm, and it may go on changing it.
+        // The arguments are part of the history, so the program gets copies that it may change.
         const method = async (...args: Value[]) =>
-          JSON.parse(JSON.stringify((await call(name, ...args)) ?? null));
+          resultOf(name, await call(name, ...(args.map(deepCopyOf) as Value[])));
         return [name, { get: () => (functions.includes(name) ? method : caller.constant(name)) }];
       });
       return Object.defineProperties({}, Object.fromEntries(properties));
@@ -100,7 +115,8 @@ export function createContractWorkload(workload: Workload, startClient?: StartCl
       const caller = callerOn(context, host);
       const used = usedIn(context);
       const failure = await caller.tryOut(
-        ...used.flatMap((name) => (functions.includes(name) ? [[name]] : [])),
+        used.flatMap((name) => (functions.includes(name) ? [[name]] : [])),
+        used,
       );
       const missing = used.find((name) => !functions.includes(name) && caller.constant(name) === undefined);
       if (failure !== undefined || missing === undefined) return failure;
@@ -113,10 +129,16 @@ export function createContractWorkload(workload: Workload, startClient?: StartCl
     performer: (context, host) => workload.performer!(contextOf(context, callerOn(context, host)), host),
     program: (context) => async (host: Host<never>) => {
       const caller = callerOn(context, host);
-      await caller.awaitExport(functions[0]!);
+      await caller.awaitExports(usedIn(context));
       await workload.program(contextOf(context, caller))(host);
     },
   });
+}
+
+/** What a workload makes of the result of a function. Numbers may return from a database as text, and only reads have results that count. */
+function resultOf(name: string, result: unknown): unknown {
+  if (name === 'booked') return Array.from(result as Iterable<unknown>, writtenValue);
+  return name === 'get' || name === 'balance' ? writtenValue(deepCopyOf(result)) : undefined;
 }
 
 type Call = (name: string, ...args: Value[]) => Promise<unknown>;
@@ -196,7 +218,7 @@ export function createMutexWorkload(startClient?: StartClient): Workload {
     },
     operations: ['acquire'],
     checks: ['lock-granted', 'lease'],
-    tryOut: (context, host) => holderOn(context, host).caller.tryOut(['acquire'], ['release']),
+    tryOut: (context, host) => holderOn(context, host).caller.tryOut([['acquire'], ['release']]),
     performer(context, host) {
       const holder = holderOn(context, host);
       return (invocation) => holder.use(invocation);
@@ -204,7 +226,7 @@ export function createMutexWorkload(startClient?: StartClient): Workload {
     program: (context) => async (host: Host<never>) => {
       const { random } = host;
       const holder = holderOn(context, host);
-      await holder.caller.awaitExport('acquire');
+      await holder.caller.awaitExports(['acquire']);
       for (;;) {
         await think(context, host);
         const longestMs = Number(context.options.hold) / [1, 1, 10, 100][random.below(4, 'hold')]!;

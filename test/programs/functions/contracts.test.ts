@@ -19,6 +19,25 @@ test.each([
   expect(violations.map((violation) => violation.check)).toContain(name);
 });
 
+test.each(['book', 'cache'])(
+  'with the workload %s, a program may change its arguments, and return sets, numbers as text, or anything from a write',
+  async (type) => {
+    const { outcomes } = await sweep({ run: fixture('loose-families') }, { type, clients: 2, rate: 5 });
+    expect(outcomes[0]).toMatchObject({ violations: [], verdict: 'passed', operations: { info: 0 } });
+  },
+);
+
+test('the exports of a client may be spread over programs that start at different times', async () => {
+  const machines = { teller: fixture('refusing-teller'), ledger: fixture('slow-ledger') };
+  const workload = { type: 'transfer', clients: 2, rate: 5, reads: 50 };
+  const { outcomes } = await check({ faults: [], machines, workload } as ScenarioValue, {
+    seed: '1',
+    shrink: false,
+  });
+  expect(outcomes[0]!.violations).toEqual([]);
+  expect(outcomes[0]!.operations.ok).toBeGreaterThan(0);
+});
+
 test('a missing constant is named before any seed runs', async () => {
   await expect(families('transfer', 'no-constant')).rejects.toThrow(
     'no program exports a constant called openingBalance',
@@ -31,4 +50,21 @@ test('a service gets the checks of the facts that it reports, although its workl
     { requests: { pay: 'POST http://n/pay' } },
   );
   expect(outcomes[0]!.violations[0]?.check).toBe('atomic-commitment');
+});
+
+const hidden = { run: fixture('computed-import') };
+const requests = { requests: { pay: 'POST http://n/pay' } };
+
+test('facts are checked although no file that is known before the run reports them', async () => {
+  const scenario = { faults: [], machines: { n: hidden }, workload: requests } as ScenarioValue;
+  const { outcomes, checks } = await check(scenario, { seed: '1', shrink: false });
+  expect(outcomes[0]!.violations[0]?.check).toBe('atomic-commitment');
+  expect(checks).toContain('atomic-commitment');
+  expect(checks).not.toContain('fencing');
+});
+
+test('a scenario that lists its checks gets no others', async () => {
+  const scenario = { faults: [], machines: { n: hidden }, workload: requests, checks: ['progress'] };
+  const { outcomes } = await check(scenario as ScenarioValue, { seed: '1', shrink: false });
+  expect(outcomes[0]!.verdict).toBe('passed');
 });
