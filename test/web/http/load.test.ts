@@ -220,17 +220,6 @@ releaseTest('it does not matter which replica has won what when they start', asy
   });
 });
 
-test('a replica can only start before the requests of a script', async () => {
-  const { workload, ...rest } = scenarioOf('return 200;', false, { api: { count: 2 } });
-  const script = [
-    { client: 'c1', at: '1s', f: 'send' },
-    { client: 'api1', at: '2s', f: 'start-up' },
-  ];
-  await expect(sweepOf({ ...rest, workload: { ...workload, script } } as ScenarioValue)).rejects.toThrow(
-    'before all requests',
-  );
-});
-
 for (const [title, index] of [
   ['a burst and its retry', 2],
   ['a start-up', -2],

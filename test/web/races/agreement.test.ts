@@ -73,7 +73,7 @@ test.each<[string, Answer[], Answer[][], string]>([
     'replica *,by',
   ],
   ['a follower that always refuses', twice(fresh, 409), [twice(old, 409)], 'replica (status)'],
-  ['a replica that is throttled', twice(fresh, 429), [unchanged], 'refusal, refusal'],
+  ['a replica that is throttled', twice(fresh, 429), [unchanged], 'throttled, throttled'],
   ['a list in another order', twice([1, 2], [2, 1]), [twice([1, 2], [1, 2])], 'order, order'],
   [
     'a countdown that is a day off',
