@@ -38,6 +38,7 @@ const types: Readonly<Record<string, string>> = {
   Targets: 'targets',
   FaultKind: 'fault kind',
   Host: 'machine',
+  Move: 'move',
   Check: 'check',
   OptionValue: 'option value',
 };
@@ -78,7 +79,7 @@ export function reference({ schema, faults }: ReferenceOf): string {
     '',
     '- Maps are merged key by key. Lists, single values and distributions with `dist` replace the inherited value.',
     '- `null` removes an inherited key, so that its default applies.',
-    '- `seeds`, `expect`, `regression` and `premise` are not inherited. A regression test with a script only inherits the machines, the invariants and the requests.',
+    '- `seeds`, `expect`, `regression` and `premise` are not inherited. A regression test with a script or an experiment only inherits the machines, the invariants and the requests.',
     '- Paths in `extends`, `protocol` and `run` are relative to the file that contains them.',
     '- `--set` and `vary` apply to the merged scenario.',
     '',
@@ -111,7 +112,7 @@ export function reference({ schema, faults }: ReferenceOf): string {
     const definition = schema.$defs?.[name];
     if (definition === undefined) continue;
     lines.push(`- *${title}*: ${definition.description ?? ''}`);
-    if (name === 'Distribution') lines.push(...fields(definition, 1));
+    if (name === 'Distribution' || name === 'Move') lines.push(...fields(definition, 1));
   }
   return `${lines.join('\n').replace(/\n{3,}/g, '\n\n')}\n`;
 }

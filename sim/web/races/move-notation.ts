@@ -22,4 +22,4 @@ export const clientMove = map({
     .describe(
       'For the first request of a round: how many microseconds later the next round begins, at least.',
     ),
-});
+}).meta({ id: 'Move', description: 'A request of an experiment.' });

@@ -3,6 +3,7 @@
 import { z } from 'zod';
 import type { PluginNotation } from '../../engine/scenario/catalogue/plugin.ts';
 import { jsonPath } from '../../engine/scenario/json-path.ts';
+import { report } from '../../engine/scenario/notation/issues.ts';
 import { map, nameOf, whole } from '../../engine/scenario/notation/values.ts';
 import type { CheckSpec } from '../../engine/scenario/scenario.ts';
 import { serialEquivalenceCheck } from '../evidence.ts';
@@ -26,13 +27,46 @@ const experimentFields = {
     .describe('How many microseconds pass before the probes, if that is more than `recovery`.'),
 };
 
-const [firstKind, ...otherKinds] = kinds.map(({ name, about, fields }) =>
-  map({ kind: z.literal(name), ...experimentFields, ...fields }).describe(about),
+/** The fields that only one kind has, with that kind. */
+const specificFields = kinds.flatMap(({ name, fields = {} }) =>
+  Object.entries(fields).map(([key, schema]) => ({ name, key, schema })),
 );
 
+const experiment = map({
+  kind: nameOf(
+    'kind of experiment',
+    kinds.map(({ name }) => name),
+  ).describe(kinds.map(({ name, about }) => `\`${name}\`: ${about}`).join(' ')),
+  ...experimentFields,
+  ...Object.fromEntries(
+    specificFields.map(({ name, key, schema }) => [
+      key,
+      schema.optional().describe(`For \`${name}\`: ${schema.description}`),
+    ]),
+  ),
+}).superRefine((written, context) => {
+  for (const { name, key, schema } of specificFields) {
+    if (name !== written.kind && key in written)
+      report(context, { code: 'no-effect', message: `only an experiment of the kind ${name} has ${key}` }, [
+        key,
+      ]);
+    else if (name === written.kind && !(key in written) && !schema.safeParse(undefined).success)
+      report(context, { code: 'missing', message: `an experiment of the kind ${name} needs ${key}` }, []);
+  }
+  const [least, most] = kinds.find(({ name }) => name === written.kind)!.roundSize;
+  if (written.round.length < least || written.round.length > most)
+    report(
+      context,
+      {
+        code: 'out-of-range',
+        message: `the round of a ${written.kind} has ${least === most ? least : `${least} to ${most}`} requests`,
+      },
+      ['round'],
+    );
+});
+
 export const serialKeys = {
-  experiment: z
-    .discriminatedUnion('kind', [firstKind!, ...otherKinds])
+  experiment: experiment
     .optional()
     .describe(
       'With `model: self`: the only experiment to run, in the place of a search. Failure files and `skerry keep` write it.',

@@ -10,7 +10,6 @@ import { causeOf } from '../../engine/run/judging/causes.ts';
 import type { Outcome } from '../../engine/run/outcome.ts';
 import type { Experiment } from './experiment.ts';
 import { FreshReferences } from './judge/references.ts';
-import { collision } from './kinds/collision.ts';
 import { kindOf } from './kinds/index.ts';
 import type { Judgement } from './kinds/kind.ts';
 import { Notes } from './kinds/kind.ts';
@@ -65,7 +64,7 @@ export async function replayExperiments(
   const judgements: Judgement[] = [];
   try {
     for (const experiment of experiments) {
-      if (experiment.kind === collision.name && experiment.round.length > roundMax)
+      if (experiment.round.length > kindOf(experiment).roundSize[1])
         return undecided(
           outcome,
           `at most ${roundMax} requests can collide, because each order of them is tried; for more copies of one request, write an experiment of the kind burst`,

@@ -95,7 +95,7 @@ export class AgendaSearch {
   hiddenInSurvey({ unreached, concerns }: Agenda): HiddenExperiments[] {
     return concerns.flatMap((concern) => {
       const f = concern.experiment.round.at(-1)?.f ?? '';
-      const finding = concern.cause && unreached.includes(f) && this.#confirmed.get(this.#nameOf(concern));
+      const finding = concern.cause && unreached.includes(f) && this.#confirmed.get(this.#bugNameOf(concern));
       return finding ? { of: f, by: finding.cause!.name, isBlocked: true } : [];
     });
   }
@@ -162,14 +162,14 @@ export class AgendaSearch {
     return (
       this.#pending.some((suspect) => isDamage(suspect) && this.#mayReplay(suspect.cause.name)) ||
       this.#context.lab.concerns.some(
-        (concern) => concern.check === 'invariants' && this.#mayReplay(this.#nameOf(concern)),
+        (concern) => concern.check === 'invariants' && this.#mayReplay(this.#bugNameOf(concern)),
       )
     );
   }
 
   /** The confirmed bug because of which an item has left out experiments. */
   #stoppedBy({ isCutShort, suspects, endedBy }: TriedItem): Violation | undefined {
-    if (endedBy !== undefined) return this.#confirmed.get(this.#nameOf(endedBy));
+    if (endedBy !== undefined) return this.#confirmed.get(this.#bugNameOf(endedBy));
     return (isCutShort ? suspects : [])
       .filter(isGrave)
       .flatMap(({ cause }) => this.#confirmed.get(cause.name) ?? [])
@@ -177,7 +177,7 @@ export class AgendaSearch {
   }
 
   /** An accepted crash must not stand for other crashes of the same request. */
-  #nameOf({ check, cause, experiment }: Concern): string {
+  #bugNameOf({ check, cause, experiment }: Concern): string {
     return `${(this.#context.isExhaustive && cause) || check} after ${experiment.round.at(-1)?.f ?? 'the set-up'}`;
   }
 
@@ -232,7 +232,7 @@ export class AgendaSearch {
     const suffixes = check === 'connections-returned' && round.length > 0 ? ['x', 'y', 'z'] : [];
     const copies = suffixes.map((suffix) => round.map((move) => duplicateOf(move, suffix)));
     await this.#confirm(
-      this.#nameOf(concern),
+      this.#bugNameOf(concern),
       () => this.#replay({ ...experiment, state: [...state, ...copies] }, { check }),
       true,
     );

@@ -3,7 +3,13 @@
 import { isSql } from '../../../engine/world/programs/footprints.ts';
 import type { Observed } from '../observation.ts';
 import { Comparison, isRefuted } from './comparison.ts';
-import { completeOrderOf, hasWorkedInVain, partialOrdersOf, realigned, withCommonNoise } from './copies.ts';
+import {
+  completeOrderOf,
+  hasFailureWithFullEffect,
+  partialOrdersOf,
+  realigned,
+  withCommonNoise,
+} from './copies.ts';
 import type { Deviation, Fit } from './judge.ts';
 import { closestOf } from './judge.ts';
 import { resultLike } from './result.ts';
@@ -14,8 +20,8 @@ export class BurstComparison extends Comparison {
   protected override async closestFit(seen: Observed): Promise<Fit> {
     const complete = await this.runsOf(completeOrderOf(seen), false);
     const orders = [complete.runs.order, ...partialOrdersOf(seen, complete.runs.samples[0]!)];
-    const all = [...new Set([false, this.isPatient])].flatMap((isPatient) =>
-      orders.map((order) => [order, isPatient] as const),
+    const all = [...new Set([false, this.awaitsBackground])].flatMap((awaitsBackground) =>
+      orders.map((order) => [order, awaitsBackground] as const),
     );
     return this.closestAmong(seen, all, (fits) => {
       // What has been turned away is best shown by what it has changed, rather than by its status.
@@ -36,7 +42,7 @@ export class BurstComparison extends Comparison {
       if (wrong.severity !== 'warning') return [wrong];
       const isRow =
         wrong.part === 'data' && isSql((wrong.observed ?? wrong.serial)!) && wrong.serial === undefined;
-      return isRow && hasWorkedInVain(seen) ? [{ ...wrong, severity: 'error' }] : [];
+      return isRow && hasFailureWithFullEffect(seen) ? [{ ...wrong, severity: 'error' }] : [];
     });
     const harmless = { reason: 'overload', path: [seen.calls[0]!.operation.f] } as const;
     return deviations.length === fit.deviations.length

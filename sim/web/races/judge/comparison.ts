@@ -31,7 +31,7 @@ export const repetitionsMax = 3;
 
 /** A serial order with its runs so far. */
 interface Sampled {
-  readonly isPatient: boolean;
+  readonly awaitsBackground: boolean;
   runs: SerialRuns;
   repetitions: number;
 }
@@ -43,7 +43,7 @@ export class Comparison {
   readonly #experiment: Experiment;
   readonly #means: ComparisonMeans;
   /** Whether a request goes on after its response, so that the next one waits for that. */
-  protected readonly isPatient: boolean;
+  protected readonly awaitsBackground: boolean;
   /** Whether other random numbers have made an order take another course. */
   #dependsOnCoins = false;
   readonly #sampled = new Map<string, Sampled>();
@@ -52,7 +52,7 @@ export class Comparison {
     this.system = system;
     this.#experiment = experiment;
     this.#means = means;
-    this.isPatient = experiment.round.some((move) => finishesLater(system, move));
+    this.awaitsBackground = experiment.round.some((move) => finishesLater(system, move));
   }
 
   async serial(order: Order): Promise<Observed> {
@@ -103,8 +103,8 @@ export class Comparison {
       this.#explains(seen, candidate, repetitions);
     // The orders that were repeated already cost nothing more.
     for (const { runs } of [...this.#sampled.values()].filter(
-      ({ isPatient, runs }) =>
-        isPatient === this.isPatient && orders.some((order) => `${order}` === `${runs.order}`),
+      ({ awaitsBackground, runs }) =>
+        awaitsBackground === this.awaitsBackground && orders.some((order) => `${order}` === `${runs.order}`),
     )) {
       const known = fitTo({ runs });
       if (known.deviations.length === 0) return known;
@@ -115,17 +115,17 @@ export class Comparison {
       candidates.push(candidate);
     }
     // A request may notice that the work of the one before is pending. That is no race, as it needs no overlap.
-    for (const patient of this.isPatient && !hasFault(seen)
+    for (const awaiting of this.awaitsBackground && !hasFault(seen)
       ? candidates.filter(({ runs }) => runs.order.length > 1)
       : []) {
-      const hurried = await this.runsOf(patient.runs.order, false);
-      if (patient.repetitions === 0) await this.#addRun(patient);
-      const { template, samples } = patient.runs;
+      const hurried = await this.runsOf(awaiting.runs.order, false);
+      if (awaiting.repetitions === 0) await this.#addRun(awaiting);
+      const { template, samples } = awaiting.runs;
       const isAlike =
         outlineOf(samples[0]!) === outlineOf(hurried.runs.samples[0]!) &&
         mismatches(template.answers, hurried.runs.results[0]!.answers).length === 0;
       // A queue in Redis records whether it ran empty between two jobs.
-      const differsOnlyInRedis = fitTo(patient).deviations.every(
+      const differsOnlyInRedis = fitTo(awaiting).deviations.every(
         (wrong) => wrong.part === 'data' && (wrong.observed ?? wrong.serial)!.store === 'redis',
       );
       if (!isAlike || differsOnlyInRedis) candidates.push(hurried);
@@ -146,7 +146,7 @@ export class Comparison {
 
   /**
    * Repeats each of some orders only once, until none of them explains an observation, and only then as often as it takes.
-   * @param orders each with whether it is patient
+   * @param orders each with whether it awaits the background
    * @param choose picks the one to report if none does
    */
   protected async closestAmong(
@@ -195,12 +195,12 @@ export class Comparison {
     return true;
   }
 
-  protected async runsOf(order: Order, isPatient = this.isPatient): Promise<Sampled> {
-    const key = JSON.stringify([order, isPatient]);
+  protected async runsOf(order: Order, awaitsBackground = this.awaitsBackground): Promise<Sampled> {
+    const key = JSON.stringify([order, awaitsBackground]);
     if (!this.#sampled.has(key)) {
-      const sample = await this.#means.sample({ order, isPatient, repetition: 0 });
+      const sample = await this.#means.sample({ order, awaitsBackground, repetition: 0 });
       this.#sampled.set(key, {
-        isPatient,
+        awaitsBackground,
         runs: serialRunsOf(order, [sample], this.system),
         repetitions: 0,
       });
@@ -211,7 +211,7 @@ export class Comparison {
   async #addRun(sampled: Sampled): Promise<void> {
     const { order, samples } = sampled.runs;
     const repetition = 1 + (sampled.repetitions++ % repetitionsMax);
-    const inTurn = { order, isPatient: sampled.isPatient, repetition, changesReplica: true };
+    const inTurn = { order, awaitsBackground: sampled.awaitsBackground, repetition, changesReplica: true };
     // Other random numbers show what varies, unless they change what the requests do, as when a trace is sampled.
     for (const flipsCoins of this.#dependsOnCoins ? [false] : [true, false]) {
       const sample = await this.#means.sample({ ...inTurn, flipsCoins });

@@ -48,7 +48,7 @@ const isUnanswered = ({ operation }: Call): boolean =>
   operation.type === 'info' && operation.answer?.label === undefined;
 
 /** Whether a request that has not succeeded has changed the same things as one that has. That is more than a trace. */
-export function hasWorkedInVain(seen: Observed): boolean {
+export function hasFailureWithFullEffect(seen: Observed): boolean {
   const [done, failed] = [true, false].map((isSuccess) =>
     callsOf(seen).flatMap((call) =>
       hasSucceeded(call) === isSuccess ? changedBy(call.footprint).sort().join() : [],

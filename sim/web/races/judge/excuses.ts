@@ -27,15 +27,40 @@ import { fieldsIn } from './noise.ts';
 import { groupOf } from './result.ts';
 import { isHarmless } from './second-success.ts';
 
-interface Row<Name extends string> {
-  readonly name: Name;
+export type ExcuseName =
+  | 'ignored'
+  | 'stale'
+  | 'partial'
+  | 'varying'
+  | 'replica'
+  | 'order'
+  | 'ambient'
+  | 'overload'
+  | 'error'
+  | 'soft-refusal'
+  | 'refusal'
+  | 'retry'
+  | 'overlap'
+  | 'mid-job'
+  | 'second-success'
+  | 'throttled'
+  | 'rejected'
+  | 'expired'
+  | 'dead'
+  | 'routine'
+  | 'touched'
+  | 'unread'
+  | 'healed';
+
+interface Row {
+  readonly name: ExcuseName;
   readonly basis: 'declaration' | 'control run';
   /** The words under which a report lists it. */
   readonly title: string;
 }
 
 /** A row that is asked about each difference between an observation and a serial run. */
-export interface Excuse<Name extends string = ExcuseName> extends Row<Name> {
+export interface Excuse extends Row {
   /** Whether the difference is still reported, as a warning. */
   readonly leavesWarning?: boolean;
   covers(difference: Difference, evidence: Evidence): boolean;
@@ -44,7 +69,7 @@ export interface Excuse<Name extends string = ExcuseName> extends Row<Name> {
 }
 
 /** A row that takes effect before there are any differences to ask about. */
-interface Exclusion<Name extends string> extends Row<Name> {
+interface Exclusion extends Row {
   /** The file of this folder or the one above that applies it. */
   readonly appliedIn: string;
 }
@@ -69,24 +94,21 @@ const ofLeftovers =
 
 const succeeds = (call: Call | undefined): call is Call => call !== undefined && hasSucceeded(call);
 
-const excuse = <const Name extends string>(row: Excuse<Name>) => row;
-const exclusion = <const Name extends string>(row: Exclusion<Name>) => row;
-
 /** The first row that covers a difference counts. A report lists them in this order. */
-export const excuseTable = [
-  exclusion({
+export const excuseTable: readonly (Excuse | Exclusion)[] = [
+  {
     name: 'ignored',
     basis: 'declaration',
     title: 'what the scenario ignores',
     appliedIn: 'result.ts',
-  }),
-  exclusion({
+  },
+  {
     name: 'stale',
     basis: 'declaration',
     title: 'reads while they may be stale',
     appliedIn: 'lab/bench.ts',
-  }),
-  excuse({
+  },
+  {
     name: 'partial',
     basis: 'declaration',
     title: 'partial writes after a fault',
@@ -94,37 +116,37 @@ export const excuseTable = [
       callsOf(seen).some(
         (call) => call.mayBePartial && call.fault && (call.wasRepeated || !hasSucceeded(call)),
       ),
-  }),
+  },
   // Runs of the same serial order differ in them.
-  exclusion({
+  {
     name: 'varying',
     basis: 'control run',
     title: 'values that also vary one at a time, such as new ids and times',
     appliedIn: 'serial-runs.ts',
-  }),
+  },
   // The same reads differ without the write, or all go to one replica.
-  exclusion({
+  {
     name: 'replica',
     basis: 'control run',
     title: 'fields or words that differ between replicas, with no sign that a write is the cause',
     appliedIn: 'agreement.ts',
-  }),
-  exclusion({
+  },
+  {
     name: 'order',
     basis: 'declaration',
     title: 'the order of lists, which differs between replicas (write consistency: strict if it counts)',
     appliedIn: 'agreement.ts',
-  }),
+  },
   // The survey watches the system while it is idle.
-  exclusion({
+  {
     name: 'ambient',
     basis: 'control run',
     title: 'data that changes without any request',
     appliedIn: 'agenda.ts',
-  }),
+  },
 
   // For the next five rows, the control is the serial order that leaves the request out or also refuses it. It must explain all data.
-  excuse({
+  {
     name: 'overload',
     basis: 'control run',
     title: 'errors and harmless differences in bursts',
@@ -132,20 +154,20 @@ export const excuseTable = [
       (call, other, { kind }) =>
         kind === 'burst' && isServerFailure(answerOf(call.operation)) && !succeeds(other),
     ),
-  }),
-  excuse({
+  },
+  {
     name: 'error',
     basis: 'control run',
     title: 'error responses after faults',
     covers: ofAnswer((call, _, { seen }) => !hasSucceeded(call) && hasFault(seen)),
-  }),
-  excuse({
+  },
+  {
     name: 'soft-refusal',
     basis: 'control run',
     title: 'refusals with a successful status, which had no effect',
     covers: ofAnswer((call, other) => call.isSoftRefusal === true && other === undefined),
-  }),
-  excuse({
+  },
+  {
     name: 'refusal',
     basis: 'control run',
     title: 'the wording of refusals under contention',
@@ -161,29 +183,29 @@ export const excuseTable = [
       // A refusal promises that nothing was done, whereas a request without an answer may have been carried out.
       return call.operation.type === 'info' || call.isRead || !succeeds(other);
     }),
-  }),
-  excuse({
+  },
+  {
     name: 'retry',
     basis: 'control run',
     title: 'the bodies of responses after faults',
     covers: ofAnswer(
       (call, other) => hasSucceeded(call) && Boolean(call.wasRepeated || call.fault) && succeeds(other),
     ),
-  }),
-  excuse({
+  },
+  {
     name: 'overlap',
     basis: 'declaration',
     title: 'reads during a write',
     covers: ofAnswer(seesPartOfWrite),
-  }),
+  },
   // The control is a serial order in which the request also succeeds. A job has several steps by design, and an answer may show any.
-  excuse({
+  {
     name: 'mid-job',
     basis: 'control run',
     title: 'the bodies of responses while a job is half done',
     covers: ofAnswer((call, other, { kind }) => kind === 'worker' && hasSucceeded(call) && succeeds(other)),
-  }),
-  excuse({
+  },
+  {
     name: 'second-success',
     basis: 'declaration',
     title: 'second successes that change and return nothing new',
@@ -193,33 +215,33 @@ export const excuseTable = [
       difference.mismatches.length === 0 &&
       answerOf(evidence.seen.calls[difference.index]!.operation) !== 'error' &&
       isHarmless(difference.index, evidence),
-  }),
+  },
 
   // A status such as 429 declares that a response says nothing about the data.
-  excuse({
+  {
     name: 'throttled',
     basis: 'declaration',
     title: 'later reads that a rate limit has turned away',
     covers: ofProbe((probe, other) =>
       [probe, other].some((call) => call !== undefined && isThrottled(call.operation)),
     ),
-  }),
-  excuse({
+  },
+  {
     name: 'rejected',
     basis: 'declaration',
     title: 'reads that were rejected after a fault (was the login lost?)',
     covers: ofProbe((probe, _, { seen }) => hasFault(seen) && answerOf(probe.operation) === 'rejected'),
-  }),
-  excuse({
+  },
+  {
     name: 'expired',
     basis: 'control run',
     title: 'collisions during which a session or another deadline has run out',
     covers: (_, { seen, serial }) => latestRejectionIn(seen, serial) !== undefined,
     control: rejectedByTime,
-  }),
+  },
 
   // The control is the same read, sent once more.
-  excuse({
+  {
     name: 'dead',
     basis: 'control run',
     title: 'entries of a cache that are no longer looked up',
@@ -227,23 +249,23 @@ export const excuseTable = [
       difference.part === 'data' &&
       (difference.observed === undefined || isDeadEntry(difference.observed, seen)) &&
       (difference.serial === undefined || isDeadEntry(difference.serial, serial.samples[0]!)),
-  }),
+  },
   // The controls are the reads of the scenario, each by itself.
-  excuse({
+  {
     name: 'routine',
     basis: 'control run',
     title: 'what even reads change, if a request did not get through',
     covers: ofLeftovers(isRoutine),
-  }),
-  excuse({
+  },
+  {
     name: 'touched',
     basis: 'control run',
     title: 'leftovers in values that vary anyway',
     leavesWarning: true,
     covers: ofLeftovers(isOnlyTouched),
-  }),
+  },
   // The controls are all requests of the survey, none of which has queried such data.
-  excuse({
+  {
     name: 'unread',
     basis: 'control run',
     title: "leftovers in logs, files and workers' records that no request reads",
@@ -251,18 +273,16 @@ export const excuseTable = [
     covers: ofLeftovers(
       (difference, evidence) => isTrace(difference, evidence) && !isQueried(difference, evidence),
     ),
-  }),
-  excuse({
+  },
+  {
     name: 'healed',
     basis: 'control run',
     title: 'leftovers in keys that were seen to expire within an hour',
     leavesWarning: true,
     covers: ofLeftovers(mayHeal),
     control: goneAfterWaiting,
-  }),
-] as const;
-
-export type ExcuseName = (typeof excuseTable)[number]['name'];
+  },
+];
 
 /** The rows that are asked about differences. */
 export const allExcuses: readonly Excuse[] = excuseTable.filter((row) => 'covers' in row);

@@ -119,13 +119,13 @@ export class FreshReferences implements References {
       if (!cache.has(JSON.stringify(key))) cache.set(JSON.stringify(key), await observe());
       return cache.get(JSON.stringify(key))!;
     };
-    const inOneWorld = ({ order, isPatient }: InTurn) =>
-      remembered([order, isPatient], async () => {
-        const samples = [await lab.observe(experiment, { order, isPatient }, 'cold')];
+    const inOneWorld = ({ order, awaitsBackground }: InTurn) =>
+      remembered([order, awaitsBackground], async () => {
+        const samples = [await lab.observe(experiment, { order, awaitsBackground }, 'cold')];
         for (let repetition = 1; repetition <= repetitionsMax; repetition += 1) {
           // Without a change in a store, all that the requests have done is in memory, where no undo reaches.
           if (seen.changes.length === 0 || lab.isFresh) break;
-          const inTurn = { order, isPatient, repetition, changesReplica: true };
+          const inTurn = { order, awaitsBackground, repetition, changesReplica: true };
           const isAlike = (sample: Observed | undefined): sample is Observed =>
             sample !== undefined && outlineOf(sample) === outlineOf(samples[0]!);
           let sample = await unlessAbandoned(lab.observe(experiment, { ...inTurn, flipsCoins: true }));

@@ -113,7 +113,8 @@ export function violationOf(
     ...(read && { finalRead: rowOf(seen.probes[read.index]!, sample.probes[read.index], lastPlace) }),
     wrongPlace: answer ? placeOf(answer.index) : lastPlace,
     culprits: culprits.map(({ operation }) => operation.call),
-    conflicts,
+    // Marks would say that a request has acted on stale data.
+    conflicts: counters ? [] : conflicts,
     spansMachines:
       new Set(
         [...machines, ...writtenBy(callsOf(sample).flatMap(({ footprint }) => footprint))].map(
@@ -174,7 +175,7 @@ const counterAdvice = (entries: readonly string[]): string =>
 
 /** It has no kind, so that a report names no pattern. */
 const counterCause = (entries: readonly string[]): Cause => ({
-  name: `different count of conflicts in ${entries[0]}`,
+  name: `different count of conflicts in ${entries.at(-1)}`,
   identity: { kind: 'count of conflicts', details: entries },
   severity: 'error',
 });
@@ -316,10 +317,10 @@ function answerText(
   if (twin !== undefined)
     return `${namesOf(calls.filter((subject) => subject === call || subject === twin))} both got ${got}; one at a time, the second ${serially}`;
   const rivals =
-    others.length === 1 && nameOf(others[0]!) === nameOf(call)
+    others.length === 1 && shortTitleOf(others[0]!) === shortTitleOf(call)
       ? `another ${routeTextOf(call)}`
       : namesOf(others);
-  return `${others.length > 0 ? `during ${rivals}, ` : ''}${nameOf(call)} got ${got}; one at a time, it ${serially}`;
+  return `${others.length > 0 ? `during ${rivals}, ` : ''}${shortTitleOf(call)} got ${got}; one at a time, it ${serially}`;
 }
 
 /** What has happened to some calls: `two POST /bookings ran at the same time`. */
@@ -327,7 +328,7 @@ export function occasionOf(calls: readonly Call[], areWorkersToBlame = false): s
   const left = calls.find(
     ({ operation, wasRepeated }) => Object(operation.value).hangUpMs !== undefined && !wasRepeated,
   );
-  if (left?.operation.type === 'info') return `a client hung up during ${nameOf(left)}`;
+  if (left?.operation.type === 'info') return `a client hung up during ${shortTitleOf(left)}`;
   const struck = calls.find(({ fault }) => fault);
   const repeated = calls.filter(({ wasRepeated }) => wasRepeated);
   if (repeated.length > 0) return `${namesOf(repeated)} had to be sent again`;
@@ -353,7 +354,7 @@ export function occasionOf(calls: readonly Call[], areWorkersToBlame = false): s
     late: 'a late webhook for',
     twice: 'a repeated webhook for',
   };
-  return `${faults[by]} ${nameOf(struck)}`;
+  return `${faults[by]} ${shortTitleOf(struck)}`;
 }
 
 /** `GET /stock`, `get "a"`. */
@@ -375,16 +376,16 @@ export function roughly(us: number): string {
 /** Longer titles and values are cut. */
 const lengthMax = 60;
 
-export function nameOf(call: Call): string {
+export function shortTitleOf(call: Call): string {
   if (call.route === undefined) return `${call.operation.client}'s "${call.operation.f}"`;
   return titleOf(call).length > lengthMax ? routeTextOf(call) : titleOf(call);
 }
 
 /** `two POST /bookings`, `POST /bookings and DELETE /bookings/3`. */
 export function namesOf(calls: readonly Call[]): string {
-  const [names, routes] = [new Set(calls.map(nameOf)), new Set(calls.map(routeTextOf))];
+  const [names, routes] = [new Set(calls.map(shortTitleOf)), new Set(calls.map(routeTextOf))];
   if (routes.size > 1 || calls.some(({ route }) => route === undefined))
-    return calls.map(nameOf).join(' and ');
+    return calls.map(shortTitleOf).join(' and ');
   return (
     (['', '', 'two ', 'three ', 'four '][calls.length] ?? `${calls.length} `) +
     [...(names.size === 1 ? names : routes)][0]

@@ -4,6 +4,7 @@ import { testCheck } from '../../../engine/run/driver.ts';
 import type { Interruption } from '../../../engine/scenario/interruption.ts';
 import type { Experiment, Round } from '../experiment.ts';
 import { roundUs } from '../experiment.ts';
+import { sizeMax } from '../judge/copies.ts';
 import type { Order } from '../judge/serial-runs.ts';
 import { unlessAbandoned } from '../lab/lab.ts';
 import type { Call } from '../observation.ts';
@@ -21,6 +22,7 @@ const assertionCause = { name: 'the assertion of the test', severity: 'data' } a
 export const assertion: Kind = {
   name: 'assertion',
   about: 'The requests of `collide` overlap, or meet a crash. The assertion of that test must hold.',
+  roundSize: [1, sizeMax],
   readsEverything: false,
   // Only a test has an assertion, and it names its requests.
   propose: () => [],

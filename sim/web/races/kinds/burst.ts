@@ -48,6 +48,7 @@ export const burst: Kind = {
   name: 'burst',
   about:
     'Many copies of one request overlap. They must not deadlock, and what gets through must be explained by some serial order.',
+  roundSize: [2, sizeMax],
   readsEverything: true,
   propose,
   itemsLike: (experiment) => [

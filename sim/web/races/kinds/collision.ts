@@ -26,7 +26,7 @@ import {
   simultaneous,
   switchPoints,
 } from './schedules.ts';
-import { judgeSerially } from './serial.ts';
+import { judgeSerially, roundMax } from './serial.ts';
 
 /** Of a pair with more accesses, the likely schedules come first, and the others at the end of the agenda. */
 const shortAccessesMax = 40;
@@ -37,6 +37,7 @@ const interleavingsMax = { ofTest: 150, ofSuspect: 16 };
 export const collision: Kind = {
   name: 'collision',
   about: 'Up to four requests overlap. Some serial order must explain their answers and their data.',
+  roundSize: [2, roundMax],
   readsEverything: true,
   propose,
   itemsLike: (experiment) => [collisionItem(subjectLike(experiment))],
@@ -150,7 +151,8 @@ export class CollisionSearch extends ScheduleSearch<CollisionSubject> {
     const most = this.context.system.targeted
       ? interleavingsMax.ofTest
       : this.context.isThorough && interleavingsMax.ofSuspect;
-    if (!most) return pastTheLock(round, calls);
+    const locked = pastTheLock(round, calls);
+    if (!most) return locked;
     const rivals = [
       ...[...this.serial.values()].flatMap(callsOf).flatMap(({ footprint }) => footprint),
       ...implied,
@@ -166,6 +168,6 @@ export class CollisionSearch extends ScheduleSearch<CollisionSubject> {
     const rounds: Round[] = [];
     for (const each of interleavings(round, points)) if (rounds.push(each) > most) break;
     if (rounds.length > most) this.tried.omissions.push({ reason: 'too-many', path: [this.item.name] });
-    return rounds.slice(0, most);
+    return [...locked, ...rounds.slice(0, most)];
   }
 }

@@ -3,6 +3,7 @@
 import type { Violation } from '../../../check/index.ts';
 import { whole } from '../../../engine/scenario/notation/values.ts';
 import { isDisturbed, longWaitUs } from '../experiment.ts';
+import { sizeMax } from '../judge/copies.ts';
 import { serialRunsOf } from '../judge/serial-runs.ts';
 import { occasionOf, violationOf } from '../judge/violation.ts';
 import type { Retried } from '../lab/bench.ts';
@@ -21,12 +22,13 @@ export const endlessRefusal: Kind<EndlessRefusal, Observed & { readonly retried:
   about:
     'Long after the round, `retry` must not be turned away, unless it also is after the same requests one at a time.',
   fields: {
-    retry: clientMove.describe('The request that follows the wait.'),
+    retry: clientMove.describe('the request that follows the wait.'),
     afterUs: microseconds
       .min(longWaitUs)
-      .describe('How long the service is idle before it, in microseconds.'),
-    times: whole(1, 10_000).describe('How often the round is sent, including those at the end of the state.'),
+      .describe('how long the service is idle before it, in microseconds.'),
+    times: whole(1, 10_000).describe('how often the round is sent, including those at the end of the state.'),
   },
+  roundSize: [1, sizeMax],
   readsEverything: false,
   // The searches of collisions, faults and bursts come across refusals.
   propose: () => [],

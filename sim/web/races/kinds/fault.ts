@@ -10,12 +10,13 @@ import { subjectLike, subjectOf, workOf } from './kind.ts';
 import type { ScheduledSubject } from './schedule-search.ts';
 import { itemSearchedBy, ScheduleSearch } from './schedule-search.ts';
 import { disturbances } from './schedules.ts';
-import { judgeSerially } from './serial.ts';
+import { judgeSerially, roundMax } from './serial.ts';
 
 export const fault: Kind = {
   name: 'fault',
   about:
     'A crash, a lost connection or a failing mock strikes a request, or its client hangs up. It must be finished or undone.',
+  roundSize: [1, roundMax],
   readsEverything: true,
   propose,
   itemsLike: (experiment) => [schedulesOf(subjectLike(experiment))],

@@ -23,7 +23,9 @@ export interface Kind<E extends Experiment = Experiment, Seen extends Observed =
   /** What it looks for, as a sentence for the reference of scenario files. */
   readonly about: string;
   /** The fields that it has in a file, beyond those of all experiments. */
-  readonly fields?: z.ZodRawShape;
+  readonly fields?: Readonly<Record<string, z.ZodType>>;
+  /** How many moves its round may have. */
+  readonly roundSize: readonly [least: number, most: number];
   /** Whether all reads of the scenario follow its round when a fresh start is to confirm it. They are then not stored with it. */
   readonly readsEverything: boolean;
   /** The items that it adds to the agenda. It may guess, since this decides no verdict. */

@@ -9,7 +9,7 @@ import { type Disagreement, judgeAgreement, withStaleLast } from '../judge/agree
 import { marked } from '../judge/diagnosis.ts';
 import { mismatches } from '../judge/noise.ts';
 import { answerIn } from '../judge/result.ts';
-import { evidenceOf, nameOf, namesOf, roughly, sidesOf } from '../judge/violation.ts';
+import { evidenceOf, namesOf, roughly, shortTitleOf, sidesOf } from '../judge/violation.ts';
 import type { InTurn } from '../lab/bench.ts';
 import { duplicateOf, labelOf, type MoveSequence, type Moves, withValues } from '../moves.ts';
 import type { Call, Observed } from '../observation.ts';
@@ -41,6 +41,7 @@ const readOf = (move: ClientMove): string => JSON.stringify(withValues(move, { l
 export const replicas: Kind = {
   name: 'replicas',
   about: 'After the round, each probe goes to the replica that its value names. Their answers must agree.',
+  roundSize: [1, 1],
   readsEverything: false,
   propose: ({ profiler, moves, meetings }) =>
     new ReplicaPlan(profiler, moves).writesAmong(meetings).map((meeting) => {
@@ -283,7 +284,7 @@ function staleViolation({ calls: [fresh, stale], mismatch }: Disagreement, seen:
   const occasion =
     round.length > 1
       ? `${namesOf(round)} ran at the same time`
-      : [nameOf(round[0]!), round[0]!.servedBy].filter(Boolean).join(' on ');
+      : [shortTitleOf(round[0]!), round[0]!.servedBy].filter(Boolean).join(' on ');
   const loaded = (filler?.footprint ?? []).filter(
     ({ reads, writes: written }) =>
       written.length === 0 && writes.some(({ footprint }) => intersect(reads, changedBy(footprint))),
@@ -296,7 +297,7 @@ function staleViolation({ calls: [fresh, stale], mismatch }: Disagreement, seen:
   ]);
   return {
     check: serialEquivalenceCheck,
-    message: `${roughly(lateUs)} after ${occasion}, ${nameOf(stale)} returned ${got} on ${staleOn}, but ${gets} on ${freshOn}; ${allowance}`,
+    message: `${roughly(lateUs)} after ${occasion}, ${shortTitleOf(stale)} returned ${got} on ${staleOn}, but ${gets} on ${freshOn}; ${allowance}`,
     ...shownByOperations([...round, fresh, stale].map(({ operation }) => operation)),
     evidence: evidenceOf(
       [...shown]

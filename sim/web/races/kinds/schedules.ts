@@ -127,32 +127,44 @@ export function overtakings(
   return [...groups, ...delayed, ...ambushes];
 }
 
-/** A rival is held after so many of its reads while the lead gets past a lock. */
+/** A request is held after so many of the reads that it makes under a lock. */
 const lockedReadsMax = 3;
 
-/**
- * The schedules with two switches for a request that looks at a lock, takes it and later gives it back. It is held once it has found the
- * lock free, its rival is held after a read under that lock, and then the first runs to its end.
- * @param calls what each of the two does when it comes first
- */
-export function pastTheLock([first, second]: Round, [lead, rival]: readonly Call[]): Round[] {
-  const { footprint } = lead!;
+/** The read with which a request looks at a lock that it then takes, and gives back after some work. */
+function lockCheckIn(footprint: Footprint): Access | undefined {
   const isLock = (place: string, from: number) => {
     const writes = footprint.flatMap((access, at) => (at > from && access.writes.includes(place) ? at : []));
     return writes.length > 1 && writes.at(-1)! - writes[0]! > 1;
   };
-  const check = footprint.find(
+  return footprint.find(
     ({ reads, writes, syntax }, at) =>
       writes.length === 0 && !syntax?.takesLock && reads.some((place) => isLock(place, at)),
   );
-  const taken = rival!.footprint.findIndex(({ writes }) =>
-    intersect(writes.map(kindOfData), check?.reads.map(kindOfData) ?? []),
-  );
-  if (check === undefined || taken < 0) return [];
-  return switchPoints(rival!.footprint, footprint)
-    .filter((access) => access.writes.length === 0 && rival!.footprint.indexOf(access) > taken)
-    .slice(0, lockedReadsMax)
-    .map((read) => [heldAfter(first!, check, footprint), heldAfter(second!, read, rival!.footprint)]);
+}
+
+/**
+ * The schedules with two switches for requests that look at a lock before they take it. Both find it free, the first is held after a read
+ * under that lock, and the second overtakes it there.
+ * @param calls what each of the two does when it comes first
+ */
+export function pastTheLock([first, second]: Round, calls: readonly Call[]): Round[] {
+  const [mine, theirs] = calls.map(({ footprint }) => footprint) as [Footprint, Footprint];
+  const [check, rivalCheck] = [lockCheckIn(mine), lockCheckIn(theirs)];
+  if (check === undefined || rivalCheck === undefined) return [];
+  const reads = switchPoints(mine, theirs)
+    .filter((access) => access.writes.length === 0 && mine.indexOf(access) > mine.indexOf(check))
+    .slice(0, lockedReadsMax);
+  // Requests mostly share one connection to Redis, where a held result delays all later ones. They then go on in step from that point.
+  const commandsUpTo = (last: Access, footprint: Footprint) =>
+    footprint.slice(0, footprint.indexOf(last) + 1).filter(({ store }) => store === 'redis');
+  const inStep =
+    check.store === 'redis'
+      ? commandsUpTo(check, mine).at(-commandsUpTo(rivalCheck, theirs).length)
+      : undefined;
+  return reads.flatMap((read): Round[] => [
+    [heldAfter(second!, rivalCheck, theirs), heldAfter(first!, read, mine)],
+    ...(inStep ? [[heldAt(first!, numbersOf([inStep, read], mine)), second!]] : []),
+  ]);
 }
 
 /** Whether a rival has got stuck while the lead was held, for much longer than it ever pauses by itself. */
@@ -317,6 +329,12 @@ export function lateMessages([first, second]: Round, usual: UsualCourse, allowed
     ]);
 }
 
+/** The same move, held back after the accesses with these numbers. */
+const heldAt = (move: ClientMove, [after, ...again]: readonly number[]): ClientMove => ({
+  ...move,
+  interrupt: { by: 'others', after, ...(again.length > 0 && { again }) },
+});
+
 /**
  * The interleavings of two requests in which both are held, those with the fewest switches first. Together with those that hold only the
  * first, these are all that begin with it. There may be millions, so they are made on demand.
@@ -326,15 +344,11 @@ export function* interleavings(
   [first, second]: Round,
   [mine = [], theirs = []]: readonly (readonly number[])[],
 ): Generator<Round> {
-  const held = (move: ClientMove, [after, ...again]: readonly number[]): ClientMove => ({
-    ...move,
-    interrupt: { by: 'others', after, ...(again.length > 0 && { again }) },
-  });
   for (let switches = 2; switches <= mine.length + theirs.length; switches += 1) {
     const count = Math.floor(switches / 2);
     if (count > theirs.length || switches - count > mine.length) return;
     for (const points of choices(mine, switches - count))
-      for (const other of choices(theirs, count)) yield [held(first!, points), held(second!, other)];
+      for (const other of choices(theirs, count)) yield [heldAt(first!, points), heldAt(second!, other)];
   }
 }
 

@@ -10,7 +10,7 @@ import { isSql, kindOfData } from '../../../engine/world/programs/footprints.ts'
 import { serialEquivalenceCheck } from '../../evidence.ts';
 import type { ClientMove, Experiment, Round } from '../experiment.ts';
 import { isDisturbed, sequenceOf, unscheduled } from '../experiment.ts';
-import { burstOf } from '../judge/copies.ts';
+import { burstOf, sizeMax } from '../judge/copies.ts';
 import { dataIn, dataNames, marked } from '../judge/diagnosis.ts';
 import { evidenceOf, namesOf, roughly } from '../judge/violation.ts';
 import { type Lab, unlessAbandoned } from '../lab/lab.ts';
@@ -72,6 +72,7 @@ export const stampede: Kind = {
   name: 'stampede',
   about:
     'Many copies of a read go to one machine at once. It must not load their data more often than it does one at a time.',
+  roundSize: [2, sizeMax],
   readsEverything: false,
   propose,
   itemsLike: ({ state, round: [read] }) => [
@@ -85,7 +86,7 @@ export const stampede: Kind = {
     // A cache may answer first and load afterwards. The next read must wait for that, but not until the entry expires again.
     const lateUs = calls.flatMap((call) => loadsOf(call).map(({ atUs }) => atUs - call.operation.returnUs!));
     const settleUs = Math.max(0, ...lateUs) + marginUs;
-    const inTurn = { order: [...calls.keys()], isPatient: true };
+    const inTurn = { order: [...calls.keys()], awaitsBackground: true };
     const serial = await lab.observe({ ...experiment, probes: [], settleUs }, inTurn, 'cold');
     const found = (hit?: Call) => stampedeViolation(seen, serial, lab.entries, hit);
     return judgementOf(experiment, found() && found(await lab.hitInBurst(experiment.round[0]!)));

@@ -21,7 +21,7 @@ import { assumingMemory, subjectLike } from './kind.ts';
 import { itemSearchedBy, ScheduleSearch } from './schedule-search.ts';
 import type { HoldOptions } from './schedules.ts';
 import { overtakings, simultaneous, unholdableUs } from './schedules.ts';
-import { judgeSerially } from './serial.ts';
+import { judgeSerially, roundMax } from './serial.ts';
 
 /** So many requests go to each replica after a start-up. */
 const probesMax = 4;
@@ -31,6 +31,7 @@ export const startUp: Kind = {
   name: 'start-up',
   about:
     'Replicas start together: the `client` of each move names one, and its `f` is `start-up`. They must leave what they do one after the other.',
+  roundSize: [0, roundMax],
   readsEverything: false,
   propose: ({ profiler }) =>
     entriesOf(profiler.system.scenario.machines, 'program').flatMap(([entry, { count }]) =>

@@ -21,7 +21,7 @@ import { blameMeeting } from '../judge/diagnosis.ts';
 import type { Fit } from '../judge/judge.ts';
 import { SharedReferences } from '../judge/references.ts';
 import { ordersOf } from '../judge/serial-runs.ts';
-import { nameOf, violationOf } from '../judge/violation.ts';
+import { shortTitleOf, violationOf } from '../judge/violation.ts';
 import type { Lab } from '../lab/lab.ts';
 import type { WorkerExperiment } from '../lab/workers.ts';
 import { isOfWorker, stepsIn, touches } from '../lab/workers.ts';
@@ -46,11 +46,12 @@ export const worker: Kind<WorkerExperiment> = {
   about:
     'The first request queues a job, and the second meets the worker that does it. It must take effect before the job or after it.',
   fields: {
-    places: z.array(text(1000)).min(1).describe('The tables, keys and services that the job uses.'),
+    places: z.array(text(1000)).min(1).describe('the tables, keys and services that the job uses.'),
     steps: whole(1, 100_000)
       .optional()
-      .describe('After how many accesses to them the worker waits for the request.'),
+      .describe('after how many accesses to them the worker waits for the request.'),
   },
+  roundSize: [2, 2],
   readsEverything: true,
   propose,
   itemsLike: (experiment) => [workerItem(subjectLike(experiment), experiment.places)],
@@ -188,7 +189,9 @@ class WorkerComparison extends Comparison {
   protected override async closestFit(seen: Observed): Promise<Fit> {
     return this.closestAmong(
       seen,
-      ordersOf(seen).flatMap((order) => [true, false].map((isPatient) => [order, isPatient] as const)),
+      ordersOf(seen).flatMap((order) =>
+        [true, false].map((awaitsBackground) => [order, awaitsBackground] as const),
+      ),
     );
   }
 }
@@ -204,6 +207,6 @@ function describe(
     seen.background.filter(({ atUs }) => atUs > queuing.operation.returnUs!),
     places,
   );
-  const occasion = `${nameOf(request)} arrived while a worker was doing the job of ${nameOf(queuing)}`;
+  const occasion = `${shortTitleOf(request)} arrived while a worker was doing the job of ${shortTitleOf(queuing)}`;
   return violationOf(seen, fit, entries, { occasion, diagnosis: blameMeeting(request, job, entries) });
 }

@@ -52,7 +52,7 @@ export class WorldEnded extends Error {
 export interface InTurn {
   readonly order: Order;
   /** Whether each request waits for the background work of the one before. */
-  readonly isPatient?: boolean;
+  readonly awaitsBackground?: boolean;
   /** From 0. Each repetition is slower than the one before, so that durations differ. */
   readonly repetition?: number;
   /** Whether the requests get other numbers from `Math.random` than they do in all other runs. */
@@ -288,9 +288,9 @@ export class Bench {
     return { ...seen, ...load, interchangeable };
   }
 
-  /** One at a time, the request comes after the job if the order is patient, and otherwise before the worker has seen the job. */
+  /** One at a time, the request comes after the job if the order awaits the background, and otherwise before the worker has seen the job. */
   #observeWorker(experiment: WorkerExperiment, inTurn?: InTurn): Promise<Observed> {
-    if (inTurn?.isPatient) return this.#observeRound(experiment, inTurn);
+    if (inTurn?.awaitsBackground) return this.#observeRound(experiment, inTurn);
     const { round, places, steps, settleUs } = experiment;
     const [queuing, meeting] = round as [ClientMove, ClientMove];
     this.#workers ??= new Workers(this.#run.world, (us) => this.#clients.sleep(us));
@@ -618,7 +618,7 @@ export class Bench {
 
   async #inTurn(
     round: Round,
-    { order, isPatient, repetition = 0, skipsIds }: InTurn,
+    { order, awaitsBackground, repetition = 0, skipsIds }: InTurn,
     settleUs: number,
     send = (move: ClientMove) => this.#send(move),
   ): Promise<Observed['calls']> {
@@ -627,7 +627,7 @@ export class Bench {
       this.#repetition = repetition;
       if (skipsIds) await this.#skipIds(1);
       for (const index of order) {
-        if (index !== order[0]) await this.#settle(isPatient ? settleUs : 0);
+        if (index !== order[0]) await this.#settle(awaitsBackground ? settleUs : 0);
         this.#credentials.saved();
         calls[index] = await send(unscheduled(round[index]!));
       }
