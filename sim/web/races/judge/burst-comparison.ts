@@ -2,7 +2,7 @@
 
 import { isSql } from '../../../engine/world/programs/footprints.ts';
 import type { Observed } from '../observation.ts';
-import { Comparison, isRefuted } from './comparison.ts';
+import { Comparison } from './comparison.ts';
 import {
   completeOrderOf,
   hasFailureWithFullEffect,
@@ -11,7 +11,6 @@ import {
   withCommonNoise,
 } from './copies.ts';
 import type { Deviation, Fit } from './judge.ts';
-import { closestOf } from './judge.ts';
 import { resultLike } from './result.ts';
 import type { SerialRuns } from './serial-runs.ts';
 import { serialRunsOf } from './serial-runs.ts';
@@ -23,11 +22,7 @@ export class BurstComparison extends Comparison {
     const all = [...new Set([false, this.awaitsBackground])].flatMap((awaitsBackground) =>
       orders.map((order) => [order, awaitsBackground] as const),
     );
-    return this.closestAmong(seen, all, (fits) => {
-      // What has been turned away is best shown by what it has changed, rather than by its status.
-      const plausible = fits.filter((fit) => !isRefuted(fit));
-      return closestOf(plausible.length > 0 ? plausible : fits);
-    });
+    return this.closestAmong(seen, all);
   }
 
   protected override fitTo(seen: Observed, runs: SerialRuns): Fit {

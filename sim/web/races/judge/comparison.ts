@@ -147,13 +147,8 @@ export class Comparison {
   /**
    * Repeats each of some orders only once, until none of them explains an observation, and only then as often as it takes.
    * @param orders each with whether it awaits the background
-   * @param choose picks the one to report if none does
    */
-  protected async closestAmong(
-    seen: Observed,
-    orders: readonly (readonly [Order, boolean])[],
-    choose = closestOf,
-  ): Promise<Fit> {
+  protected async closestAmong(seen: Observed, orders: readonly (readonly [Order, boolean])[]): Promise<Fit> {
     for (const repetitions of [1, repetitionsMax])
       for (const order of orders) {
         const candidate = await this.runsOf(...order);
@@ -163,7 +158,9 @@ export class Comparison {
       }
     const fits: Fit[] = [];
     for (const order of orders) fits.push(this.fitTo(seen, (await this.runsOf(...order)).runs));
-    return choose(fits);
+    // A wrong result is best shown by what it has changed, rather than by a status.
+    const plausible = fits.filter((fit) => !isRefuted(fit));
+    return closestOf(plausible.length > 0 ? plausible : fits);
   }
 
   /** How well some runs of one order explain an observation. */
@@ -227,5 +224,5 @@ export class Comparison {
 }
 
 /** Whether no amount of noise could explain a difference: a request has succeeded in one run and not in the other. */
-export const isRefuted = ({ deviations }: Fit): boolean =>
+const isRefuted = ({ deviations }: Fit): boolean =>
   deviations.some(({ part, mismatches }) => part !== 'data' && mismatches.length === 0);
