@@ -11,6 +11,7 @@ const gaps: Readonly<Record<Exclude<Omission['reason'], ExcuseName>, string>> = 
   unconfirmed: 'suspects that a fresh start did not confirm',
   abandoned: 'the other schedules of requests that violate another check',
   'too-many': 'the interleavings with the most switches',
+  'worker-steps': 'requests at some steps of a job, which has too many or is taken at once',
   unrelated: "the replicas' answers after writes that do not seem to concern them",
   unrecorded: 'never recorded',
 };

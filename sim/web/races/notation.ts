@@ -9,8 +9,7 @@ import type { CheckSpec } from '../../engine/scenario/scenario.ts';
 import { serialEquivalenceCheck } from '../evidence.ts';
 import type { Consistency } from '../serial-support.ts';
 import type { Experiment } from './experiment.ts';
-import { kinds } from './kinds/index.ts';
-import { startUp } from './kinds/start-up.ts';
+import { kindOf, kinds } from './kinds/index.ts';
 import { clientMove, microseconds } from './move-notation.ts';
 import { premise } from './premise-notation.ts';
 import { scriptListing } from './script.ts';
@@ -46,14 +45,14 @@ const experiment = map({
   ),
 }).superRefine((written, context) => {
   for (const { name, key, schema } of specificFields) {
-    if (name !== written.kind && key in written)
+    if (key in written && !(key in (kindOf(written).fields ?? {})))
       report(context, { code: 'no-effect', message: `only an experiment of the kind ${name} has ${key}` }, [
         key,
       ]);
     else if (name === written.kind && !(key in written) && !schema.safeParse(undefined).success)
       report(context, { code: 'missing', message: `an experiment of the kind ${name} needs ${key}` }, []);
   }
-  const [least, most] = kinds.find(({ name }) => name === written.kind)!.roundSize;
+  const [least, most] = kindOf(written).roundSize;
   if (written.round.length < least || written.round.length > most)
     report(
       context,
@@ -110,10 +109,12 @@ export const raceNotation: PluginNotation = {
   // A regression test may have been kept for a harmless race, which is only a warning.
   warningsOfRegression: (check) => (check === serialEquivalenceCheck ? 'fail' : undefined),
   asRegression(regression, { checks, workload, warnings }) {
-    // No script can start replicas. Any other experiment only needs its requests if it is not compared.
+    // Most experiments only need their requests if they are not compared.
     const isNeeded = (check: CheckSpec) =>
       regression.checks.includes(check) ||
-      (check.name === serialEquivalenceCheck && workload.experiment?.kind === startUp.name);
+      (check.name === serialEquivalenceCheck &&
+        workload.experiment !== undefined &&
+        kindOf(workload.experiment).exceedsScripts);
     const kept = checks.filter(isNeeded);
     const { experiment: _, ...scripted } = regression.workload;
     return {

@@ -9,6 +9,7 @@ import { testCheck } from '../../engine/run/driver.ts';
 import { causeOf } from '../../engine/run/judging/causes.ts';
 import type { Outcome } from '../../engine/run/outcome.ts';
 import type { Experiment } from './experiment.ts';
+import { sequenceOf } from './experiment.ts';
 import { FreshReferences } from './judge/references.ts';
 import { kindOf } from './kinds/index.ts';
 import type { Judgement } from './kinds/kind.ts';
@@ -21,7 +22,7 @@ import { Moves } from './moves.ts';
 import type { Observed } from './observation.ts';
 import { notComparedIn, undecided } from './outcomes.ts';
 import { withResults } from './results.ts';
-import { experimentsInScript } from './script.ts';
+import { experimentsInScript, isOutdatedTest } from './script.ts';
 import type { LaunchWorld, TestedSystem } from './system.ts';
 
 const probesMax = 60;
@@ -52,6 +53,12 @@ export async function replayExperiments(
   isAlone = false,
 ): Promise<Outcome> {
   const experiments = experimentsOf(system);
+  const problem = problemWith(experiments, system);
+  if (problem !== undefined)
+    return undecided(
+      (await playAfresh({ ...system, launch: launchMain }, seed, sequenceOf([]), true)).outcome,
+      problem,
+    );
   const main = await playAfresh({ ...system, launch: launchMain }, seed, experiments.at(-1)!, true);
   const { outcome } = main;
   // A leak or a hang must not hide a race.
@@ -64,11 +71,6 @@ export async function replayExperiments(
   const judgements: Judgement[] = [];
   try {
     for (const experiment of experiments) {
-      if (experiment.round.length > kindOf(experiment).roundSize[1])
-        return undecided(
-          outcome,
-          `at most ${roundMax} requests can collide, because each order of them is tried; for more copies of one request, write an experiment of the kind burst`,
-        );
       const { seen } =
         experiment === experiments.at(-1) ? main : await playAfresh(system, seed, experiment, false);
       const judged =
@@ -84,7 +86,19 @@ export async function replayExperiments(
   return withJudgements(outcome, judgements, system);
 }
 
-/** It has no observation if the world has ended early. */
+/** Why the experiments of a scenario cannot be run, if they cannot. */
+export function problemWith(experiments: readonly Experiment[], system: TestedSystem): string | undefined {
+  if (isOutdatedTest(system.scenario))
+    return 'this test has a script where it now needs an experiment; bring its bug back, run the scenario, and keep the new failure in its place';
+  if (experiments.some((experiment) => experiment.round.length > kindOf(experiment).roundSize[1]))
+    return `at most ${roundMax} requests can collide, because each order of them is tried; for more copies of one request, write an experiment of the kind burst`;
+  const [problem] = experiments.flatMap(
+    (experiment) => kindOf(experiment).problemWith?.(experiment, system) ?? [],
+  );
+  return problem && `the experiment cannot be run: ${problem}`;
+}
+
+/** Plays an experiment in a new world. The result lacks `seen` if that world has ended before the experiment did. */
 async function playAfresh(
   system: TestedSystem,
   seed: string,

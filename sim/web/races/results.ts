@@ -24,7 +24,7 @@ export interface RaceResults {
 
 /** What the last requests of a script get one at a time. */
 export interface OneAtATime {
-  /** Empty for a start-up, and if it has failed. */
+  /** What each request has got and changed. Empty for a start-up, and if another check has ended the run. */
   readonly steps: readonly (PremiseStep & {
     readonly f: string;
     readonly gets: string;
@@ -36,7 +36,7 @@ export interface OneAtATime {
   })[];
   /** Whether the script sends several requests together. */
   readonly isRace: boolean;
-  /** A check fails even then. */
+  /** Whether another check fails even when the requests are sent one at a time. */
   readonly hasFailed?: true;
   readonly worksInBackground?: true;
   /** They use transactions, which the engine of their database cannot overlap. */
@@ -119,9 +119,17 @@ export interface Omission {
    * - `unrecorded`: operations do not contain this part. The path is its name.
    * - `abandoned`: another check has ended one of a pair, so its other schedules were not tried.
    * - `too-many`: two requests have more interleavings than were tried.
+   * - `worker-steps`: a job has more steps than were tried, or its worker could not be kept from taking it.
    * - `unconfirmed`: no serial order explained it, but that did not happen again from a fresh start, with any schedule.
    */
-  readonly reason: ExcuseName | 'unrelated' | 'unrecorded' | 'abandoned' | 'too-many' | 'unconfirmed';
+  readonly reason:
+    | ExcuseName
+    | 'unrelated'
+    | 'unrecorded'
+    | 'abandoned'
+    | 'too-many'
+    | 'worker-steps'
+    | 'unconfirmed';
   /** The name of a request or table, followed by its fields. `*` is any element of a list. */
   readonly path: readonly string[];
 }

@@ -25,7 +25,7 @@ import { forever } from './lab/retention.ts';
 import { duplicateOf, Moves } from './moves.ts';
 import { countsOf, notComparedIn, onlyKinds, totalOf, totalTally, undecided } from './outcomes.ts';
 import { needsPremise, sendInTurn } from './premise.ts';
-import { experimentsOf, replayExperiments } from './replay.ts';
+import { experimentsOf, problemWith, replayExperiments } from './replay.ts';
 import type { Omission, OneAtATime } from './results.ts';
 import { withResults } from './results.ts';
 import { scriptListing } from './script.ts';
@@ -213,6 +213,7 @@ class RaceRun {
     const scenario = steadyScenario(this.#scenario);
     const system = this.#systemOf(scenario);
     const experiments = experimentsOf(system);
+    if (problemWith(experiments, system) !== undefined) return this.replay(this.#scenario, this.#options);
     const moves = experiments.flatMap(({ round }) => round);
     const lab = new Lab(
       system,

@@ -3,10 +3,10 @@
  * experiments, and a script that a user has written by hand stands for some collisions and faults.
  */
 
-import { isClient } from '../../engine/scenario/hosts.ts';
-import type { ScriptedOperation } from '../../engine/scenario/scenario.ts';
+import type { Scenario, ScriptedOperation } from '../../engine/scenario/scenario.ts';
+import { serialEquivalenceCheck } from '../evidence.ts';
 import type { ClientMove, Experiment, Round } from './experiment.ts';
-import { isDisturbed, kindOfSchedule, roundUs, sequenceOf } from './experiment.ts';
+import { isDisturbed, kindOfSchedule, longWaitUs, replicaOf, roundUs, sequenceOf } from './experiment.ts';
 import { kindOf } from './kinds/index.ts';
 import { labelOf, withValues } from './moves.ts';
 import type { TestedSystem } from './system.ts';
@@ -29,14 +29,12 @@ export function scriptOf(rounds: readonly Round[]): ScriptedOperation[] {
   });
 }
 
-/** The requests of an experiment as a script. The start of a replica is no request. */
+/** The requests of an experiment as a script. */
 export function scriptListing(experiment: Experiment): ScriptedOperation[] {
   const { state, round, probes } = experiment;
   const last = kindOf(experiment).roundsOf?.(experiment) ?? [round];
   const rounds = [...state, ...last, ...probes.map((probe) => [probe])];
-  return scriptOf(
-    rounds.map((moves) => moves.filter(({ client }) => isClient(client))).filter(({ length }) => length > 0),
-  );
+  return scriptOf(rounds.filter(({ length }) => length > 0));
 }
 
 /** The rounds of a script. If it marks no overlap and no interruption, the operations of each round take turns. */
@@ -101,4 +99,14 @@ export function experimentsInScript({ scenario, support }: TestedSystem): Experi
       },
     ];
   });
+}
+
+/** Regression tests once had scripts for all kinds of experiments. Read as collisions, some of those would test nothing. */
+export function isOutdatedTest({ regression, workload: { experiment, script = [] } }: Scenario): boolean {
+  if (experiment !== undefined || regression !== serialEquivalenceCheck) return false;
+  const rounds = roundsOf(script, () => false);
+  return (
+    !rounds.some(isDisturbed) ||
+    rounds.flat().some((move) => replicaOf(move) !== undefined || move.restUs! >= longWaitUs)
+  );
 }

@@ -12,9 +12,9 @@ import type { Experiment } from './experiment.ts';
 import { isDisturbed, isFaulty } from './experiment.ts';
 import { kindOf } from './kinds/index.ts';
 import type { AgendaItem, SearchContext, Suspect, TriedItem } from './kinds/kind.ts';
-import { assumingMemory } from './kinds/kind.ts';
+import { assumingMemory, Notes } from './kinds/kind.ts';
 import { isEndlessRefusal } from './kinds/refusals.ts';
-import { isGrave } from './kinds/schedule-search.ts';
+import { endsItem } from './kinds/schedule-search.ts';
 import { allowedLike } from './kinds/schedules.ts';
 import { quietUs } from './lab/bench.ts';
 import type { Concern } from './lab/lab.ts';
@@ -53,11 +53,11 @@ export class AgendaSearch {
   readonly #replay: Replay;
   /** The suspects that have not been replayed yet. */
   readonly #pending: Suspect[] = [];
-  /** By the name of their cause. */
+  /** The violations that replays have shown, by the name of their cause. */
   readonly #findings = new Map<string, Replayed & { readonly violation: Violation }>();
   /** By the name that the search has given a bug: how often it was replayed in vain. */
   readonly #replays = new Map<string, number>();
-  /** By the same name: what the replay has shown that confirmed it. */
+  /** The violation that has confirmed each bug, by the name that the search gave the bug. */
   readonly #confirmed = new Map<string, Violation>();
 
   /** @param stopsAtDamage whether it ends at the first confirmed bug that damages data */
@@ -129,17 +129,22 @@ export class AgendaSearch {
    * schedules from there, before a sweep may pass.
    */
   async #pursueUnconfirmed(): Promise<void> {
-    const { lab } = this.#context;
+    const { lab, isExhaustive } = this.#context;
     const suspects = [...this.tried.values()]
       .flatMap((tried) => tried.suspects)
       .filter(({ cause }) => cause.severity !== 'warning');
     for (const { experiment, cause } of distinctBy(suspects, (suspect) => suspect.cause.name)) {
-      if (
-        this.#confirmed.has(cause.name) ||
-        this.findings.some(({ violation }) => violation.cause!.severity !== 'warning')
-      )
-        continue;
-      const context = { ...this.#context, allowed: allowedLike(experiment.round), isThorough: true };
+      // A sweep that may have accepted the findings so far is exhaustive. Any other has failed by then.
+      const hasFailed =
+        !isExhaustive && this.findings.some(({ violation }) => violation.cause!.severity !== 'warning');
+      if (this.#confirmed.has(cause.name) || hasFailed) continue;
+      const context = {
+        ...this.#context,
+        notes: new Notes(),
+        allowed: allowedLike(experiment.round),
+        isExhaustive: true,
+        isThorough: true,
+      };
       for (const item of kindOf(experiment).itemsLike(experiment))
         await lab.during(() => this.#try(assumingMemory(item), context));
       for (const pending of this.#pending) this.#replays.delete(pending.cause.name);
@@ -171,7 +176,7 @@ export class AgendaSearch {
   #stoppedBy({ isCutShort, suspects, endedBy }: TriedItem): Violation | undefined {
     if (endedBy !== undefined) return this.#confirmed.get(this.#bugNameOf(endedBy));
     return (isCutShort ? suspects : [])
-      .filter(isGrave)
+      .filter(endsItem)
       .flatMap(({ cause }) => this.#confirmed.get(cause.name) ?? [])
       .find(({ cause }) => cause!.severity !== 'warning');
   }
@@ -228,7 +233,7 @@ export class AgendaSearch {
       );
     });
     if (check === 'invariants' && new Set(fresh).size < fresh.length) return;
-    // One connection may be kept on purpose.
+    // A program may keep one connection on purpose, so the round is repeated three more times to show a real leak.
     const suffixes = check === 'connections-returned' && round.length > 0 ? ['x', 'y', 'z'] : [];
     const copies = suffixes.map((suffix) => round.map((move) => duplicateOf(move, suffix)));
     await this.#confirm(

@@ -98,7 +98,7 @@ export function judged(
   const Method = round.length > 2 ? BurstComparison : Comparison;
   const others = { read: [], routine: Routine.forLeftovers(reads) };
   // In a control run, all keys have expired and no request is rejected.
-  const lab = { observe: async () => seen([call(200)]), noteLeftovers() {} } as unknown as Lab;
+  const lab = { observe: async () => seen([call(200)]), noteLastingEffects() {} } as unknown as Lab;
   return new Method(system, experiment, { sample, others, controls: new ControlRuns(lab) }).judge(
     observation,
   );

@@ -27,7 +27,7 @@ function tried(collide: (index: number) => ReturnType<typeof adding>, isExhausti
     startUs: 0,
     concerns: [{ check: 'no-uncaught-error' }],
     retentionUsOf: () => 0,
-    isExact: () => false,
+    alwaysStartsFresh: () => false,
     untilRestored: (_: unknown, task: () => Promise<boolean>) => task(),
     observe: async (_: unknown, inTurn?: InTurn) => (inTurn ? adding(2) : collide(collisions++)),
   };

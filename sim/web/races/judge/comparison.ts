@@ -12,7 +12,7 @@ import { allExcuses } from './excuses.ts';
 import { closestOf, type Fit, fitOf } from './judge.ts';
 import { mismatches } from './noise.ts';
 import type { Order, SerialRuns } from './serial-runs.ts';
-import { ordersOf, serialRunsOf } from './serial-runs.ts';
+import { ordersOf, repeatRun, serialRunsOf } from './serial-runs.ts';
 import { withSoftRefusals } from './soft-refusals.ts';
 
 /** Performs a serial run of the round from its state. */
@@ -44,8 +44,8 @@ export class Comparison {
   readonly #means: ComparisonMeans;
   /** Whether a request goes on after its response, so that the next one waits for that. */
   protected readonly awaitsBackground: boolean;
-  /** Whether other random numbers have made an order take another course. */
-  #dependsOnCoins = false;
+  /** False once other random numbers have made an order take another course. */
+  #mayFlipCoins = true;
   readonly #sampled = new Map<string, Sampled>();
 
   constructor(system: TestedSystem, experiment: Experiment, means: ComparisonMeans) {
@@ -70,17 +70,17 @@ export class Comparison {
    * @param played the experiment with the schedule that has led to it
    */
   async judge(seen: Observed, played = this.#experiment): Promise<Fit> {
-    const fit = await this.#borneOut(seen, played);
+    const fit = await this.#fitAfterControls(seen, played);
     if (fit.deviations.length === 0) return fit;
     const marked = withSoftRefusals(
       seen,
       [...this.#sampled.values()].flatMap(({ runs }) => runs.samples),
     );
-    return marked === seen ? fit : closestOf([fit, await this.#borneOut(marked, played)]);
+    return marked === seen ? fit : closestOf([fit, await this.#fitAfterControls(marked, played)]);
   }
 
   /** The closest fit whose excuses withstand their control runs. */
-  async #borneOut(seen: Observed, played: Experiment): Promise<Fit> {
+  async #fitAfterControls(seen: Observed, played: Experiment): Promise<Fit> {
     for (;;) {
       const fit = await this.closestFit(seen);
       if (
@@ -168,7 +168,7 @@ export class Comparison {
     const noise = [...this.#sampled.values()].flatMap((other) => other.runs.noise);
     const { others, controls, excuses = allExcuses } = this.#means;
     const refuted = (excuse: Excuse, difference: Difference) =>
-      controls.hasRefuted(excuse, difference, this.#experiment);
+      controls.hasRefuted(excuse, difference, { experiment: this.#experiment, seen, serial: runs });
     return fitOf(seen, runs, {
       ...this.system,
       ...others,
@@ -209,17 +209,16 @@ export class Comparison {
     const { order, samples } = sampled.runs;
     const repetition = 1 + (sampled.repetitions++ % repetitionsMax);
     const inTurn = { order, awaitsBackground: sampled.awaitsBackground, repetition, changesReplica: true };
-    // Other random numbers show what varies, unless they change what the requests do, as when a trace is sampled.
-    for (const flipsCoins of this.#dependsOnCoins ? [false] : [true, false]) {
-      const sample = await this.#means.sample({ ...inTurn, flipsCoins });
-      if (outlineOf(sample) === outlineOf(samples[0]!)) {
-        sampled.runs = serialRunsOf(order, [...samples, sample], this.system);
-        this.#dependsOnCoins = !flipsCoins;
-        return;
-      }
-      if (!sample.hasTossedCoins) break;
+    const repeated = await repeatRun(
+      samples[0]!,
+      (flipsCoins) => this.#means.sample({ ...inTurn, flipsCoins }),
+      this.#mayFlipCoins,
+    );
+    if (repeated === undefined) this.isRepeatable = false;
+    else {
+      sampled.runs = serialRunsOf(order, [...samples, repeated.sample], this.system);
+      this.#mayFlipCoins = repeated.hasFlippedCoins;
     }
-    this.isRepeatable = false;
   }
 }
 

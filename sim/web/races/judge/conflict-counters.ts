@@ -8,9 +8,11 @@ import type { Access } from '../../../engine/world/programs/accesses.ts';
 import { changedBy, intersect, readBy, writtenBy } from '../../../engine/world/programs/footprints.ts';
 import type { Call, Observed } from '../observation.ts';
 import { callsOf, hasFault } from '../observation.ts';
+import type { DataDifference } from './difference.ts';
 import { callsAt, changeOf } from './difference.ts';
 import type { Fit } from './judge.ts';
 import type { Mismatch } from './noise.ts';
+import { mismatches } from './noise.ts';
 import { ignoreEntriesFor } from './result.ts';
 
 /** A write that has failed, or has found nothing left to change. */
@@ -18,6 +20,20 @@ const isLost = ({ writes, committedUs, error }: Access): boolean =>
   error !== undefined || (writes.length > 0 && committedUs === undefined);
 
 const isIncrease = ({ serial, observed }: Mismatch): boolean => Number(observed) > Number(serial);
+
+/** The entries for `ignore` of a new row or key, or of numbers that have grown. Empty for any other change, and for a call to a service. */
+function grownIn({ observed, serial }: DataDifference): string[] {
+  if (observed?.after === undefined || observed.store === 'call') return [];
+  const usual = serial ? serial.after : observed.before;
+  if (usual === undefined) return serial ? [] : ignoreEntriesFor(observed, []);
+  const found = mismatches(usual, observed.after);
+  return found.every(isIncrease)
+    ? ignoreEntriesFor(
+        observed,
+        found.map(({ field }) => field[0]!),
+      )
+    : [];
+}
 
 /** The entries for `ignore` that leave out all deviations, if each of them is a count that has grown after a conflict. */
 export function conflictCountersIn(
@@ -34,12 +50,7 @@ export function conflictCountersIn(
     return changedBy(footprint.slice(conflict + 1)).filter((place) => !work.includes(place));
   });
   const entries = deviations.map((wrong): string[] => {
-    if (wrong.part === 'data') {
-      const change = changeOf(wrong);
-      const hasGrown =
-        wrong.serial === undefined || (wrong.observed !== undefined && wrong.mismatches.every(isIncrease));
-      return hasGrown && counters.includes(change.place) ? ignoreEntriesFor(change, []) : [];
-    }
+    if (wrong.part === 'data') return counters.includes(changeOf(wrong).place) ? grownIn(wrong) : [];
     const [call] = callsAt(wrong, seen, serial);
     const isCount =
       wrong.part === 'answers'

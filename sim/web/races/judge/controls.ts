@@ -16,7 +16,7 @@ import type { SerialRuns } from './serial-runs.ts';
 
 export interface Control {
   /** Is equal for the differences that one run decides. */
-  subjectOf(difference: Difference, experiment: Experiment): string;
+  subjectOf(difference: Difference, compared: Omit<ComparedRuns, 'played'>): string;
   holds(difference: Difference, compared: ComparedRuns, lab: Lab): Promise<boolean>;
 }
 
@@ -38,10 +38,14 @@ export class ControlRuns {
     this.#lab = lab;
   }
 
-  hasRefuted({ name, control }: Excuse, difference: Difference, experiment: Experiment): boolean {
+  hasRefuted(
+    { name, control }: Excuse,
+    difference: Difference,
+    compared: Omit<ComparedRuns, 'played'>,
+  ): boolean {
     return (
       control !== undefined &&
-      this.#results.get(`${name} ${control.subjectOf(difference, experiment)}`) === false
+      this.#results.get(`${name} ${control.subjectOf(difference, compared)}`) === false
     );
   }
 
@@ -52,7 +56,7 @@ export class ControlRuns {
       difference,
     } of excused) {
       if (control === undefined) continue;
-      const key = `${name} ${control.subjectOf(difference, compared.experiment)}`;
+      const key = `${name} ${control.subjectOf(difference, compared)}`;
       if (!this.#results.has(key))
         this.#results.set(
           key,
@@ -82,7 +86,7 @@ export const goneAfterWaiting: Control = {
     };
     const later = await lab.observe(waited, isInCollision ? undefined : { order });
     // Sessions may have expired, too.
-    lab.noteLeftovers();
+    lab.noteLastingEffects();
     const patterns = changes.map(({ place }) => patternOf(place));
     return later.changes.every(
       ({ place, after }) => after === undefined || !patterns.includes(patternOf(place)),
@@ -116,7 +120,14 @@ export function latestRejectionIn(seen: Observed, { samples: [sample] }: SerialR
  * that time if nothing else is sent.
  */
 export const rejectedByTime: Control = {
-  subjectOf: (_, { state, round, settleUs }) => JSON.stringify([state, round.map(unscheduled), settleUs]),
+  subjectOf(_, { experiment: { state, round, probes }, seen, serial }) {
+    const { part, index, afterUs } = latestRejectionIn(seen, serial)!;
+    return JSON.stringify([
+      state,
+      unscheduled((part === 'calls' ? round : probes)[index]!),
+      Math.round(afterUs / 1e6),
+    ]);
+  },
   async holds(_, { experiment, seen, serial }, lab) {
     const { part, index, call, afterUs } = latestRejectionIn(seen, serial)!;
     const move = unscheduled(experiment[part === 'calls' ? 'round' : 'probes'][index]!);

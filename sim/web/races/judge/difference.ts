@@ -11,14 +11,14 @@ import type { Mismatch } from './noise.ts';
 import type { ComparedResult, Declarations } from './result.ts';
 import type { SerialRuns } from './serial-runs.ts';
 
-/** It has no mismatches if it is another kind of answer altogether, or if the serial order leaves the request out. */
+/** A response that differs from the one in a serial run. `mismatches` is empty if the status differs, or if the serial order leaves the request out. */
 export interface AnswerDifference {
   readonly part: 'answers' | 'probes';
   readonly index: number;
   readonly mismatches: readonly Mismatch[];
 }
 
-/** One side is undefined if it has made no such change. */
+/** A row, key, file or outgoing call that differs from a serial run. `observed` or `serial` is undefined if that run made no such change. */
 export interface DataDifference {
   readonly part: 'data';
   readonly observed: Change | undefined;

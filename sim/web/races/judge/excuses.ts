@@ -17,7 +17,7 @@ import {
   writtenBy,
 } from '../../../engine/world/programs/footprints.ts';
 import type { Call, Observed } from '../observation.ts';
-import { callsOf, hasFault, hasSucceeded } from '../observation.ts';
+import { behaviourOf, callsOf, hasFault, hasSucceeded } from '../observation.ts';
 import type { Control } from './controls.ts';
 import { goneAfterWaiting, healingMsMax, latestRejectionIn, rejectedByTime } from './controls.ts';
 import type { AnswerDifference, DataDifference, Difference, Evidence } from './difference.ts';
@@ -117,14 +117,14 @@ export const excuseTable: readonly (Excuse | Exclusion)[] = [
         (call) => call.mayBePartial && call.fault && (call.wasRepeated || !hasSucceeded(call)),
       ),
   },
-  // Runs of the same serial order differ in them.
+  // The control is a repetition of the same serial order: a value that differs between such runs is noise.
   {
     name: 'varying',
     basis: 'control run',
     title: 'values that also vary one at a time, such as new ids and times',
     appliedIn: 'serial-runs.ts',
   },
-  // The same reads differ without the write, or all go to one replica.
+  // The controls are the same reads without the write, and the same reads sent to a single replica. If the answers still differ, the write is not the cause.
   {
     name: 'replica',
     basis: 'control run',
@@ -198,12 +198,18 @@ export const excuseTable: readonly (Excuse | Exclusion)[] = [
     title: 'reads during a write',
     covers: ofAnswer(seesPartOfWrite),
   },
-  // The control is a serial order in which the request also succeeds. A job has several steps by design, and an answer may show any.
+  // The control is a serial order in which the request gets the same status and changes the same places. A job has several steps by design, and an answer may show any.
   {
     name: 'mid-job',
     basis: 'control run',
     title: 'the bodies of responses while a job is half done',
-    covers: ofAnswer((call, other, { kind }) => kind === 'worker' && hasSucceeded(call) && succeeds(other)),
+    covers: ofAnswer(
+      (call, other, { kind, seen }) =>
+        kind === 'worker' &&
+        call === seen.calls[1] &&
+        succeeds(other) &&
+        behaviourOf(call) === behaviourOf(other),
+    ),
   },
   {
     name: 'second-success',
@@ -326,7 +332,7 @@ function isRoutine({ observed, serial }: DataDifference, { routine }: Evidence):
     : [observed, serial].every((change) => change === undefined || routine.includes(change));
 }
 
-/** Whether it only differs in values that vary anyway and were there before, such as a time of last use. */
+/** Whether a row or key differs only in fields that already had a value and also vary between serial runs, such as a time of last use. */
 function isOnlyTouched(difference: DataDifference, { noise }: Evidence): boolean {
   const changes = changesOf(difference);
   const isNoise = (field: FieldPath) =>

@@ -11,7 +11,7 @@ import type { ComparedResult } from './result.ts';
 import { isTime } from './times.ts';
 
 /**
- * Joins the same field of all answers. Undefined for a value that replaces an earlier one, as a balance does: that is never an id.
+ * Names the *column* of a value, which groups the same field across all answers or all new rows. Undefined for a value that replaces an earlier one, such as a balance, because that is never an id.
  */
 function columnOf([part, index, ...rest]: FieldPath): string | undefined {
   if (part === 'answers') return JSON.stringify([part, ...rest]);

@@ -8,7 +8,7 @@ import type { InTurn } from '../lab/bench.ts';
 import type { Lab } from '../lab/lab.ts';
 import { unlessAbandoned } from '../lab/lab.ts';
 import type { Observed } from '../observation.ts';
-import { callsOf, hasFault, hasSucceeded, outlineOf } from '../observation.ts';
+import { callsOf, hasFault, hasSucceeded } from '../observation.ts';
 import { Routine } from '../survey/routine.ts';
 import type { TestedSystem } from '../system.ts';
 import type { ComparisonMeans, SerialSampler } from './comparison.ts';
@@ -16,6 +16,7 @@ import { Comparison, repetitionsMax } from './comparison.ts';
 import { ControlRuns } from './controls.ts';
 import type { OtherRequests } from './difference.ts';
 import type { Fit } from './judge.ts';
+import { repeatRun } from './serial-runs.ts';
 
 /** An observation, and how well the closest serial order explains it. The calls of both are in the same order. */
 export interface Fitted {
@@ -126,13 +127,11 @@ export class FreshReferences implements References {
           // Without a change in a store, all that the requests have done is in memory, where no undo reaches.
           if (seen.changes.length === 0 || lab.isFresh) break;
           const inTurn = { order, awaitsBackground, repetition, changesReplica: true };
-          const isAlike = (sample: Observed | undefined): sample is Observed =>
-            sample !== undefined && outlineOf(sample) === outlineOf(samples[0]!);
-          let sample = await unlessAbandoned(lab.observe(experiment, { ...inTurn, flipsCoins: true }));
-          if (sample?.hasTossedCoins && outlineOf(sample) !== outlineOf(samples[0]!))
-            sample = await unlessAbandoned(lab.observe(experiment, inTurn));
-          if (!isAlike(sample)) break;
-          samples.push(sample);
+          const repeated = await unlessAbandoned(
+            repeatRun(samples[0]!, (flipsCoins) => lab.observe(experiment, { ...inTurn, flipsCoins })),
+          );
+          if (repeated === undefined) break;
+          samples.push(repeated.sample);
         }
         return samples;
       });

@@ -1,7 +1,7 @@
 /** Serial orders, and what their runs have in common. */
 
 import type { Observed } from '../observation.ts';
-import { callsOf, hasSucceeded } from '../observation.ts';
+import { callsOf, hasSucceeded, outlineOf } from '../observation.ts';
 import type { Omission } from '../results.ts';
 import { idColumns, withVaryingIds } from './ids.ts';
 import type { FieldPath } from './noise.ts';
@@ -67,4 +67,22 @@ export function serialRunsOf(
 function readablePathOf([part, index, ...rest]: FieldPath, { calls, probes }: Observed): FieldPath {
   if (part === 'data') return [index!, ...rest.slice(rest.length > 2 ? 2 : 1)];
   return [(part === 'answers' ? calls : probes)[Number(index)]?.operation.f ?? '', ...rest];
+}
+
+/**
+ * Repeats a serial run. Other random numbers show what varies, so the same ones are only used if others change what the requests do, as
+ * when a trace is sampled.
+ * @returns undefined if the repetition takes another course in any case
+ */
+export async function repeatRun(
+  first: Observed,
+  play: (flipsCoins: boolean) => Promise<Observed>,
+  mayFlipCoins = true,
+) {
+  for (const hasFlippedCoins of mayFlipCoins ? [true, false] : [false]) {
+    const sample = await play(hasFlippedCoins);
+    if (outlineOf(sample) === outlineOf(first)) return { sample, hasFlippedCoins };
+    if (!sample.hasTossedCoins) break;
+  }
+  return undefined;
 }

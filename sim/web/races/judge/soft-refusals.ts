@@ -4,42 +4,70 @@
  * all else, which shows that they have had no effect.
  */
 
-import { changedBy } from '../../../engine/world/programs/footprints.ts';
+import { distinctBy } from '../../../check/collections.ts';
+import { changedBy, kindOfData } from '../../../engine/world/programs/footprints.ts';
 import type { Call, Observed } from '../observation.ts';
 import { callsOf, hasSucceeded, statusOf } from '../observation.ts';
 import { leavesOf } from './noise.ts';
 import { parsed } from './result.ts';
 
-/** The flags and the words in an answer, with their fields. Numbers and ids are data, and a missing field says nothing. */
-const statementsIn = ({ operation }: Call): string[] =>
-  leavesOf(parsed(operation.output, false)).flatMap(({ field, value }) =>
-    !field.includes('*') &&
-    (typeof value === 'boolean' || (typeof value === 'string' && /^[\p{L} _.,:;!'-]{1,120}$/u.test(value)))
-      ? JSON.stringify([field, value])
-      : [],
+const fieldsOf = ({ operation }: Call): Map<string, unknown> =>
+  new Map(
+    leavesOf(parsed(operation.output, false)).flatMap(({ field, value }) =>
+      field.includes('*') ? [] : [[field.join(), value]],
+    ),
   );
+
+/** Other numbers and texts are data, such as a balance or an id. */
+const isSignal = (value: unknown): boolean =>
+  typeof value === 'boolean' ||
+  value === 0 ||
+  (typeof value === 'string' && /^[\p{L} _.,:;!'-]+$/u.test(value));
+
+/**
+ * What an answer says that no success does: a further field, a null in the place of a value, or another flag or word in a field on which
+ * all successes agree. A field that is merely missing says nothing.
+ */
+function noveltiesIn(call: Call, successes: readonly Call[]): [field: string, value: unknown][] {
+  return [...fieldsOf(call)].filter(([field, value]) => {
+    const usual = successes.map((success) => fieldsOf(success).get(field));
+    if (value === undefined || usual.includes(value)) return false;
+    if (value === null) return field !== '';
+    return usual.every((other) => other === undefined) || (isSignal(value) && new Set(usual).size === 1);
+  });
+}
+
+const changedKindsOf = ({ footprint }: Call): string[] => distinctBy(changedBy(footprint).map(kindOfData));
+
+/** @param usual the successful calls of the same request one at a time */
+function mayBeRefusal(call: Call, usual: readonly Call[]): boolean {
+  const most = Math.max(...usual.map((other) => changedKindsOf(other).length));
+  const effective = usual.filter((other) => changedKindsOf(other).length === most);
+  // A request that has changed all that a success does was not refused. Only in memory can that not be seen.
+  const isInMemory = usual.every(({ footprint }) => footprint.length === 0);
+  if (usual.length === 0 || (!isInMemory && changedKindsOf(call).length >= most)) return false;
+  if (usual.every((other) => statusOf(other) !== statusOf(call))) return true;
+  // A duplicate may be told what became of the original. If that is so one at a time, a hole in its answer is no refusal.
+  const idle = usual.filter((other) => !effective.includes(other) && statusOf(other) === statusOf(call));
+  const novelties = noveltiesIn(call, effective).filter(([, value]) => value !== null || idle.length === 0);
+  const alike = idle.filter((other) =>
+    novelties.every(([field, value]) => fieldsOf(other).get(field) === value),
+  );
+  return (
+    novelties.length > 0 && (alike.length === 0 || alike.some((other) => shapeOf(other) === shapeOf(call)))
+  );
+}
 
 /** @param serial runs of the same requests one at a time. Returns `seen` itself if it has no candidate */
 export function withSoftRefusals(seen: Observed, serial: readonly Observed[]): Observed {
-  const isCandidate = (call: Call): boolean => {
-    if (!hasSucceeded(call) || call.isRead || call.fault || call.wasRepeated) return false;
-    const usual = serial
-      .flatMap(callsOf)
-      .filter((other) => other.operation.f === call.operation.f && hasSucceeded(other));
-    // A request that only uses memory may have had an effect whenever it has succeeded.
-    const effective = usual.filter(
-      ({ footprint }) => footprint.length === 0 || changedBy(footprint).length > 0,
+  const successes = serial.flatMap(callsOf).filter(hasSucceeded);
+  const isCandidate = (call: Call) =>
+    hasSucceeded(call) &&
+    !(call.isRead || call.fault || call.wasRepeated) &&
+    mayBeRefusal(
+      call,
+      successes.filter(({ operation }) => operation.f === call.operation.f),
     );
-    if (effective.length === 0) return false;
-    if (usual.every((other) => statusOf(other) !== statusOf(call))) return true;
-    const successes = effective.flatMap(statementsIn);
-    if (statementsIn(call).every((statement) => successes.includes(statement))) return false;
-    // An answer that also occurs one at a time, such as the one for a duplicate, must still have all of its parts.
-    const alike = usual.filter((other) =>
-      statementsIn(call).every((statement) => statementsIn(other).includes(statement)),
-    );
-    return alike.length === 0 || alike.some((other) => shapeOf(other) === shapeOf(call));
-  };
   const candidates = callsOf(seen).filter(isCandidate);
   if (candidates.length === 0) return seen;
   return {

@@ -26,6 +26,10 @@ export const assertion: Kind = {
   readsEverything: false,
   // Only a test has an assertion, and it names its requests.
   propose: () => [],
+  problemWith: (_, { targeted }) =>
+    targeted?.assertion
+      ? undefined
+      : 'only a test that calls collide has an assertion; write kind: collision',
   itemsLike: (experiment) => [assertionItem(subjectLike(experiment))],
   async judge(experiment, seen, context) {
     if (seen.failure === undefined) return nothingWrong;

@@ -72,7 +72,7 @@ export const burst: Kind = {
   },
 };
 
-/** Both exceed the ten connections that the pools of Node's database clients have by default. */
+/** The number of requests in a burst. Both sizes exceed the ten connections that Node's database pools have by default. */
 export const burstSizes = { small: 12, large: 20 };
 /** With a database server and more requests than this, large bursts would cost too much. */
 const fewRequests = 6;
@@ -81,7 +81,7 @@ interface BurstSubject extends Subject {
   readonly size: number;
   /** How long the request takes by itself. */
   readonly usualUs: number;
-  /** If not, it is only compared with serial orders if it meets a limiter. */
+  /** Whether the burst is always compared with serial orders. Otherwise it is only compared if a limiter turns requests away. */
   readonly isCompared: boolean;
 }
 
@@ -92,7 +92,7 @@ const burstItem = (item: BurstSubject): AgendaItem => ({
     const tried = await tryUntilRestored(item, context, `sending a burst of ${item.name}`, (each) =>
       new BurstSearch(item, context, each).run(),
     );
-    // A burst that ends in a violation has been tried.
+    // A burst has no further schedules, so a violation that ends it does not hide any experiments.
     tried.endedBy = undefined;
     return tried;
   },
@@ -162,14 +162,14 @@ class BurstSearch {
   readonly #context: SearchContext;
   readonly #tried: TriedItem;
   readonly #move: ClientMove;
-  readonly #isExact: boolean;
+  readonly #startsFresh: boolean;
 
   constructor(item: BurstSubject, context: SearchContext, tried: TriedItem) {
     this.#item = item;
     this.#context = context;
     this.#tried = tried;
     this.#move = item.subject.round[0]!;
-    this.#isExact = context.lab.isExact(item.subject.round);
+    this.#startsFresh = context.lab.alwaysStartsFresh(item.subject.round);
   }
 
   /** Resolves with false as soon as a state turns out not to be restored. */
@@ -195,7 +195,7 @@ class BurstSearch {
     const calls = callsOf(seen);
     const isClosed = await this.#isClosed();
     // A burst that finds a rate limit used up would agree with its serial order, and prove nothing.
-    for (const behaviour of this.#isExact || (!isClosed && calls.every(hasSucceeded)) ? [] : known)
+    for (const behaviour of this.#startsFresh || (!isClosed && calls.every(hasSucceeded)) ? [] : known)
       if (!(await stillHolds(behaviour, lab))) return false;
     if (isClosed && !(await this.#examineRefusal(experiment, 1))) return false;
     if (calls.some(isTurnedAway) && !(await this.#wearOut(seen, isClosed))) return false;
@@ -231,7 +231,7 @@ class BurstSearch {
       reachesLimits: true,
     });
     if (typeof found === 'object') this.#tried.suspects.push(found);
-    return found !== 'closed before' || this.#isExact;
+    return found !== 'closed before' || this.#startsFresh;
   }
 
   /**
@@ -270,8 +270,8 @@ class BurstSearch {
         );
       const worn = await lab.observe(firstOf(slots));
       if (!(await this.#isClosed())) continue;
-      if (!countsAll) lab.noteLeftovers();
-      // The rounds that have found it closed already show nothing.
+      if (!countsAll) lab.noteLastingEffects();
+      // Drop the last rounds, in which the limiter was already turning every request away.
       const sent = [...worn.earlier.slice(this.#item.subject.state.flat().length), ...callsOf(worn)];
       const needed = Math.ceil((sent.findLastIndex((call) => !isTurnedAway(call)) + 1) / rounds[0]!.length);
       for (const count of new Set([needed || 1, slots])) {
@@ -297,11 +297,11 @@ class BurstSearch {
     // Workers need longer for the jobs of a burst than for one.
     if (judged.suspects.length > 0 && experiment.settleUs > 0)
       judged = await judge({ ...experiment, settleUs: repairUs });
-    if (!references.areRepeatable && !this.#isExact) return false;
+    if (!references.areRepeatable && !this.#startsFresh) return false;
     this.#tried.omissions.push(...judged.omissions);
     const [whole] = judged.suspects;
     if (whole === undefined) return true;
-    // If it is about a limit, most requests only lead up to that.
+    // If the bug is at a limit, most requests only use up the allowance. Send those one at a time, and end with a small burst.
     const accepted = callsOf(judged.fit.serial.samples[0]!).filter(hasSucceeded).length;
     const leading =
       accepted > 1 && accepted < seen.calls.length

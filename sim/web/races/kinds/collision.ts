@@ -20,9 +20,9 @@ import type { HoldOptions } from './schedules.ts';
 import {
   interleavings,
   lateMessages,
+  lockCheckSchedules,
   numbersOf,
   overtakings,
-  pastTheLock,
   simultaneous,
   switchPoints,
 } from './schedules.ts';
@@ -31,7 +31,7 @@ import { judgeSerially, roundMax } from './serial.ts';
 /** Of a pair with more accesses, the likely schedules come first, and the others at the end of the agenda. */
 const shortAccessesMax = 40;
 
-/** For each of the two requests that may begin: in a targeted test, and for a suspect that a fresh start has not confirmed. */
+/** How many interleavings are tried for each request that may go first: in a targeted test, and for a suspect that a fresh start has not confirmed. */
 const interleavingsMax = { ofTest: 150, ofSuspect: 16 };
 
 export const collision: Kind = {
@@ -87,7 +87,7 @@ function propose({ meetings, profiler, moves }: SurveyResult): Proposal[] {
     // No undo empties the caches of replicas.
     const needsMemory = readsReplicas(meeting);
     const schedules = 2 + accesses / (share === 'likely' ? 12 : 3);
-    const beginning = workOf[needsMemory || lab.isExact(round) ? 'freshStart' : 'experiment'];
+    const beginning = workOf[needsMemory || lab.alwaysStartsFresh(round) ? 'freshStart' : 'experiment'];
     return {
       item: needsMemory ? assumingMemory(item) : item,
       work: (3 + schedules) * (accesses + probes.length + beginning),
@@ -102,7 +102,7 @@ function acrossReplicas(meetings: readonly Meeting[], plan: ReplicaPlan, lab: La
   return meetings.flatMap((meeting) => {
     const added = firsts.includes(meeting) ? plan.collisionsFor(meeting) : [];
     // Two writes also meet as usual, unless that would take as many fresh starts again.
-    const isReplaced = added.length > (lab.isExact(meeting.round) ? 0 : 1);
+    const isReplaced = added.length > (lab.alwaysStartsFresh(meeting.round) ? 0 : 1);
     return isReplaced ? added : [meeting, ...added];
   });
 }
@@ -144,14 +144,14 @@ export class CollisionSearch extends ScheduleSearch<CollisionSubject> {
     return [...held, ...others.map((each) => [each])];
   }
 
-  /** Each request is expected to do what it does when it comes first. */
+  /** The schedules with more than one switch between two requests. They assume that each request makes the accesses that it makes when it runs first. */
   #withMoreSwitches(order: Order, round: Round, implied: Footprint): Round[] {
     const all = [...this.serial].flatMap(([[lead], { calls }]) => ({ lead, call: calls[lead!]! }));
     const calls = order.map((index) => (all.find(({ lead }) => lead === index) ?? all[0]!).call);
     const most = this.context.system.targeted
       ? interleavingsMax.ofTest
       : this.context.isThorough && interleavingsMax.ofSuspect;
-    const locked = pastTheLock(round, calls);
+    const locked = lockCheckSchedules(round, calls);
     if (!most) return locked;
     const rivals = [
       ...[...this.serial.values()].flatMap(callsOf).flatMap(({ footprint }) => footprint),

@@ -27,4 +27,4 @@ export const kinds: readonly Kind[] = [
   assertion,
 ];
 
-export const kindOf = ({ kind }: Experiment): Kind => kinds.find(({ name }) => name === kind)!;
+export const kindOf = ({ kind }: Pick<Experiment, 'kind'>): Kind => kinds.find(({ name }) => name === kind)!;

@@ -20,7 +20,7 @@ import type { AllowedFaults } from './schedules.ts';
 
 export interface Kind<E extends Experiment = Experiment, Seen extends Observed = Observed> {
   readonly name: E['kind'];
-  /** What it looks for, as a sentence for the reference of scenario files. */
+  /** What this kind of experiment looks for. The sentence is printed in the reference of scenario files. */
   readonly about: string;
   /** The fields that it has in a file, beyond those of all experiments. */
   readonly fields?: Readonly<Record<string, z.ZodType>>;
@@ -28,7 +28,11 @@ export interface Kind<E extends Experiment = Experiment, Seen extends Observed =
   readonly roundSize: readonly [least: number, most: number];
   /** Whether all reads of the scenario follow its round when a fresh start is to confirm it. They are then not stored with it. */
   readonly readsEverything: boolean;
-  /** The items that it adds to the agenda. It may guess, since this decides no verdict. */
+  /** Set if the script of its requests cannot stand for it, so that a regression test for another check must keep the experiment. */
+  readonly exceedsScripts?: true;
+  /** Why an experiment that a user has written cannot be run, if it cannot. */
+  problemWith?(experiment: E, system: TestedSystem): string | undefined;
+  /** Returns the items that this kind adds to the agenda. Guesses are allowed here, because they only choose what is tried. */
   propose(survey: SurveyResult): Proposal[];
   /** The items that try all other schedules of an experiment, since any change to a program moves its accesses. */
   itemsLike(experiment: E): AgendaItem[];
@@ -63,9 +67,9 @@ export interface AgendaItem {
 /** An item with what decides its place in the agenda. */
 export interface Proposal {
   readonly item: AgendaItem;
-  /** One of `ranks`, or a little more. */
+  /** The item's place in the agenda, lowest first: a value of `ranks` in `survey/pairs.ts`, plus a small amount to order similar items. */
   readonly rank: number;
-  /** An estimate, in accesses. */
+  /** The estimated cost of searching the item, counted in accesses. */
   readonly work: number;
 }
 
@@ -151,14 +155,14 @@ export class TriedItem {
   }
 }
 
-/** @param attempt notes what it has tried, and resolves with whether its states were restored. If not, it begins again */
+/** Searches an item, and begins again whenever `attempt` resolves with false, which means that an undo has not restored the state. */
 export async function tryUntilRestored(
   { name, subject: { round } }: Omit<AgendaItem, 'search'>,
   { system, lab }: SearchContext,
   activity: string,
   attempt: (tried: TriedItem) => Promise<boolean>,
 ): Promise<TriedItem> {
-  system.announce(activity + (lab.isExact(round) ? ', each time from a fresh start' : ''));
+  system.announce(activity + (lab.alwaysStartsFresh(round) ? ', each time from a fresh start' : ''));
   let tried!: TriedItem;
   const finished = lab.untilRestored(round, () => {
     tried = new TriedItem();
@@ -184,7 +188,7 @@ export const stillHolds = async ({ experiment, behaviour }: KnownBehaviour, lab:
 
 /** Some requests and the state from which they are sent. */
 export interface Subject extends Omit<AgendaItem, 'search'> {
-  /** One for each move, or none at all. */
+  /** How each move of the round behaved during the survey. Empty if there was no survey, as for an experiment from a file. */
   readonly known: readonly KnownBehaviour[];
 }
 

@@ -120,7 +120,7 @@ function seekLimit(item: LimitSubject, context: SearchContext): Promise<TriedIte
   const { name, walk, known } = item;
   const countIn = (moves: MoveSequence) => moves.filter(({ f }) => f === name).length;
   return tryUntilRestored(item, context, `repeating ${name} until something runs out`, async (tried) => {
-    const isExact = lab.isExact(item.subject.round);
+    const isExact = lab.alwaysStartsFresh(item.subject.round);
     const wasFresh = isExact || lab.isFresh;
     const first = await repeat(walk, item, lab, isExact ? 'cold' : undefined);
     // Earlier experiments may have used up a part of a rate limit, or of a session.
@@ -168,7 +168,7 @@ async function repeat(walk: MoveSequence, item: LimitSubject, lab: Lab, beginnin
   const windowUs = !isRejected && retried && !isTurnedAway(retried.call) ? retried.waitedUs : undefined;
   // Workers may still be busy with so many jobs, and no undo gives back what a program has counted in its memory.
   const isInMemory = (call: Call) => call.footprint.length === 0;
-  if (settleUs > 0 || turns.some((turn) => isInMemory(calls[turn]!))) lab.noteLeftovers();
+  if (settleUs > 0 || turns.some((turn) => isInMemory(calls[turn]!))) lab.noteLastingEffects();
 
   const limits = turns.filter(
     (turn) =>

@@ -43,6 +43,10 @@ export const replicas: Kind = {
   about: 'After the round, each probe goes to the replica that its value names. Their answers must agree.',
   roundSize: [1, 1],
   readsEverything: false,
+  problemWith: (experiment) =>
+    readsReplicas(experiment)
+      ? undefined
+      : 'its probes must go to at least two replicas, as in value: { replica: api2 }',
   propose: ({ profiler, moves, meetings }) =>
     new ReplicaPlan(profiler, moves).writesAmong(meetings).map((meeting) => {
       const item = replicasItem(subjectOf(meeting, profiler), meeting.unrelated);
@@ -93,7 +97,7 @@ function replicasItem(item: Subject, unrelated: readonly string[] = []): AgendaI
             after.operation.title === before.operation.title &&
             mismatches(answerIn(before, system), answerIn(after, system)).length > 0,
         );
-      if (seen.earlier.some(isChanged)) lab.noteLeftovers();
+      if (seen.earlier.some(isChanged)) lab.noteLastingEffects();
       return true;
     });
   return { name, subject, search };

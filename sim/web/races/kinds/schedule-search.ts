@@ -30,7 +30,7 @@ import { repairUs } from './serial.ts';
 const suspectsMax = 2;
 
 /** Whether a suspect is a reason to leave out the other schedules of its item. */
-export const isGrave = ({ cause, experiment }: Suspect): boolean =>
+export const endsItem = ({ cause, experiment }: Suspect): boolean =>
   cause.severity === 'data' || isEndlessRefusal(experiment);
 
 export interface ScheduledSubject extends Subject {
@@ -56,7 +56,7 @@ export abstract class ScheduleSearch<S extends ScheduledSubject = ScheduledSubje
   protected readonly serial = new Map<Order, Observed>();
   readonly #references: SharedReferences;
   /** Whether each experiment begins with a fresh start, so that there is nothing to check. */
-  readonly #isExact: boolean;
+  readonly #startsFresh: boolean;
 
   constructor(item: S, context: SearchContext, tried: TriedItem) {
     const { lab } = context;
@@ -64,7 +64,7 @@ export abstract class ScheduleSearch<S extends ScheduledSubject = ScheduledSubje
     this.tried = tried;
     this.#references = new SharedReferences(context);
     this.context = { ...context, references: this.#references };
-    this.#isExact = lab.isExact(item.subject.round);
+    this.#startsFresh = lab.alwaysStartsFresh(item.subject.round);
     this.usesMemory = lab.retentionUsOf(item.subject.round) > 0;
   }
 
@@ -138,14 +138,14 @@ export abstract class ScheduleSearch<S extends ScheduledSubject = ScheduledSubje
     const isPointless = (index: number) =>
       callsAt(index).every((call) => call.isUnsent || (isVariant && !hasSucceeded(call)));
     if (!idle.some(isPointless)) {
-      if (!this.#isExact && !(await usual.repeat(orders[0]!))) return false;
+      if (!this.#startsFresh && !(await usual.repeat(orders[0]!))) return false;
       for (const order of orders) {
         const round = order.map((index) => subject.round[index]!);
         for (const group of this.schedules(order, round))
           if (!(await this.#tryGroup(order, group))) return false;
       }
     }
-    if (this.#isExact) return true;
+    if (this.#startsFresh) return true;
     for (const index of idle) if (!(await stillHolds(known[index]!, this.context.lab))) return false;
     return this.#references.comparisonFor(subject).isRepeatable;
   }
@@ -155,7 +155,7 @@ export abstract class ScheduleSearch<S extends ScheduledSubject = ScheduledSubje
     const { tried } = this;
     const usualCalls = [...this.serial.values()].flatMap(callsOf);
     for (const round of group) {
-      const grave = tried.suspects.filter(isGrave);
+      const grave = tried.suspects.filter(endsItem);
       tried.isCutShort =
         !this.context.isExhaustive &&
         (grave.length >= suspectsMax || grave.some(({ experiment }) => isEndlessRefusal(experiment)));
@@ -186,7 +186,7 @@ export abstract class ScheduleSearch<S extends ScheduledSubject = ScheduledSubje
       return first;
     // The service may repair what a fault has left.
     if (experiment.round.some(isFaulty)) return this.#play(order, { ...experiment, settleUs: repairUs });
-    return this.tried.suspects.length > 0 || this.#isExact ? first : this.#playAgain(order, first);
+    return this.tried.suspects.length > 0 || this.#startsFresh ? first : this.#playAgain(order, first);
   }
 
   #withUsualCause(suspect: Suspect): Suspect {
@@ -209,7 +209,12 @@ export abstract class ScheduleSearch<S extends ScheduledSubject = ScheduledSubje
     const second = await this.#play(order, first.experiment);
     if (typeof second === 'string') return second === 'ended' ? first : second;
     const interleaving = interleavingOf(first.seen);
-    return interleaving !== '' && interleaving === interleavingOf(second.seen) ? second : first;
+    if (interleaving === '' || interleaving !== interleavingOf(second.seen)) return first;
+    const dropped =
+      second.suspects.length > 0
+        ? []
+        : first.suspects.map(({ cause }): Omission => ({ reason: 'unconfirmed', path: [cause.name] }));
+    return { ...second, omissions: [...second.omissions, ...dropped] };
   }
 
   /** If a serial order violates another check, there is nothing to compare with, and so even an exhaustive search is abandoned. */
@@ -229,13 +234,13 @@ export abstract class ScheduleSearch<S extends ScheduledSubject = ScheduledSubje
     const isInDoubt = experiment.round.some(isFaulty) || (!isUsual && !callsOf(seen).every(hasSucceeded));
     if (
       isInDoubt &&
-      !this.#isExact &&
+      !this.#startsFresh &&
       outlineOf(await lab.observe(subject, { order })) !== outlineOf(this.serial.get(order)!)
     )
       return 'not restored';
     const refused =
       retried && isTurnedAway(retried.call) && (await endlessRefusalAfter(experiment, move, this.context));
-    if (refused === 'closed before' && !this.#isExact) return 'not restored';
+    if (refused === 'closed before' && !this.#startsFresh) return 'not restored';
     if (typeof refused === 'object') return { experiment, seen, suspects: [refused], omissions: [] };
     return { ...(await this.judge(experiment, seen)), experiment, seen };
   }

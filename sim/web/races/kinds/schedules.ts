@@ -29,9 +29,9 @@ import type { TestedSystem } from '../system.ts';
 
 /** A request that is silent for longer than this waits for a timer or for work in memory, where it cannot be held. */
 export const unholdableUs = 8_000;
-/** Such a request gets so many different head starts. */
+/** How many different head starts are tried for a request that cannot be held. */
 const headStarts = 5;
-/** Faults strike so many writes of workers, and so many calls to each mock. */
+/** The most writes of workers, and the most calls to each mock, at which a fault is injected. */
 const [workerWritesMax, callsMax] = [8, 3];
 
 /** Names an access by its table and its number there. */
@@ -147,7 +147,7 @@ function lockCheckIn(footprint: Footprint): Access | undefined {
  * under that lock, and the second overtakes it there.
  * @param calls what each of the two does when it comes first
  */
-export function pastTheLock([first, second]: Round, calls: readonly Call[]): Round[] {
+export function lockCheckSchedules([first, second]: Round, calls: readonly Call[]): Round[] {
   const [mine, theirs] = calls.map(({ footprint }) => footprint) as [Footprint, Footprint];
   const [check, rivalCheck] = [lockCheckIn(mine), lockCheckIn(theirs)];
   if (check === undefined || rivalCheck === undefined) return [];

@@ -8,7 +8,7 @@ export const sequence: Kind = {
   about: 'Requests follow each other. Only the other checks apply.',
   roundSize: [0, sizeMax],
   readsEverything: false,
-  // The survey has sent them.
+  // The survey has already sent each request by itself, so there is nothing to add to the agenda.
   propose: () => [],
   itemsLike: () => [],
   judge: async () => nothingWrong,

@@ -31,7 +31,7 @@ const lifetimes = [
 const work = 1_000;
 const marginUs = 20_000;
 const rateWindowUs = 61_000_000;
-/** A load that follows the response gets so long. */
+/** How long to wait for a cache that responds first and reloads its entry afterwards. */
 const lateLoadUs = 1_000_000;
 /** Three requests fit side by side in a report. */
 const sizes = { small: 3, cold: 12 };
@@ -177,7 +177,7 @@ class StampedeSearch {
     for (const { move, hit } of this.#reads) reads.push({ move, hit: hit ?? (await this.#hitOf(move)) });
     [, this.#beginUs] = (await lab.observe(sequenceOf([...this.#state, []]), undefined, 'cold')).periodUs;
     // The bursts fill the caches.
-    lab.noteLeftovers();
+    lab.noteLastingEffects();
     let watched: Watched[] = [];
     for (const read of reads) {
       let cold = await lab.sendAt(0, this.#burstOf(read, sizes.cold));

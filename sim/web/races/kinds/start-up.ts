@@ -33,6 +33,18 @@ export const startUp: Kind = {
     'Replicas start together: the `client` of each move names one, and its `f` is `start-up`. They must leave what they do one after the other.',
   roundSize: [0, roundMax],
   readsEverything: false,
+  exceedsScripts: true,
+  // The start of a replica is no request.
+  roundsOf: () => [],
+  problemWith({ state, round }, { scenario }) {
+    const ids = entriesOf(scenario.machines, 'program').flatMap(([entry, { count }]) =>
+      count > 1 ? Array.from({ length: count }, (_, at) => `${entry}${at + 1}`) : [],
+    );
+    if (state.length > 0) return 'a start-up comes before all requests, so it cannot have a state';
+    return round.every(({ client }) => ids.includes(client))
+      ? undefined
+      : `each client of a start-up must be a replica${ids.length > 0 ? `, such as ${ids[0]}` : '; give a program count: 2'}`;
+  },
   propose: ({ profiler }) =>
     entriesOf(profiler.system.scenario.machines, 'program').flatMap(([entry, { count }]) =>
       count > 1 && profiler.lab.startWriters.includes(entry)
@@ -109,7 +121,7 @@ class StartUpSearch extends ScheduleSearch {
   }
 }
 
-/** Each takes a fresh start, so a replica is held at so many points. */
+/** The most points at which a starting replica is held. The number is small because each schedule needs a fresh start. */
 const startUpPointsMax = 6;
 
 /** The schedules in which two replicas start together. The first is held after the reads on which its writes are likeliest to rest. */

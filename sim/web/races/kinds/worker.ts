@@ -24,7 +24,8 @@ import { ordersOf } from '../judge/serial-runs.ts';
 import { shortTitleOf, violationOf } from '../judge/violation.ts';
 import type { Lab } from '../lab/lab.ts';
 import type { WorkerExperiment } from '../lab/workers.ts';
-import { isOfWorker, stepsIn, touches } from '../lab/workers.ts';
+import { isOfWorker, stepsIn, touches, upToLastChange } from '../lab/workers.ts';
+import { labelOf, sourceOf, valuesOf } from '../moves.ts';
 import type { Call, Observed } from '../observation.ts';
 import { callsOf, hasSucceeded } from '../observation.ts';
 import { ranks } from '../survey/pairs.ts';
@@ -32,13 +33,13 @@ import type { Situation } from '../survey/profiles.ts';
 import { dataOf } from '../survey/profiles.ts';
 import type { AgendaItem, Kind, Proposal, SearchContext, Subject, SurveyResult } from './kind.ts';
 import { subjectLike, tryUntilRestored, workOf } from './kind.ts';
-import { isGrave } from './schedule-search.ts';
+import { endsItem } from './schedule-search.ts';
 import { heldAfter, switchPoints } from './schedules.ts';
 import { judgeSerially } from './serial.ts';
 
-/** So many steps of a job and of a request are tried. */
-const pointsMax = { job: 8, request: 4 };
-/** A request that waits for a slow poll is sent so long before it. */
+/** A request meets a job in at most so many ways. */
+const schedulesMax = 16;
+/** If the worker polls rarely, the request is sent this long before the next poll, because it can only be held briefly. */
 const leadUs = 100_000;
 
 export const worker: Kind<WorkerExperiment> = {
@@ -53,6 +54,7 @@ export const worker: Kind<WorkerExperiment> = {
   },
   roundSize: [2, 2],
   readsEverything: true,
+  exceedsScripts: true,
   propose,
   itemsLike: (experiment) => [workerItem(subjectLike(experiment), experiment.places)],
   judge: (experiment, seen, context) =>
@@ -67,8 +69,7 @@ function jobOf({ call, background }: Pick<Situation, 'call' | 'background'>): Fo
   const queuedUs = call.footprint.find(({ committedUs }) => committedUs !== undefined)?.committedUs ?? 0;
   const later = background.filter((access) => isOfWorker(access) && access.atUs >= queuedUs);
   const first = later.findIndex((access) => touches(access, changedBy(call.footprint).map(kindOfData)));
-  const end = later.findLastIndex(({ committedUs, isCommit }) => committedUs !== undefined || isCommit) + 1;
-  return first < 0 ? [] : later.slice(first, end);
+  return first < 0 ? [] : upToLastChange(later.slice(first));
 }
 
 /** Each write that queues a job meets the writes that use the job's data, and those that have never worked once the job was done. */
@@ -102,9 +103,19 @@ function propose({ profiler, moves }: SurveyResult): Proposal[] {
         return [];
       const move = moves.next(queuing.walk, request.name, queuing.walk.at(-1)!.client);
       const walk = usual ? moves.joined(queuing.walk, usual.walk) : move && [...queuing.walk, move];
-      // What prepares the second request cannot come between the two.
-      if (walk?.length !== queuing.walk.length + 1) return [];
-      const [state, round] = [walk.slice(0, -2), walk.slice(-2)];
+      if (walk === undefined) return [];
+      // What prepares the second request comes before the job is queued, unless it builds on that.
+      const [queuer, between] = [queuing.walk.at(-1)!, walk.slice(queuing.walk.length, -1)];
+      if (
+        between.some((other) =>
+          Object.values(valuesOf(other)).some((value) => sourceOf(value) === labelOf(queuer)),
+        )
+      )
+        return [];
+      const [state, round] = [
+        [...queuing.walk.slice(0, -1), ...between],
+        [queuer, walk.at(-1)!],
+      ];
       const subject = {
         name: `${name} × ${request.name} × worker`,
         subject: profiler.experimentOf(state, round),
@@ -123,14 +134,15 @@ function workerItem({ name, subject }: Subject, places: readonly string[]): Agen
       const { lab, isExhaustive } = context;
       const references = new SharedReferences(context);
       const before = await lab.observe(base, { order: [0, 1] });
-      if (!hasSucceeded(before.calls[0]!) && !lab.isExact(base.round)) return false;
+      if (!hasSucceeded(before.calls[0]!) && !lab.alwaysStartsFresh(base.round)) return false;
       if (before.calls[1]!.isUnsent) return true;
-      for (const experiment of schedulesFor(
-        base,
-        await lab.observe(base, { order: [0] }),
-        before.calls[1]!,
-      )) {
-        tried.isCutShort = !isExhaustive && tried.suspects.some(isGrave);
+      const schedules = wasKeptAway(before, places)
+        ? schedulesFor(base, await lab.observe(base, { order: [0] }), before.calls[1]!)
+        : undefined;
+      if (schedules === undefined || schedules.length > schedulesMax)
+        tried.omissions.push({ reason: 'worker-steps', path: [name] });
+      for (const experiment of schedules?.slice(0, schedulesMax) ?? []) {
+        tried.isCutShort = !isExhaustive && tried.suspects.some(endsItem);
         if (tried.isCutShort) break;
         const judged = await worker.judge(experiment, await lab.observe(experiment), {
           ...context,
@@ -146,6 +158,13 @@ function workerItem({ name, subject }: Subject, places: readonly string[]): Agen
   return { name, subject, search };
 }
 
+/** Whether the worker has changed nothing before both requests were answered. Otherwise there is no run to compare with. */
+const wasKeptAway = ({ calls, background }: Observed, places: readonly string[]): boolean =>
+  stepsIn(background, places).every(
+    ({ atUs, committedUs }) =>
+      committedUs === undefined || atUs < calls[0]!.operation.callUs! || atUs > calls[1]!.operation.returnUs!,
+  );
+
 /**
  * The worker waits for the request after each step that matters to it, and the request for the worker.
  * @param alone the job without the request
@@ -157,13 +176,11 @@ function schedulesFor(
   request: Call,
 ): WorkerExperiment[] {
   const { returnUs } = queuing!.operation;
-  const all = stepsIn(
-    background.filter(({ atUs }) => atUs > returnUs!),
-    base.places,
-  );
-  const job = all.slice(
-    0,
-    all.findLastIndex(({ committedUs, isCommit }) => committedUs !== undefined || isCommit) + 1,
+  const job = upToLastChange(
+    stepsIn(
+      background.filter(({ atUs }) => atUs > returnUs!),
+      base.places,
+    ),
   );
   if (job.length === 0) return [];
   // A call to another service conflicts with nothing, but it is what cannot be taken back.
@@ -174,13 +191,11 @@ function schedulesFor(
   const delayUs = Math.max(0, Math.round(job[0]!.atUs - returnUs! - leadUs));
   const [first, second] = base.round as [ClientMove, ClientMove];
   return [
-    ...steps.slice(0, pointsMax.job).map((count) => ({ ...base, steps: count })),
-    ...switchPoints(request.footprint, job)
-      .slice(0, pointsMax.request)
-      .map((access) => ({
-        ...base,
-        round: [first, { ...heldAfter(second, access, request.footprint), ...(delayUs > 0 && { delayUs }) }],
-      })),
+    ...steps.map((count) => ({ ...base, steps: count })),
+    ...switchPoints(request.footprint, job).map((access) => ({
+      ...base,
+      round: [first, { ...heldAfter(second, access, request.footprint), ...(delayUs > 0 && { delayUs }) }],
+    })),
   ];
 }
 

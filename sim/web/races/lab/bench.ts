@@ -53,7 +53,7 @@ export interface InTurn {
   readonly order: Order;
   /** Whether each request waits for the background work of the one before. */
   readonly awaitsBackground?: boolean;
-  /** From 0. Each repetition is slower than the one before, so that durations differ. */
+  /** Which repetition of the order this is, counted from 0. Each is slower than the one before, so that durations differ. */
   readonly repetition?: number;
   /** Whether the requests get other numbers from `Math.random` than they do in all other runs. */
   readonly flipsCoins?: boolean;
@@ -96,7 +96,7 @@ const readsWhileStale = 7;
 const sequenceShift = 1_000;
 /** A wait beyond `longWaitUs` is left out if the idle system would need more events for it. */
 const idleEventsMax = 40_000;
-/** The same for each wait of `sendAt`. With Redis, this is enough for five minutes. */
+/** `sendAt` gives up on a wait that would take the idle system more events than this. With Redis, that allows about five minutes. */
 const waitEventsMax = 3_500;
 
 export class Bench {
@@ -123,7 +123,7 @@ export class Bench {
   #activeUs = 0;
   #idleEventsPerUs = 0;
   #repetition = 0;
-  /** An undo would remove them from the stores. */
+  /** Whether a client has logged in again since the state was saved. An undo would delete its new session, so none is allowed. */
   #hasNewSessions = false;
 
   constructor(system: TestedSystem, seed: string, { isJudged = false, hasStartUp }: BenchOptions = {}) {

@@ -61,7 +61,7 @@ export class Lab {
   entries: Bench['entries'] = new Map();
   startUs = 0;
   startWriters: Bench['startWriters'] = [];
-  /** By the name of a request. */
+  /** How long programs remember each request after an undo, by the name of the request. */
   readonly #retentionsUs: Map<string, number>;
   /** By the name of a request: the entry of the program that has answered it. */
   readonly #servers = new Map<string, string | undefined>();
@@ -73,7 +73,7 @@ export class Lab {
   /** The rounds of the saved state, and the last one that was played from it. */
   #state: readonly Round[] = [];
   #played: Round = [];
-  /** The two together as JSON, if another experiment may go on from there. */
+  /** `#state` followed by `#played`, as JSON. It is only set if the next experiment may continue from there without an undo. */
   #reached: string | undefined;
 
   /** @param retentionsUs those that another lab has learnt */
@@ -105,7 +105,7 @@ export class Lab {
   }
 
   /** Whether each experiment with these moves begins with a fresh start, so that its state cannot be wrong. */
-  isExact(moves: Round): boolean {
+  alwaysStartsFresh(moves: Round): boolean {
     return this.retentionUsOf(moves) === forever;
   }
 
@@ -115,13 +115,13 @@ export class Lab {
   }
 
   /** Notes that the experiments so far have left something that no undo removes, such as a filled cache or a used-up quota. */
-  noteLeftovers(): void {
+  noteLastingEffects(): void {
     this.#isSpoilt = true;
   }
 
   /** Whether the next experiment begins with a fresh start. */
   get isFresh(): boolean {
-    return this.#bench === undefined || this.#isSpoilt || this.isExact(this.#played);
+    return this.#bench === undefined || this.#isSpoilt || this.alwaysStartsFresh(this.#played);
   }
 
   /** All machines of the program that has answered a request. Empty if none has. */
@@ -189,7 +189,7 @@ export class Lab {
   async #prepare(experiment: Experiment, repetition: number, beginning: Beginning): Promise<Bench> {
     const { kind, state, round, probes } = experiment;
     const hasStartUp = kind === 'start-up';
-    const needsFresh = beginning === 'cold' || hasStartUp || this.isExact(round);
+    const needsFresh = beginning === 'cold' || hasStartUp || this.alwaysStartsFresh(round);
     const mayGoOn = beginning === 'approximate';
     const goesOn =
       mayGoOn && this.#bench !== undefined && !this.#isSpoilt && this.#reached === JSON.stringify(state);
@@ -197,7 +197,7 @@ export class Lab {
     if (goesOn) this.#state = state;
     else if (needsFresh || !(await this.#return(state, repetition > 0 ? repetitionUs : 0)))
       await this.#start(repetition, hasStartUp);
-    // A further read shows which values merely count requests.
+    // Later repetitions send one extra read first. A value that merely counts all requests then varies, and is recognised as noise.
     const bystander =
       needsFresh &&
       repetition > 1 &&

@@ -20,7 +20,9 @@ export const meetsWorker = (experiment: Experiment): experiment is WorkerExperim
   experiment.kind === 'worker';
 
 /** The longest wait for a worker to look for jobs. */
-const pollUsMax = 6_000_000;
+const pollUsMax = 16_000_000;
+/** A held result also delays the requests that share its connection, so a worker is not kept away for longer than this. */
+const awayUsMax = 2_000_000;
 /** A worker in the middle of a job may hold a lock that the request needs. */
 const heldUsMax = 450_000;
 
@@ -38,6 +40,13 @@ export function stepsIn(accesses: Footprint, places: readonly string[]): Footpri
   const first = steps.findIndex((access) => touches(access, places));
   return first < 0 ? [] : steps.slice(first);
 }
+
+/** Some accesses up to their last change. What follows is mostly a worker that polls. */
+export const upToLastChange = (accesses: Footprint): Footprint =>
+  accesses.slice(
+    0,
+    accesses.findLastIndex(({ committedUs, isCommit }) => committedUs !== undefined || isCommit) + 1,
+  );
 
 export class Workers {
   readonly #world: World;
@@ -66,11 +75,15 @@ export class Workers {
       this.#held.push(() => machine.resume());
     }
     await this.#holdAt((access) => touches(access, places), false);
+    const held = this.#held;
+    this.#world.at(this.#world.nowUs + awayUsMax, () => this.#held === held && this.release());
   }
 
   release(): void {
     this.#holds = undefined;
-    for (const letGo of this.#held.splice(0)) letGo();
+    const held = this.#held;
+    this.#held = [];
+    for (const letGo of held) letGo();
   }
 
   /** Releases the workers, and performs a task while one of them waits after so many steps. */

@@ -196,11 +196,11 @@ export class Profiler {
       const isRepeatable = result?.behaviours.every((other) => other === behaviour);
       if (
         (isRepeatable && result!.stale.size === 0) ||
-        (result ? lab.isExact(walk.slice(-1)) : retentionUs === forever)
+        (result ? lab.alwaysStartsFresh(walk.slice(-1)) : retentionUs === forever)
       )
         return result?.profile;
       // Otherwise the reads would show the effect from the beginning of the next check.
-      if (result?.stale.size !== 0) lab.noteLeftovers();
+      if (result?.stale.size !== 0) lab.noteLastingEffects();
       const mayOnlyEvict =
         isRepeatable && retentionUs === 0 && [...result!.stale].every((read) => this.#mayCache(read));
       if (!mayOnlyEvict || !(await setAside(result!.stale)))
@@ -285,7 +285,7 @@ export class Profiler {
       for (const f of shownBy) this.cachedReads.add(f);
       return shownBy;
     } finally {
-      lab.noteLeftovers();
+      lab.noteLastingEffects();
     }
   }
 
@@ -316,7 +316,7 @@ export class Profiler {
     const bystanders = new Moves(system.support.requests, 1)
       .probes([], [], false)
       .filter(({ f }) => f !== move.f && this.profiles.has(f) && !this.cachedReads.has(f));
-    if (!lab.isExact([move]))
+    if (!lab.alwaysStartsFresh([move]))
       await lab.observe({ ...experiment, probes: bystanders.slice(0, 1) }, { order: [], skipsIds: true });
     const slow = await lab.observe(settled, { ...alone, repetition: 1 });
     const again = await lab.observe(settled, alone);
@@ -329,7 +329,7 @@ export class Profiler {
     if (isInMemory && drifts) lab.noteRetention(move.f, forever);
     let usual: unknown = await read(1);
     const strays = (template: unknown) => mismatches(template, before).map(({ field }) => field.join());
-    const isInDoubt = () => !lab.isExact([move]) && strays(usual).length > 0;
+    const isInDoubt = () => !lab.alwaysStartsFresh([move]) && strays(usual).length > 0;
     for (const repetition of [2, 3]) if (isInDoubt()) usual = generalized(usual, await read(repetition));
     if (isInDoubt()) {
       // A value such as "2 minutes ago" moves on with time, whereas one from a cache stays or goes back to what it was.

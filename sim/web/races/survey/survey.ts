@@ -67,7 +67,7 @@ export class RequestSurvey {
       }
       if (count !== profiles.size || !missing().some(({ isChosen }) => isChosen)) continue;
       // The attempts themselves may have used up a login or a rate limit.
-      lab.noteLeftovers();
+      lab.noteLastingEffects();
       this.#tried.clear();
       for (const request of missing()) await this.#introduce(request, 2);
     }
@@ -79,7 +79,7 @@ export class RequestSurvey {
     const { profiles, lab } = this.#profiler;
     this.#isRough = false;
     // The sketches may have left anything in memory.
-    lab.noteLeftovers();
+    lab.noteLastingEffects();
     const selected = this.#requests.filter(({ isSelected }) => isSelected);
     await this.#redo(selected);
     await this.deepen();
@@ -317,7 +317,7 @@ export class RequestSurvey {
     };
     const move = first.walk.at(-1)!;
     const others: Situation[] = [];
-    /** Those in which the request has used the last of something. */
+    /** The situations in which the request has used the last of something, such as the last item in stock. */
     const lasts: Situation[] = [];
     /** A request may have several limits, such as the stock of an item and the quota of a user. */
     const refusals = new Set<string | undefined>();
