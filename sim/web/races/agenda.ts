@@ -20,6 +20,7 @@ import { Moves } from './moves.ts';
 import { type Meeting, meetingsOf, titleOfRound } from './survey/pairs.ts';
 import { Profiler } from './survey/profiles.ts';
 import { Routine } from './survey/routine.ts';
+import { SampledLogs } from './survey/sampled-logs.ts';
 import { RequestSurvey } from './survey/survey.ts';
 import { targetedMeeting } from './survey/targeted.ts';
 import { watchClients, watchedMeetings } from './survey/watched.ts';
@@ -34,6 +35,8 @@ export interface Agenda {
   readonly retentionsUs: ReadonlyMap<string, number>;
   /** What changes without any request, and is never written by one. */
   readonly ambient: readonly string[];
+  /** The tables that only get a sample of the requests. */
+  readonly sampled: readonly string[];
   readonly others: OtherRequests;
   /** For each write that has succeeded: whether it has worked. */
   readonly writes: Readonly<Record<string, boolean>>;
@@ -56,7 +59,16 @@ const partWork = 8_000;
 
 /** @throws WorldEnded the system cannot be simulated */
 export async function agendaOf(given: TestedSystem): Promise<Agenda> {
-  const system = { ...given, scenario: steadyScenario(given.scenario) };
+  const logs = new SampledLogs();
+  const system: TestedSystem = {
+    ...given,
+    scenario: steadyScenario(given.scenario),
+    onObserved: (seen) => logs.note(seen),
+    // A sampled row would otherwise be taken for a sign that a state was not restored.
+    get ignore() {
+      return [...given.ignore, ...logs.tables];
+    },
+  };
   const { targeted } = system;
   const { requests, isRead } = system.support;
   const moves = new Moves(requests, system.scenario.workload.clients);
@@ -130,6 +142,7 @@ export async function agendaOf(given: TestedSystem): Promise<Agenda> {
         profiler.ambient.filter((place) => place.includes('/') && !written.includes(place)).map(widened),
       ),
     ],
+    sampled: logs.tables,
     others: {
       read: readBy(footprint.filter((access) => access.writes.length === 0)),
       routine: Routine.forLeftovers(profiler.reads),

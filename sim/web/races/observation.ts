@@ -23,6 +23,8 @@ export interface Call extends OperationTraits {
   readonly isInstant?: boolean;
   /** Its status is that of a success, but its answer is not. The judge sets this to try whether it has had no effect. */
   readonly isSoftRefusal?: boolean;
+  /** Whether a table, key or file is left out of comparisons. */
+  ignores?(place: string): boolean;
   /** The machine that has answered it. */
   readonly servedBy?: string | undefined;
   /** The fault that has struck it. */
@@ -92,9 +94,13 @@ export function sortedRoutes(routes: readonly Route[]): Route[] {
   return [...byText.keys()].sort().map((text) => byText.get(text)!);
 }
 
+/** Its accesses, apart from those that only write to places which are left out of comparisons. */
+export const comparedAccessesOf = ({ footprint, ignores }: Call): Footprint =>
+  footprint.filter(({ writes }) => writes.length === 0 || !writes.every((place) => ignores?.(place)));
+
 /** What a call has done, without any values. The names of keys and files may be random, so only their machines count. */
 export function behaviourOf(call: Call): string {
-  const places = call.footprint.flatMap((access) =>
+  const places = comparedAccessesOf(call).flatMap((access) =>
     changedBy([access]).map((place) => (isSql(access) ? `${access.syntax?.command} ${place}` : access.store)),
   );
   return JSON.stringify([statusOf(call), [...new Set(places)].sort()]);

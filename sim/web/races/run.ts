@@ -151,12 +151,12 @@ class RaceRun {
     const scenario = this.#scenario;
     const agenda = this.#options.agendas?.get(scenario) ?? (await agendaOf(this.#system));
     this.#options.agendas?.set(scenario, agenda);
-    const { parts, ambient, writes, idleFields, unreached } = agenda;
+    const { parts, ambient, sampled, writes, idleFields, unreached } = agenda;
     const index =
       (/^[1-9]\d{0,14}$/.test(this.#seed) ? Number(this.#seed) - 1 : hashText(this.#seed) >>> 0) %
       parts.length;
     this.#seed = String(index + 1);
-    const ignore = [...this.#system.ignore, ...ambient];
+    const ignore = [...this.#system.ignore, ...ambient, ...sampled];
     const steady = {
       ...steadyScenario(scenario),
       workload: { ...scenario.workload, ...(ignore.length > 0 && { ignore }) },
@@ -198,7 +198,10 @@ class RaceRun {
     };
     const isSelected = (f: string) =>
       !this.#system.support.requests.some((request) => request.name === f && !request.isSelected);
-    const omissions = ambient.map((place): Omission => ({ reason: 'ambient', path: [place] }));
+    const omissions = [
+      ...ambient.map((place): Omission => ({ reason: 'ambient', path: [place] })),
+      ...sampled.map((place): Omission => ({ reason: 'sampled', path: [place] })),
+    ];
     return this.#concluded(
       withResults(onlyKinds(total, isSelected), { raceCoverage }),
       search,

@@ -11,7 +11,7 @@ import type { Scenario } from '../../engine/scenario/scenario.ts';
 import type { SerialSupport } from '../serial-support.ts';
 import type { ClientMove, Round } from './experiment.ts';
 import type { Declarations } from './judge/result.ts';
-import type { Call } from './observation.ts';
+import type { Call, Observed } from './observation.ts';
 
 /** Performs one run. `watch` gets its parts before the first event. */
 export type LaunchWorld = (
@@ -46,6 +46,8 @@ export interface TestedSystem extends Declarations {
   announce(activity: string): void;
   /** Is called after each experiment of a lab, and with an empty round after the start of each world. */
   onPlayed?(round: Round): void;
+  /** Is told of everything that a lab has seen. */
+  onObserved?(seen: Observed): void;
 }
 
 /** For a workload that knows nothing about `model: self`, such as that of a protocol. */

@@ -71,13 +71,17 @@ export const changesOf = ({ observed, serial }: DataDifference): Change[] =>
 export const isSurplus = ({ observed, serial }: DataDifference): boolean =>
   serial === undefined && observed!.before === undefined;
 
-/** Whether any request has been seen to query data of this kind. */
-export function isQueried(difference: DataDifference, { seen, serial, read }: Evidence): boolean {
+/** The places that any request has been seen to query. */
+export function queriedBy({ seen, serial, read }: Evidence): string[] {
   const queries = [seen, serial.samples[0]!]
     .flatMap((each) => [...each.earlier, ...callsOf(each), ...each.probes])
     .flatMap(({ footprint }) => footprint.filter(({ writes }) => writes.length === 0));
-  return intersect(
-    changesOf(difference).map(({ place }) => kindOfData(place)),
-    [...read, ...readBy(queries)].map(kindOfData),
-  );
+  return [...read, ...readBy(queries)];
 }
+
+/** Whether any request has been seen to query data of this kind. */
+export const isQueried = (difference: DataDifference, evidence: Evidence): boolean =>
+  intersect(
+    changesOf(difference).map(({ place }) => kindOfData(place)),
+    queriedBy(evidence).map(kindOfData),
+  );

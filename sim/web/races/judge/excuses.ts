@@ -18,10 +18,11 @@ import {
 } from '../../../engine/world/programs/footprints.ts';
 import type { Call, Observed } from '../observation.ts';
 import { behaviourOf, callsOf, hasFault, hasSucceeded } from '../observation.ts';
+import { patternOf } from '../survey/routine.ts';
 import type { Control } from './controls.ts';
 import { goneAfterWaiting, healingMsMax, latestRejectionIn, rejectedByTime } from './controls.ts';
 import type { AnswerDifference, DataDifference, Difference, Evidence } from './difference.ts';
-import { callsAt, changeOf, changesOf, isQueried, isSurplus } from './difference.ts';
+import { callsAt, changeOf, changesOf, isQueried, isSurplus, queriedBy } from './difference.ts';
 import type { FieldPath } from './noise.ts';
 import { fieldsIn } from './noise.ts';
 import { groupOf } from './result.ts';
@@ -35,6 +36,7 @@ export type ExcuseName =
   | 'replica'
   | 'order'
   | 'ambient'
+  | 'sampled'
   | 'overload'
   | 'error'
   | 'soft-refusal'
@@ -143,6 +145,14 @@ export const excuseTable: readonly (Excuse | Exclusion)[] = [
     basis: 'control run',
     title: 'data that changes without any request',
     appliedIn: 'agenda.ts',
+  },
+
+  // The same read, sent again and again during the survey, only sometimes adds a row.
+  {
+    name: 'sampled',
+    basis: 'control run',
+    title: 'tables that get a sample of all requests, and that none reads',
+    appliedIn: 'survey/sampled-logs.ts',
   },
 
   // For the next five rows, the control is the serial order that leaves the request out or also refuses it. It must explain all data.
@@ -322,7 +332,12 @@ function isDeadEntry({ store, place, after }: Change, seen: Observed): boolean {
 }
 
 /** Whether a row or key differs only in what reads change, too. A request that has not got through may or may not have done that. */
-function isRoutine({ observed, serial }: DataDifference, { routine }: Evidence): boolean {
+function isRoutine(difference: DataDifference, evidence: Evidence): boolean {
+  const [{ observed, serial }, { routine }] = [difference, evidence];
+  // Statistics by route or status are a hash in which each request has a field of its own.
+  const isStatistic = (change: Change) =>
+    routine.sharesKey(change) && !queriedBy(evidence).map(patternOf).includes(patternOf(change.place));
+  if (changesOf(difference).every(isStatistic)) return true;
   const isSameRowOrKey =
     observed?.place === serial?.place &&
     (!isSql(observed!) ||

@@ -29,6 +29,7 @@ import {
   unscheduled,
 } from '../experiment.ts';
 import { silenceUntilFailureUs, uuidsOf } from '../judge/copies.ts';
+import { isIgnored } from '../judge/result.ts';
 import type { Order } from '../judge/serial-runs.ts';
 import { duplicateOf, labelAfter, labelOf, withValues } from '../moves.ts';
 import type { Call, Observed } from '../observation.ts';
@@ -713,6 +714,7 @@ export class Bench {
         operation,
         footprint: interruptions.footprintOf(id),
         isRead,
+        ignores: (place) => isIgnored(place, this.#system.ignore),
         ...answer,
         ...support.traitsOf(context, operation),
       };

@@ -172,6 +172,7 @@ export class Lab {
       for (const { operation, servedBy } of [...callsOf(seen), ...seen.probes])
         if (servedBy !== undefined) this.#servers.set(operation.f, this.entries.get(servedBy));
       this.unusedIgnores = this.unusedIgnores.filter((entry) => !isIgnoreUsed(entry, seen));
+      this.#system.onObserved?.(seen);
       const check = bench.keptConnections > kept ? 'connections-returned' : bench.concern;
       if (check !== undefined) this.concerns.push({ check, experiment: suspected });
       // Leaked connections would empty the pool. A single one may be kept on purpose, and then would be in each world.

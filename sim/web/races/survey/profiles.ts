@@ -29,7 +29,7 @@ import { type Lab, unlessAbandoned } from '../lab/lab.ts';
 import { forever, longerRetentionUs } from '../lab/retention.ts';
 import { duplicateOf, type MoveSequence, Moves, withValues } from '../moves.ts';
 import type { Call, Observed } from '../observation.ts';
-import { behaviourOf, hasSucceeded } from '../observation.ts';
+import { behaviourOf, comparedAccessesOf, hasSucceeded } from '../observation.ts';
 import { finishesLater, type TestedSystem } from '../system.ts';
 import { idleFieldsOf } from './idle-writes.ts';
 import { commonLoads, isRemembered, kindOfLoad, loadsBeyond, loadsOf } from './loads.ts';
@@ -481,10 +481,10 @@ export const affects = (writer: UsedData, other: UsedData): boolean =>
 
 /** Is equal for situations in which a request sends the same kinds of statements, and gets the same kind of answer. */
 export function courseOf({ call, appended }: Pick<Situation, 'call' | 'appended'>): string {
-  const statements = call.footprint.map((access) =>
+  const statements = comparedAccessesOf(call).map((access) =>
     isSql(access) ? [access.reads, access.writes].join(' ') : access.store,
   );
-  const tables = writtenBy(call.footprint.filter(isSql));
+  const tables = writtenBy(comparedAccessesOf(call).filter(isSql));
   const flags = leavesOf(call.operation.output).filter(
     ({ field, value }) => typeof value === 'boolean' && !field.includes('*'),
   );

@@ -96,6 +96,15 @@ export class Routine {
     return change.store !== 'call' && this.#covers(traceOf(change));
   }
 
+  /** Whether reads also set the Redis key that a change sets, in whichever fields. */
+  sharesKey(change: Change): boolean {
+    const { store, pattern, effect } = traceOf(change);
+    const setters = this.#traces.filter((traces) =>
+      traces.some((other) => other.pattern === pattern && other.effect === 'set'),
+    );
+    return store === 'redis' && effect === 'set' && setters.length >= this.#readsMin;
+  }
+
   /** The places in which an observation has nothing but routine changes. */
   placesIn(seen: Observed): string[] {
     const traces = this.#traces.length === 0 ? [] : tracesOf(seen);

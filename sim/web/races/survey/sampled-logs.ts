@@ -1,0 +1,42 @@
+/**
+ * Finds the tables into which a service writes a sample of its requests, chosen by the clock or by chance. No two runs need agree on
+ * them. The evidence is that the same read sometimes adds a row and sometimes does not, and that no request looks at the table.
+ */
+
+import { addTo } from '../../../check/collections.ts';
+import type { Access } from '../../../engine/world/programs/accesses.ts';
+import { changedBy, isSql } from '../../../engine/world/programs/footprints.ts';
+import type { Observed } from '../observation.ts';
+import { hasSucceeded, statusOf } from '../observation.ts';
+
+export class SampledLogs {
+  /** For each read and status: the tables to which each of its calls has added rows. */
+  readonly #additions = new Map<string, string[][]>();
+  readonly #used = new Set<string>();
+
+  note({ earlier, calls, probes, background }: Observed): void {
+    const all = [...calls.flatMap((call) => call ?? []), ...probes];
+    // A worker that reads the table makes it a queue.
+    for (const footprint of [background, ...[...earlier, ...all].map((call) => call.footprint)])
+      for (const access of footprint)
+        if (!isAddition(access))
+          for (const place of [...access.reads, ...access.writes]) this.#used.add(place);
+    for (const call of all.filter((each) => each.isRead && hasSucceeded(each)))
+      addTo(
+        this.#additions,
+        `${call.operation.f} ${statusOf(call)}`,
+        changedBy(call.footprint.filter(isAddition)),
+      );
+  }
+
+  /** Those that are known so far, as entries for `ignore`. */
+  get tables(): string[] {
+    const sporadic = [...this.#additions.values()].flatMap((calls) =>
+      [...new Set(calls.flat())].filter((table) => calls.some((tables) => !tables.includes(table))),
+    );
+    return [...new Set(sporadic)].filter((table) => !this.#used.has(table));
+  }
+}
+
+const isAddition = (access: Access): boolean =>
+  isSql(access) && access.syntax?.command === 'insert' && access.reads.length === 0;
