@@ -89,7 +89,11 @@ export function raceSteps(
         event.task.operation === undefined &&
         contains({ fromUs: Math.min(...jobsUs), toUs: Math.max(...jobsUs) }, event),
     );
-  const during = jobsUs.length > 0 ? ofWorkers : sent.filter(isDuring);
+  // A worker may have got in the way of another worker, or of a request.
+  const involvesRequest = jobsUs.length === 0 || jobsUs.length < conflicts.length;
+  const during = [...ofWorkers, ...(involvesRequest ? sent.filter(isDuring) : [])]
+    .filter((event, at, all) => all.indexOf(event) === at)
+    .sort((left, right) => left.atUs - right.atUs);
   const roles = rolesOf(conflicts, during);
   const statements =
     roles.size > 0

@@ -5,7 +5,6 @@ import type { Outcome } from '../../engine/run/outcome.ts';
 import { entriesOf } from '../../engine/scenario/machines/spec.ts';
 import type { Scenario } from '../../engine/scenario/scenario.ts';
 import { changedBy } from '../../engine/world/programs/footprints.ts';
-import { sequenceOf } from './experiment.ts';
 import { dataIn } from './judge/diagnosis.ts';
 import { burst } from './kinds/burst.ts';
 import { roundMax } from './kinds/serial.ts';
@@ -87,7 +86,8 @@ export async function sendInTurn(
   seed: string,
   premise: readonly PremiseStep[],
 ): Promise<OneAtATime> {
-  const { kind, state, round } = experimentsOf(system).at(-1)!;
+  const experiment = experimentsOf(system).at(-1)!;
+  const { kind, round } = experiment;
   const isBurst = kind === burst.name || kind === stampede.name || round.length > roundMax;
   const { recoveryUs, machines } = system.scenario;
   const stated = premise.map(({ request }) => request - 1).filter((at) => at < round.length);
@@ -96,7 +96,7 @@ export async function sendInTurn(
   const lab = new Lab(system, seed);
   if (round.length === 0 || kind === startUp.name) return { steps: [], isRace: false };
   const sent = (inTurn: InTurn, settleUs: number) =>
-    unlessAbandoned(lab.during(() => lab.observe(sequenceOf([...state, round], settleUs), inTurn)));
+    unlessAbandoned(lab.during(() => lab.observe({ ...experiment, probes: [], settleUs }, inTurn)));
   const seen = await sent({ order }, recoveryUs);
   if (seen === undefined) return { steps: [], isRace: false, hasFailed: true };
   const calls = order.map((at) => seen.calls[at]!);

@@ -182,7 +182,7 @@ export function blameMeeting(request: Call, job: Footprint, entries: Entries): D
   return {
     cause: { name, identity, severity: 'data', kind: 'race condition' },
     conflicts: found?.conflicts ?? [request, task].flatMap((call) => marked(call, writesOf(call), 'write')),
-    culprits: [],
+    culprits: [request],
   };
 }
 
