@@ -2,7 +2,7 @@
 import type { Outcome } from '../../engine/run/outcome.ts';
 import type { Scenario } from '../../engine/scenario/scenario.ts';
 import type { Agenda } from './agenda.ts';
-import type { TargetedTest } from './system.ts';
+import type { TargetedTest, TestedSystem } from './system.ts';
 
 /** These are plain data, and can be sent to a worker. */
 export interface RaceControls {
@@ -22,6 +22,7 @@ export interface RaceHooks {
   /** Only sends each request once, and calls this afterwards with its name. After the start of a world or a pause, it gets no name. */
   readonly onTour?: (request: string | undefined) => void;
   readonly targeted?: TargetedTest | undefined;
+  readonly openBench?: TestedSystem['openBench'];
   /** Performs the recorded run that confirms a finding, and may remember it for the report. */
   readonly remember?: (scenario: Scenario, seed: string, run: () => Promise<Outcome>) => Promise<Outcome>;
 }

@@ -16,7 +16,7 @@ import type { Judgement } from './kinds/kind.ts';
 import { Notes } from './kinds/kind.ts';
 import { roundMax } from './kinds/serial.ts';
 import { startUp } from './kinds/start-up.ts';
-import { Bench, WorldEnded } from './lab/bench.ts';
+import { openBench, WorldEnded } from './lab/bench.ts';
 import { Lab, unlessAbandoned } from './lab/lab.ts';
 import { Moves } from './moves.ts';
 import type { Observed } from './observation.ts';
@@ -92,7 +92,7 @@ async function playAfresh(
   experiment: Experiment,
   isJudged: boolean,
 ): Promise<{ readonly outcome: Outcome; readonly seen?: Observed }> {
-  const bench = new Bench(system, seed, { isJudged, hasStartUp: experiment.kind === startUp.name });
+  const bench = openBench(system, seed, { isJudged, hasStartUp: experiment.kind === startUp.name });
   try {
     await bench.start();
     if (experiment.state.length > 0) await bench.advance(experiment.state);

@@ -121,6 +121,7 @@ class RaceRun {
     };
     return testedSystem(scenario, this.#catalogue, {
       launch: this.#launcher(guardHooksOf(this.#options)),
+      openBench: this.#options.openBench,
       announce,
       targeted: this.#options.targeted,
       onPlayed: (round) => this.#options.onTour?.(round[0]?.f),

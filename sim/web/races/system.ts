@@ -11,6 +11,7 @@ import type { Scenario } from '../../engine/scenario/scenario.ts';
 import type { SerialSupport } from '../serial-support.ts';
 import type { ClientMove, Round } from './experiment.ts';
 import type { Declarations } from './judge/result.ts';
+import type { AnyBench, BenchOptions } from './lab/bench.ts';
 import type { Call } from './observation.ts';
 
 /** Performs one run. `watch` gets its parts before the first event. */
@@ -42,6 +43,8 @@ export interface TestedSystem extends Declarations {
   readonly scenario: Scenario;
   readonly support: SerialSupport<WorkloadContext>;
   readonly launch: LaunchWorld;
+  /** Takes the place of the bench that would launch a world. */
+  readonly openBench?: ((system: TestedSystem, seed: string, options: BenchOptions) => AnyBench) | undefined;
   /** Says what is being tried, for a line of progress. */
   announce(activity: string): void;
   /** Is called after each experiment of a lab, and with an empty round after the start of each world. */
@@ -63,7 +66,7 @@ const anyWorkload: TestedSystem['support'] = {
 export function testedSystem(
   scenario: Scenario,
   catalogue: Catalogue,
-  means: Pick<TestedSystem, 'launch' | 'announce' | 'onPlayed' | 'targeted'>,
+  means: Pick<TestedSystem, 'launch' | 'openBench' | 'announce' | 'onPlayed' | 'targeted'>,
 ): TestedSystem {
   const support = workloadOf(scenario.workload, catalogue).serial ?? anyWorkload;
   const { consistency = support.consistency, ignore = [] } = scenario.workload;

@@ -3,11 +3,17 @@
 import type { Access } from '../../../sim/engine/world/programs/accesses.ts';
 import type { Change } from '../../../sim/engine/world/programs/changes.ts';
 import { classify } from '../../../sim/web/http/responses/classify.ts';
-import { sequenceOf } from '../../../sim/web/races/experiment.ts';
+import { type Experiment, sequenceOf } from '../../../sim/web/races/experiment.ts';
 import { BurstComparison } from '../../../sim/web/races/judge/burst-comparison.ts';
-import { Comparison, type SerialSampler } from '../../../sim/web/races/judge/comparison.ts';
+import {
+  Comparison,
+  type ComparisonMeans,
+  type SerialSampler,
+} from '../../../sim/web/races/judge/comparison.ts';
 import { ControlRuns } from '../../../sim/web/races/judge/controls.ts';
 import type { Fit } from '../../../sim/web/races/judge/judge.ts';
+import type { Declarations } from '../../../sim/web/races/judge/result.ts';
+import type { InTurn } from '../../../sim/web/races/lab/bench.ts';
 import type { Lab } from '../../../sim/web/races/lab/lab.ts';
 import type { Call, Observed } from '../../../sim/web/races/observation.ts';
 import { Routine } from '../../../sim/web/races/survey/routine.ts';
@@ -74,12 +80,20 @@ export const seen = (
 });
 
 /** What a system does with so many equal requests, one at a time. Its calls are in the order in which they are sent. */
-export type SerialBehaviour = (count: number, repetition: number) => Observed;
+export type SerialBehaviour = (count: number, repetition: number, inTurn?: InTurn) => Observed;
+
+/** What else the judge gets. */
+export interface Circumstances extends Partial<Declarations>, Pick<ComparisonMeans, 'excuses'> {
+  /** Default: a burst for more than two requests, and otherwise a collision. */
+  readonly kind?: string;
+  /** What a control run shows. By default, all keys have expired and no request is rejected. */
+  readonly control?: (experiment: Experiment) => Observed;
+}
 
 export function judged(
   observation: Observed,
   behave: SerialBehaviour,
-  declared: Partial<TestedSystem> = {},
+  { kind, excuses, control = () => seen([call(200)]), ...declared }: Circumstances = {},
 ): Promise<Fit> {
   // What the reads change is what remains if no request of the round is sent.
   const reads = observation.probes.length > 0 ? [{ ...behave(0, 0), calls: [] }] : [];
@@ -88,20 +102,23 @@ export function judged(
     ignore: [],
     support: { requests: [] },
     ...declared,
-  } as TestedSystem;
-  const round = observation.calls.map(() => ({ client: 'c1', f: 'request' }));
-  const sample: SerialSampler = async ({ order, repetition }) => {
-    const { calls, ...rest } = behave(order.length, repetition);
+  } as unknown as TestedSystem;
+  const movesFor = (calls: Observed['calls']) => calls.map(() => ({ client: 'c1', f: 'request' }));
+  const round = movesFor(observation.calls);
+  const sample: SerialSampler = async (inTurn) => {
+    const { order, repetition } = inTurn;
+    const { calls, ...rest } = behave(order.length, repetition, inTurn);
     return { ...rest, calls: round.map((_, index) => calls[order.indexOf(index)]) };
   };
-  const experiment = { ...sequenceOf([round]), kind: round.length > 2 ? 'burst' : 'collision' };
+  const experiment = {
+    ...sequenceOf([round], 0, movesFor(observation.probes)),
+    kind: kind ?? (round.length > 2 ? 'burst' : 'collision'),
+  };
   const Method = round.length > 2 ? BurstComparison : Comparison;
   const others = { read: [], routine: Routine.forLeftovers(reads) };
-  // In a control run, all keys have expired and no request is rejected.
-  const lab = { observe: async () => seen([call(200)]), noteLeftovers() {} } as unknown as Lab;
-  return new Method(system, experiment, { sample, others, controls: new ControlRuns(lab) }).judge(
-    observation,
-  );
+  const lab = { observe: async (run: Experiment) => control(run), noteLeftovers() {} } as unknown as Lab;
+  const means = { sample, others, controls: new ControlRuns(lab), ...(excuses && { excuses }) };
+  return new Method(system, experiment, means).judge(observation);
 }
 
 export const verdictOf = async (...given: Parameters<typeof judged>) =>

@@ -1,68 +1,121 @@
-/** Which schedules become suspects, with a lab that only hands out data. */
+/** Which schedules become suspects, and what a fresh start makes of them. */
 
-import { expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { sequenceOf } from '../../../sim/web/races/experiment.ts';
 import { ControlRuns } from '../../../sim/web/races/judge/controls.ts';
 import { collisionItem } from '../../../sim/web/races/kinds/collision.ts';
-import type { SearchContext } from '../../../sim/web/races/kinds/kind.ts';
-import { subjectLike } from '../../../sim/web/races/kinds/kind.ts';
-import type { InTurn } from '../../../sim/web/races/lab/bench.ts';
-import { Abandoned } from '../../../sim/web/races/lab/lab.ts';
+import { Notes, subjectLike } from '../../../sim/web/races/kinds/kind.ts';
+import { Lab } from '../../../sim/web/races/lab/lab.ts';
 import { Routine } from '../../../sim/web/races/survey/routine.ts';
-import { call, footprintOf, row, seen } from './observations.ts';
+import type { Reply, Service, Steps } from './memory/steps.ts';
+import { crash, increment, read, sleep, write } from './memory/steps.ts';
+import { sweepOf, systemOf } from './memory/sweep.ts';
 
-const round = ['c1', 'c2'].map((client) => ({ client, f: 'add' }));
-const item = collisionItem(subjectLike(sequenceOf([round])));
-const adding = (n: number, accesses = ['r db/usage', 'w db/usage']) =>
-  seen(
-    round.map(() => call(200, 0, { footprint: footprintOf(...accesses) })),
-    [row('usage', { n: 0 }, { n })],
-  );
+const setting = { hasServers: true, requests: { add: 'POST /' } };
+const round = ['c1', 'c2'].map((client) => ({ client, f: 'add', value: { label: `${client}.1` } }));
 
-/** @param collide gets the number of the collision, from 0. Serial orders always count to 2 */
-function tried(collide: (index: number) => ReturnType<typeof adding>, isExhaustive = false) {
-  let collisions = 0;
-  const lab = {
-    entries: new Map(),
-    startUs: 0,
-    concerns: [{ check: 'no-uncaught-error' }],
-    retentionUsOf: () => 0,
-    isExact: () => false,
-    untilRestored: (_: unknown, task: () => Promise<boolean>) => task(),
-    observe: async (_: unknown, inTurn?: InTurn) => (inTurn ? adding(2) : collide(collisions++)),
-  };
-  const system = { announce() {}, support: { requests: [] }, ignore: [], scenario: { recoveryUs: 0 } };
-  const context = {
-    system,
-    lab,
-    isExhaustive,
-    controls: new ControlRuns(lab as never),
-    allowed: () => [],
-    others: { read: [], routine: new Routine() },
-  };
-  return item.search(context as unknown as SearchContext);
+function* losing(): Steps {
+  yield* write('db/usage', (yield* read('db/usage')) + 1);
 }
 
+function* counting(): Steps {
+  yield* read('db/usage');
+  yield* increment('db/usage');
+}
+
+/** @param add gets the number of the collision since the program has started, from 1, or 0 while its request is alone */
+const serviceOf =
+  (add: (collision: () => number) => Steps<unknown>): Service =>
+  () => {
+    let [running, collisions, isColliding] = [0, 0, false];
+    function* handle(): Steps<Reply> {
+      running += 1;
+      if (running === 2) [collisions, isColliding] = [collisions + 1, true];
+      yield* add(() => (isColliding ? collisions : 0));
+      running -= 1;
+      isColliding &&= running > 0;
+      return 200;
+    }
+    return { handlers: { add: handle } };
+  };
+
+function tried(service: Service, isExhaustive = false) {
+  const system = systemOf(service, setting);
+  const others = { read: [], routine: new Routine() };
+  return new Lab(system, '1').during((lab) =>
+    collisionItem(subjectLike(sequenceOf([round]))).search({
+      ...{ system, lab, others, isExhaustive },
+      ...{ notes: new Notes(), controls: new ControlRuns(lab), allowed: () => [] },
+    }),
+  );
+}
+
+/** Loses an update in the first collision. @param later what it does in the others, after its read */
+const losingOnce = (later: () => Steps<unknown>) =>
+  serviceOf(function* (collision) {
+    const old = yield* read('db/usage');
+    if (collision() > 1) yield* later();
+    else yield* write('db/usage', old + 1);
+  });
+
 test('a difference that the same interleaving does not show again is no suspect', async () => {
-  expect((await tried((index) => adding(index === 0 ? 1 : 2))).suspects).toEqual([]);
+  const { suspects, experiments } = await tried(losingOnce(() => increment('db/usage')));
+  expect([suspects, experiments]).toEqual([[], 4]);
 });
 
 test('a difference stays a suspect if its repetition has interleaved in another way', async () => {
-  const { suspects } = await tried((index) => (index === 0 ? adding(1) : adding(2, ['w db/usage'])));
-  expect(suspects).toHaveLength(1);
+  expect((await tried(losingOnce(counting))).suspects).toHaveLength(1);
 });
 
 test('two suspects end an item, unless it is to be exhausted', async () => {
-  expect(await tried(() => adding(1))).toMatchObject({ experiments: 2, isCutShort: true });
-  expect(await tried(() => adding(1), true)).toMatchObject({ experiments: 4, isCutShort: false });
+  expect(await tried(serviceOf(losing))).toMatchObject({ experiments: 2, isCutShort: true });
+  expect(await tried(serviceOf(losing), true)).toMatchObject({ experiments: 4, isCutShort: false });
 });
 
 test('a schedule that crashes the program ends an item, unless it is to be exhausted', async () => {
-  const crashingFirst = (index: number) => {
-    if (index === 0) throw new Abandoned();
-    return adding(1);
-  };
-  expect(await tried(crashingFirst)).toMatchObject({ suspects: [], endedBy: { check: 'no-uncaught-error' } });
-  const exhausted = await tried(crashingFirst, true);
-  expect([exhausted.experiments, exhausted.suspects.length, exhausted.endedBy]).toEqual([4, 3, undefined]);
+  const crashingIfOvertaken = serviceOf(function* () {
+    const old = yield* read('db/usage');
+    if ((yield* read('db/usage')) !== old) yield* crash();
+    yield* write('db/usage', old + 1);
+  });
+  expect(await tried(crashingIfOvertaken)).toMatchObject({
+    suspects: [],
+    endedBy: { check: 'no-uncaught-error' },
+  });
+  const exhausted = await tried(crashingIfOvertaken, true);
+  expect([exhausted.experiments, exhausted.suspects.length, exhausted.endedBy]).toEqual([6, 4, undefined]);
+});
+
+describe('a suspect that a fresh start does not confirm', () => {
+  /** A program that has just started makes further reads, and is slow to open a second connection. That moves the race. */
+  const warmingUp =
+    (isColdSafe: boolean): Service =>
+    () => {
+      let served = 0;
+      function* add(): Steps<Reply> {
+        const isCold = served++ < 4;
+        if (isCold) {
+          if (served > 1) yield* sleep(200);
+          yield* read('db/usage');
+          yield* read('db/usage');
+        }
+        yield* isCold && isColdSafe ? counting() : losing();
+        return 200;
+      }
+      return { handlers: { add } };
+    };
+
+  test('gets its other schedules from there', async () => {
+    const { findings } = await sweepOf(warmingUp(false), setting);
+    expect(findings[0]?.experiment.round[0]?.interrupt).toMatchObject({ by: 'others', after: 3 });
+  });
+
+  test('is listed as unconfirmed if none of them shows it', async () => {
+    const { verdict, notCompared } = await sweepOf(warmingUp(true), setting);
+    expect(verdict).toBe('passed');
+    expect(notCompared).toContainEqual({
+      reason: 'unconfirmed',
+      path: [expect.stringContaining('race condition')],
+    });
+  });
 });

@@ -71,7 +71,7 @@ export interface Retried {
   readonly mayExpire: boolean;
 }
 
-interface BenchOptions {
+export interface BenchOptions {
   /** Whether the run goes through its recovery phase and all checks after `close`, instead of just stopping. */
   readonly isJudged?: boolean;
   /** Whether the programs wait for an experiment to start them. */
@@ -98,6 +98,12 @@ const sequenceShift = 1_000;
 const idleEventsMax = 40_000;
 /** The same for each wait of `sendAt`. With Redis, this is enough for five minutes. */
 const waitEventsMax = 3_500;
+
+/** What a lab and a replay need of a bench. Tests have another one, which keeps a whole system in memory. */
+export type AnyBench = Omit<Bench, 'earlier' | 'watchClients'>;
+
+export const openBench = (system: TestedSystem, seed: string, options: BenchOptions): AnyBench =>
+  system.openBench?.(system, seed, options) ?? new Bench(system, seed, options);
 
 export class Bench {
   /** The calls that have led to the saved state. */

@@ -15,8 +15,8 @@ import type { Call, Observed } from '../observation.ts';
 import { callsOf, hasSucceeded } from '../observation.ts';
 import { loadsOf } from '../survey/loads.ts';
 import type { TestedSystem } from '../system.ts';
-import type { InTurn, Retried } from './bench.ts';
-import { Bench, WorldEnded } from './bench.ts';
+import type { AnyBench, InTurn, Retried } from './bench.ts';
+import { openBench, WorldEnded } from './bench.ts';
 import { forever, longerRetentionUs } from './retention.ts';
 
 /** How much later each repetition begins. It changes the seconds and the milliseconds of all timestamps. */
@@ -58,16 +58,16 @@ export class Lab {
   /** The entries of `ignore` that have matched nothing so far. */
   unusedIgnores: readonly string[];
   /** The entry of each machine, such as `api` for `api2`. Like the next two fields, it is only known after the first experiment. */
-  entries: Bench['entries'] = new Map();
+  entries: AnyBench['entries'] = new Map();
   startUs = 0;
-  startWriters: Bench['startWriters'] = [];
+  startWriters: AnyBench['startWriters'] = [];
   /** By the name of a request. */
   readonly #retentionsUs: Map<string, number>;
   /** By the name of a request: the entry of the program that has answered it. */
   readonly #servers = new Map<string, string | undefined>();
   readonly #system: TestedSystem;
   readonly #seed: string;
-  #bench: Bench | undefined;
+  #bench: AnyBench | undefined;
   /** Whether the present world serves for no further experiment. */
   #isSpoilt = false;
   /** The rounds of the saved state, and the last one that was played from it. */
@@ -186,7 +186,7 @@ export class Lab {
   }
 
   /** Returns a bench whose saved state is that of an experiment. */
-  async #prepare(experiment: Experiment, repetition: number, beginning: Beginning): Promise<Bench> {
+  async #prepare(experiment: Experiment, repetition: number, beginning: Beginning): Promise<AnyBench> {
     const { kind, state, round, probes } = experiment;
     const hasStartUp = kind === 'start-up';
     const needsFresh = beginning === 'cold' || hasStartUp || this.isExact(round);
@@ -287,7 +287,7 @@ export class Lab {
   async #start(repetition: number, hasStartUp: boolean): Promise<void> {
     await this.#close();
     this.#isSpoilt = repetition > 0 || hasStartUp;
-    const bench = new Bench(this.#system, repetition === 0 ? this.#seed : `${this.#seed}.${repetition}`, {
+    const bench = openBench(this.#system, repetition === 0 ? this.#seed : `${this.#seed}.${repetition}`, {
       hasStartUp,
     });
     [this.#bench, this.#state, this.#played] = [bench, [], []];

@@ -1,0 +1,399 @@
+/** Which races of two requests the search finds in services in memory, and which designs it accepts. */
+
+import { describe, expect, test } from 'vitest';
+import { coveredLines } from '../../../reports/words/covered.ts';
+import { describePairs } from './memory/pairs.ts';
+import type { Process, Reply, Service, Steps } from './memory/steps.ts';
+import {
+  claim,
+  increment,
+  mutex,
+  read,
+  remove,
+  send,
+  shared,
+  sleep,
+  spawn,
+  update,
+  write,
+} from './memory/steps.ts';
+import { sweepOf } from './memory/sweep.ts';
+
+/** Changes a state only if it is the expected one. */
+function* move(name: unknown, from: unknown, to: unknown): Steps<Reply> {
+  if ((yield* read(`api/${name}`)) !== from) return 409;
+  yield* write(`api/${name}`, to);
+  return [200, { state: to }];
+}
+
+/** With the bug, `guarded` lets its tasks overlap. */
+const designs =
+  (bug: boolean): Service =>
+  ({ nowMs, randomId }) => {
+    const locked = mutex();
+    const guarded = <T>(task: Steps<T>) => (bug ? task : locked(task));
+    let [isBusy, version, window] = [false, randomId(), { endMs: 0, used: 0 }];
+    function* add(): Steps {
+      const count = yield* read('api/count');
+      yield* sleep(20);
+      yield* write('api/count', count + 1);
+    }
+    function* addLater(): Steps {
+      yield* sleep(300);
+      yield* guarded(add());
+    }
+    const handlers: Process['handlers'] = {
+      login: ({ client }) => [200, {}, client],
+      create: () => [201, { id: randomId() }],
+      pay: ({ values }) => locked(move(values.order, 0, 'paid')),
+      ship: ({ values }) => locked(move(values.order, 'paid', 'shipped')),
+      refund: ({ values }) => guarded(move(values.order, 'paid', 'refunded')),
+      open: () => guarded(move('link', 0, 'used')),
+      bonus: ({ cookie }) => guarded(move(cookie, 0, 'granted')),
+      *rotate({ cookie }) {
+        return (yield* guarded(move(cookie, 0, 'used'))) === 409 ? 409 : [200, {}, randomId()];
+      },
+      *work() {
+        if (isBusy) return bug ? 500 : 503;
+        isBusy = true;
+        yield* sleep(20);
+        isBusy = false;
+        return 200;
+      },
+      'edit/1': () => [200, { version }],
+      *'edit/2'({ values }) {
+        if (values.version !== version) return 412;
+        if (bug) yield* sleep(50);
+        version = randomId();
+        return 204;
+      },
+      *send() {
+        if (nowMs() >= window.endMs) window = { endMs: nowMs() + 1000, used: 0 };
+        const { used } = window;
+        if (used >= 1) return 429;
+        if (bug) yield* sleep(10);
+        window.used = used + 1;
+        return 200;
+      },
+      *add() {
+        yield* spawn(addLater());
+        return 202;
+      },
+      *count() {
+        return [200, { count: yield* read('api/count') }];
+      },
+    };
+    return { handlers };
+  };
+
+const login = ['POST /login'];
+const count = 'GET /count';
+const steps = { pay: 'POST /pay/{order}', ship: 'POST /ship/{order}', refund: 'POST /refund/{order}' };
+const design = { service: designs, kind: 'collision' };
+const secondSuccess = /both got 20\d; one at a time, the second gets 4\d\d/;
+
+describePairs({
+  'a link that a GET uses up': {
+    ...design,
+    setting: { requests: { open: 'GET /confirm' } },
+    finding: secondSuccess,
+    requests: /^open open$/,
+    isKept: true,
+  },
+  'a bonus that each user gets once': {
+    ...design,
+    setting: { login, requests: { bonus: 'POST /bonus' } },
+    finding: secondSuccess,
+    requests: /^bonus bonus$/,
+  },
+  'a cookie that works once': {
+    ...design,
+    setting: { login, requests: { rotate: 'POST /rotate' } },
+    finding: secondSuccess,
+    requests: /rotate rotate$/,
+  },
+  '500 instead of 503 under contention': {
+    ...design,
+    setting: { requests: { work: { request: 'POST /exclusive', status: 200 } } },
+    finding: /got 500; one at a time, it gets 200/,
+    requests: /^work work$/,
+  },
+  'a random version that is read and sent back': {
+    ...design,
+    setting: {
+      requests: {
+        edit: [
+          { request: 'GET /doc', capture: { version: '$.version' } },
+          { request: 'PUT /doc', headers: { 'if-match': '{version}' } },
+        ],
+      },
+    },
+    finding: secondSuccess,
+    requests: /edit\/2 edit\/2$/,
+  },
+  'a request that needs two others before it': {
+    ...design,
+    setting: { requests: { create: { request: 'POST /orders', capture: { order: '$.id' } }, ...steps } },
+    finding: /one at a time, .* gets 409/,
+    requests: /^create pay (ship refund|refund \w+)$/,
+  },
+  'a rate limiter': {
+    ...design,
+    setting: { requests: { send: 'POST /limited' } },
+    finding: secondSuccess,
+    requests: /^send send$/,
+  },
+  'a write that is finished in the background': {
+    ...design,
+    setting: { requests: { add: { request: 'POST /later', background: true }, count } },
+    finding: /api\/count had "1"; one at a time, it has "2"/,
+    requests: /^add add$/,
+  },
+  'another response of an eventually consistent service': {
+    ...design,
+    setting: { consistency: 'eventual', requests: { bonus: 'POST /bonus', count } },
+    finding: secondSuccess,
+    requests: /^bonus bonus$/,
+  },
+
+  // The two requests do not reach the lock in step, and one switch is harmless, since it only lets one run before the other.
+  'a lock that is checked and taken in two steps': {
+    service: (bug) => () => {
+      function* mark(flag: number): Steps<Reply> {
+        if (yield* read('cache/lock')) return 409;
+        if (bug) yield* write('cache/lock', 1, 5_000);
+        else if (!(yield* claim('cache/lock', 5_000))) return 409;
+        yield* write('db/order', (yield* read('db/order')) | flag);
+        yield* remove('cache/lock');
+        return 200;
+      }
+      function* pack(): Steps<Reply> {
+        for (const table of ['db/address', 'db/carrier']) yield* read(table);
+        return yield* mark(2);
+      }
+      return { handlers: { pay: () => mark(1), pack } };
+    },
+    setting: { hasServers: true, requests: { pay: 'POST /pay', pack: 'POST /pack' } },
+    kind: 'collision',
+    finding: /db\/order had value: \d; one at a time, it has value: 3/,
+  },
+  'a defect behind the last listed value of a variable': {
+    service: (bug) => () => ({
+      handlers: {
+        *pay({ values }) {
+          const hasBug = bug && values.method === 'voucher';
+          const old = yield* read('db/account');
+          yield* update('db/account', (now) => (hasBug ? old : now) + 1);
+          return 200;
+        },
+      },
+    }),
+    setting: {
+      hasServers: true,
+      variables: { method: ['card', 'cash', 'cheque', 'transfer', 'debit', 'voucher'] },
+      requests: { pay: { request: 'POST /pay', json: { method: '{method}' } } },
+    },
+    kind: 'collision',
+    finding: /db\/account had value: 1; one at a time, it has value: 2/,
+  },
+  'a cancellation that meets the worker which ships the order': {
+    service: (bug) => () => {
+      const change = (from: string, to: string) =>
+        update<string>('db/order', (state) => (state === from ? to : state));
+      function* work(): Steps {
+        for (; ; yield* sleep(500)) {
+          if ((yield* read<string>('db/order')) !== 'open') continue;
+          if (!bug && (yield* change('open', 'shipped')) !== 'open') continue;
+          yield* send('carrier', 'parcel');
+          if (bug) yield* write('db/order', 'shipped');
+        }
+      }
+      return {
+        start: () => spawn(work()),
+        handlers: {
+          *order() {
+            return (yield* update<string>('db/order', (state) => state || 'open')) ? 409 : 202;
+          },
+          *cancel() {
+            return (yield* change('open', 'cancelled')) === 'open' ? 200 : 409;
+          },
+        },
+      };
+    },
+    setting: {
+      hasServers: true,
+      mocks: { carrier: {} },
+      requests: { order: { request: 'POST /order', background: true }, cancel: 'POST /cancel' },
+    },
+    kind: 'worker',
+    finding: /POST \/cancel/,
+    isKept: true,
+  },
+});
+
+test('a few starts of a service carry all collisions, because its files are put back', async () => {
+  const { coverage, outcomes } = await sweepOf(designs(false), {
+    variables: { order: ['a', 'b'] },
+    requests: steps,
+  });
+  expect(coverage.collisions).toBeGreaterThan(20);
+  expect(outcomes[0]!.processes).toBeLessThan(4);
+});
+
+test('a sweep reports each of its races, the worst first', async () => {
+  const requests = { work: 'POST /exclusive', open: 'GET /confirm' };
+  const { findings } = await sweepOf(designs(true), { requests }, { stopsAtDamage: false });
+  expect(findings.map(({ severity }) => severity)).toEqual(['data', 'error']);
+});
+
+test('a scenario without a write is inconclusive', async () => {
+  const { reasons } = await sweepOf(designs(false), { requests: { count } });
+  expect(reasons).toEqual([{ type: 'never-worked', writes: [] }]);
+});
+
+test('a service that turns down every write with the status 200 proves nothing', async () => {
+  const service: Service = ({ randomId }) => {
+    const refuse = (): Reply => [200, { success: false, id: randomId() }];
+    return { handlers: { deposit: refuse, balance: refuse } };
+  };
+  const { reasons } = await sweepOf(service, { requests: { deposit: 'POST /', balance: 'GET /' } });
+  expect(reasons).toEqual([{ type: 'never-worked', writes: ['deposit'] }]);
+});
+
+const addAndList = { rounds: 2, requests: { add: 'POST /', list: { request: 'GET /', weight: 0 } } };
+
+test.each(['number', 'id', 'updatedAt'])('a lost update is found in a field called %s', async (field) => {
+  const service: Service = () => {
+    let count = 0;
+    return {
+      handlers: {
+        list: () => [200, { [field]: count }],
+        *add() {
+          const old = count;
+          yield* sleep(20);
+          count = old + 1;
+          return 200;
+        },
+      },
+    };
+  };
+  const [finding] = (await sweepOf(service, addAndList)).findings;
+  expect(finding?.violation.evidence).toMatchObject({ differences: [{ field: [field] }] });
+  expect(finding?.saved.workload.script).toHaveLength(2);
+});
+
+test('ids that skip are accepted under any name, and the outcome says so', async () => {
+  const service: Service = () => {
+    const items: object[] = [];
+    let [count, isBusy] = [0, false];
+    return {
+      handlers: {
+        list: () => [200, items],
+        *add() {
+          // An attempt that meets another one uses up a number.
+          count += isBusy ? 2 : 1;
+          const item = { total: count };
+          isBusy = true;
+          yield* sleep(100);
+          isBusy = false;
+          items.push(item);
+          return [200, item];
+        },
+      },
+    };
+  };
+  const { verdict, notCompared } = await sweepOf(service, addAndList);
+  expect(verdict).toBe('passed');
+  expect(notCompared).toContainEqual({ reason: 'varying', path: ['add', 'total'] });
+});
+
+describe('what a program keeps in memory is not taken for noise, although its files are put back', () => {
+  const upTo = (limit: number): Service => {
+    return ({ randomId }) => {
+      let count = 0;
+      function* add(): Steps<Reply> {
+        if (count >= limit) return 200;
+        yield* write('api/count', limit > 1 ? randomId() : 1);
+        count += 1;
+        return [200, 'in time'];
+      }
+      return { handlers: { add } };
+    };
+  };
+  const counter: Service = () => {
+    let count = 0;
+    function* add(): Steps<Reply> {
+      const old = count;
+      yield* write('api/count', old + 1);
+      count = old + 1;
+      return 200;
+    }
+    return { handlers: { add } };
+  };
+
+  test.each([
+    ['a counter', counter],
+    ['a flag', upTo(1)],
+    ['a limit', upTo(5)],
+  ])('%s', async (_, service) => {
+    expect((await sweepOf(service, { requests: { add: 'POST /' } })).findings).toMatchObject([
+      { severity: 'data' },
+    ]);
+  });
+});
+
+describe('a service with Redis and a read', () => {
+  const sweepWith = (service: Service) =>
+    sweepOf(service, { hasServers: true, requests: { likes: 'GET /', like: 'POST /' } });
+  const cachedIn =
+    (isLate: boolean): Service =>
+    () => {
+      let cached: (() => Steps<number>) | undefined;
+      const load = () => shared(() => read('cache/likes'));
+      return {
+        handlers: {
+          *likes() {
+            const loading = cached ?? load();
+            if (isLate) yield* loading();
+            cached = loading;
+            return [200, yield* loading()];
+          },
+          *like() {
+            yield* increment('cache/likes');
+            cached = undefined;
+            return 200;
+          },
+        },
+      };
+    };
+
+  test('needs no fresh starts if it counts all requests in its store', async () => {
+    const { verdict, coverage } = await sweepWith(() => ({
+      handlers: {
+        *likes() {
+          yield* increment('cache/requests');
+          return [200, yield* read('cache/likes')];
+        },
+        *like() {
+          yield* increment('cache/requests');
+          yield* increment('cache/likes');
+          return 200;
+        },
+      },
+    }));
+    expect([verdict, coverage.restarted]).toEqual(['passed', []]);
+  });
+
+  test('fails if the read fills its cache too late', async () => {
+    const { findings } = await sweepWith(cachedIn(true));
+    expect(findings[0]?.message).toContain('returned 0; one at a time, it returns 1');
+  });
+
+  test('starts afresh for a cached read alone, and says so', async () => {
+    const { verdict, outcomes, scenario } = await sweepWith(cachedIn(false));
+    expect(verdict).toBe('passed');
+    expect(coveredLines({ sweep: { outcomes }, scenario, findings: [] } as never)).toContainEqual(
+      expect.stringMatching(/^slow, since .*: likes$/),
+    );
+  });
+});

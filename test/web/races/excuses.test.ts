@@ -1,0 +1,717 @@
+/** For each row of the table of excuses: what it excuses, and what it must still report. */
+
+import { describe, expect, test } from 'vitest';
+import type { Change } from '../../../sim/engine/world/programs/changes.ts';
+import type { Experiment } from '../../../sim/web/races/experiment.ts';
+import { judgeAgreement } from '../../../sim/web/races/judge/agreement.ts';
+import { allExcuses, type ExcuseName } from '../../../sim/web/races/judge/excuses.ts';
+import { violationOf } from '../../../sim/web/races/judge/violation.ts';
+import type { Call, Observed } from '../../../sim/web/races/observation.ts';
+import { notComparedIn } from '../../../sim/web/races/outcomes.ts';
+import type { Omission } from '../../../sim/web/races/results.ts';
+import type { Consistency } from '../../../sim/web/serial-support.ts';
+import { added, counted, counter, ok, once, read, times, token } from './behaviours.ts';
+import * as steps from './memory/steps.ts';
+import { type Setting, sweepOf } from './memory/sweep.ts';
+import type { Circumstances, SerialBehaviour } from './observations.ts';
+import { access, call, footprintOf, judged, row, seen, verdictOf } from './observations.ts';
+import { describeRewritings, type JudgedCase } from './rewritings.ts';
+
+/** For a row that takes effect outside the comparison with serial orders. */
+type OtherCase = readonly [
+  title: string,
+  run: () => Promise<{ readonly verdict: string; readonly omissions: readonly Omission[] }>,
+  verdict: string,
+];
+type Example = JudgedCase | OtherCase;
+
+interface Examples {
+  readonly excuses: readonly [Example, ...Example[]];
+  readonly reports: readonly [Example, ...Example[]];
+}
+
+const killed = (more: Partial<Call> = {}) => call(502, undefined, { fault: { by: 'kill' }, ...more });
+const transfer: SerialBehaviour = (count) =>
+  seen([ok], count > 0 ? [...counted(1), row('bank', { n: 1 }, { n: 0 })] : []);
+
+const touched = (at: number) => row('session', { at: 0 }, { at });
+const touching: SerialBehaviour = (count, run) =>
+  seen([ok], count > 0 ? [touched(1 + run), ...counted(1)] : []);
+const secret = (hash: number, name: number) => [row('user', { hash: 0, name: 0 }, { hash, name })];
+
+/** Each new row has a random hash, and names the hash of an earlier row, or else a fixed one. */
+const chainOf = (run: number, ...previous: number[]) =>
+  seen(
+    previous.map(() => ok),
+    previous.map((at, id) =>
+      row('ledger', undefined, {
+        id,
+        hash: `hash-${run}-of-${id}`,
+        after: at < 0 ? 'the origin' : `hash-${run}-of-${at}`,
+      }),
+    ),
+  );
+const chain: SerialBehaviour = (count, run) => chainOf(run, ...times(count, (at) => at - 1));
+
+/** Each copy of a burst extends a date by a day, from the present time on, and answers with the new date. */
+const extensionsOf = (atS: number, ...days: number[]) =>
+  seen(
+    days.map((day) =>
+      call(200, { until: new Date(1_767_225_600_000 + atS * 1000 + day * 86_400_000).toISOString() }),
+    ),
+    [],
+    { periodUs: [atS * 1e6, atS * 1e6 + 50_000] },
+  );
+const extending: SerialBehaviour = (count, run) => extensionsOf(2 * run, ...times(count, (at) => at + 1));
+
+/** The coins of a repetition decide whether a request leaves a trace. Its answer has a time. */
+const sampling: SerialBehaviour = (count, run, inTurn) => {
+  const footprint = footprintOf(...(inTurn?.flipsCoins ? ['w db/trace'] : []));
+  const calls = times(2, () => call(200, { at: run }, { footprint }));
+  return seen(calls, counted(count), { hasTossedCoins: true });
+};
+
+const counting: SerialBehaviour = (count) =>
+  seen(
+    times(count, () => ok),
+    counted(count),
+  );
+
+const done = call(200, { ok: true });
+const confirming: SerialBehaviour = (count) => seen([done, done], counted(count));
+
+const charge: Change = { store: 'call', place: 'bank', after: { body: { amount: 5 } } };
+const order = (state: string) => call(200, { state });
+const ordering: SerialBehaviour = (count) => seen([ok, order('open')], counted(count));
+
+const removal = (output?: unknown, more: Partial<Call> = {}) =>
+  call(200, output, { idempotence: 'removes', ...more });
+const removed = [row('job', { id: 7, text: 'paint' }, undefined)];
+
+const probed = (observation: Observed, status: number) => ({ ...observation, probes: [read(0, status)] });
+const probedCounter: SerialBehaviour = (count) => probed(counter(count, 0), 200);
+const probedTransfer: SerialBehaviour = (count) => probed(transfer(count, 0), 200);
+
+/** A request by itself is rejected after a wait, and before it only if the session is invalid from the beginning. */
+const sessionEnding =
+  (statusAtOnce: number) =>
+  ({ round }: Experiment) =>
+    round.length > 0 ? seen([call(statusAtOnce)]) : seen([], [], { probes: [call(401)] });
+
+const entry = (key: string): Change => ({
+  store: 'redis',
+  place: `cache/${key}`,
+  after: { value: 'old', expires: true },
+});
+const filling = (laterKey: string) =>
+  seen([ok, { ...read(0), footprint: footprintOf('w cache/g0') }], [entry('g0')], {
+    probes: [{ ...read(0), footprint: footprintOf(`r cache/${laterKey}`) }],
+  });
+
+const charged = { footprint: footprintOf('w db/usage') };
+const metered = (status: number, n: number) =>
+  seen([call(200, 0, charged), call(status, 0, charged)], counted(n + 1), {
+    probes: [call(200, 0, charged)],
+  });
+const visitor = (seenAt: number, coins: number) => [row('user', { seenAt: 0, coins: 9 }, { seenAt, coins })];
+const visiting = (calls: Call[], changes: Change[]) => seen(calls, changes, { probes: [read(0)] });
+
+const lock: Change = {
+  store: 'redis',
+  place: 'cache/lock',
+  after: { value: '1', expires: true },
+  lifetimeMs: 90_000,
+};
+/** A crash leaves a key that an earlier request has looked at. */
+const locking = (key: Change) =>
+  seen([killed()], [key], { earlier: [call(200, 0, { footprint: footprintOf('r cache/lock') })] });
+
+/** Two replicas answer a read twice each, after a write that stores the price 7 and without it. */
+const agreementOf =
+  (after: readonly unknown[], before: readonly unknown[], consistency: Consistency = 'relaxed') =>
+  async () => {
+    const readsOf = (answers: readonly unknown[]) =>
+      [...answers, ...answers].map((answer, at): Call => {
+        const { operation, ...rest } = read(answer);
+        return { ...rest, operation: { ...operation, value: { replica: `api${(at % 2) + 1}` } } };
+      });
+    const write = call(204, undefined, { body: { price: 7 } });
+    const { unexplained, omissions } = judgeAgreement(
+      seen([write], [row('product', { price: 5 }, { price: 7 })], { probes: readsOf(after) }),
+      { controls: [seen([], [], { probes: readsOf(before) })] },
+      { consistency, ignore: [] },
+    );
+    return { verdict: unexplained.length > 0 ? 'data' : 'passed', omissions };
+  };
+
+/** The survey and the bench apply some rows, so those need a service. */
+const searchOf = (service: steps.Service, setting: Setting) => async () => {
+  const { verdict, findings, notCompared } = await sweepOf(service, setting);
+  return { verdict: findings[0]?.severity ?? verdict, omissions: notCompared };
+};
+
+/** Each replica keeps the price for some time, and the scenario allows for a second. */
+const cachingFor = (ms: number) =>
+  searchOf(
+    ({ nowMs }) => {
+      let cached = { price: () => steps.read('db/price'), untilMs: 0 };
+      return {
+        handlers: {
+          *show() {
+            if (nowMs() >= cached.untilMs)
+              cached = { price: steps.shared(() => steps.read('db/price')), untilMs: nowMs() + ms };
+            return [200, { price: yield* cached.price() }];
+          },
+          *raise() {
+            yield* steps.increment('db/price');
+            return 200;
+          },
+        },
+      };
+    },
+    { count: 2, hasServers: true, requests: { show: { request: 'GET /', stale: '1s' }, raise: 'POST /' } },
+  );
+
+/** A timer notes the time in `db/heartbeat`. With a place, each request also counts there in two steps. */
+const beating = (place?: string) =>
+  searchOf(
+    ({ nowMs }) => {
+      function* beat(): steps.Steps {
+        for (; ; yield* steps.sleep(1_000)) yield* steps.write('db/heartbeat', nowMs());
+      }
+      function* add(): steps.Steps<steps.Reply> {
+        yield* steps.increment('db/usage');
+        if (place) yield* steps.write(place, (yield* steps.read(place)) + 1);
+        return 200;
+      }
+      return { start: () => steps.spawn(beat()), handlers: { add } };
+    },
+    { hasServers: true, requests: { add: 'POST /' } },
+  );
+
+const lostIncrement = (entry: string, verdict: string): JudgedCase => [
+  `a lost increment of usage.n with ignore: [${entry}]`,
+  seen([ok, ok], counted(1)),
+  counter,
+  verdict,
+  { ignore: [entry] },
+];
+
+/** If a row is asked about differences, the first example that it excuses must be reported without that row. */
+const examples: Record<ExcuseName, Examples> = {
+  ignored: {
+    excuses: [
+      lostIncrement('n', 'passed'),
+      lostIncrement('usage.n', 'passed'),
+      lostIncrement('db/usage', 'passed'),
+      lostIncrement('db/us*', 'passed'),
+    ],
+    reports: [lostIncrement('usage', 'data'), lostIncrement('other.n', 'data')],
+  },
+  stale: {
+    excuses: [['a cache that is stale for as long as declared', cachingFor(900), 'passed']],
+    reports: [['a cache that is stale for longer', cachingFor(60_000), 'data']],
+  },
+  partial: {
+    excuses: [
+      [
+        'a crash in a write that may be partial',
+        seen([killed({ mayBePartial: true })], counted(1)),
+        transfer,
+        'passed',
+      ],
+    ],
+    reports: [
+      ['a crash between two writes', seen([killed()], counted(1)), transfer, 'data'],
+      [
+        'a lost increment in writes that may be partial',
+        seen(
+          times(2, () => ({ ...ok, mayBePartial: true })),
+          counted(1),
+        ),
+        counter,
+        'data',
+      ],
+    ],
+  },
+  varying: {
+    excuses: [
+      ['a time that differs in each serial run', touching(1, 7), touching, 'passed'],
+      ['a chain with other hashes', chainOf(9, -1, 0, 1), chain, 'passed'],
+      ['the dates of a burst in any order', extensionsOf(900, 3, 1, 4, 2), extending, 'passed'],
+      ['a time in requests that toss coins', sampling(2, 9), sampling, 'passed'],
+    ],
+    reports: [
+      [
+        'an old random value that is written back',
+        seen([ok, ok], secret(0, 1)),
+        (_, run) => seen([ok, ok], secret(run + 1, 1)),
+        'data',
+      ],
+      ['a chain that forks', chainOf(9, -1, 0, 0), chain, 'data'],
+      ['a chain that forks at its origin', chainOf(9, -1, -1), chain, 'data'],
+      ['a date that two copies of a burst both get', extensionsOf(900, 3, 1, 2, 2), extending, 'data'],
+      [
+        'a lost increment in requests that toss coins',
+        { ...sampling(2, 9), changes: counted(1) },
+        sampling,
+        'data',
+      ],
+    ],
+  },
+  replica: {
+    excuses: [
+      [
+        'the name of a replica',
+        agreementOf(
+          [
+            { price: 7, by: 'a' },
+            { price: 7, by: 'b' },
+          ],
+          [
+            { price: 5, by: 'a' },
+            { price: 5, by: 'b' },
+          ],
+        ),
+        'passed',
+      ],
+    ],
+    reports: [
+      [
+        'an old price in a page that names its replica',
+        agreementOf(['7 by a', '5 by b'], ['5 by a', '5 by b']),
+        'data',
+      ],
+    ],
+  },
+  order: {
+    excuses: [
+      [
+        'a list in another order',
+        agreementOf(
+          [
+            [5, 7],
+            [7, 5],
+          ],
+          [[5], [5]],
+        ),
+        'passed',
+      ],
+    ],
+    reports: [
+      [
+        'the same with strict consistency',
+        agreementOf(
+          [
+            [5, 7],
+            [7, 5],
+          ],
+          [[5], [5]],
+          'strict',
+        ),
+        'data',
+      ],
+      ['a list that lacks an element', agreementOf([[5, 7], [5]], [[5], [5]]), 'data'],
+    ],
+  },
+  ambient: {
+    excuses: [['a heartbeat', beating(), 'passed']],
+    reports: [['a lost increment next to a heartbeat', beating('db/visits'), 'data']],
+  },
+  overload: {
+    excuses: [
+      [
+        'server errors in a burst that have no effect',
+        seen([ok, call(500), call(503), ok], counted(2)),
+        counting,
+        'passed',
+      ],
+    ],
+    reports: [
+      [
+        'a server error in a burst that has an effect',
+        seen([ok, call(500), ok], counted(3)),
+        counting,
+        'data',
+      ],
+    ],
+  },
+  error: {
+    excuses: [
+      ['a crash before any effect', seen([killed()]), transfer, 'passed'],
+      ['a crash after all effects', seen([killed()], [...transfer(1, 0).changes]), transfer, 'passed'],
+    ],
+    reports: [
+      [
+        'a server error without a fault, although it leaves the data right',
+        seen([ok, call(500)], counted(1)),
+        token,
+        'error',
+      ],
+      [
+        'a crash that only empties a list',
+        seen([killed()], [row('cart', { items: [1] }, { items: [] })]),
+        (count) =>
+          seen([ok], count > 0 ? [row('cart', { items: [1] }, { items: [] }), ...added('order', 1)] : []),
+        'data',
+      ],
+    ],
+  },
+  'soft-refusal': {
+    excuses: [
+      ['200 with { ok: false }', seen([done, call(200, { ok: false })], counted(1)), confirming, 'passed'],
+      [
+        '202 while a duplicate is in progress',
+        seen([done, call(202, { state: 'in progress' })], counted(1)),
+        confirming,
+        'passed',
+      ],
+    ],
+    reports: [
+      ['a lost increment with an empty body', seen([done, call(200)], counted(1)), confirming, 'data'],
+      ['a lost increment with an empty object', seen([done, call(200, {})], counted(1)), confirming, 'data'],
+      ['a lost increment with the body null', seen([done, call(200, null)], counted(1)), confirming, 'data'],
+      [
+        '{ ok: false } with an effect',
+        seen([done, call(200, { ok: false })], counted(2)),
+        confirming,
+        'data',
+      ],
+      [
+        '202 with an effect',
+        seen([done, call(202, { state: 'in progress' })], counted(2)),
+        confirming,
+        'data',
+      ],
+    ],
+  },
+  refusal: {
+    excuses: [['a refusal without an effect', seen([ok, call(409)], counted(1)), counter, 'passed']],
+    reports: [
+      ['a refusal with an effect', seen([ok, call(429)], counted(2)), counter, 'data'],
+      [
+        'a refusal with an extra call to a mock',
+        seen([ok, call(409)], [charge, charge]),
+        once(ok, 409, [charge]),
+        'data',
+      ],
+    ],
+  },
+  retry: {
+    excuses: [
+      [
+        'a retry that takes effect once',
+        seen([call(208, 'again', { wasRepeated: true })], counted(1)),
+        counter,
+        'passed',
+      ],
+    ],
+    reports: [
+      ['a retry that takes effect twice', seen([{ ...ok, wasRepeated: true }], counted(2)), counter, 'data'],
+    ],
+  },
+  overlap: {
+    excuses: [
+      ['a read that sees a part of a write', seen([ok, read('half')]), () => seen([ok, ok]), 'passed'],
+    ],
+    reports: [
+      [
+        'the same with strict consistency',
+        seen([ok, read('half')]),
+        () => seen([ok, ok]),
+        'data',
+        { consistency: 'strict' },
+      ],
+      ['a read that breaks down during a write', seen([ok, read(0, 500)]), () => seen([ok, ok]), 'error'],
+    ],
+  },
+  'mid-job': {
+    excuses: [
+      [
+        'an answer that shows a job half done',
+        seen([ok, order('packing')], counted(2)),
+        ordering,
+        'passed',
+        { kind: 'worker' },
+      ],
+    ],
+    reports: [
+      [
+        'the same if it takes effect twice',
+        seen([ok, order('packing')], counted(3)),
+        ordering,
+        'data',
+        { kind: 'worker' },
+      ],
+      [
+        'a success that is only possible in the middle of a job',
+        seen([ok, ok], counted(1)),
+        once(ok, 409, counted(1)),
+        'data',
+        { kind: 'worker' },
+      ],
+    ],
+  },
+  'second-success': {
+    excuses: [
+      [
+        'two deletions that both succeed',
+        seen([removal(), removal()], removed),
+        once(removal(), 404, removed),
+        'warning',
+      ],
+      [
+        'two logouts that both remove one session',
+        seen([ok, call(200)], removed),
+        once(ok, 401, removed),
+        'warning',
+      ],
+    ],
+    reports: [
+      [
+        'two deletions that both hand out a job',
+        seen([removal('paint'), removal('paint')], removed),
+        once(removal('paint'), 404, removed),
+        'data',
+      ],
+      [
+        'a link that is removed, and signs in twice',
+        seen([call(200, { jwt: 8 }), call(200, { jwt: 9 })], removed),
+        (count, run) => once(call(200, { jwt: run }), 401, removed)(count, run),
+        'data',
+      ],
+    ],
+  },
+  throttled: {
+    excuses: [['a later read that gets 429', probed(counter(2, 0), 429), probedCounter, 'passed']],
+    reports: [
+      ['a later read that gets 500', probed(counter(2, 0), 500), probedCounter, 'data'],
+      ['a lost increment before a read that gets 429', probed(counter(1, 0), 429), probedCounter, 'data'],
+    ],
+  },
+  rejected: {
+    excuses: [
+      ['a read that gets 401 after a crash', probed(seen([killed()]), 401), probedTransfer, 'passed'],
+    ],
+    reports: [
+      ['a read that gets 401 after a collision', probed(counter(2, 0), 401), probedCounter, 'data'],
+      ['a read that gets 404 after a crash', probed(seen([killed()]), 404), probedTransfer, 'data'],
+    ],
+  },
+  expired: {
+    excuses: [
+      [
+        'a session that ends before the second request of a serial run',
+        counter(2, 0),
+        token,
+        'passed',
+        { control: sessionEnding(200) },
+      ],
+    ],
+    reports: [
+      ['a token that works twice, and does not end with time', counter(2, 0), token, 'data'],
+      [
+        'a request that is also rejected without any wait',
+        counter(2, 0),
+        token,
+        'data',
+        { control: sessionEnding(401) },
+      ],
+    ],
+  },
+  dead: {
+    excuses: [
+      [
+        'a late entry of a cache that is no longer looked up',
+        filling('g1'),
+        () => ({ ...filling('g1'), changes: [] }),
+        'passed',
+      ],
+    ],
+    reports: [
+      [
+        'a late entry of a cache that is still looked up',
+        filling('g0'),
+        () => ({ ...filling('g0'), changes: [] }),
+        'data',
+      ],
+    ],
+  },
+  routine: {
+    excuses: [
+      [
+        'a refusal that is counted as every request is',
+        metered(409, 2),
+        (count) => metered(200, count),
+        'passed',
+      ],
+    ],
+    reports: [
+      [
+        'a crash that leaves a column changed beside one that reads set',
+        visiting([killed()], visitor(1, 4)),
+        (count) => visiting([ok], count > 0 ? [...visitor(1, 4), ...counted(1)] : visitor(1, 9)),
+        'data',
+      ],
+      [
+        'a lost count of two requests that both get through',
+        metered(200, 1),
+        (count) => metered(200, count),
+        'data',
+      ],
+    ],
+  },
+  touched: {
+    excuses: [
+      [
+        'a crash that only changes a value that varies anyway',
+        seen([killed()], [touched(9)]),
+        touching,
+        'warning',
+      ],
+    ],
+    reports: [
+      [
+        'a crash that sets such a value for the first time',
+        seen([killed()], [row('session', { at: null }, { at: 9 })]),
+        (count, run) =>
+          seen([ok], count > 0 ? [row('session', { at: null }, { at: run }), ...counted(1)] : []),
+        'data',
+      ],
+    ],
+  },
+  unread: {
+    excuses: [
+      [
+        'a refusal that is logged',
+        seen([ok, call(409)], [...counted(1), ...added('log', 1)]),
+        counter,
+        'warning',
+      ],
+    ],
+    reports: [
+      [
+        'the same if a request reads the log',
+        seen([ok, call(409)], [...counted(1), ...added('log', 1)], { earlier: [read(0)] }),
+        counter,
+        'data',
+      ],
+    ],
+  },
+  healed: {
+    excuses: [['a crash that leaves a lock to expire', locking(lock), transfer, 'warning']],
+    reports: [
+      ['a lock that expires in a year', locking({ ...lock, lifetimeMs: 365 * 86_400_000 }), transfer, 'data'],
+      [
+        'a lock that is renewed during the control run',
+        locking(lock),
+        transfer,
+        'data',
+        { control: () => seen([killed()], [lock]) },
+      ],
+      [
+        'a lock that never expires, even if no request is seen to read it',
+        seen([killed()], [{ ...lock, after: { value: '1' }, lifetimeMs: undefined }]),
+        transfer,
+        'error',
+      ],
+      ['a refusal that removes the lock of the winner', seen([ok, call(409)]), once(ok, 409, [lock]), 'data'],
+    ],
+  },
+};
+
+const isJudged = (example: Example): example is JudgedCase => typeof example[1] !== 'function';
+
+async function resultOf(example: Example, more: Circumstances = {}) {
+  if (!isJudged(example)) return { ...(await example[1]()), expected: example[2] };
+  const [, collision, serial, expected, circumstances] = example;
+  const { deviations, omissions } = await judged(collision, serial, { ...circumstances, ...more });
+  const system = { scenario: { workload: { ...circumstances } }, support: { requests: [], unrecorded: [] } };
+  const verdict = deviations[0]?.severity ?? 'passed';
+  return { verdict, omissions: notComparedIn(system as never, omissions), expected };
+}
+
+describe.each(Object.entries(examples))('the row %s', (name, { excuses, reports }) => {
+  for (const example of excuses)
+    test(`excuses ${example[0]}`, async () => {
+      const { verdict, omissions, expected } = await resultOf(example);
+      expect(['passed', 'warning']).toContain(verdict);
+      expect(verdict).toBe(expected);
+      expect(omissions.map(({ reason }) => reason)).toContain(name);
+    });
+
+  for (const example of reports)
+    test(`reports ${example[0]}`, async () => {
+      const { verdict, expected } = await resultOf(example);
+      expect(['error', 'data']).toContain(verdict);
+      expect(verdict).toBe(expected);
+    });
+
+  const others = allExcuses.filter((other) => other.name !== name);
+  if (others.length < allExcuses.length)
+    test('is needed for its first example', async () => {
+      expect(['error', 'data']).toContain((await resultOf(excuses[0], { excuses: others })).verdict);
+    });
+});
+
+// An entry of `ignore` names a field, and soft refusals, chains and dates depend on the form of their values.
+const { ignored: _, varying, 'soft-refusal': __, ...indifferent } = examples;
+describeRewritings(
+  [
+    varying.excuses[0],
+    varying.reports[0],
+    ...Object.values(indifferent).flatMap(({ excuses, reports }) => [...excuses, ...reports]),
+  ].filter(isJudged),
+);
+
+test('a pass lists the fields that it has not compared', async () => {
+  const { omissions } = await judged(touching(1, 7), touching);
+  expect(omissions).toEqual([{ reason: 'varying', path: ['db/session', 'at'] }]);
+});
+
+test('a pass lists the routine changes of a refused request', async () => {
+  const { omissions } = await judged(metered(409, 2), (count) => metered(200, count));
+  expect(omissions).toContainEqual({ reason: 'routine', path: ['usage.n'] });
+});
+
+describe('a counter of conflicts', () => {
+  const lostWrite = access('w db/usage', 2_500, { committedUs: undefined });
+  const winner = call(200, 0, { footprint: [access('r db/usage', 1_000), access('w db/usage', 2_000)] });
+  /** Its conditional write finds nothing to change. It counts that, and tries again. */
+  const loser = call(200, 0, {
+    footprint: [
+      access('r db/usage', 1_500),
+      lostWrite,
+      access('w db/stats', 3_000),
+      access('r db/usage', 4_000),
+      access('w db/usage', 5_000),
+    ],
+  });
+  const serial: SerialBehaviour = (count) => seen([winner, winner], counted(count));
+  const conflicts = row('stats', { conflicts: 0 }, { conflicts: 1 });
+  const violationFor = async (collision: Observed) =>
+    violationOf(collision, await judged(collision, serial), new Map());
+
+  test('names no pattern, and offers a line that makes it pass', async () => {
+    const collision = seen([winner, loser], [...counted(2), conflicts]);
+    const { cause, message } = await violationFor(collision);
+    expect(cause).toMatchObject({ name: 'different count of conflicts in db/stats', severity: 'error' });
+    expect(cause!.kind).toBeUndefined();
+    expect(message).toContain("ignore: ['db/stats']");
+    expect(await verdictOf(collision, serial, { ignore: ['db/stats'] })).toBe('passed');
+  });
+
+  test.each([
+    ['next to it', [...counted(1), conflicts]],
+    ['in the data that the conflict was about', counted(1)],
+  ])('does not take the name of a lost update %s', async (_title, changes) => {
+    const { cause, message } = await violationFor(seen([winner, loser], changes));
+    expect(cause).toMatchObject({ kind: 'race condition', severity: 'data' });
+    expect(message).not.toContain('ignore');
+  });
+
+  test('does not take the name of a retry that counts twice', async () => {
+    const { cause } = await violationFor(seen([winner, loser], counted(3)));
+    expect(cause).toMatchObject({ kind: 'race condition', severity: 'data' });
+  });
+});

@@ -1,0 +1,133 @@
+/** Lets the real race finder loose on a service in memory: its survey, its agenda, its search and its confirmations. */
+
+import { programClients } from '../../../../protocols/clients.ts';
+import { catalogue as builtIn } from '../../../../scenarios/catalogue.ts';
+import type { Outcome, Scenario } from '../../../../sim/engine/index.ts';
+import { parseDraft, writeScenario } from '../../../../sim/engine/index.ts';
+import type { Pump } from '../../../../sim/engine/kernel/loop.ts';
+import type { MachineSpec } from '../../../../sim/engine/scenario/machines/spec.ts';
+import { readValue } from '../../../../sim/engine/scenario/notation/source.ts';
+import { parseSeed } from '../../../../sim/engine/search/seed.ts';
+import { clientOn } from '../../../../sim/web/http/client/on-machine.ts';
+import type { RaceControls } from '../../../../sim/web/races/options.ts';
+import { withPremiseOf } from '../../../../sim/web/races/premise.ts';
+import { raceCoveragesOf } from '../../../../sim/web/races/results.ts';
+import { runExperiments, withOneAtATime } from '../../../../sim/web/races/run.ts';
+import type { TestedSystem } from '../../../../sim/web/races/system.ts';
+import { steadyScenario, testedSystem } from '../../../../sim/web/races/system.ts';
+import { unprovenByExperiments } from '../../../../sim/web/races/unproven.ts';
+import { MemoryBench } from './bench.ts';
+import type { Service } from './steps.ts';
+
+/** A scenario with the program `api`. Any other key belongs to its workload. */
+export interface Setting {
+  readonly requests: object;
+  /** The number of replicas. */
+  readonly count?: number;
+  /** Whether it has the servers `db` and `cache`. The race finder then expects writes to end up there, rather than in memory. */
+  readonly hasServers?: boolean;
+  /** The faults of each mock. */
+  readonly mocks?: Readonly<Record<string, object>>;
+  readonly nemesis?: object;
+  readonly warnings?: 'fail';
+  readonly [key: string]: unknown;
+}
+
+/** No world of the engine runs, so nothing else of a pump is used. */
+const pump = { nowMs: () => 0, heartbeat: {} } as Pump;
+
+function written({ count = 1, hasServers, mocks = {}, nemesis, warnings, ...workload }: Setting) {
+  const others = Object.entries(mocks).map(([name, faults]) => [name, { routes: { 'POST /': {} }, faults }]);
+  return {
+    schema: 1,
+    name: 'a service in memory',
+    machines: {
+      api: { run: './main.mjs', count },
+      ...(hasServers && { db: { service: 'postgres' }, cache: { service: 'redis' } }),
+      ...Object.fromEntries(others),
+    },
+    workload: { model: 'self', target: 'http://api', ...workload },
+    ...(nemesis && { nemesis }),
+    ...(warnings && { warnings }),
+  };
+}
+
+/** Parses a scenario without loading its programs, since none of them will run. */
+function parsed(value: ReturnType<typeof written>) {
+  const roleOf = (prefix: string) => (spec: MachineSpec) => ({
+    prefix,
+    count: spec.kind === 'program' ? spec.count : 1,
+    program: () => () => {},
+  });
+  const catalogue = {
+    ...builtIn,
+    roles: new Map(Object.keys(value.machines).map((name) => [name, roleOf(name)])),
+    clients: { [programClients.name]: clientOn },
+  };
+  const result = parseDraft(readValue(value, value.name), { catalogue });
+  if (!result.ok) throw new TypeError(result.problems.map(({ message }) => message).join('\n'));
+  return { scenario: result.scenario, catalogue };
+}
+
+const benchFor =
+  (service: Service): TestedSystem['openBench'] =>
+  (...given) =>
+    new MemoryBench(service, ...given);
+
+/** The system for a lab or a search that a test directs itself. */
+export function systemOf(service: Service, setting: Setting): TestedSystem {
+  const { scenario, catalogue } = parsed(written(setting));
+  return testedSystem(steadyScenario(scenario), catalogue, {
+    launch: () => Promise.reject(new Error('a service in memory has no world to launch')),
+    openBench: benchFor(service),
+    announce() {},
+  });
+}
+
+/** Works through the agenda until something damages data. Unlike a real sweep, it has no random runs. */
+export async function sweepOf(service: Service, setting: Setting, controls: RaceControls = {}) {
+  const { scenario, catalogue } = parsed(written(setting));
+  const options = { openBench: benchFor(service), agendas: new WeakMap(), stopsAtDamage: true, ...controls };
+  const outcomes: Outcome[] = [];
+  const isDamaged = ({ violations }: Outcome) => violations[0]?.cause?.severity === 'data';
+  do
+    outcomes.push(
+      await runExperiments(scenario, parseSeed(`${outcomes.length + 1}`), catalogue, pump, options)!,
+    );
+  while (
+    outcomes.length < raceCoveragesOf(outcomes)[0]!.parts &&
+    !(options.stopsAtDamage && outcomes.some(isDamaged))
+  );
+  const findings = outcomes.flatMap(({ violations, methodResults }) =>
+    violations.map((violation) => {
+      const { name, kind, severity } = violation.cause!;
+      const saved = withPremiseOf(methodResults!.scripts![name]!, violation);
+      const { experiment } = saved.workload;
+      return { name, kind, severity, message: violation.message, violation, saved, experiment: experiment! };
+    }),
+  );
+  const reasons = unprovenByExperiments(scenario, outcomes);
+  return {
+    verdict: findings.length > 0 ? 'failed' : reasons.length > 0 ? 'inconclusive' : 'passed',
+    findings,
+    reasons,
+    scenario,
+    outcomes,
+    coverage: raceCoveragesOf(outcomes)[0]!,
+    notCompared: outcomes.flatMap(({ methodResults }) => methodResults!.notCompared ?? []),
+  };
+}
+
+/** Writes the scenario of a finding as a file would have it, and runs it as a regression test: as it is, and with its other schedules. */
+export async function regressionVerdictOf(saved: Scenario, service: Service, setting: Setting) {
+  const { catalogue } = parsed(written(setting));
+  const { scenario } = parsed(writeScenario(saved, catalogue) as ReturnType<typeof written>);
+  const options = { openBench: benchFor(service) };
+  const outcomes: Outcome[] = [];
+  for (const seed of [saved.seeds[0]!, `${saved.seeds[0]}+timing`]) {
+    const outcome = await runExperiments(scenario, parseSeed(seed), catalogue, pump, options)!;
+    if (outcome.verdict !== 'passed') return outcome.verdict;
+    outcomes.push(await withOneAtATime(outcome, scenario, catalogue, pump, options));
+  }
+  return unprovenByExperiments(scenario, outcomes).length > 0 ? 'inconclusive' : 'passed';
+}
