@@ -1,10 +1,9 @@
-/** A race condition that only shows in the data, from its failure file to its fix. */
+/** A race condition that only shows in the data, from its failure file to its fix, and two races in one sweep. */
 
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, test } from 'vitest';
 import { hasServers, withoutServers } from '../programs/databases/servers.ts';
-import { isRelease, releaseTest } from '../release.ts';
 import { failureIn, workplace } from './skerry.ts';
 
 const { folder, write, skerry, reported, start } = workplace();
@@ -15,9 +14,7 @@ machines: { api: ./api.mjs, cache: { service: redis } }
 workload: { model: self, requests: { like: POST http://api/ } }
 `;
 
-const service = (like: string) => serving(`await ask(${like});`);
-
-const serving = (handler: string) => `import { once } from 'node:events';
+const service = (like: string) => `import { once } from 'node:events';
 import { createServer } from 'node:http';
 import { connect } from 'node:net';
 async function ask(command) {
@@ -27,9 +24,10 @@ async function ask(command) {
   socket.destroy();
   return Number(String(reply).split('\\r\\n')[1]);
 }
-let cached;
-async function handle({ method }) { ${handler} }
-createServer(async (request, response) => response.end(JSON.stringify(await handle(request)))).listen(80);`;
+createServer(async (_, response) => {
+  await ask(${like});
+  response.end();
+}).listen(80);`;
 
 describe.skipIf(!hasServers)(`a lost update in Redis (${withoutServers})`, () => {
   let file: string;
@@ -45,7 +43,7 @@ describe.skipIf(!hasServers)(`a lost update in Redis (${withoutServers})`, () =>
     expect({ code, out }).toEqual({ code: 1, out: expect.stringContaining('cache/likes') });
   });
 
-  releaseTest('stops at the given time, from its file and from its seed', async () => {
+  test('stops at the given time, from its file and from its seed', async () => {
     for (const subject of [[file], ['skerry.yaml', '--seed', '1']])
       expect(await skerry('replay', ...subject, '--until', '1005ms')).toMatchObject({
         code: 0,
@@ -74,7 +72,7 @@ describe.skipIf(!hasServers)(`a lost update in Redis (${withoutServers})`, () =>
     expect(report.sweeps[0]!.reasons).toMatchObject([{ type: 'lost-premise', change: 'changes nothing' }]);
   });
 
-  releaseTest('passes if the scenario ignores its key', async () => {
+  test('passes if the scenario ignores its key', async () => {
     write('api.mjs', service(`'SET likes ' + (await ask('GET likes') + 1)`));
     const ignoring = (entry: string) => skerry('run', 'regressions', '--set', `workload.ignore=["${entry}"]`);
     expect(await ignoring('cache/views:*')).toMatchObject({ code: 1 });
@@ -82,39 +80,26 @@ describe.skipIf(!hasServers)(`a lost update in Redis (${withoutServers})`, () =>
   });
 });
 
-// `test/web/http/races.test.ts` tries a cache without a real server.
-if (isRelease)
-  describe.skipIf(!hasServers)(`a service with a read (${withoutServers})`, () => {
-    const run = (handler: string) => {
-      write('skerry.yaml', scenario.replace('like: ', 'likes: GET http://api/, like: '));
-      write('api.mjs', serving(handler));
-      return skerry('run', 'skerry.yaml', '--bail');
-    };
-    const counting = `
-    if (method === 'GET') return ask('GET likes');
-    await ask('INCR likes');`;
-
-    test('needs no fresh starts if it counts all requests in its store', async () => {
-      const { code, out } = await run(`await ask('INCR requests'); ${counting}`);
-      expect({ code, out }).toEqual({ code: 0, out: expect.not.stringContaining('slow') });
-    });
-
-    test('fails if the read fills its cache too late', async () => {
-      const { code, out } = await run(`
-      if (method === 'GET') return (cached ??= await ask('GET likes'));
-      await ask('INCR likes');
-      cached = undefined;`);
-      expect({ code, out }).toEqual({
-        code: 1,
-        out: expect.stringContaining('returned 0; one at a time, it returns 1'),
-      });
-    });
-
-    test('starts afresh for a cached read alone, and says so', async () => {
-      const { code, out } = await run(`
-      if (method === 'GET') return (cached ??= ask('GET likes'));
-      await ask('INCR likes');
-      cached = undefined;`);
-      expect({ code, out }).toEqual({ code: 0, out: expect.stringMatching(/slow, since .*: likes$/m) });
-    });
-  });
+test('a sweep reports each of its races, with any number of workers', async () => {
+  write(
+    'two.mjs',
+    `import { createServer } from 'node:http';
+     import { setTimeout as sleep } from 'node:timers/promises';
+     let [isBusy, isUsed] = [false, false];
+     const routes = {
+       async '/work'() { if (isBusy) return 500; isBusy = true; await sleep(20); isBusy = false; },
+       async '/open'() { if (isUsed) return 409; await sleep(20); isUsed = true; },
+     };
+     createServer(async ({ url }, response) => response.writeHead((await routes[url]()) ?? 200).end()).listen(80);`,
+  );
+  const workload = '{ model: self, target: http://api, requests: { work: POST /work, open: POST /open } }';
+  write('two.yaml', `schema: 1\nname: two races\nmachines: { api: ./two.mjs }\nworkload: ${workload}`);
+  const resultWith = async (jobs: string) => {
+    const { report } = await reported('run', 'two.yaml', '--seeds', '1', '--no-shrink', '--jobs', jobs);
+    return report.findings.map(({ cause, replay }) => ({ cause, replay }));
+  };
+  const alone = await resultWith('1');
+  expect(alone.map(({ cause }) => cause?.severity)).toEqual(['data', 'error']);
+  // The name of a failure file ends with the fingerprint of its run.
+  expect(await resultWith('2')).toEqual(alone);
+});

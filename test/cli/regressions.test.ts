@@ -3,7 +3,7 @@
 import { cpSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, beforeEach, describe, expect, test } from 'vitest';
-import { isRelease, releaseTest } from '../release.ts';
+import { isRelease } from '../release.ts';
 import { failureIn, scenario, skerryIn, workplace } from './skerry.ts';
 
 const { folder, write, skerry, reported } = workplace();
@@ -68,6 +68,8 @@ async function signal(...words: string[]): Promise<string> {
   return `${out[0]} ${code}`;
 }
 const [red, green] = ['✗ 1', '✓ 0'];
+/** A regression test that passes tries thousands of other timings, unless it is given a seed. */
+const onlySeed = (seed: string) => (isRelease ? [] : ['--seed', seed]);
 
 beforeAll(async () => {
   write('store.mjs', store(false));
@@ -123,29 +125,26 @@ describe('the life of a bug', slow, () => {
     expect(await skerryIn(join(folder, 'twin'), ['replay', join('..', failure)])).toMatchObject({ code: 1 });
   });
 
-  releaseTest(
-    'a copy of the project runs its own program, even if the scenario was named by an absolute path',
-    async () => {
-      for (const name of ['store.mjs', 'store.yaml']) write(`first/${name}`, read(name));
-      const words = [
-        'run',
-        join(folder, 'first/store.yaml'),
-        '--seed',
-        '1',
-        '--no-shrink',
-        '--reporter',
-        'json',
-      ];
-      const file = failureIn(JSON.parse((await skerryIn(join(folder, 'first'), words)).out));
-      cpSync(join(folder, 'first'), join(folder, 'second'), { recursive: true });
-      write('first/store.mjs', store(true));
-      expect(await skerryIn(join(folder, 'second'), ['replay', file, '--no-shrink'])).toMatchObject({
-        code: 1,
-      });
-    },
-  );
+  test('a copy of the project runs its own program, even if the scenario was named by an absolute path', async () => {
+    for (const name of ['store.mjs', 'store.yaml']) write(`first/${name}`, read(name));
+    const words = [
+      'run',
+      join(folder, 'first/store.yaml'),
+      '--seed',
+      '1',
+      '--no-shrink',
+      '--reporter',
+      'json',
+    ];
+    const file = failureIn(JSON.parse((await skerryIn(join(folder, 'first'), words)).out));
+    cpSync(join(folder, 'first'), join(folder, 'second'), { recursive: true });
+    write('first/store.mjs', store(true));
+    expect(await skerryIn(join(folder, 'second'), ['replay', file, '--no-shrink'])).toMatchObject({
+      code: 1,
+    });
+  });
 
-  releaseTest('merge reports it even if it cannot save it', async () => {
+  test('merge reports it even if it cannot save it', async () => {
     // A file in place of the folder stops root, too.
     write('blocked/.skerry', '');
     await skerry('run', 'store.yaml', '--seed', '1', '--reporter', 'json:blocked/part.json');
@@ -161,9 +160,9 @@ describe('the life of a bug', slow, () => {
   test('everything is green once it is fixed', async () => {
     write('store.mjs', store(true));
     expect(await signal('run', 'store.yaml', '--seed', '1')).toBe(green);
-    // Each of these tries thousands of timings, so CI only runs the replay below.
-    if (isRelease)
-      for (const words of commands()) expect(await signal(...words), words.join(' ')).toBe(green);
+    // A replay always tries other timings, so CI only runs the one below.
+    for (const words of commands().filter(([command]) => isRelease || command === 'run'))
+      expect(await signal(...words, ...onlySeed('1')), words.join(' ')).toBe(green);
     expect(await replayed()).toEqual({
       code: 0,
       out: expect.stringMatching(/^✓[\s\S]* fixed: .* other timings/),
@@ -171,10 +170,10 @@ describe('the life of a bug', slow, () => {
     });
   });
 
-  releaseTest('it can still be kept after the fix', async () => {
+  test('it can still be kept after the fix', async () => {
     write('store.mjs', store(true));
     const late = (await skerry('keep', failure, 'late')).out.trim();
-    expect(await signal('run', late)).toBe(green);
+    expect(await signal('run', late, ...onlySeed('1'))).toBe(green);
     write('store.mjs', store(false));
     expect(await signal('run', late)).toBe(red);
     rmSync(join(folder, late));
@@ -208,20 +207,19 @@ describe('the life of a bug', slow, () => {
 });
 
 describe('a failure file as a scenario', slow, () => {
-  releaseTest(
-    'passes once the bug is fixed, even if the scenario has checks that need its recovery phase',
-    async () => {
-      await skerry('init', 'started/ledger');
-      const program = join(folder, 'started/ledger.ts');
-      const correct = readFileSync(program, 'utf8');
-      writeFileSync(program, correct.replace(/.*await host\.disk\.sync\('map\.next'\).*\n/, ''));
-      const found = await reported('run', 'started/ledger.yaml', '--seeds', '200', '--bail');
-      write('started/lost.json', readFileSync(join(folder, failureIn(found.report)), 'utf8'));
-      expect(await skerry('run', 'started/lost.json')).toMatchObject({ code: 1 });
-      writeFileSync(program, correct);
-      expect(await skerry('run', 'started/lost.json')).toMatchObject({ code: 0 });
-    },
-  );
+  test('passes once the bug is fixed, even if the scenario has checks that need its recovery phase', async () => {
+    await skerry('init', 'started/ledger');
+    const program = join(folder, 'started/ledger.ts');
+    const correct = readFileSync(program, 'utf8');
+    writeFileSync(program, correct.replace(/.*await host\.disk\.sync\('map\.next'\).*\n/, ''));
+    const found = await reported('run', 'started/ledger.yaml', '--seeds', '200', '--bail');
+    write('started/lost.json', readFileSync(join(folder, failureIn(found.report)), 'utf8'));
+    expect(await skerry('run', 'started/lost.json')).toMatchObject({ code: 1 });
+    writeFileSync(program, correct);
+    expect(
+      await skerry('run', 'started/lost.json', ...onlySeed(found.report.findings[0]!.seed)),
+    ).toMatchObject({ code: 0 });
+  });
 
   test('rejects --set; other JSON files in the folder are ignored', async () => {
     const refused = await skerry('run', failure, '--set', 'nodes=2');

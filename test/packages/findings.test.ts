@@ -1,9 +1,9 @@
 /** How the findings in a service with Postgres are named, explained and kept. */
 
 import { describe, expect, test } from 'vitest';
-import { check, type ScenarioValue } from '../../sim/main.ts';
+import type { ScenarioValue } from '../../sim/main.ts';
 import { hasServers, withoutServers } from '../programs/databases/servers.ts';
-import { releaseTest, sample } from '../release.ts';
+import { reportOf } from '../web/races/experiments.ts';
 import { hasPackages, inPackages, withoutPackages } from './installed.ts';
 
 /** Each request is sent by a client of its own: `POST /withdraw/1`, with any further keys of its operation. */
@@ -40,80 +40,52 @@ function scenarioOf(lines: readonly (string | [string, object])[], env = {}, mor
   } as ScenarioValue;
 }
 
-const once = (scenario: ScenarioValue) => check(scenario, { seed: '1', shrink: false, twice: false });
 const twice = (request: string) => [request, request];
 const killed: [string, object] = ['POST /move/1', { interrupt: { by: 'kill', after: 1 } }];
-const overtaken: Parameters<typeof scenarioOf>[0] = [
-  ['POST /deposit/1', { interrupt: { by: 'others', after: 1 } }],
-  ['POST /bonus/1', { at: '1001ms' }],
-];
 
 describe.runIf(hasPackages && hasServers)(`findings (${withoutPackages}; ${withoutServers})`, () => {
-  test.each(
-    sample(
-      [
-        [
-          'check-then-act',
-          twice('POST /withdraw/1'),
-          'race condition in POST /withdraw/{id} on db/account',
-          /<1> \w reads .*api\.js:\d+.*> +\d+ \| [^\n]*select balance/s,
-        ],
-        [
-          'deadlock',
-          ['POST /transfer/1', 'POST /transfer/2'],
-          'deadlock in POST /transfer/{id}',
-          /holds +a lock on db\/account \(id = \d\).*which B holds.*takes a lock.*takes a lock.*waits here.*waits here/s,
-        ],
-        [
-          'check-then-act',
-          twice('POST /book/1'),
-          'race condition in POST /book/{id} on db/booking, with a server error',
-          /SQLSTATE 23505/,
-        ],
-        [
-          'lost update',
-          twice('POST /deposit/1'),
-          'race condition in POST /deposit/{id} on db/account',
-          /db\/account where id = 1\n.*100.*\n.*110.*\n.*105/,
-        ],
-        [
-          'write skew',
-          ['POST /leave/1', 'POST /leave/2'],
-          'race condition in POST /leave/{id} on db/doctor',
-          /two POST \/leave\/{id} both got 200/,
-        ],
-        ['missing transaction', [killed], 'partial write in POST /move/{id}', /makes this change permanent/],
-      ],
-      2,
-    ),
-  )(
+  test.each([
+    [
+      'check-then-act',
+      twice('POST /withdraw/1'),
+      'race condition in POST /withdraw/{id} on db/account',
+      /<1> \w reads .*api\.js:\d+.*> +\d+ \| [^\n]*select balance/s,
+    ],
+    [
+      'deadlock',
+      ['POST /transfer/1', 'POST /transfer/2'],
+      'deadlock in POST /transfer/{id}',
+      /holds +a lock on db\/account \(id = \d\).*which B holds.*takes a lock.*takes a lock.*waits here.*waits here/s,
+    ],
+    [
+      'check-then-act',
+      twice('POST /book/1'),
+      'race condition in POST /book/{id} on db/booking, with a server error',
+      /SQLSTATE 23505/,
+    ],
+    [
+      'lost update',
+      twice('POST /deposit/1'),
+      'race condition in POST /deposit/{id} on db/account',
+      /db\/account where id = 1\n.*100.*\n.*110.*\n.*105/,
+    ],
+    [
+      'write skew',
+      ['POST /leave/1', 'POST /leave/2'],
+      'race condition in POST /leave/{id} on db/doctor',
+      /two POST \/leave\/{id} both got 200/,
+    ],
+    ['missing transaction', [killed], 'partial write in POST /move/{id}', /makes this change permanent/],
+  ])(
     '%s in %j is named and explained, and its usual fix passes',
     async (pattern, requests, title, explanation) => {
-      const { findings, text } = await once(scenarioOf(requests));
-      expect(findings).toMatchObject([{ title, state: 'new' }]);
+      const { findings, text } = await reportOf(scenarioOf(requests));
+      expect(findings).toMatchObject([{ title }]);
       expect(text).toContain(`Pattern: ${pattern}.`);
       expect(text).toContain(`docs/races/${pattern.replaceAll(' ', '-')}.md\n`);
       expect(text).toMatch(explanation);
       expect(text).not.toContain('ignore');
-      expect((await once(scenarioOf(requests, { FIXED: '1' }))).failing).toEqual([]);
-    },
-  );
-
-  releaseTest('a race has the same name whichever request gets in the way', async () => {
-    const { findings } = await once(scenarioOf(overtaken));
-    expect(findings).toMatchObject([{ title: 'race condition in POST /deposit/{id} on db/account' }]);
-  });
-
-  releaseTest(
-    'two deletions that both succeed are a warning, unless they store something twice that no request reads',
-    async () => {
-      expect(await once(scenarioOf(twice('DELETE /notes/1')))).toMatchObject({
-        ok: true,
-        findings: [{ state: 'warning' }],
-      });
-      const { findings, text } = await once(scenarioOf(twice('DELETE /orders/1')));
-      expect(findings).toMatchObject([{ state: 'new', severity: 'error' }]);
-      expect(text).toMatch(/db\/refund.*note\W+1/s);
+      expect((await reportOf(scenarioOf(requests, { FIXED: '1' }))).verdict).toBe('passed');
     },
   );
 
@@ -134,15 +106,15 @@ describe.runIf(hasPackages && hasServers)(`findings (${withoutPackages}; ${witho
       /Pattern: missing response.*fixes\.md#missing-response/s,
     ],
   ])('a hang %s', async (name, requests, explanation) => {
-    const { findings, text } = await once(
+    const { findings, text } = await reportOf(
       scenarioOf(requests, {}, { checks: ['serial-equivalence', { 'requests-answered': { grace: '1s' } }] }),
     );
     expect(findings).toMatchObject([{ title: `hang ${name}`, severity: 'error' }]);
     expect(text).toMatch(explanation);
   });
 
-  releaseTest('requests that each wait for a second connection are a pool deadlock', async () => {
-    const { findings, text } = await once(
+  test('requests that each wait for a second connection are a pool deadlock', async () => {
+    const { findings, text } = await reportOf(
       scenarioOf(
         twice('POST /nested/1'),
         {},
@@ -153,8 +125,8 @@ describe.runIf(hasPackages && hasServers)(`findings (${withoutPackages}; ${witho
     expect(text).toMatch(/has 2 connections to db.*select 2 … never returns/s);
   });
 
-  releaseTest('a queue that is stuck shows the error that its worker swallows', async () => {
-    const { text } = await once({
+  test('a queue that is stuck shows the error that its worker swallows', async () => {
+    const { text } = await reportOf({
       machines: {
         db: { service: 'postgres', init: inPackages('patterns/schema.sql') },
         worker: { run: inPackages('patterns/stuck-worker.js') },
@@ -164,23 +136,5 @@ describe.runIf(hasPackages && hasServers)(`findings (${withoutPackages}; ${witho
       invariants: { 'the queue drains': { sql: 'select id from note', when: 'after-recovery' } },
     } as ScenarioValue);
     expect(text).toMatch(/insert into account.*ERROR 23505: duplicate\s+key.*; \d+ times from/s);
-  });
-
-  releaseTest('a hang does not hide a race of the same run, which comes first', async () => {
-    const { findings } = await once(
-      scenarioOf([...twice('POST /deposit/1'), ['POST /silent/1', { at: '2s', client: 'c2' }]]),
-    );
-    expect(findings.map(({ severity }) => severity)).toEqual(['data', 'error']);
-  });
-
-  test.each(
-    sample([
-      ['a race', overtaken],
-      ['a partial write', [killed]],
-    ]),
-  )('the regression test of %s still fails after a statement and a pause are added', async (_, requests) => {
-    const kept = scenarioOf(requests, { DRIFT: '1' }, { regression: 'serial-equivalence' });
-    const { failing } = await check(kept, { seeds: 2, twice: false });
-    expect(failing).toEqual([expect.stringContaining('+timing')]);
   });
 });

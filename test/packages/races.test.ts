@@ -10,7 +10,7 @@ import { callingThread } from '../../sim/sweep/runner/perform.ts';
 import { loadInput } from '../../sim/testing/input.ts';
 import { counterexampleOf } from '../counterexample.ts';
 import { hasServers, withoutServers } from '../programs/databases/servers.ts';
-import { isRelease, releaseTest, sample } from '../release.ts';
+import { isRelease } from '../release.ts';
 import { fencesOf, wording } from '../reports/fences.ts';
 import { hasPackages, hasPrisma, inPackages, withoutPackages, withoutPrisma } from './installed.ts';
 import {
@@ -104,7 +104,7 @@ async function expectDamage(module: string, races: readonly RaceCase[]): Promise
 }
 
 describe.runIf(hasPackages && hasServers)(`races (${withoutPackages}; ${withoutServers})`, () => {
-  test.each(sample(cases))('$name is reported as $pattern, in the words of its page', async (race) => {
+  test.each(cases)('$name is reported as $pattern, in the words of its page', async (race) => {
     const outcome = await run(raceScenario(race === cacheCase ? 'ioredis/broken' : 'pg/broken', [race]));
     const violation = outcome.violations[0]!;
     expect(counterexampleOf(outcome)?.pattern).toBe(race.pattern);
@@ -113,7 +113,7 @@ describe.runIf(hasPackages && hasServers)(`races (${withoutPackages}; ${withoutS
     );
   });
 
-  releaseTest('the changes that only look like fixes still do damage', async () => {
+  test('the changes that only look like fixes still do damage', async () => {
     const races = databaseCases.filter(({ name }) => sourceOf('pg/tempting').includes(`function ${name}(`));
     await expectDamage('pg/tempting', races);
   });
@@ -141,7 +141,7 @@ describe.runIf(hasPackages && hasServers)(`races (${withoutPackages}; ${withoutS
     expect(enrolments.map(({ answer }) => answer?.label).sort()).toEqual(statuses);
   });
 
-  releaseTest('writing through the cache fails without versions, and passes with them', async () => {
+  test('writing through the cache fails without versions, and passes with them', async () => {
     const tempting = await run(raceScenario('ioredis/tempting', [cacheCase]));
     expect(counterexampleOf(tempting)?.pattern).toBe('stale cache');
     const { verdict, operations } = await run(raceScenario('ioredis/fixed', [cacheCase]));

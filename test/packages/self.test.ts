@@ -1,28 +1,31 @@
 /** Published packages and a real database as their own model. */
 
 import { describe, expect, test } from 'vitest';
-import { check, type ScenarioValue } from '../../sim/main.ts';
+import type { ScenarioValue } from '../../sim/main.ts';
 import { hasServers, withoutServers } from '../programs/databases/servers.ts';
 import { projectOf } from '../programs/process/projects.ts';
-import { releaseTest } from '../release.ts';
+import { collision, heldAfter, runOrSweep, sweepOf } from '../web/races/experiments.ts';
 import { hasPackages, inPackages, withoutPackages } from './installed.ts';
 
 const scenario = (name: string): ScenarioValue => ({ extends: inPackages(`seats/${name}.yaml`) });
 
 describe.runIf(hasPackages)(`model: self (${withoutPackages})`, { timeout: 300_000 }, () => {
-  releaseTest('raises no alarm on json-server', async () => {
-    expect((await check(scenario('json-server'), { seeds: 2 })).verdict).toBe('passed');
+  test('raises no alarm on json-server', async () => {
+    const bookings = collision(['1A', '1B'].map((seat) => ['book', { seat }] as const));
+    expect((await runOrSweep(bookings, scenario('json-server'))).verdict).toBe('passed');
   });
 
   describe.runIf(hasServers)(`with Postgres (${withoutServers})`, () => {
-    releaseTest('shows the statements of a double booking side by side, with their lines', async () => {
-      const { text } = await check(scenario('unlocked'), { seeds: 50, bail: true, shrink: false });
+    const overtaken = collision(['book', 'book'], heldAfter(1, 'db/booking'));
+
+    test('shows the statements of a double booking side by side, with their lines', async () => {
+      const { text } = await runOrSweep(overtaken, scenario('unlocked'));
       expect(text).toMatch(/c\d → api → db#\d +│ c\d → api → db#\d/);
       expect(text).toContain('api.js:14');
     });
 
-    releaseTest('accepts serialization failures, and the ids that they skip', async () => {
-      expect((await check(scenario('serializable'), { seeds: 3 })).verdict).toBe('passed');
+    test('accepts serialization failures, and the ids that they skip', async () => {
+      expect((await runOrSweep(overtaken, scenario('serializable'))).verdict).toBe('passed');
     });
 
     test('accepts a sequence that skips', async () => {
@@ -44,17 +47,14 @@ describe.runIf(hasPackages)(`model: self (${withoutPackages})`, { timeout: 300_0
             response.end(JSON.stringify(rows[0]));
           }).listen(80);`,
       });
-      const { verdict, outcomes } = await check(
-        {
-          machines: { db: { service: 'postgres', init: `${folder}/schema.sql` }, api: `${folder}/api.cjs` },
-          workload: {
-            model: 'self',
-            requests: { add: 'POST http://api/' },
-            observe: ['GET http://api/'],
-          },
+      const { verdict, outcomes } = await sweepOf({
+        machines: { db: { service: 'postgres', init: `${folder}/schema.sql` }, api: `${folder}/api.cjs` },
+        workload: {
+          model: 'self',
+          requests: { add: 'POST http://api/' },
+          observe: ['GET http://api/'],
         },
-        { seeds: 1 },
-      );
+      });
       expect(verdict).toBe('passed');
       expect(outcomes[0]!.methodResults!.notCompared).toContainEqual({
         reason: 'varying',

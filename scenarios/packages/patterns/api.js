@@ -1,9 +1,8 @@
 // Races and hangs for the tests of how findings are named and explained. With FIXED=1, the races are fixed.
 import { createServer } from 'node:http';
-import { setTimeout as sleep } from 'node:timers/promises';
 import pg from 'pg';
 
-const { FIXED, DRIFT } = process.env;
+const { FIXED } = process.env;
 const pool = new pg.Pool({ host: 'db', user: 'postgres', max: 2 }).on('error', () => {});
 const rowsOf = async (text, values, client = pool) => (await client.query(text, values)).rows;
 
@@ -80,14 +79,6 @@ const routes = {
     const both = (client) => add(client, id, -1).then(async () => void (await add(client, 3 - id, 1)));
     return FIXED ? inTransaction(both) : both(pool);
   },
-  async notes(id) {
-    if ((await rowsOf('select from note where id = $1', [id])).length === 0) return 404;
-    await pool.query('delete from note where id = $1', [id]);
-  },
-  // No route reads the refunds.
-  async orders(id) {
-    return (await routes.notes(id)) ?? void (await pool.query('insert into refund values ($1)', [id]));
-  },
   async freeze(id) {
     const client = await pool.connect();
     await client.query('begin');
@@ -100,9 +91,6 @@ const routes = {
 createServer(async ({ method, url }, response) => {
   if (method === 'GET')
     return response.end(JSON.stringify(await rowsOf('select * from account order by id')));
-  // Changes that have nothing to do with any of the bugs.
-  if (DRIFT) await pool.query('insert into refund select 0 where false');
-  if (DRIFT) await sleep(100);
   const [, name, id] = url.split('/');
   response.writeHead((await routes[name](Number(id)).catch(() => 500)) ?? 200).end();
 }).listen(80);

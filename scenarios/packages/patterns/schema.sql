@@ -5,4 +5,3 @@ insert into doctor values (1, true), (2, true);
 create table booking (seat int primary key);
 create table note (id int primary key);
 insert into note values (1);
-create table refund (note int);

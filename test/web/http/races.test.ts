@@ -1,10 +1,14 @@
-/** How `model: self` aims at races and crashes, and which designs it accepts. Each handler is tried with and without its defect. */
+/**
+ * How `model: self` aims at races and crashes in a program with files, cookies and headers. `../races/collisions.test.ts` and
+ * `../races/faults.test.ts` have the other designs.
+ */
 
 import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
 import { check, type ScenarioValue } from '../../../sim/main.ts';
 import { projectOf } from '../../programs/process/projects.ts';
-import { isRelease, onceUnlessRelease, releaseTest, sample } from '../../release.ts';
+import { isRelease, onceUnlessRelease } from '../../release.ts';
+import { sweepOf } from '../races/experiments.ts';
 
 const run = fileURLToPath(new URL('fixtures/designs.js', import.meta.url));
 
@@ -16,59 +20,26 @@ const scenarioOf = (workload: object, hasBug = false, more: object = {}) =>
     ...more,
   }) as ScenarioValue;
 
-const sweepOf = (scenario: ScenarioValue) => check(scenario, { seeds: 1, bail: true, twice: false, jobs: 0 });
-
 const login = ['POST /login/{client}'];
-const orders = {
-  create: { request: 'POST /orders', capture: { order: '$.id' } },
-  pay: 'POST /pay/{order}',
-  ship: 'POST /ship/{order}',
-  refund: 'POST /refund/{order}',
-};
-const later = { add: { request: 'POST /later', background: true }, count: 'GET /state/count' };
 const edit = [
   { request: 'GET /doc', capture: { etag: 'header ETag' } },
   { request: 'PUT /doc', headers: { 'if-match': '{etag}' } },
 ];
 
-describe.each(
-  sample<[title: string, workload: object, shrunk: RegExp]>(
-    [
-      ['a link that a GET uses up', { requests: { open: 'GET /confirm' } }, /^open open$/],
-      ['a bonus that each user gets once', { login, requests: { bonus: 'POST /bonus' } }, /^bonus bonus$/],
-      ['a cookie that works once', { login, requests: { rotate: 'POST /rotate' } }, /rotate rotate$/],
-      ['500 instead of 503 under contention', { requests: { work: 'POST /exclusive' } }, /^work work$/],
-      ['a random version that is read and sent back', { requests: { edit } }, /edit\/2 edit\/2$/],
-      [
-        'a partial write whose client hangs up without any fault',
-        { requests: { add: { request: 'POST /bonus', partial: true, retries: 1 } } },
-        /^add add$/,
-      ],
-      [
-        'a request that needs two others before it',
-        { requests: orders },
-        /^create pay (ship refund|refund \w+)$/,
-      ],
-      ['a rate limiter', { requests: { send: 'POST /limited' } }, /^send send$/],
-      ['a write that is finished in the background', { requests: later }, /^add add$/],
-      [
-        'another response of an eventually consistent service',
-        { consistency: 'eventual', requests: { pay: 'POST /bonus', count: 'GET /state/count' } },
-        /^pay pay$/,
-      ],
-    ],
-    2,
-  ),
-)('%s', (_, workload, shrunk) => {
+describe('a cookie that works once', () => {
+  const workload = { login, requests: { rotate: 'POST /rotate' } };
+
   test('fails with its defect, with only the requests that matter', async () => {
     const { failure } = await sweepOf(scenarioOf(workload, true));
     expect(failure!.shrunk!.check).toBe('serial-equivalence');
-    expect(failure!.shrunk!.scenario.workload.script!.map(({ f }) => f).join(' ')).toMatch(shrunk);
+    expect(failure!.shrunk!.scenario.workload.script!.map(({ f }) => f).join(' ')).toMatch(/rotate rotate$/);
   });
 
-  test('passes without it', async () => {
+  test('passes without it, and a few starts carry all collisions, because its files are put back', async () => {
     const { outcomes } = await sweepOf(scenarioOf(workload));
     expect(outcomes.map(({ verdict }) => verdict)).toEqual(['passed', 'passed']);
+    expect(outcomes[0]!.methodResults!.raceCoverage!.collisions).toBeGreaterThan(5);
+    expect(outcomes[0]!.processes).toBeLessThan(4);
   });
 });
 
@@ -105,35 +76,7 @@ test('a script under timed faults is inconclusive, since nothing compares it', a
   expect([verdict, text]).toEqual(['inconclusive', expect.stringContaining('interrupt')]);
 });
 
-releaseTest('a few starts of a service carry all collisions, because its files are put back', async () => {
-  const { pay, ship, refund } = orders;
-  const [outcome] = (
-    await sweepOf(scenarioOf({ variables: { order: ['a', 'b'] }, requests: { pay, ship, refund } }))
-  ).outcomes;
-  expect(outcome!.methodResults!.raceCoverage!.collisions).toBeGreaterThan(30);
-  expect(outcome!.processes).toBeLessThan(4);
-});
-
-releaseTest('a sweep reports each of its races, with any number of workers', async () => {
-  const scenario = scenarioOf({ requests: { work: 'POST /exclusive', open: 'GET /confirm' } }, true);
-  const runsWith = async (jobs: number) => {
-    const { findings, outcomes } = await check(scenario, { seeds: 1, bail: false, jobs });
-    return {
-      severities: findings.map(({ severity }) => severity),
-      fingerprints: outcomes.map(({ fingerprint }) => fingerprint),
-    };
-  };
-  const alone = await runsWith(0);
-  expect(alone.severities).toEqual(['data', 'error']);
-  expect(await runsWith(2)).toEqual(alone);
-});
-
-test('a scenario without a write is inconclusive', async () => {
-  const { reasons } = await sweepOf(scenarioOf({ requests: { count: 'GET /state/count' } }));
-  expect(reasons).toEqual([{ type: 'never-worked', writes: [] }]);
-});
-
-releaseTest('a function may send a request while it waits for another', async () => {
+test('a function may send a request while it waits for another', async () => {
   const folder = projectOf({
     'client.mjs': `export default async ({ fetch, sleep }) => {
       const first = fetch('/exclusive', { method: 'POST' });
@@ -141,50 +84,23 @@ releaseTest('a function may send a request while it waits for another', async ()
       await Promise.all([first, fetch('/state/count')]);
     }`,
   });
-  const { outcomes } = await sweepOf(scenarioOf({ run: `${folder}/client.mjs`, clients: 1 }));
+  const { outcomes } = await check(scenarioOf({ run: `${folder}/client.mjs`, clients: 1 }), {
+    seed: '1+random',
+    jobs: 0,
+    twice: false,
+  });
   expect(outcomes.at(-1)!.operations.overlapping).toBeGreaterThan(1);
 });
 
-describe('a cache that a slow read fills with an old value', () => {
-  const cache = (declared: object) => ({
-    requests: { change: 'PUT /price/{value}', show: { request: 'GET /price', ...declared } },
-  });
-
-  test('fails unless the read is declared stale, which the report then says', async () => {
-    expect((await sweepOf(scenarioOf(cache({})))).verdict).toBe('failed');
-    const { verdict, outcomes } = await sweepOf(scenarioOf(cache({ stale: '30s' })));
-    expect(verdict).toBe('passed');
-    expect(outcomes[0]!.methodResults!.notCompared).toContainEqual({ reason: 'stale', path: ['show'] });
-  });
-
-  releaseTest('still fails if the value stays for longer than declared', async () => {
-    expect((await sweepOf(scenarioOf(cache({ stale: '30s' }), true))).verdict).toBe('failed');
-  });
-});
-
-describe('a request with two writes', () => {
-  const crashing = (declared: object, faults = ['kill']) => {
-    const requests = { both: { request: 'POST /both/{value}', ...declared } };
-    const nemesis = { faults, storage: ['keep'] };
-    return scenarioOf({ requests, observe: ['GET /state/left', 'GET /state/right'] }, false, { nemesis });
+test('a request with two writes is torn by a crash between them', async () => {
+  const workload = {
+    requests: { both: 'POST /both/{value}' },
+    observe: ['GET /state/left', 'GET /state/right'],
   };
-
-  test('is torn by a crash between them', async () => {
-    const { failure } = await sweepOf(crashing({}));
-    expect(failure!.shrunk!.scenario.workload.script).toMatchObject([
-      { f: 'both', interrupt: { by: 'kill' } },
-    ]);
-  });
-
-  test('may be torn if it is declared partial', async () => {
-    const [outcome] = (await sweepOf(crashing({ partial: true }))).outcomes;
-    expect(outcome!.verdict).toBe('passed');
-    expect(outcome!.methodResults!.notCompared).toContainEqual({ reason: 'partial', path: ['both'] });
-  });
-
-  test('is not killed by a nemesis that may only pause', async () => {
-    expect((await sweepOf(crashing({}, ['pause']))).outcomes[0]!.faults.kill).toBeUndefined();
-  });
+  const { failure } = await sweepOf(
+    scenarioOf(workload, false, { nemesis: { faults: ['kill'], storage: ['keep'] } }),
+  );
+  expect(failure!.shrunk!.scenario.workload.script).toMatchObject([{ f: 'both', interrupt: { by: 'kill' } }]);
 });
 
 test.each([

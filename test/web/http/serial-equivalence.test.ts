@@ -7,7 +7,9 @@ import { check, type ScenarioError, type ScenarioValue } from '../../../sim/main
 import type { SerialEvidence } from '../../../sim/web/evidence.ts';
 import { counterexampleOf } from '../../counterexample.ts';
 import { projectOf } from '../../programs/process/projects.ts';
-import { onceUnlessRelease, releaseTest, repetitions, sample } from '../../release.ts';
+import { isRelease, onceUnlessRelease, releaseTest, repetitions } from '../../release.ts';
+import type { Report } from '../races/experiments.ts';
+import { collision, fault, heldAfter, runOrSweep } from '../races/experiments.ts';
 
 const path = (name: string) => fileURLToPath(new URL(name, import.meta.url));
 const [shop, visitor] = ['shop', 'visitor'].map((name) => path(`fixtures/${name}.yaml`)) as [string, string];
@@ -26,19 +28,40 @@ async function found(scenario: ScenarioValue, shrink = false) {
   return violation!.evidence as SerialEvidence;
 }
 
-describe.each(sample(['lost-update', 'double-charge', 'webhook-order']))('%s', (name) => {
-  const scenario = (twin: string) => ({ extends: path(`../../../scenarios/programs/${name}/${twin}.yaml`) });
+const evidenceIn = ({ failure }: Report) =>
+  failure!.outcome.violations.find(({ check }) => check === 'serial-equivalence')!.evidence as SerialEvidence;
 
-  test('is found with the default checks', async () => {
-    expect((await found(scenario('bug'))).rows).not.toEqual([]);
+const twinOf = (name: string, twin: string) => ({
+  extends: path(`../../../scenarios/programs/${name}/${twin}.yaml`),
+});
+const valued = (f: string, more = {}) => [1, 2].map((value) => [f, { value, ...more }] as const);
+
+test('a whole sweep finds a lost update between replicas with the default checks', async () => {
+  expect((await found(twinOf('lost-update', 'bug'))).rows).not.toEqual([]);
+});
+
+describe.each([
+  ['lost-update', collision(valued('deliver'), heldAfter(1))],
+  ['double-charge', { ...fault(['order', { value: 1 }], { by: 'disconnect', after: 1 }), settleUs: 65e6 }],
+  ['webhook-order', collision(valued('change', { key: 'a' }))],
+])('%s', (name, experiment) => {
+  // A single experiment has no random faults, which two of these scenarios ask for.
+  const runWith = (twin: string) =>
+    runOrSweep(experiment, {
+      ...twinOf(name, twin),
+      ...(!isRelease && name !== 'lost-update' && { nemesis: null }),
+    } as ScenarioValue);
+
+  test('is found', async () => {
+    expect(evidenceIn(await runWith('bug')).rows).not.toEqual([]);
   });
 
   test('is not found in the fixed twin', async () => {
-    expect(await verdictOf(scenario('fixed'), repetitions(3))).toBe('passed');
+    expect((await runWith('fixed')).verdict).toBe('passed');
   });
 });
 
-releaseTest('a GraphQL query may see a part of a write, and reads the final state', async () => {
+test('a GraphQL query may see a part of a write, and reads the final state', async () => {
   const main = `
     const { setTimeout: sleep } = require('node:timers/promises');
     const accounts = [0, 0];
@@ -64,14 +87,19 @@ releaseTest('a GraphQL query may see a part of a write, and reads the final stat
         },
       },
     }) as ScenarioValue;
-  expect(await verdictOf(scenario({}), 3)).toBe('passed');
-  expect((await found(scenario({ BUG: '1' }))).differences[0]!.field).toContain('accounts');
+  const [move, look] = collision(['move', 'look']).round;
+  const midway = { kind: 'collision', round: [move, { ...look, delayUs: 50_000 }] };
+  expect((await runOrSweep(midway, scenario({}))).verdict).toBe('passed');
+  const lost = await runOrSweep(collision(['move', 'move']), scenario({ BUG: '1' }));
+  expect(evidenceIn(lost).differences[0]!.field).toContain('accounts');
 });
 
 describe('a service with logins, sequences that skip, tokens and reads of two statements', () => {
-  releaseTest('passes, also if it counts its reads', async () => {
-    expect(await verdictOf(withBugs(shop, ''), 3)).toBe('passed');
-    expect(await verdictOf(withBugs(shop, 'views'), 3)).toBe('passed');
+  const booking = (at: number) => ['book', { uuid: `0000000${at}-0000-4000-8000-000000000000` }] as const;
+  const bookings = collision([booking(1), booking(2), 'list']);
+
+  test.each(['', 'views'])('passes, also if it counts its reads (%s)', async (bugs) => {
+    expect((await runOrSweep(bookings, withBugs(shop, bugs))).verdict).toBe('passed');
   });
 
   test('without its lock, sells the last seat twice, and shrinking keeps the requests that collide', async () => {
@@ -89,10 +117,11 @@ describe('a service with logins, sequences that skip, tokens and reads of two st
     });
   });
 
-  releaseTest('must not let a retry with the same idempotency key take effect twice', async () => {
+  test('must not let a retry with the same idempotency key take effect twice', async () => {
     const retrying = { requests: { book: { retries: 2 } } };
-    expect(await verdictOf(withBugs(shop, '', retrying), 3)).toBe('passed');
-    const { rows } = await found(withBugs(shop, 'no-idempotency', retrying));
+    const impatient = fault(['book', { ...booking(1)[1], hangUpMs: 1 }]);
+    expect((await runOrSweep(impatient, withBugs(shop, '', retrying))).verdict).toBe('passed');
+    const { rows } = evidenceIn(await runOrSweep(impatient, withBugs(shop, 'no-idempotency', retrying)));
     expect(rows.some(({ wasRepeated }) => wasRepeated)).toBe(true);
   });
 
@@ -119,8 +148,8 @@ describe('a service with logins, sequences that skip, tokens and reads of two st
     );
   });
 
-  releaseTest('passes with a field that varies by itself, and says that it was not compared', async () => {
-    const { verdict, outcomes } = await check(withBugs(shop, 'took'), { seeds: 2 });
+  test('passes with a field that varies by itself, and says that it was not compared', async () => {
+    const { verdict, outcomes } = await runOrSweep(bookings, withBugs(shop, 'took'));
     expect(verdict).toBe('passed');
     expect(outcomes[0]!.methodResults!.notCompared).toContainEqual({
       reason: 'varying',
@@ -154,27 +183,28 @@ describe('a transfer between two accounts in a store', () => {
       nemesis: { faults: ['kill'], targets: [['api']], every: '2s', lasts: '100ms' },
     }) as unknown as ScenarioValue;
 
+  const crashing = (mode: string) => {
+    const { nemesis, ...steady } = transfers(mode);
+    // With one client no writes overlap, which a sweep would otherwise demand.
+    const scenario = { ...steady, ...(isRelease && { nemesis }), atLeast: { operations: 0 } };
+    return runOrSweep(fault('move', { by: 'kill', after: 1 }), scenario as ScenarioValue);
+  };
+
   test('is torn by a crash between its two writes', async () => {
-    const { rows } = await found(transfers('two-writes'));
+    const { rows } = evidenceIn(await crashing('two-writes'));
     expect(rows.map(({ operation }) => operation.type)).toContain('info');
   });
 
   test('may be lost or complete if it is one write', async () => {
-    // With one client no writes overlap, which a sweep would otherwise demand.
-    expect(
-      await verdictOf(
-        { ...transfers('one-write'), atLeast: { operations: 0 } } as ScenarioValue,
-        repetitions(6),
-      ),
-    ).toBe('passed');
+    expect((await crashing('one-write')).verdict).toBe('passed');
   });
 
   test('proves nothing if no response shows any data', async () => {
     const scenario = transfers('two-writes');
     const blind = { machines: scenario.machines, workload: { ...scenario.workload, observe: undefined } };
-    expect((await check(blind as ScenarioValue, { seeds: 1 })).reasons).toMatchObject([
-      { type: 'never-worked' },
-    ]);
+    expect(
+      (await check(blind as ScenarioValue, { seeds: 1, jobs: 0, ...onceUnlessRelease })).reasons,
+    ).toMatchObject([{ type: 'never-worked' }]);
   });
 });
 
@@ -186,10 +216,10 @@ describe('a protocol that is its own model', () => {
     workload: { type: 'kv', model: 'self' },
   });
 
-  releaseTest('passes if it is linearizable, also with faults', async () => {
-    expect(await verdictOf({ ...scenario('raft'), nemesis: { every: '1s', lasts: '500ms' } }, 5)).toBe(
-      'passed',
-    );
+  test('passes if it is linearizable, also with faults', async () => {
+    expect(
+      await verdictOf({ ...scenario('raft'), nemesis: { every: '1s', lasts: '500ms' } }, repetitions(5)),
+    ).toBe('passed');
   });
 
   test('fails if it loses updates', async () => {

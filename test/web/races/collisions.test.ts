@@ -17,7 +17,7 @@ import {
   update,
   write,
 } from './memory/steps.ts';
-import { sweepOf } from './memory/sweep.ts';
+import { regressionVerdictOf, sweepOf } from './memory/sweep.ts';
 
 /** Changes a state only if it is the expected one. */
 function* move(name: unknown, from: unknown, to: unknown): Steps<Reply> {
@@ -227,7 +227,6 @@ describePairs({
     },
     kind: 'worker',
     finding: /POST \/cancel/,
-    isKept: true,
   },
 });
 
@@ -396,4 +395,70 @@ describe('a service with Redis and a read', () => {
       expect.stringMatching(/^slow, since .*: likes$/),
     );
   });
+});
+
+test('a race has the same name whichever request gets in the way', async () => {
+  const service: Service = () => ({
+    handlers: {
+      *deposit() {
+        yield* write('db/account', (yield* read('db/account')) + 5);
+        return 200;
+      },
+      *bonus() {
+        yield* increment('db/account');
+        return 200;
+      },
+    },
+  });
+  const setting = { hasServers: true, requests: { bonus: 'POST /bonus', deposit: 'POST /deposit' } };
+  const { findings, coverage } = await sweepOf(service, setting, { stopsAtDamage: false });
+  expect(coverage.collided).toContainEqual(['bonus', 'deposit']);
+  expect(findings.map(({ name }) => name)).toEqual(['race condition in POST /deposit on db/account']);
+});
+
+test('two deletions that both succeed are a warning, unless they store something twice that no request reads', async () => {
+  const findingsIf = async (refunds: boolean) => {
+    const service: Service = ({ randomId }) => ({
+      start: () => write('db/note', 1),
+      handlers: {
+        *remove() {
+          if (!(yield* read('db/note'))) return 404;
+          yield* remove('db/note');
+          if (refunds) yield* write(`api/refunds/${randomId()}`, 1);
+          return 200;
+        },
+      },
+    });
+    return (await sweepOf(service, { hasServers: true, requests: { remove: 'DELETE /note' } })).findings;
+  };
+  expect(await findingsIf(false)).toMatchObject([{ severity: 'warning' }]);
+  expect((await findingsIf(true))[0]).toMatchObject({
+    severity: 'error',
+    violation: { evidence: { changes: [{ place: expect.stringContaining('api/refunds/') }] } },
+  });
+});
+
+test.each([
+  ['a race', {}, 'collision'],
+  ['a partial write', { clients: 1, nemesis: { faults: ['kill'] } }, 'fault'],
+])('the regression test of %s still fails after statements and a pause are added', async (_, more, kind) => {
+  const service =
+    (hasDrifted: boolean): Service =>
+    () => ({
+      handlers: {
+        *move() {
+          if (hasDrifted) {
+            yield* update('db/left', (old) => old);
+            yield* sleep(100);
+          }
+          yield* write('db/left', (yield* read('db/left')) - 1);
+          yield* increment('db/right');
+          return 200;
+        },
+      },
+    });
+  const setting = { hasServers: true, requests: { move: 'POST /' }, ...more };
+  const [found] = (await sweepOf(service(false), setting)).findings;
+  expect(found?.experiment.kind).toBe(kind);
+  expect(await regressionVerdictOf(found!.saved, service(true), setting)).toBe('failed in another schedule');
 });

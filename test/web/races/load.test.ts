@@ -2,6 +2,7 @@
 
 import { expect, test } from 'vitest';
 import { coveredLines } from '../../../reports/words/covered.ts';
+import { raceCoveragesOf } from '../../../sim/web/races/results.ts';
 import { describePairs } from './memory/pairs.ts';
 import type { Incoming, Program, Reply, Service, Steps } from './memory/steps.ts';
 import { claim, increment, read, sleep, spawn, until, update, write } from './memory/steps.ts';
@@ -235,6 +236,11 @@ test('a pass lists its bursts, its start-ups and the limits that it has not reac
     'also tried: bursts of 20 for 1 request, and the recovery from them; the start-up of api (it writes nothing)',
     expect.stringContaining('limits that 110 requests did not reach (send);'),
   ]);
+});
+
+test('a pass names the write whose last unit it has found', async () => {
+  const { outcomes } = await sweepOf(serving((bug) => quota(bug, 30))(false), setting);
+  expect(raceCoveragesOf(outcomes).flatMap(({ limited }) => limited)).toEqual(['send']);
 });
 
 test.each([

@@ -90,16 +90,19 @@ describe('a suspect that a fresh start does not confirm', () => {
   /** A program that has just started makes further reads, and is slow to open a second connection. That moves the race. */
   const warmingUp =
     (isColdSafe: boolean): Service =>
-    () => {
-      let served = 0;
+    ({ nowMs }) => {
+      const warmMs = nowMs() + 2_000;
+      let running = 0;
       function* add(): Steps<Reply> {
-        const isCold = served++ < 4;
+        const isCold = nowMs() < warmMs;
+        running += 1;
         if (isCold) {
-          if (served > 1) yield* sleep(200);
+          if (running > 1) yield* sleep(200);
           yield* read('db/usage');
           yield* read('db/usage');
         }
         yield* isCold && isColdSafe ? counting() : losing();
+        running -= 1;
         return 200;
       }
       return { handlers: { add } };
@@ -107,7 +110,8 @@ describe('a suspect that a fresh start does not confirm', () => {
 
   test('gets its other schedules from there', async () => {
     const { findings } = await sweepOf(warmingUp(false), setting);
-    expect(findings[0]?.experiment.round[0]?.interrupt).toMatchObject({ by: 'others', after: 3 });
+    // No schedule of the search holds a request after its third access, since a warm program only makes two.
+    expect(findings[0]?.experiment.round.map(({ interrupt }) => interrupt?.after)).toContain(3);
   });
 
   test('is listed as unconfirmed if none of them shows it', async () => {

@@ -135,7 +135,7 @@ export class MemoryBench implements AnyBench {
     return this.#guarded(async () => {
       if (kind === 'start-up') return this.#observeStartUp(experiment, inTurn);
       const seen = await this.#record(experiment, inTurn, () => {
-        if (meetsWorker(experiment) && !inTurn?.isPatient) return this.#meetWorker(experiment, inTurn);
+        if (meetsWorker(experiment) && !inTurn?.awaitsBackground) return this.#meetWorker(experiment, inTurn);
         return inTurn ? this.#inTurn(experiment, inTurn) : this.#together(round);
       });
       return kind === 'burst' ? { ...seen, interchangeable: uuidsOf(round) } : seen;
@@ -290,12 +290,12 @@ export class MemoryBench implements AnyBench {
 
   async #inTurn(
     { round, settleUs }: Experiment,
-    { order, isPatient }: InTurn,
+    { order, awaitsBackground }: InTurn,
     send = (move: ClientMove) => this.#sendAsSaved(move),
   ): Promise<Observed['calls']> {
     const calls: (Call | undefined)[] = round.map(() => undefined);
     for (const index of order) {
-      if (index !== order[0]) await this.#settle(isPatient ? settleUs : 0);
+      if (index !== order[0]) await this.#settle(awaitsBackground ? settleUs : 0);
       calls[index] = await send(unscheduled(round[index]!));
     }
     return calls;

@@ -126,7 +126,8 @@ export async function regressionVerdictOf(saved: Scenario, service: Service, set
   const outcomes: Outcome[] = [];
   for (const seed of [saved.seeds[0]!, `${saved.seeds[0]}+timing`]) {
     const outcome = await runExperiments(scenario, parseSeed(seed), catalogue, pump, options)!;
-    if (outcome.verdict !== 'passed') return outcome.verdict;
+    if (outcome.verdict !== 'passed')
+      return outcomes.length === 0 ? outcome.verdict : `${outcome.verdict} in another schedule`;
     outcomes.push(await withOneAtATime(outcome, scenario, catalogue, pump, options));
   }
   return unprovenByExperiments(scenario, outcomes).length > 0 ? 'inconclusive' : 'passed';
