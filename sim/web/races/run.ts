@@ -25,7 +25,7 @@ import { forever } from './lab/retention.ts';
 import { duplicateOf, Moves } from './moves.ts';
 import { countsOf, notComparedIn, onlyKinds, totalOf, totalTally, undecided } from './outcomes.ts';
 import { needsPremise, sendInTurn } from './premise.ts';
-import { experimentsOf, replayExperiments } from './replay.ts';
+import { experimentsOf, problemWith, replayExperiments } from './replay.ts';
 import type { Omission, OneAtATime } from './results.ts';
 import { withResults } from './results.ts';
 import { scriptListing } from './script.ts';
@@ -152,12 +152,12 @@ class RaceRun {
     const scenario = this.#scenario;
     const agenda = this.#options.agendas?.get(scenario) ?? (await agendaOf(this.#system));
     this.#options.agendas?.set(scenario, agenda);
-    const { parts, ambient, writes, idleFields, unreached } = agenda;
+    const { parts, ambient, sampled, writes, idleFields, unreached } = agenda;
     const index =
       (/^[1-9]\d{0,14}$/.test(this.#seed) ? Number(this.#seed) - 1 : hashText(this.#seed) >>> 0) %
       parts.length;
     this.#seed = String(index + 1);
-    const ignore = [...this.#system.ignore, ...ambient];
+    const ignore = [...this.#system.ignore, ...ambient, ...sampled];
     const steady = {
       ...steadyScenario(scenario),
       workload: { ...scenario.workload, ...(ignore.length > 0 && { ignore }) },
@@ -199,7 +199,10 @@ class RaceRun {
     };
     const isSelected = (f: string) =>
       !this.#system.support.requests.some((request) => request.name === f && !request.isSelected);
-    const omissions = ambient.map((place): Omission => ({ reason: 'ambient', path: [place] }));
+    const omissions = [
+      ...ambient.map((place): Omission => ({ reason: 'ambient', path: [place] })),
+      ...sampled.map((place): Omission => ({ reason: 'sampled', path: [place] })),
+    ];
     return this.#concluded(
       withResults(onlyKinds(total, isSelected), { raceCoverage }),
       search,
@@ -214,6 +217,7 @@ class RaceRun {
     const scenario = steadyScenario(this.#scenario);
     const system = this.#systemOf(scenario);
     const experiments = experimentsOf(system);
+    if (problemWith(experiments, system) !== undefined) return this.replay(this.#scenario, this.#options);
     const moves = experiments.flatMap(({ round }) => round);
     const lab = new Lab(
       system,

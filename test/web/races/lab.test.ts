@@ -104,7 +104,7 @@ test('a cold beginning, leftovers and a long wait each take a fresh start', asyn
   const { lab, play } = watchedLab();
   await play([add]);
   expect(await play([add], undefined, 'cold')).toEqual(['start', 1]);
-  lab.noteLeftovers();
+  lab.noteLastingEffects();
   expect(await play([add])).toEqual(['start', 1]);
   await lab.retry(add[0]!, [0], 0);
   expect(await play([add])).toEqual(['undo to saved', 1]);

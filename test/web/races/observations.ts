@@ -116,7 +116,7 @@ export function judged(
   };
   const Method = round.length > 2 ? BurstComparison : Comparison;
   const others = { read: [], routine: Routine.forLeftovers(reads) };
-  const lab = { observe: async (run: Experiment) => control(run), noteLeftovers() {} } as unknown as Lab;
+  const lab = { observe: async (run: Experiment) => control(run), noteLastingEffects() {} } as unknown as Lab;
   const means = { sample, others, controls: new ControlRuns(lab), ...(excuses && { excuses }) };
   return new Method(system, experiment, means).judge(observation);
 }

@@ -11,14 +11,14 @@ import type { Mismatch } from './noise.ts';
 import type { ComparedResult, Declarations } from './result.ts';
 import type { SerialRuns } from './serial-runs.ts';
 
-/** It has no mismatches if it is another kind of answer altogether, or if the serial order leaves the request out. */
+/** A response that differs from the one in a serial run. `mismatches` is empty if the status differs, or if the serial order leaves the request out. */
 export interface AnswerDifference {
   readonly part: 'answers' | 'probes';
   readonly index: number;
   readonly mismatches: readonly Mismatch[];
 }
 
-/** One side is undefined if it has made no such change. */
+/** A row, key, file or outgoing call that differs from a serial run. `observed` or `serial` is undefined if that run made no such change. */
 export interface DataDifference {
   readonly part: 'data';
   readonly observed: Change | undefined;
@@ -71,13 +71,17 @@ export const changesOf = ({ observed, serial }: DataDifference): Change[] =>
 export const isSurplus = ({ observed, serial }: DataDifference): boolean =>
   serial === undefined && observed!.before === undefined;
 
-/** Whether any request has been seen to query data of this kind. */
-export function isQueried(difference: DataDifference, { seen, serial, read }: Evidence): boolean {
+/** The places that any request has been seen to query. */
+export function queriedBy({ seen, serial, read }: Evidence): string[] {
   const queries = [seen, serial.samples[0]!]
     .flatMap((each) => [...each.earlier, ...callsOf(each), ...each.probes])
     .flatMap(({ footprint }) => footprint.filter(({ writes }) => writes.length === 0));
-  return intersect(
-    changesOf(difference).map(({ place }) => kindOfData(place)),
-    [...read, ...readBy(queries)].map(kindOfData),
-  );
+  return [...read, ...readBy(queries)];
 }
+
+/** Whether any request has been seen to query data of this kind. */
+export const isQueried = (difference: DataDifference, evidence: Evidence): boolean =>
+  intersect(
+    changesOf(difference).map(({ place }) => kindOfData(place)),
+    queriedBy(evidence).map(kindOfData),
+  );

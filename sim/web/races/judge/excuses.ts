@@ -17,11 +17,12 @@ import {
   writtenBy,
 } from '../../../engine/world/programs/footprints.ts';
 import type { Call, Observed } from '../observation.ts';
-import { callsOf, hasFault, hasSucceeded } from '../observation.ts';
+import { behaviourOf, callsOf, hasFault, hasSucceeded } from '../observation.ts';
+import { patternOf } from '../survey/routine.ts';
 import type { Control } from './controls.ts';
 import { goneAfterWaiting, healingMsMax, latestRejectionIn, rejectedByTime } from './controls.ts';
 import type { AnswerDifference, DataDifference, Difference, Evidence } from './difference.ts';
-import { callsAt, changeOf, changesOf, isQueried, isSurplus } from './difference.ts';
+import { callsAt, changeOf, changesOf, isQueried, isSurplus, queriedBy } from './difference.ts';
 import type { FieldPath } from './noise.ts';
 import { fieldsIn } from './noise.ts';
 import { groupOf } from './result.ts';
@@ -35,6 +36,7 @@ export type ExcuseName =
   | 'replica'
   | 'order'
   | 'ambient'
+  | 'sampled'
   | 'overload'
   | 'error'
   | 'soft-refusal'
@@ -117,14 +119,14 @@ export const excuseTable: readonly (Excuse | Exclusion)[] = [
         (call) => call.mayBePartial && call.fault && (call.wasRepeated || !hasSucceeded(call)),
       ),
   },
-  // Runs of the same serial order differ in them.
+  // The control is a repetition of the same serial order: a value that differs between such runs is noise.
   {
     name: 'varying',
     basis: 'control run',
     title: 'values that also vary one at a time, such as new ids and times',
     appliedIn: 'serial-runs.ts',
   },
-  // The same reads differ without the write, or all go to one replica.
+  // The controls are the same reads without the write, and the same reads sent to a single replica. If the answers still differ, the write is not the cause.
   {
     name: 'replica',
     basis: 'control run',
@@ -143,6 +145,14 @@ export const excuseTable: readonly (Excuse | Exclusion)[] = [
     basis: 'control run',
     title: 'data that changes without any request',
     appliedIn: 'agenda.ts',
+  },
+
+  // The same read, sent again and again during the survey, only sometimes adds a row.
+  {
+    name: 'sampled',
+    basis: 'control run',
+    title: 'tables that get a sample of all requests, and that none reads',
+    appliedIn: 'survey/sampled-logs.ts',
   },
 
   // For the next five rows, the control is the serial order that leaves the request out or also refuses it. It must explain all data.
@@ -198,12 +208,18 @@ export const excuseTable: readonly (Excuse | Exclusion)[] = [
     title: 'reads during a write',
     covers: ofAnswer(seesPartOfWrite),
   },
-  // The control is a serial order in which the request also succeeds. A job has several steps by design, and an answer may show any.
+  // The control is a serial order in which the request gets the same status and changes the same places. A job has several steps by design, and an answer may show any.
   {
     name: 'mid-job',
     basis: 'control run',
     title: 'the bodies of responses while a job is half done',
-    covers: ofAnswer((call, other, { kind }) => kind === 'worker' && hasSucceeded(call) && succeeds(other)),
+    covers: ofAnswer(
+      (call, other, { kind, seen }) =>
+        kind === 'worker' &&
+        call === seen.calls[1] &&
+        succeeds(other) &&
+        behaviourOf(call) === behaviourOf(other),
+    ),
   },
   {
     name: 'second-success',
@@ -316,7 +332,12 @@ function isDeadEntry({ store, place, after }: Change, seen: Observed): boolean {
 }
 
 /** Whether a row or key differs only in what reads change, too. A request that has not got through may or may not have done that. */
-function isRoutine({ observed, serial }: DataDifference, { routine }: Evidence): boolean {
+function isRoutine(difference: DataDifference, evidence: Evidence): boolean {
+  const [{ observed, serial }, { routine }] = [difference, evidence];
+  // Statistics by route or status are a hash in which each request has a field of its own.
+  const isStatistic = (change: Change) =>
+    routine.sharesKey(change) && !queriedBy(evidence).map(patternOf).includes(patternOf(change.place));
+  if (changesOf(difference).every(isStatistic)) return true;
   const isSameRowOrKey =
     observed?.place === serial?.place &&
     (!isSql(observed!) ||
@@ -326,7 +347,7 @@ function isRoutine({ observed, serial }: DataDifference, { routine }: Evidence):
     : [observed, serial].every((change) => change === undefined || routine.includes(change));
 }
 
-/** Whether it only differs in values that vary anyway and were there before, such as a time of last use. */
+/** Whether a row or key differs only in fields that already had a value and also vary between serial runs, such as a time of last use. */
 function isOnlyTouched(difference: DataDifference, { noise }: Evidence): boolean {
   const changes = changesOf(difference);
   const isNoise = (field: FieldPath) =>

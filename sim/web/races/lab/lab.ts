@@ -60,8 +60,13 @@ export class Lab {
   /** The entry of each machine, such as `api` for `api2`. Like the next two fields, it is only known after the first experiment. */
   entries: AnyBench['entries'] = new Map();
   startUs = 0;
+<<<<<<< HEAD
   startWriters: AnyBench['startWriters'] = [];
   /** By the name of a request. */
+=======
+  startWriters: Bench['startWriters'] = [];
+  /** How long programs remember each request after an undo, by the name of the request. */
+>>>>>>> main
   readonly #retentionsUs: Map<string, number>;
   /** By the name of a request: the entry of the program that has answered it. */
   readonly #servers = new Map<string, string | undefined>();
@@ -73,7 +78,7 @@ export class Lab {
   /** The rounds of the saved state, and the last one that was played from it. */
   #state: readonly Round[] = [];
   #played: Round = [];
-  /** The two together as JSON, if another experiment may go on from there. */
+  /** `#state` followed by `#played`, as JSON. It is only set if the next experiment may continue from there without an undo. */
   #reached: string | undefined;
 
   /** @param retentionsUs those that another lab has learnt */
@@ -105,7 +110,7 @@ export class Lab {
   }
 
   /** Whether each experiment with these moves begins with a fresh start, so that its state cannot be wrong. */
-  isExact(moves: Round): boolean {
+  alwaysStartsFresh(moves: Round): boolean {
     return this.retentionUsOf(moves) === forever;
   }
 
@@ -115,13 +120,13 @@ export class Lab {
   }
 
   /** Notes that the experiments so far have left something that no undo removes, such as a filled cache or a used-up quota. */
-  noteLeftovers(): void {
+  noteLastingEffects(): void {
     this.#isSpoilt = true;
   }
 
   /** Whether the next experiment begins with a fresh start. */
   get isFresh(): boolean {
-    return this.#bench === undefined || this.#isSpoilt || this.isExact(this.#played);
+    return this.#bench === undefined || this.#isSpoilt || this.alwaysStartsFresh(this.#played);
   }
 
   /** All machines of the program that has answered a request. Empty if none has. */
@@ -172,6 +177,7 @@ export class Lab {
       for (const { operation, servedBy } of [...callsOf(seen), ...seen.probes])
         if (servedBy !== undefined) this.#servers.set(operation.f, this.entries.get(servedBy));
       this.unusedIgnores = this.unusedIgnores.filter((entry) => !isIgnoreUsed(entry, seen));
+      this.#system.onObserved?.(seen);
       const check = bench.keptConnections > kept ? 'connections-returned' : bench.concern;
       if (check !== undefined) this.concerns.push({ check, experiment: suspected });
       // Leaked connections would empty the pool. A single one may be kept on purpose, and then would be in each world.
@@ -189,7 +195,7 @@ export class Lab {
   async #prepare(experiment: Experiment, repetition: number, beginning: Beginning): Promise<AnyBench> {
     const { kind, state, round, probes } = experiment;
     const hasStartUp = kind === 'start-up';
-    const needsFresh = beginning === 'cold' || hasStartUp || this.isExact(round);
+    const needsFresh = beginning === 'cold' || hasStartUp || this.alwaysStartsFresh(round);
     const mayGoOn = beginning === 'approximate';
     const goesOn =
       mayGoOn && this.#bench !== undefined && !this.#isSpoilt && this.#reached === JSON.stringify(state);
@@ -197,7 +203,7 @@ export class Lab {
     if (goesOn) this.#state = state;
     else if (needsFresh || !(await this.#return(state, repetition > 0 ? repetitionUs : 0)))
       await this.#start(repetition, hasStartUp);
-    // A further read shows which values merely count requests.
+    // Later repetitions send one extra read first. A value that merely counts all requests then varies, and is recognised as noise.
     const bystander =
       needsFresh &&
       repetition > 1 &&
