@@ -77,11 +77,13 @@ const counting: SerialBehaviour = (count) =>
     counted(count),
   );
 
-const done = call(200, { ok: true });
+const writing = (status: number, output: unknown) =>
+  call(status, output, { footprint: footprintOf('w db/usage') });
+const done = writing(200, { ok: true });
 const confirming: SerialBehaviour = (count) => seen([done, done], counted(count));
 
 const charge: Change = { store: 'call', place: 'bank', after: { body: { amount: 5 } } };
-const order = (state: string) => call(200, { state });
+const order = (state: string) => writing(200, { state });
 const ordering: SerialBehaviour = (count) => seen([ok, order('open')], counted(count));
 
 const removal = (output?: unknown, more: Partial<Call> = {}) =>
@@ -187,6 +189,26 @@ const beating = (place?: string) =>
       return { start: () => steps.spawn(beat()), handlers: { add } };
     },
     { hasServers: true, requests: { add: 'POST /' } },
+  );
+
+/** Half of all reads add a row to `db/trace`, by chance. A write either counts in one step, or rewrites that table in two. */
+const tracing = (rewrites: boolean) =>
+  searchOf(
+    ({ randomId }) => ({
+      handlers: {
+        *show() {
+          if (Number.parseInt(randomId(), 16) % 2 === 0) yield* steps.insert('db/trace', 'a read');
+          return [200, { n: yield* steps.read('db/usage') }];
+        },
+        *add() {
+          if (!rewrites) yield* steps.increment('db/usage');
+          else
+            yield* steps.write('db/trace', [...((yield* steps.read<string[]>('db/trace')) || []), 'a write']);
+          return 200;
+        },
+      },
+    }),
+    { hasServers: true, requests: { show: 'GET /', add: 'POST /' } },
   );
 
 const lostIncrement = (entry: string, verdict: string): JudgedCase => [
@@ -318,6 +340,10 @@ const examples: Record<ExcuseName, Examples> = {
     excuses: [['a heartbeat', beating(), 'passed']],
     reports: [['a lost increment next to a heartbeat', beating('db/visits'), 'data']],
   },
+  sampled: {
+    excuses: [['a table that gets a sample of the reads', tracing(false), 'passed']],
+    reports: [['a lost row in such a table, if a request reads it', tracing(true), 'data']],
+  },
   overload: {
     excuses: [
       [
@@ -368,19 +394,38 @@ const examples: Record<ExcuseName, Examples> = {
       ],
     ],
     reports: [
-      ['a lost increment with an empty body', seen([done, call(200)], counted(1)), confirming, 'data'],
-      ['a lost increment with an empty object', seen([done, call(200, {})], counted(1)), confirming, 'data'],
-      ['a lost increment with the body null', seen([done, call(200, null)], counted(1)), confirming, 'data'],
+      ['a missing effect with an empty body', seen([done, call(200)], counted(1)), confirming, 'data'],
+      ['a missing effect with an empty object', seen([done, call(200, {})], counted(1)), confirming, 'data'],
+      ['a missing effect with the body null', seen([done, call(200, null)], counted(1)), confirming, 'data'],
       [
         '{ ok: false } with an effect',
-        seen([done, call(200, { ok: false })], counted(2)),
+        seen([done, writing(200, { ok: false })], counted(2)),
         confirming,
         'data',
       ],
       [
         '202 with an effect',
-        seen([done, call(202, { state: 'in progress' })], counted(2)),
+        seen([done, writing(202, { state: 'in progress' })], counted(2)),
         confirming,
+        'data',
+      ],
+      [
+        '{ ok: false } with an effect that no statement shows',
+        seen([done, call(200, { ok: false })], counted(2)),
+        confirming,
+        'data',
+      ],
+      [
+        'a lost increment whose answers have random words',
+        seen(
+          ['kiwi', 'plum'].map((code) => writing(200, { code })),
+          counted(1),
+        ),
+        (count, run) =>
+          seen(
+            ['x', 'y'].map((letter) => writing(200, { code: letter.repeat(run + 1) })),
+            counted(count),
+          ),
         'data',
       ],
     ],
@@ -437,8 +482,8 @@ const examples: Record<ExcuseName, Examples> = {
     ],
     reports: [
       [
-        'the same if it takes effect twice',
-        seen([ok, order('packing')], counted(3)),
+        'the same with a lost increment',
+        seen([ok, order('packing')], counted(1)),
         ordering,
         'data',
         { kind: 'worker' },

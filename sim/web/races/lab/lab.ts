@@ -60,13 +60,8 @@ export class Lab {
   /** The entry of each machine, such as `api` for `api2`. Like the next two fields, it is only known after the first experiment. */
   entries: AnyBench['entries'] = new Map();
   startUs = 0;
-<<<<<<< HEAD
   startWriters: AnyBench['startWriters'] = [];
-  /** By the name of a request. */
-=======
-  startWriters: Bench['startWriters'] = [];
   /** How long programs remember each request after an undo, by the name of the request. */
->>>>>>> main
   readonly #retentionsUs: Map<string, number>;
   /** By the name of a request: the entry of the program that has answered it. */
   readonly #servers = new Map<string, string | undefined>();

@@ -9,6 +9,7 @@ import { planRequests, stepsOf } from '../../../../sim/web/http/requests/plan.ts
 import { find } from '../../../../sim/web/http/responses/captures.ts';
 import { classify } from '../../../../sim/web/http/responses/classify.ts';
 import type { ClientMove } from '../../../../sim/web/races/experiment.ts';
+import { isIgnored } from '../../../../sim/web/races/judge/result.ts';
 import { sourceOf, valuesOf } from '../../../../sim/web/races/moves.ts';
 import type { Call } from '../../../../sim/web/races/observation.ts';
 import type { TestedSystem } from '../../../../sim/web/races/system.ts';
@@ -36,15 +37,17 @@ export class MemoryClients {
   slownessUs = 0;
   readonly #world: MemoryWorld;
   readonly #interruptions: Interruptions;
+  readonly #system: TestedSystem;
   readonly #plan: RequestPlan;
   /** The bodies of responses, by the label of their request. */
   readonly #bodies = new Map<unknown, unknown>();
   #position = 0;
 
-  constructor(world: MemoryWorld, interruptions: Interruptions, { scenario }: TestedSystem) {
+  constructor(world: MemoryWorld, interruptions: Interruptions, system: TestedSystem) {
+    this.#system = system;
     this.#world = world;
     this.#interruptions = interruptions;
-    this.#plan = planRequests(scenario.workload.settings ?? {});
+    this.#plan = planRequests(system.scenario.workload.settings ?? {});
   }
 
   /** Resolves with false if the scenario has no login. */
@@ -96,6 +99,7 @@ export class MemoryClients {
       operation,
       footprint: this.#interruptions.footprintOf(label),
       isRead,
+      ignores: (place) => isIgnored(place, this.#system.ignore),
       ...(servedBy !== undefined && { servedBy, isInstant }),
       route: { name: `${method} ${template.url.slice(this.#plan.target.length)}` },
       idempotence: method === 'PUT' ? 'replaces' : method === 'DELETE' ? 'removes' : undefined,

@@ -13,6 +13,7 @@ export type Step =
       readonly change?: (old: never) => unknown;
       /** Whether it also counts as a change if it leaves the old value. */
       readonly isUnconditional?: boolean;
+      readonly command?: 'insert';
       readonly lifetimeMs?: number | undefined;
     }
   | { readonly type: 'call'; readonly mock: string; readonly effect?: unknown }
@@ -79,6 +80,10 @@ export function* update<T = number>(place: string, change: (old: T) => T, lifeti
 }
 
 export const increment = (place: string, by = 1): Steps<number> => update(place, (old) => old + by);
+
+/** Adds to the list in a table, with a statement that counts as an insertion. */
+export const insert = (place: string, value: unknown): Steps =>
+  perform({ type: 'access', place, command: 'insert', change: (old: unknown[] = []) => [...old, value] });
 
 /** Fills a place if it is empty, and returns whether it was. */
 export function* claim(place: string, lifetimeMs?: number): Steps<boolean> {

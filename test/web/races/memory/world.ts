@@ -192,6 +192,7 @@ export class MemoryMachine {
       task: programs.accesses.taskOf(task, this.id),
       host: this.id,
       store,
+      ...(step.type === 'access' && step.command && { syntax: { command: step.command } }),
       atUs: nowUs,
       reads: isWrite && store !== 'call' ? [] : [place],
       writes: isWrite ? [place] : [],
