@@ -9,7 +9,7 @@ import { coveredLines } from '../../../reports/words/covered.ts';
 import type { ScenarioValue } from '../../../sim/main.ts';
 import { loadInput } from '../../../sim/testing/input.ts';
 import { projectOf } from '../../programs/process/projects.ts';
-import { collision, runOrSweep, staleReplica, sweepOf } from '../races/experiments.ts';
+import { collision, runOnly, runOrSweep, staleReplica, sweepOf } from '../races/experiments.ts';
 
 /** `read` and `write` are the bodies of two handlers. In all code, `bug` says whether to have the defect. */
 interface Service {
@@ -92,8 +92,8 @@ test('an entry whose lifetime begins anew with each read is kept alive until it 
     write: 'await store(body);',
     show: { stale: '1s' },
   };
-  const runWith = (hasBug: boolean) =>
-    runOrSweep(staleReplica('show', 'change'), scenarioOf(service, hasBug));
+  // The entry would expire during a longer recovery.
+  const runWith = (hasBug: boolean) => runOnly(staleReplica('show', 'change'), { ...scenarioOf(service, hasBug), recovery: '50ms' });
   expect(unwrapped(await runWith(true))).toMatch(/Stale replica: 1.1s after /);
   expect(await runWith(false)).toMatchObject(passed);
 });
