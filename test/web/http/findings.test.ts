@@ -46,8 +46,8 @@ async function findingsOf(
     workload: { model: 'self', target: 'http://api', requests, script },
     ...more,
   };
-  // The second seed of a regression test tries its other schedules.
-  const { findings } = await ('regression' in more
+  // Only a sweep sorts its findings, and tries the other schedules of a regression test.
+  const { findings } = await ('regression' in more || later.length > 0
     ? check(scenario as ScenarioValue, { seeds: 2, bail: true, shrink: false, twice: false, jobs: 0 })
     : reportOf(scenario as ScenarioValue));
   return findings.map(({ severity, title }) => `${severity}: ${title}`);

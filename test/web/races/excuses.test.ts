@@ -740,10 +740,13 @@ describe('a counter of conflicts', () => {
   test('names no pattern, and offers a line that makes it pass', async () => {
     const collision = seen([winner, loser], [...counted(2), conflicts]);
     const { cause, message } = await violationFor(collision);
-    expect(cause).toMatchObject({ name: 'different count of conflicts in db/stats', severity: 'error' });
+    expect(cause).toMatchObject({
+      name: 'different count of conflicts in stats.conflicts',
+      severity: 'error',
+    });
     expect(cause!.kind).toBeUndefined();
-    expect(message).toContain("ignore: ['db/stats']");
-    expect(await verdictOf(collision, serial, { ignore: ['db/stats'] })).toBe('passed');
+    expect(message).toContain("ignore: ['stats.conflicts']");
+    expect(await verdictOf(collision, serial, { ignore: ['stats.conflicts'] })).toBe('passed');
   });
 
   test.each([
