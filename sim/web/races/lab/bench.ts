@@ -72,7 +72,7 @@ export interface Retried {
   readonly mayExpire: boolean;
 }
 
-interface BenchOptions {
+export interface BenchOptions {
   /** Whether the run goes through its recovery phase and all checks after `close`, instead of just stopping. */
   readonly isJudged?: boolean;
   /** Whether the programs wait for an experiment to start them. */
@@ -99,6 +99,12 @@ const sequenceShift = 1_000;
 const idleEventsMax = 40_000;
 /** `sendAt` gives up on a wait that would take the idle system more events than this. With Redis, that allows about five minutes. */
 const waitEventsMax = 3_500;
+
+/** What a lab and a replay need of a bench. Tests have another one, which keeps a whole system in memory. */
+export type AnyBench = Omit<Bench, 'earlier' | 'watchClients'>;
+
+export const openBench = (system: TestedSystem, seed: string, options: BenchOptions): AnyBench =>
+  system.openBench?.(system, seed, options) ?? new Bench(system, seed, options);
 
 export class Bench {
   /** The calls that have led to the saved state. */
