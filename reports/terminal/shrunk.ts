@@ -25,7 +25,8 @@ export function sizes({ before, after, scenario }: Shrunk): string {
     change(before.faults, after.faults, 'fault')?.concat(finalFaults[scenario.readBack ?? 'none']),
     change(before.operations, after.operations, 'operation'),
     change(before.nodes, after.nodes, 'server'),
-    change(before.clients, after.clients, 'client'),
+    // A script may name a client that the original run has not needed.
+    change(before.clients, Math.min(before.clients, after.clients), 'client'),
     before.virtualUs <= after.virtualUs * 1.01
       ? undefined
       : `${virtual(before.virtualUs)} → ${moment(after.virtualUs)}`,

@@ -2,12 +2,35 @@
 
 import type { Outcome } from '../../sim/engine/index.ts';
 import type { Omission } from '../../sim/web/index.ts';
-import type { ExcuseName } from '../../sim/web/races/judge/excuses.ts';
-import { excuseTable } from '../../sim/web/races/judge/excuses.ts';
 import { raceCoveragesOf } from '../../sim/web/races/results.ts';
 import { listed } from './faults.ts';
 
-const gaps: Readonly<Record<Exclude<Omission['reason'], ExcuseName>, string>> = {
+/** In the order of the report: first what the scenario itself decides, and last what was not tried. */
+const titles: Readonly<Record<Omission['reason'], string>> = {
+  ignored: 'what the scenario ignores',
+  stale: 'reads while they may be stale',
+  partial: 'partial writes after a fault',
+  varying: 'values that also vary one at a time, such as new ids and times',
+  replica: 'fields or words that differ between replicas, with no sign that a write is the cause',
+  order: 'the order of lists, which differs between replicas (write consistency: strict if it counts)',
+  ambient: 'data that changes without any request',
+  sampled: 'tables that get a sample of all requests, and that none reads',
+  overload: 'errors and harmless differences in bursts',
+  error: 'error responses after faults',
+  'soft-refusal': 'refusals with a successful status, which had no effect',
+  refusal: 'the wording of refusals under contention',
+  retry: 'the bodies of responses after faults',
+  overlap: 'reads during a write',
+  'mid-job': 'the bodies of responses while a job is half done',
+  'second-success': 'second successes that change and return nothing new',
+  throttled: 'later reads that a rate limit has turned away',
+  rejected: 'reads that were rejected after a fault (was the login lost?)',
+  expired: 'collisions during which a session or another deadline has run out',
+  dead: 'entries of a cache that are no longer looked up',
+  routine: 'what even reads change, if a request did not get through',
+  touched: 'leftovers in values that vary anyway',
+  unread: "leftovers in logs, files and workers' records that no request reads",
+  healed: 'leftovers in keys that were seen to expire within an hour',
   unconfirmed: 'suspects that a fresh start did not confirm',
   abandoned: 'the other schedules of requests that violate another check',
   'too-many': 'the interleavings with the most switches',
@@ -15,9 +38,6 @@ const gaps: Readonly<Record<Exclude<Omission['reason'], ExcuseName>, string>> = 
   unrelated: "the replicas' answers after writes that do not seem to concern them",
   unrecorded: 'never recorded',
 };
-
-/** In the order of the report. */
-const titles = { ...Object.fromEntries(excuseTable.map(({ name, title }) => [name, title])), ...gaps };
 
 const pathsMax = 8;
 

@@ -1,8 +1,10 @@
 /** What the caller of a run can ask of the race finder. `additions.ts` adds these to the options of a run. */
+
 import type { Outcome } from '../../engine/run/outcome.ts';
 import type { Scenario } from '../../engine/scenario/scenario.ts';
 import type { Agenda } from './agenda.ts';
-import type { TargetedTest, TestedSystem } from './system.ts';
+import type { TargetedTest } from './lab/benched-system.ts';
+import type { TestedSystem } from './system.ts';
 
 /** These are plain data, and can be sent to a worker. */
 export interface RaceControls {

@@ -7,7 +7,7 @@ import type { KindCounts, Outcome } from '../../engine/run/outcome.ts';
 import type { Interruption } from '../../engine/scenario/interruption.ts';
 import { guessRoute } from '../../programs/requests.ts';
 import { serialEquivalenceCheck } from '../evidence.ts';
-import type { Omission, RaceResults, Tally } from './results.ts';
+import type { CoverageShare, Omission, RaceResults } from './results.ts';
 import type { TestedSystem } from './system.ts';
 
 /** Makes a run inconclusive, unless it has failed. */
@@ -93,9 +93,9 @@ export function totalOf(seed: string, worlds: readonly Outcome[], earlier: reado
 }
 
 /** Counts are added up, lists are joined, and of two other facts about the same request, the later one counts. */
-export function totalTally(all: readonly Partial<Tally>[]): Tally {
-  const valuesFor = <Key extends keyof Tally>(key: Key) =>
-    all.flatMap((each) => (key in each ? [each[key] as Tally[Key]] : []));
+export function totalTally(all: readonly Partial<CoverageShare>[]): CoverageShare {
+  const valuesFor = <Key extends keyof CoverageShare>(key: Key) =>
+    all.flatMap((each) => (key in each ? [each[key] as CoverageShare[Key]] : []));
   const struck = groupBy(valuesFor('struck').flatMap(Object.entries<readonly Interruption[]>), ([f]) => f);
   return {
     collided: distinctBy(valuesFor('collided').flat()),

@@ -12,18 +12,20 @@ import type { Experiment } from './experiment.ts';
 import { sequenceOf } from './experiment.ts';
 import { FreshReferences } from './judge/references.ts';
 import { kindOf } from './kinds/index.ts';
-import type { Judgement } from './kinds/kind.ts';
+import type { ExperimentJudgement } from './kinds/kind.ts';
 import { Notes } from './kinds/kind.ts';
 import { roundMax } from './kinds/serial.ts';
 import { startUp } from './kinds/start-up.ts';
-import { openBench, WorldEnded } from './lab/bench.ts';
+import { WorldEnded } from './lab/bench.ts';
+import type { LaunchWorld } from './lab/benched-system.ts';
 import { Lab, unlessAbandoned } from './lab/lab.ts';
 import { Moves } from './moves.ts';
 import type { Observed } from './observation.ts';
 import { notComparedIn, undecided } from './outcomes.ts';
 import { withResults } from './results.ts';
 import { experimentsInScript, isOutdatedTest } from './script.ts';
-import type { LaunchWorld, TestedSystem } from './system.ts';
+import type { TestedSystem } from './system.ts';
+import { openBench } from './system.ts';
 
 const probesMax = 60;
 
@@ -68,7 +70,7 @@ export async function replayExperiments(
     outcome.violations.some(({ cause }) => cause?.severity !== 'error')
   )
     return outcome;
-  const judgements: Judgement[] = [];
+  const judgements: ExperimentJudgement[] = [];
   try {
     for (const experiment of experiments) {
       const { seen } =
@@ -123,7 +125,7 @@ const judgeAfresh = (
   seed: string,
   experiment: Experiment,
   seen: Observed,
-): Promise<Judgement> =>
+): Promise<ExperimentJudgement> =>
   new Lab(system, seed).during((lab) =>
     kindOf(experiment).judge(experiment, seen, {
       system,
@@ -140,7 +142,11 @@ const withChosenValues = (experiment: Experiment, { calls }: Observed): Experime
 });
 
 /** What has ended the run comes first, unless an experiment has found the same, or an assertion has failed. */
-function withJudgements(outcome: Outcome, judgements: readonly Judgement[], system: TestedSystem): Outcome {
+function withJudgements(
+  outcome: Outcome,
+  judgements: readonly ExperimentJudgement[],
+  system: TestedSystem,
+): Outcome {
   const compared = withResults(outcome, {
     notCompared: notComparedIn(
       system,

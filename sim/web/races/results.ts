@@ -3,7 +3,6 @@
 import type { Outcome } from '../../engine/run/outcome.ts';
 import type { Interruption } from '../../engine/scenario/interruption.ts';
 import type { Scenario } from '../../engine/scenario/scenario.ts';
-import type { ExcuseName } from './judge/excuses.ts';
 import type { PremiseStep } from './premise-notation.ts';
 
 /** What the experiments of `model: self` add to an outcome. */
@@ -88,7 +87,7 @@ export interface RaceCoverage {
 }
 
 /** The part of the coverage that items add up. */
-export type Tally = Pick<
+export type CoverageShare = Pick<
   RaceCoverage,
   | 'collided'
   | 'collisions'
@@ -110,6 +109,33 @@ export interface HiddenExperiments {
   /** Whether no search can get past the finding, because the requests also run into it one at a time. */
   readonly isBlocked: boolean;
 }
+
+/** The rows of the table in `judge/excuses.ts`. */
+export type ExcuseName =
+  | 'ignored'
+  | 'stale'
+  | 'partial'
+  | 'varying'
+  | 'replica'
+  | 'order'
+  | 'ambient'
+  | 'sampled'
+  | 'overload'
+  | 'error'
+  | 'soft-refusal'
+  | 'refusal'
+  | 'retry'
+  | 'overlap'
+  | 'mid-job'
+  | 'second-success'
+  | 'throttled'
+  | 'rejected'
+  | 'expired'
+  | 'dead'
+  | 'routine'
+  | 'touched'
+  | 'unread'
+  | 'healed';
 
 /** Something that a pass says nothing about. */
 export interface Omission {

@@ -14,12 +14,13 @@ import type { Scenario } from '../../engine/scenario/scenario.ts';
 import { serialEquivalenceCheck } from '../evidence.ts';
 import { agendaOf } from './agenda.ts';
 import { type Experiment, replicaOf, sequenceOf } from './experiment.ts';
-import { ControlRuns } from './judge/controls.ts';
+import { ControlRuns } from './judge/control-runs.ts';
 import { kindOf } from './kinds/index.ts';
 import type { AgendaItem, SearchContext } from './kinds/kind.ts';
 import { Notes } from './kinds/kind.ts';
 import { allowedFor, allowedLike } from './kinds/schedules.ts';
 import { WorldEnded } from './lab/bench.ts';
+import type { LaunchWorld } from './lab/benched-system.ts';
 import { Lab } from './lab/lab.ts';
 import { forever } from './lab/retention.ts';
 import { duplicateOf, Moves } from './moves.ts';
@@ -35,7 +36,7 @@ import { Profiler } from './survey/profiles.ts';
 import { Routine } from './survey/routine.ts';
 import { RequestSurvey } from './survey/survey.ts';
 import { hasAgenda, isExperiment, isJudgedSerially, isPartOfAgenda } from './sweep.ts';
-import { type LaunchWorld, steadyScenario, type TestedSystem, testedSystem } from './system.ts';
+import { steadyScenario, type TestedSystem, testedSystem } from './system.ts';
 
 type Options = RunControls & RunHooks;
 

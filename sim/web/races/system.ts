@@ -1,48 +1,16 @@
 /** The system under test, and how to start it. */
 
-import type { Run } from '../../engine/run/build.ts';
-import type { Driver } from '../../engine/run/driver.ts';
-import type { Outcome } from '../../engine/run/outcome.ts';
 import type { Catalogue } from '../../engine/scenario/catalogue/catalogue.ts';
-import type { WorkloadContext } from '../../engine/scenario/catalogue/content.ts';
 import { faultFreeScenario } from '../../engine/scenario/fault-free.ts';
 import { workloadOf } from '../../engine/scenario/notation/workload-model.ts';
 import type { Scenario } from '../../engine/scenario/scenario.ts';
-import type { SerialSupport } from '../serial-support.ts';
-import type { ClientMove, Round } from './experiment.ts';
-import type { Declarations } from './judge/result.ts';
+import type { Round } from './experiment.ts';
 import type { AnyBench, BenchOptions } from './lab/bench.ts';
-import type { Call, Observed } from './observation.ts';
+import { Bench } from './lab/bench.ts';
+import type { BenchedSystem } from './lab/benched-system.ts';
+import type { Observed } from './observation.ts';
 
-/** Performs one run. `watch` gets its parts before the first event. */
-export type LaunchWorld = (
-  scenario: Scenario,
-  seed: string,
-  driver: Driver,
-  watch: (run: Run) => void,
-) => Promise<Outcome>;
-
-/** The requests that a test wants to see collide, in the place of an agenda. */
-export interface TargetedTest {
-  /** These lead to the state, one at a time. */
-  readonly before: readonly Pick<ClientMove, 'f' | 'client'>[];
-  readonly requests: readonly Pick<ClientMove, 'f' | 'client'>[];
-  readonly crashes: boolean;
-  /**
-   * Takes the place of the comparison with serial orders. It gets the calls in the order of `requests`.
-   * @returns what is wrong, if anything
-   */
-  readonly assertion?: (
-    calls: readonly Call[],
-    query: (service: string | undefined, text: string, parameters?: readonly unknown[]) => Promise<unknown>,
-  ) => Promise<string | undefined>;
-}
-
-export interface TestedSystem extends Declarations {
-  readonly targeted?: TargetedTest | undefined;
-  readonly scenario: Scenario;
-  readonly support: SerialSupport<WorkloadContext>;
-  readonly launch: LaunchWorld;
+export interface TestedSystem extends BenchedSystem {
   /** Takes the place of the bench that would launch a world. */
   readonly openBench?: ((system: TestedSystem, seed: string, options: BenchOptions) => AnyBench) | undefined;
   /** Says what is being tried, for a line of progress. */
@@ -52,6 +20,9 @@ export interface TestedSystem extends Declarations {
   /** Is told of everything that a lab has seen. */
   onObserved?(seen: Observed): void;
 }
+
+export const openBench = (system: TestedSystem, seed: string, options: BenchOptions): AnyBench =>
+  system.openBench?.(system, seed, options) ?? new Bench(system, seed, options);
 
 /** For a workload that knows nothing about `model: self`, such as that of a protocol. */
 const anyWorkload: TestedSystem['support'] = {

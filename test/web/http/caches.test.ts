@@ -93,7 +93,8 @@ test('an entry whose lifetime begins anew with each read is kept alive until it 
     show: { stale: '1s' },
   };
   // The entry would expire during a longer recovery.
-  const runWith = (hasBug: boolean) => runOnly(staleReplica('show', 'change'), { ...scenarioOf(service, hasBug), recovery: '50ms' });
+  const runWith = (hasBug: boolean) =>
+    runOnly(staleReplica('show', 'change'), { ...scenarioOf(service, hasBug), recovery: '50ms' });
   expect(unwrapped(await runWith(true))).toMatch(/Stale replica: 1.1s after /);
   expect(await runWith(false)).toMatchObject(passed);
 });

@@ -10,7 +10,7 @@ import {
   type ComparisonMeans,
   type SerialSampler,
 } from '../../../sim/web/races/judge/comparison.ts';
-import { ControlRuns } from '../../../sim/web/races/judge/controls.ts';
+import { ControlRuns } from '../../../sim/web/races/judge/control-runs.ts';
 import type { Fit } from '../../../sim/web/races/judge/judge.ts';
 import type { Declarations } from '../../../sim/web/races/judge/result.ts';
 import type { InTurn } from '../../../sim/web/races/lab/bench.ts';

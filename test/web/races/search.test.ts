@@ -2,7 +2,7 @@
 
 import { describe, expect, test } from 'vitest';
 import { sequenceOf } from '../../../sim/web/races/experiment.ts';
-import { ControlRuns } from '../../../sim/web/races/judge/controls.ts';
+import { ControlRuns } from '../../../sim/web/races/judge/control-runs.ts';
 import { collisionItem } from '../../../sim/web/races/kinds/collision.ts';
 import { Notes, subjectLike } from '../../../sim/web/races/kinds/kind.ts';
 import { Lab } from '../../../sim/web/races/lab/lab.ts';

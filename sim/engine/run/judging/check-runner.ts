@@ -60,6 +60,8 @@ export class CheckRunner implements FactReaders {
   readonly #contracts = new Map<string, boolean>();
   /** What was violated so far. */
   readonly violations: Violation[] = [];
+  /** By the name of their check: the violations that wait for a missing kind of fact. */
+  readonly #premature = new Map<string, Violation>();
   #always: WatchedInvariant[] = [];
   readonly #sometimes: (Watched<ReturnType<CoveragePoint['start']>> & { isTrue: boolean })[] = [];
   readonly #finally = new Map<string, Watched<ReturnType<FinalInvariant['start']>>>();
@@ -150,7 +152,9 @@ export class CheckRunner implements FactReaders {
       invariant.hasJudged ||= invariant.source !== undefined && invariant.reads === undefined;
       const isKnown = invariant.hasJudged || invariant.reads !== undefined;
       const violation = isKnown ? invariant.fold.observe(observation) : this.#probed(invariant);
-      if (violation !== undefined) this.violations.push(withSubject(violation));
+      if (violation !== undefined && !this.#premature.has(invariant.name))
+        this.#premature.set(invariant.name, withSubject(violation));
+      if (this.#premature.size > 0) this.#releaseViolationOf(invariant.name);
       if (!invariant.hasJudged && state !== undefined) {
         invariant.hasJudged = invariant.reads?.(state) ?? (this.#fields.present || !this.#fields.missing);
       }
@@ -166,6 +170,18 @@ export class CheckRunner implements FactReaders {
       if (observation !== undefined) final.fold.observe(observation);
     }
     return this.violations.length > before;
+  }
+
+  /**
+   * A kind of fact that nobody reports looks like a violation, so that only counts once its check has got each kind that it needs. A
+   * script may be too short for that.
+   */
+  #releaseViolationOf(name: string): void {
+    const violation = this.#premature.get(name);
+    if (violation === undefined || (this.#lackOf(name) && this.#scenario.workload.script === undefined))
+      return;
+    this.#premature.delete(name);
+    this.violations.push(violation);
   }
 
   #observationOf(machine: Machine, world: World): Observation {
@@ -263,7 +279,10 @@ export class CheckRunner implements FactReaders {
       const lack = this.#lackOf(name);
       if (lack !== undefined) {
         const isCertain = hasDoneEverything(run);
-        if (options.optional ? lack.isPartial && isCertain : check.kind !== 'sometimes' || isCertain)
+        const isWanted = options.optional
+          ? lack.isPartial && isCertain
+          : check.kind !== 'sometimes' || isCertain;
+        if (isWanted || this.#premature.has(name))
           reasons.push({ type: 'missing-facts', check: name, facts: lack.facts, isCertain });
         continue;
       }

@@ -32,7 +32,7 @@ export class Coins {
     this.tosses += 1;
     const range = (hashText(`${this.variation} ${place} ${this.#count(place)}`) >>> 0) % ranges;
     // The sum may be rounded up to the end of the range.
-    return Math.min((range + fraction) / ranges, 1 - 2 ** -53);
+    return Math.min((range + fraction) / ranges, 1 - Number.EPSILON / 2);
   }
 
   save(): void {

@@ -5,8 +5,8 @@ import type { InTurn } from '../lab/bench.ts';
 import type { Observed } from '../observation.ts';
 import { hasFault, outlineOf } from '../observation.ts';
 import { finishesLater, type TestedSystem } from '../system.ts';
-import type { ControlRuns } from './controls.ts';
-import type { Difference, OtherRequests } from './difference.ts';
+import type { ControlRuns } from './control-runs.ts';
+import type { OtherRequests } from './difference.ts';
 import type { Excuse } from './excuses.ts';
 import { allExcuses } from './excuses.ts';
 import { closestOf, type Fit, fitOf } from './judge.ts';
@@ -167,16 +167,16 @@ export class Comparison {
   protected fitTo(seen: Observed, runs: SerialRuns): Fit {
     const noise = [...this.#sampled.values()].flatMap((other) => other.runs.noise);
     const { others, controls, excuses = allExcuses } = this.#means;
-    const refuted = (excuse: Excuse, difference: Difference) =>
-      controls.hasRefuted(excuse, difference, { experiment: this.#experiment, seen, serial: runs });
-    return fitOf(seen, runs, {
-      ...this.system,
-      ...others,
-      noise,
-      kind: this.#experiment.kind,
-      excuses,
-      refuted,
-    });
+    const compared = { experiment: this.#experiment, seen, serial: runs };
+    return fitOf(
+      seen,
+      runs,
+      { ...this.system, ...others, noise, kind: this.#experiment.kind },
+      (difference, evidence) =>
+        excuses.find(
+          (row) => row.covers(difference, evidence) && !controls.hasRefuted(row, difference, compared),
+        ),
+    );
   }
 
   /** Repeats an order, up to so many times in all, for as long as more noise could explain what differs. */

@@ -4,68 +4,26 @@ import { answerOf } from '../../../check/index.ts';
 import type { Experiment, Round } from '../experiment.ts';
 import { sequenceOf, unscheduled } from '../experiment.ts';
 import type { Lab } from '../lab/lab.ts';
-import { unlessAbandoned } from '../lab/lab.ts';
 import type { Observed } from '../observation.ts';
 import { statusOf } from '../observation.ts';
 import { patternOf } from '../survey/routine.ts';
-import type { DataDifference, Difference } from './difference.ts';
+import type { DataDifference, SerialDifference } from './difference.ts';
 import { changeOf, changesOf } from './difference.ts';
-import type { Excuse } from './excuses.ts';
-import type { Fit } from './judge.ts';
 import type { SerialRuns } from './serial-runs.ts';
 
 export interface Control {
   /** Is equal for the differences that one run decides. */
-  subjectOf(difference: Difference, compared: Omit<ComparedRuns, 'played'>): string;
-  holds(difference: Difference, compared: ComparedRuns, lab: Lab): Promise<boolean>;
+  subjectOf(difference: SerialDifference, compared: Omit<ComparedRuns, 'played'>): string;
+  holds(difference: SerialDifference, compared: ComparedRuns, lab: Lab): Promise<boolean>;
 }
 
-interface ComparedRuns {
+export interface ComparedRuns {
   /** The experiment with its schedule. */
   readonly played: Experiment;
   /** The same requests in the order of the calls of `seen`. */
   readonly experiment: Experiment;
   readonly seen: Observed;
   readonly serial: SerialRuns;
-}
-
-/** Plays each control run once, and remembers what it has shown. */
-export class ControlRuns {
-  readonly #lab: Lab;
-  readonly #results = new Map<string, boolean>();
-
-  constructor(lab: Lab) {
-    this.#lab = lab;
-  }
-
-  hasRefuted(
-    { name, control }: Excuse,
-    difference: Difference,
-    compared: Omit<ComparedRuns, 'played'>,
-  ): boolean {
-    return (
-      control !== undefined &&
-      this.#results.get(`${name} ${control.subjectOf(difference, compared)}`) === false
-    );
-  }
-
-  /** Whether the control runs bear out all excuses that a fit rests on. One that violates another check bears out nothing. */
-  async bearOut({ excused }: Pick<Fit, 'excused'>, compared: ComparedRuns): Promise<boolean> {
-    for (const {
-      by: { name, control },
-      difference,
-    } of excused) {
-      if (control === undefined) continue;
-      const key = `${name} ${control.subjectOf(difference, compared)}`;
-      if (!this.#results.has(key))
-        this.#results.set(
-          key,
-          (await unlessAbandoned(control.holds(difference, compared, this.#lab))) === true,
-        );
-      if (!this.#results.get(key)) return false;
-    }
-    return true;
-  }
 }
 
 /** A little more than an hour, which is the longest usual window of a rate limit or lease of a lock. */

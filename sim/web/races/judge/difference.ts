@@ -6,7 +6,6 @@ import type { Call, Observed } from '../observation.ts';
 import { callsOf } from '../observation.ts';
 import type { Omission } from '../results.ts';
 import type { Routine } from '../survey/routine.ts';
-import type { Excuse } from './excuses.ts';
 import type { Mismatch } from './noise.ts';
 import type { ComparedResult, Declarations } from './result.ts';
 import type { SerialRuns } from './serial-runs.ts';
@@ -26,7 +25,7 @@ export interface DataDifference {
   readonly mismatches: readonly Mismatch[];
 }
 
-export type Difference = AnswerDifference | DataDifference;
+export type SerialDifference = AnswerDifference | DataDifference;
 
 /** What is known from the requests that are not in the round. */
 export interface OtherRequests {
@@ -40,12 +39,9 @@ export interface JudgeContext extends Declarations, OtherRequests {
   readonly kind: string;
   /** The fields that vary in any order of these requests. */
   readonly noise: readonly Omission[];
-  readonly excuses: readonly Excuse[];
-  /** Whether the control run of an excuse has spoken against it. */
-  readonly refuted: (excuse: Excuse, difference: Difference) => boolean;
 }
 
-export interface Evidence extends JudgeContext {
+export interface ComparisonEvidence extends JudgeContext {
   readonly seen: Observed;
   /** The part of it that is compared. */
   readonly result: ComparedResult;
@@ -72,7 +68,7 @@ export const isSurplus = ({ observed, serial }: DataDifference): boolean =>
   serial === undefined && observed!.before === undefined;
 
 /** The places that any request has been seen to query. */
-export function queriedBy({ seen, serial, read }: Evidence): string[] {
+export function queriedBy({ seen, serial, read }: ComparisonEvidence): string[] {
   const queries = [seen, serial.samples[0]!]
     .flatMap((each) => [...each.earlier, ...callsOf(each), ...each.probes])
     .flatMap(({ footprint }) => footprint.filter(({ writes }) => writes.length === 0));
@@ -80,7 +76,7 @@ export function queriedBy({ seen, serial, read }: Evidence): string[] {
 }
 
 /** Whether any request has been seen to query data of this kind. */
-export const isQueried = (difference: DataDifference, evidence: Evidence): boolean =>
+export const isQueried = (difference: DataDifference, evidence: ComparisonEvidence): boolean =>
   intersect(
     changesOf(difference).map(({ place }) => kindOfData(place)),
     queriedBy(evidence).map(kindOfData),

@@ -18,54 +18,27 @@ import {
 } from '../../../engine/world/programs/footprints.ts';
 import type { Call, Observed } from '../observation.ts';
 import { behaviourOf, callsOf, hasFault, hasSucceeded } from '../observation.ts';
+import type { ExcuseName } from '../results.ts';
 import { patternOf } from '../survey/routine.ts';
 import type { Control } from './controls.ts';
 import { goneAfterWaiting, healingMsMax, latestRejectionIn, rejectedByTime } from './controls.ts';
-import type { AnswerDifference, DataDifference, Difference, Evidence } from './difference.ts';
+import type { AnswerDifference, ComparisonEvidence, DataDifference, SerialDifference } from './difference.ts';
 import { callsAt, changeOf, changesOf, isQueried, isSurplus, queriedBy } from './difference.ts';
 import type { FieldPath } from './noise.ts';
 import { fieldsIn } from './noise.ts';
 import { groupOf } from './result.ts';
 import { isHarmless } from './second-success.ts';
 
-export type ExcuseName =
-  | 'ignored'
-  | 'stale'
-  | 'partial'
-  | 'varying'
-  | 'replica'
-  | 'order'
-  | 'ambient'
-  | 'sampled'
-  | 'overload'
-  | 'error'
-  | 'soft-refusal'
-  | 'refusal'
-  | 'retry'
-  | 'overlap'
-  | 'mid-job'
-  | 'second-success'
-  | 'throttled'
-  | 'rejected'
-  | 'expired'
-  | 'dead'
-  | 'routine'
-  | 'touched'
-  | 'unread'
-  | 'healed';
-
 interface Row {
   readonly name: ExcuseName;
   readonly basis: 'declaration' | 'control run';
-  /** The words under which a report lists it. */
-  readonly title: string;
 }
 
 /** A row that is asked about each difference between an observation and a serial run. */
 export interface Excuse extends Row {
   /** Whether the difference is still reported, as a warning. */
   readonly leavesWarning?: boolean;
-  covers(difference: Difference, evidence: Evidence): boolean;
+  covers(difference: SerialDifference, evidence: ComparisonEvidence): boolean;
   /** A further run that must bear the excuse out. It is only played for the serial order that comes closest. */
   readonly control?: Control;
 }
@@ -76,18 +49,20 @@ interface Exclusion extends Row {
   readonly appliedIn: string;
 }
 
-type Asked<D> = (difference: D, evidence: Evidence) => boolean;
+type Asked<D> = (difference: D, evidence: ComparisonEvidence) => boolean;
 
 const ofPart =
   (part: AnswerDifference['part']) =>
-  (covers: (call: Call, other: Call | undefined, evidence: Evidence) => boolean): Asked<Difference> =>
+  (
+    covers: (call: Call, other: Call | undefined, evidence: ComparisonEvidence) => boolean,
+  ): Asked<SerialDifference> =>
   (difference, evidence) =>
     difference.part === part && covers(...callsAt(difference, evidence.seen, evidence.serial), evidence);
 const [ofAnswer, ofProbe] = [ofPart('answers'), ofPart('probes')];
 
 /** For data that a request has left which was refused or has met a fault. What it has sent to another service is never excused. */
 const ofLeftovers =
-  (covers: Asked<DataDifference>): Asked<Difference> =>
+  (covers: Asked<DataDifference>): Asked<SerialDifference> =>
   (difference, evidence) =>
     difference.part === 'data' &&
     changeOf(difference).store !== 'call' &&
@@ -96,24 +71,21 @@ const ofLeftovers =
 
 const succeeds = (call: Call | undefined): call is Call => call !== undefined && hasSucceeded(call);
 
-/** The first row that covers a difference counts. A report lists them in this order. */
+/** The first row that covers a difference counts. `reports/words/omissions.ts` has the words with which a pass lists them. */
 export const excuseTable: readonly (Excuse | Exclusion)[] = [
   {
     name: 'ignored',
     basis: 'declaration',
-    title: 'what the scenario ignores',
     appliedIn: 'result.ts',
   },
   {
     name: 'stale',
     basis: 'declaration',
-    title: 'reads while they may be stale',
     appliedIn: 'lab/bench.ts',
   },
   {
     name: 'partial',
     basis: 'declaration',
-    title: 'partial writes after a fault',
     covers: (_, { seen }) =>
       callsOf(seen).some(
         (call) => call.mayBePartial && call.fault && (call.wasRepeated || !hasSucceeded(call)),
@@ -123,27 +95,23 @@ export const excuseTable: readonly (Excuse | Exclusion)[] = [
   {
     name: 'varying',
     basis: 'control run',
-    title: 'values that also vary one at a time, such as new ids and times',
     appliedIn: 'serial-runs.ts',
   },
   // The controls are the same reads without the write, and the same reads sent to a single replica. If the answers still differ, the write is not the cause.
   {
     name: 'replica',
     basis: 'control run',
-    title: 'fields or words that differ between replicas, with no sign that a write is the cause',
     appliedIn: 'agreement.ts',
   },
   {
     name: 'order',
     basis: 'declaration',
-    title: 'the order of lists, which differs between replicas (write consistency: strict if it counts)',
     appliedIn: 'agreement.ts',
   },
   // The survey watches the system while it is idle.
   {
     name: 'ambient',
     basis: 'control run',
-    title: 'data that changes without any request',
     appliedIn: 'agenda.ts',
   },
 
@@ -151,7 +119,6 @@ export const excuseTable: readonly (Excuse | Exclusion)[] = [
   {
     name: 'sampled',
     basis: 'control run',
-    title: 'tables that get a sample of all requests, and that none reads',
     appliedIn: 'survey/sampled-logs.ts',
   },
 
@@ -159,7 +126,6 @@ export const excuseTable: readonly (Excuse | Exclusion)[] = [
   {
     name: 'overload',
     basis: 'control run',
-    title: 'errors and harmless differences in bursts',
     covers: ofAnswer(
       (call, other, { kind }) =>
         kind === 'burst' && isServerFailure(answerOf(call.operation)) && !succeeds(other),
@@ -168,19 +134,16 @@ export const excuseTable: readonly (Excuse | Exclusion)[] = [
   {
     name: 'error',
     basis: 'control run',
-    title: 'error responses after faults',
     covers: ofAnswer((call, _, { seen }) => !hasSucceeded(call) && hasFault(seen)),
   },
   {
     name: 'soft-refusal',
     basis: 'control run',
-    title: 'refusals with a successful status, which had no effect',
     covers: ofAnswer((call, other) => call.isSoftRefusal === true && other === undefined),
   },
   {
     name: 'refusal',
     basis: 'control run',
-    title: 'the wording of refusals under contention',
     covers: ofAnswer((call, other, { kind }) => {
       const answer = answerOf(call.operation);
       if (
@@ -197,7 +160,6 @@ export const excuseTable: readonly (Excuse | Exclusion)[] = [
   {
     name: 'retry',
     basis: 'control run',
-    title: 'the bodies of responses after faults',
     covers: ofAnswer(
       (call, other) => hasSucceeded(call) && Boolean(call.wasRepeated || call.fault) && succeeds(other),
     ),
@@ -205,14 +167,12 @@ export const excuseTable: readonly (Excuse | Exclusion)[] = [
   {
     name: 'overlap',
     basis: 'declaration',
-    title: 'reads during a write',
     covers: ofAnswer(seesPartOfWrite),
   },
   // The control is a serial order in which the request gets the same status and changes the same places. A job has several steps by design, and an answer may show any.
   {
     name: 'mid-job',
     basis: 'control run',
-    title: 'the bodies of responses while a job is half done',
     covers: ofAnswer(
       (call, other, { kind, seen }) =>
         kind === 'worker' &&
@@ -224,7 +184,6 @@ export const excuseTable: readonly (Excuse | Exclusion)[] = [
   {
     name: 'second-success',
     basis: 'declaration',
-    title: 'second successes that change and return nothing new',
     leavesWarning: true,
     covers: (difference, evidence) =>
       difference.part === 'answers' &&
@@ -237,7 +196,6 @@ export const excuseTable: readonly (Excuse | Exclusion)[] = [
   {
     name: 'throttled',
     basis: 'declaration',
-    title: 'later reads that a rate limit has turned away',
     covers: ofProbe((probe, other) =>
       [probe, other].some((call) => call !== undefined && isThrottled(call.operation)),
     ),
@@ -245,13 +203,11 @@ export const excuseTable: readonly (Excuse | Exclusion)[] = [
   {
     name: 'rejected',
     basis: 'declaration',
-    title: 'reads that were rejected after a fault (was the login lost?)',
     covers: ofProbe((probe, _, { seen }) => hasFault(seen) && answerOf(probe.operation) === 'rejected'),
   },
   {
     name: 'expired',
     basis: 'control run',
-    title: 'collisions during which a session or another deadline has run out',
     covers: (_, { seen, serial }) => latestRejectionIn(seen, serial) !== undefined,
     control: rejectedByTime,
   },
@@ -260,7 +216,6 @@ export const excuseTable: readonly (Excuse | Exclusion)[] = [
   {
     name: 'dead',
     basis: 'control run',
-    title: 'entries of a cache that are no longer looked up',
     covers: (difference, { seen, serial }) =>
       difference.part === 'data' &&
       (difference.observed === undefined || isDeadEntry(difference.observed, seen)) &&
@@ -270,13 +225,11 @@ export const excuseTable: readonly (Excuse | Exclusion)[] = [
   {
     name: 'routine',
     basis: 'control run',
-    title: 'what even reads change, if a request did not get through',
     covers: ofLeftovers(isRoutine),
   },
   {
     name: 'touched',
     basis: 'control run',
-    title: 'leftovers in values that vary anyway',
     leavesWarning: true,
     covers: ofLeftovers(isOnlyTouched),
   },
@@ -284,7 +237,6 @@ export const excuseTable: readonly (Excuse | Exclusion)[] = [
   {
     name: 'unread',
     basis: 'control run',
-    title: "leftovers in logs, files and workers' records that no request reads",
     leavesWarning: true,
     covers: ofLeftovers(
       (difference, evidence) => isTrace(difference, evidence) && !isQueried(difference, evidence),
@@ -293,7 +245,6 @@ export const excuseTable: readonly (Excuse | Exclusion)[] = [
   {
     name: 'healed',
     basis: 'control run',
-    title: 'leftovers in keys that were seen to expire within an hour',
     leavesWarning: true,
     covers: ofLeftovers(mayHeal),
     control: goneAfterWaiting,
@@ -303,11 +254,12 @@ export const excuseTable: readonly (Excuse | Exclusion)[] = [
 /** The rows that are asked about differences. */
 export const allExcuses: readonly Excuse[] = excuseTable.filter((row) => 'covers' in row);
 
-export const excuseFor = (difference: Difference, evidence: Evidence): Excuse | undefined =>
-  evidence.excuses.find((row) => row.covers(difference, evidence) && !evidence.refuted(row, difference));
-
 /** Unless the consistency is strict, a read with several statements may see a part of a write that it overlaps. */
-function seesPartOfWrite(call: Call, other: Call | undefined, { seen, consistency }: Evidence): boolean {
+function seesPartOfWrite(
+  call: Call,
+  other: Call | undefined,
+  { seen, consistency }: ComparisonEvidence,
+): boolean {
   const meetsWrite = callsOf(seen).some((rival) => rival !== call && !rival.isRead);
   if (!hasSucceeded(call) || call.wasRepeated || call.fault || !meetsWrite) return false;
   if (consistency === 'strict' && call.staleUs === undefined) return false;
@@ -332,7 +284,7 @@ function isDeadEntry({ store, place, after }: Change, seen: Observed): boolean {
 }
 
 /** Whether a row or key differs only in what reads change, too. A request that has not got through may or may not have done that. */
-function isRoutine(difference: DataDifference, evidence: Evidence): boolean {
+function isRoutine(difference: DataDifference, evidence: ComparisonEvidence): boolean {
   const [{ observed, serial }, { routine }] = [difference, evidence];
   // Statistics by route or status are a hash in which each request has a field of its own.
   const isStatistic = (change: Change) =>
@@ -348,7 +300,7 @@ function isRoutine(difference: DataDifference, evidence: Evidence): boolean {
 }
 
 /** Whether a row or key differs only in fields that already had a value and also vary between serial runs, such as a time of last use. */
-function isOnlyTouched(difference: DataDifference, { noise }: Evidence): boolean {
+function isOnlyTouched(difference: DataDifference, { noise }: ComparisonEvidence): boolean {
   const changes = changesOf(difference);
   const isNoise = (field: FieldPath) =>
     noise.some(({ path }) => path.join() === [groupOf(changes[0]!), ...field].join());
@@ -362,7 +314,7 @@ function isOnlyTouched(difference: DataDifference, { noise }: Evidence): boolean
 }
 
 /** Whether it may merely record an attempt: a file, a surplus row after a refusal, or what a worker writes after a fault. */
-function isTrace(difference: DataDifference, { seen, serial }: Evidence): boolean {
+function isTrace(difference: DataDifference, { seen, serial }: ComparisonEvidence): boolean {
   if (changeOf(difference).store === 'file') return true;
   if (!hasFault(seen)) return isSurplus(difference);
   const ofWorkers = [seen, serial.samples[0]!].flatMap(({ background }) =>
@@ -375,7 +327,7 @@ function isTrace(difference: DataDifference, { seen, serial }: Evidence): boolea
 }
 
 /** A key that a refused request has removed, such as the lock of another, does not come back with time. */
-function mayHeal(difference: DataDifference, { seen }: Evidence): boolean {
+function mayHeal(difference: DataDifference, { seen }: ComparisonEvidence): boolean {
   return (
     (hasFault(seen) || difference.observed?.after !== undefined) &&
     changesOf(difference).every(({ lifetimeMs = Number.POSITIVE_INFINITY }) => lifetimeMs <= healingMsMax)

@@ -7,10 +7,9 @@ import { answerOf, bySeverity, isServerFailure, type Severity } from '../../../c
 import type { Observed } from '../observation.ts';
 import { statusOf } from '../observation.ts';
 import type { Omission } from '../results.ts';
-import type { Difference, Evidence, JudgeContext } from './difference.ts';
+import type { ComparisonEvidence, JudgeContext, SerialDifference } from './difference.ts';
 import { callsAt, changeOf, isQueried, isSurplus } from './difference.ts';
 import type { Excuse } from './excuses.ts';
-import { excuseFor } from './excuses.ts';
 import { forksIn, repeatedIds } from './ids.ts';
 import { type FieldPath, leavesOf, type Mismatch, mismatches, unmatched } from './noise.ts';
 import { type ComparedResult, changedPart, groupedChanges, ignoreEntriesFor, resultLike } from './result.ts';
@@ -18,7 +17,7 @@ import type { SerialRuns } from './serial-runs.ts';
 import { wrongTimes } from './times.ts';
 
 /** A difference that nothing excuses, or that still deserves a warning. */
-export type Deviation = Difference & { readonly severity: Severity };
+export type Deviation = SerialDifference & { readonly severity: Severity };
 
 export interface Fit {
   readonly serial: SerialRuns;
@@ -27,17 +26,25 @@ export interface Fit {
   /** The worst first. Empty if the order explains everything. */
   readonly deviations: readonly Deviation[];
   readonly omissions: readonly Omission[];
-  readonly excused: readonly { readonly difference: Difference; readonly by: Excuse }[];
+  readonly excused: readonly { readonly difference: SerialDifference; readonly by: Excuse }[];
 }
 
+/** Returns the first row of the table that covers a difference, and that no control run has spoken against. */
+type ExcuseFinder = (difference: SerialDifference, evidence: ComparisonEvidence) => Excuse | undefined;
+
 /** How well one serial order explains an observation. */
-export function fitOf(seen: Observed, serial: SerialRuns, context: JudgeContext): Fit {
+export function fitOf(
+  seen: Observed,
+  serial: SerialRuns,
+  context: JudgeContext,
+  excuseFor: ExcuseFinder,
+): Fit {
   const result = resultLike(serial.samples[0]!, seen, context);
-  const evidence: Evidence = { ...context, seen, serial, result };
+  const evidence: ComparisonEvidence = { ...context, seen, serial, result };
   const omissions = [...serial.noise];
   const deviations: Deviation[] = [];
   const excused: Fit['excused'][number][] = [];
-  const weigh = (difference: Difference, given = evidence) => {
+  const weigh = (difference: SerialDifference, given = evidence) => {
     const excuse = excuseFor(difference, given);
     if (excuse === undefined)
       return void deviations.push({ ...difference, severity: severityOf(difference, given) });
@@ -60,7 +67,7 @@ export function fitOf(seen: Observed, serial: SerialRuns, context: JudgeContext)
   return { serial, deviations: deviations.sort(bySeverity), omissions, excused };
 }
 
-function answerDifferences({ seen, serial, result, kind }: Evidence): Difference[] {
+function answerDifferences({ seen, serial, result, kind }: ComparisonEvidence): SerialDifference[] {
   return (['answers', 'probes'] as const).flatMap((part) =>
     (part === 'answers' ? seen.calls : seen.probes).flatMap((_, index) => {
       const [call, other] = callsAt({ part, index }, seen, serial);
@@ -76,7 +83,7 @@ function answerDifferences({ seen, serial, result, kind }: Evidence): Difference
   );
 }
 
-function dataDifferences(evidence: Evidence): Difference[] {
+function dataDifferences(evidence: ComparisonEvidence): SerialDifference[] {
   const { seen, serial, result } = evidence;
   const [observed, expected] = [groupedChanges(seen, evidence), groupedChanges(serial.samples[0]!, evidence)];
   return [...new Set([...observed.keys(), ...expected.keys()])].flatMap((group) => {
@@ -91,9 +98,9 @@ function dataDifferences(evidence: Evidence): Difference[] {
 }
 
 /** @param wrong its field begins with the part of the result */
-function differenceAt(wrong: Mismatch, evidence: Evidence): Difference {
+function differenceAt(wrong: Mismatch, evidence: ComparisonEvidence): SerialDifference {
   const { seen, serial, result } = evidence;
-  const [part, index = '', ...rest] = wrong.field as [Difference['part'], ...string[]];
+  const [part, index = '', ...rest] = wrong.field as [SerialDifference['part'], ...string[]];
   if (part !== 'data') return { part, index: Number(index), mismatches: [{ ...wrong, field: rest }] };
   const changeWith = (value: unknown, { data }: ComparedResult, observation: Observed) =>
     groupedChanges(observation, evidence)
@@ -108,7 +115,7 @@ function differenceAt(wrong: Mismatch, evidence: Evidence): Difference {
 }
 
 /** How a report names a difference that was excused: by its request, or as entries for `ignore`. */
-function pathsOf(difference: Difference, { calls, probes }: Observed): FieldPath[] {
+function pathsOf(difference: SerialDifference, { calls, probes }: Observed): FieldPath[] {
   if (difference.part !== 'data')
     return [[(difference.part === 'answers' ? calls : probes)[difference.index]!.operation.f]];
   const { observed, serial } = difference;
@@ -119,7 +126,7 @@ function pathsOf(difference: Difference, { calls, probes }: Observed): FieldPath
 }
 
 /** A server error is less severe than wrong data, and so is a surplus row or line that no request can notice. */
-function severityOf(difference: Difference, evidence: Evidence): Severity {
+function severityOf(difference: SerialDifference, evidence: ComparisonEvidence): Severity {
   if (difference.part === 'probes') return 'data';
   if (difference.part !== 'data')
     return answerOf(evidence.seen.calls[difference.index]!.operation) === 'error' ? 'error' : 'data';

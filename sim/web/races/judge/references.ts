@@ -13,7 +13,7 @@ import { Routine } from '../survey/routine.ts';
 import type { TestedSystem } from '../system.ts';
 import type { ComparisonMeans, SerialSampler } from './comparison.ts';
 import { Comparison, repetitionsMax } from './comparison.ts';
-import { ControlRuns } from './controls.ts';
+import { ControlRuns } from './control-runs.ts';
 import type { OtherRequests } from './difference.ts';
 import type { Fit } from './judge.ts';
 import { repeatRun } from './serial-runs.ts';
@@ -24,7 +24,7 @@ export interface Fitted {
   readonly fit: Fit;
 }
 
-export interface References {
+export interface SerialReferences {
   /** @param Method says which serial orders there are */
   fit(experiment: Experiment, seen: Observed, Method: typeof Comparison): Promise<Fitted>;
 }
@@ -36,7 +36,7 @@ export interface SharedMeans extends Pick<ComparisonMeans, 'others' | 'controls'
 }
 
 /** All schedules of the same requests share their serial runs, which the lab plays as cheaply as it can. */
-export class SharedReferences implements References {
+export class SharedReferences implements SerialReferences {
   readonly #context: SharedMeans;
   /** Each comparison lists the requests as the first experiment that has needed it does. */
   readonly #known = new Map<string, { readonly round: readonly string[]; readonly comparison: Comparison }>();
@@ -94,7 +94,7 @@ const keyOf = ({ state, round, settleUs }: Experiment): string =>
  * order, and each takes more for noise than it should: after an undo, whatever counts up in memory; with another seed, the random ids
  * of the state. So a result must be explained in both ways.
  */
-export class FreshReferences implements References {
+export class FreshReferences implements SerialReferences {
   readonly #system: TestedSystem;
   readonly #lab: Lab;
 

@@ -3,7 +3,7 @@
 import { answerOf } from '../../../check/index.ts';
 import { changedBy } from '../../../engine/world/programs/footprints.ts';
 import { callsOf, hasSucceeded } from '../observation.ts';
-import type { Evidence } from './difference.ts';
+import type { ComparisonEvidence } from './difference.ts';
 import { leavesOf, mismatches, scalarsIn, Varying } from './noise.ts';
 
 /**
@@ -19,7 +19,7 @@ export function isHarmless(
       template,
     },
     result,
-  }: Evidence,
+  }: ComparisonEvidence,
 ): boolean {
   const [call, other] = [seen.calls[index]!, sample!.calls[index]];
   if (other === undefined || call.setsCookie) return false;

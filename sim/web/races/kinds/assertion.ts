@@ -10,16 +10,16 @@ import { unlessAbandoned } from '../lab/lab.ts';
 import type { Call } from '../observation.ts';
 import { callsOf, durationUsOf } from '../observation.ts';
 import { CollisionSearch } from './collision.ts';
-import type { AgendaItem, Kind, Subject } from './kind.ts';
+import type { AgendaItem, ExperimentKind, ItemSubject } from './kind.ts';
 import { nothingWrong, subjectLike } from './kind.ts';
-import type { Judged } from './schedule-search.ts';
+import type { JudgedExperiment } from './schedule-search.ts';
 import { itemSearchedBy } from './schedule-search.ts';
 import { disturbances } from './schedules.ts';
 import { judgeSerially } from './serial.ts';
 
 const assertionCause = { name: 'the assertion of the test', severity: 'data' } as const;
 
-export const assertion: Kind = {
+export const assertion: ExperimentKind = {
   name: 'assertion',
   about: 'The requests of `collide` overlap, or meet a crash. The assertion of that test must hold.',
   roundSize: [1, sizeMax],
@@ -44,7 +44,7 @@ export const assertion: Kind = {
   },
 };
 
-export const assertionItem = (subject: Subject): AgendaItem =>
+export const assertionItem = (subject: ItemSubject): AgendaItem =>
   itemSearchedBy(AssertionSearch, 'colliding', subject);
 
 class AssertionSearch extends CollisionSearch {
@@ -75,7 +75,7 @@ class AssertionSearch extends CollisionSearch {
     ]);
   }
 
-  protected override async trySchedule(_: Order, experiment: Experiment): Promise<Judged> {
+  protected override async trySchedule(_: Order, experiment: Experiment): Promise<JudgedExperiment> {
     const seen = await this.context.lab.observe(experiment);
     return { ...(await assertion.judge(experiment, seen, this.context)), experiment, seen };
   }

@@ -23,7 +23,15 @@ import type { Meeting } from '../survey/pairs.ts';
 import { accessCountOf, ranks } from '../survey/pairs.ts';
 import type { Profiler } from '../survey/profiles.ts';
 import { affects, dataOf } from '../survey/profiles.ts';
-import type { AgendaItem, Kind, Proposal, SearchContext, Subject, SurveyResult, TriedItem } from './kind.ts';
+import type {
+  AgendaItem,
+  ExperimentKind,
+  ItemSubject,
+  Proposal,
+  SearchContext,
+  SurveyResult,
+  TriedItem,
+} from './kind.ts';
 import {
   judgementOf,
   nothingWrong,
@@ -44,7 +52,7 @@ const faultsMax = 8;
 
 const isCrash = ({ by }: Interruption): boolean => by === 'kill' || by === 'power-loss';
 
-export const burst: Kind = {
+export const burst: ExperimentKind = {
   name: 'burst',
   about:
     'Many copies of one request overlap. They must not deadlock, and what gets through must be explained by some serial order.',
@@ -77,7 +85,7 @@ export const burstSizes = { small: 12, large: 20 };
 /** With a database server and more requests than this, large bursts would cost too much. */
 const fewRequests = 6;
 
-interface BurstSubject extends Subject {
+interface BurstSubject extends ItemSubject {
   readonly size: number;
   /** How long the request takes by itself. */
   readonly usualUs: number;

@@ -11,7 +11,14 @@ import type { Observed } from '../observation.ts';
 import { callsOf } from '../observation.ts';
 import type { Meeting } from '../survey/pairs.ts';
 import { accessCountOf, ranks, titleOfRound } from '../survey/pairs.ts';
-import type { AgendaItem, Judgement, JudgingContext, Kind, Proposal, SurveyResult } from './kind.ts';
+import type {
+  AgendaItem,
+  ExperimentJudgement,
+  ExperimentKind,
+  JudgingContext,
+  Proposal,
+  SurveyResult,
+} from './kind.ts';
 import { assumingMemory, subjectLike, subjectOf, workOf } from './kind.ts';
 import { ReplicaPlan, readsReplicas, replicas } from './replicas.ts';
 import type { ScheduledSubject } from './schedule-search.ts';
@@ -34,7 +41,7 @@ const shortAccessesMax = 40;
 /** How many interleavings are tried for each request that may go first: in a targeted test, and for a suspect that a fresh start has not confirmed. */
 const interleavingsMax = { ofTest: 150, ofSuspect: 16 };
 
-export const collision: Kind = {
+export const collision: ExperimentKind = {
   name: 'collision',
   about: 'Up to four requests overlap. Some serial order must explain their answers and their data.',
   roundSize: [2, roundMax],
@@ -49,7 +56,7 @@ async function judgeCollision(
   experiment: Experiment,
   seen: Observed,
   context: JudgingContext,
-): Promise<Judgement> {
+): Promise<ExperimentJudgement> {
   const judged = await judgeSerially(experiment, seen, context);
   if (judged.suspects.length > 0 || experiment.round.some(isFaulty)) return judged;
   const { suspects, omissions } = await replicas.judge(experiment, seen, context);
@@ -108,7 +115,7 @@ function acrossReplicas(meetings: readonly Meeting[], plan: ReplicaPlan, lab: La
 }
 
 export class CollisionSearch extends ScheduleSearch<CollisionSubject> {
-  protected judge(experiment: Experiment, seen: Observed): Promise<Judgement> {
+  protected judge(experiment: Experiment, seen: Observed): Promise<ExperimentJudgement> {
     return judgeCollision(experiment, seen, this.context);
   }
 

@@ -12,12 +12,12 @@ import type { Observed } from '../observation.ts';
 import { callsOf, routeOf, routeTextOf, statusOf } from '../observation.ts';
 import { burstItemLike } from './burst.ts';
 import { schedulesOf } from './fault.ts';
-import type { Kind } from './kind.ts';
+import type { ExperimentKind } from './kind.ts';
 import { judgementOf, subjectLike } from './kind.ts';
 import type { EndlessRefusal } from './refusals.ts';
 import { isEndless, refusalCause, usualRetry } from './refusals.ts';
 
-export const endlessRefusal: Kind<EndlessRefusal, Observed & { readonly retried: Retried }> = {
+export const endlessRefusal: ExperimentKind<EndlessRefusal, Observed & { readonly retried: Retried }> = {
   name: 'endless-refusal',
   about:
     'Long after the round, `retry` must not be turned away, unless it also is after the same requests one at a time.',

@@ -5,14 +5,21 @@ import type { Order } from '../judge/serial-runs.ts';
 import type { Observed } from '../observation.ts';
 import { accessCountOf } from '../survey/pairs.ts';
 import { collisionItem } from './collision.ts';
-import type { AgendaItem, Judgement, Kind, Proposal, Subject, SurveyResult } from './kind.ts';
+import type {
+  AgendaItem,
+  ExperimentJudgement,
+  ExperimentKind,
+  ItemSubject,
+  Proposal,
+  SurveyResult,
+} from './kind.ts';
 import { subjectLike, subjectOf, workOf } from './kind.ts';
 import type { ScheduledSubject } from './schedule-search.ts';
 import { itemSearchedBy, ScheduleSearch } from './schedule-search.ts';
 import { disturbances } from './schedules.ts';
 import { judgeSerially, roundMax } from './serial.ts';
 
-export const fault: Kind = {
+export const fault: ExperimentKind = {
   name: 'fault',
   about:
     'A crash, a lost connection or a failing mock strikes a request, or its client hangs up. It must be finished or undone.',
@@ -23,11 +30,11 @@ export const fault: Kind = {
   judge: (experiment, seen, context) => judgeSerially(experiment, seen, context),
 };
 
-export const faultItem = (subject: ScheduledSubject): AgendaItem =>
+const faultItem = (subject: ScheduledSubject): AgendaItem =>
   itemSearchedBy(FaultSearch, 'disturbing', subject);
 
 /** The item for all schedules of some requests. A single one can only be disturbed. */
-export const schedulesOf = (subject: Subject): AgendaItem =>
+export const schedulesOf = (subject: ItemSubject): AgendaItem =>
   (subject.subject.round.length > 1 ? collisionItem : faultItem)(subject);
 
 function propose({ meetings, profiler, allowed }: SurveyResult): Proposal[] {
@@ -55,7 +62,7 @@ function propose({ meetings, profiler, allowed }: SurveyResult): Proposal[] {
 }
 
 class FaultSearch extends ScheduleSearch {
-  protected judge(experiment: Experiment, seen: Observed): Promise<Judgement> {
+  protected judge(experiment: Experiment, seen: Observed): Promise<ExperimentJudgement> {
     return judgeSerially(experiment, seen, this.context);
   }
 

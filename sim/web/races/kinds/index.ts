@@ -6,7 +6,7 @@ import { burst } from './burst.ts';
 import { collision } from './collision.ts';
 import { endlessRefusal } from './endless-refusal.ts';
 import { fault } from './fault.ts';
-import type { Kind } from './kind.ts';
+import type { ExperimentKind } from './kind.ts';
 import { replicas } from './replicas.ts';
 import { sequence } from './sequence.ts';
 import { stampede } from './stampede.ts';
@@ -14,7 +14,7 @@ import { startUp } from './start-up.ts';
 import { worker } from './worker.ts';
 
 /** Among proposals of the same rank, those of an earlier kind come first. */
-export const kinds: readonly Kind[] = [
+export const kinds: readonly ExperimentKind[] = [
   sequence,
   collision,
   fault,
@@ -27,4 +27,5 @@ export const kinds: readonly Kind[] = [
   assertion,
 ];
 
-export const kindOf = ({ kind }: Pick<Experiment, 'kind'>): Kind => kinds.find(({ name }) => name === kind)!;
+export const kindOf = ({ kind }: Pick<Experiment, 'kind'>): ExperimentKind =>
+  kinds.find(({ name }) => name === kind)!;

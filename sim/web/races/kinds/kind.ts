@@ -4,21 +4,21 @@ import type { z } from 'zod';
 import type { Cause, Violation } from '../../../check/index.ts';
 import type { Experiment, Round } from '../experiment.ts';
 import { sequenceOf, unscheduled } from '../experiment.ts';
-import type { References, SharedMeans } from '../judge/references.ts';
+import type { SerialReferences, SharedMeans } from '../judge/references.ts';
 import type { Bench } from '../lab/bench.ts';
 import type { Concern, Lab } from '../lab/lab.ts';
 import { unlessAbandoned } from '../lab/lab.ts';
 import type { Moves } from '../moves.ts';
 import type { Observed } from '../observation.ts';
 import { behaviourOf } from '../observation.ts';
-import type { Omission, Tally } from '../results.ts';
+import type { CoverageShare, Omission } from '../results.ts';
 import type { Meeting } from '../survey/pairs.ts';
 import { titleOfRound } from '../survey/pairs.ts';
 import type { Profiler } from '../survey/profiles.ts';
 import type { TestedSystem } from '../system.ts';
 import type { AllowedFaults } from './schedules.ts';
 
-export interface Kind<E extends Experiment = Experiment, Seen extends Observed = Observed> {
+export interface ExperimentKind<E extends Experiment = Experiment, Seen extends Observed = Observed> {
   readonly name: E['kind'];
   /** What this kind of experiment looks for. The sentence is printed in the reference of scenario files. */
   readonly about: string;
@@ -41,7 +41,7 @@ export interface Kind<E extends Experiment = Experiment, Seen extends Observed =
   /** Plays an experiment that has `roundsOf`. */
   play?(experiment: E, bench: Pick<Bench, 'observe' | 'retry'>): Promise<Seen>;
   /** Says what is wrong with an observation, with the help of further runs. The search and the confirmation both call this. */
-  judge(experiment: E, seen: Seen, context: JudgingContext): Promise<Judgement>;
+  judge(experiment: E, seen: Seen, context: JudgingContext): Promise<ExperimentJudgement>;
 }
 
 /** What is known about a system once its requests have been sent one at a time. */
@@ -89,7 +89,7 @@ export class Notes {
 export interface JudgingContext {
   readonly system: TestedSystem;
   readonly lab: Lab;
-  readonly references: References;
+  readonly references: SerialReferences;
   readonly notes: Notes;
 }
 
@@ -115,16 +115,16 @@ export interface Suspect {
   readonly routine: readonly string[];
 }
 
-export interface Judgement {
+export interface ExperimentJudgement {
   /** The experiment of each may be simpler than the one that was judged. */
   readonly suspects: readonly (Suspect & { readonly violation: Violation })[];
   readonly omissions: readonly Omission[];
 }
 
-export const nothingWrong: Judgement = { suspects: [], omissions: [] };
+export const nothingWrong: ExperimentJudgement = { suspects: [], omissions: [] };
 
 /** The judgement for a violation that rests on no comparison of data. */
-export const judgementOf = (experiment: Experiment, violation: Violation | undefined): Judgement =>
+export const judgementOf = (experiment: Experiment, violation: Violation | undefined): ExperimentJudgement =>
   violation === undefined
     ? nothingWrong
     : {
@@ -137,7 +137,7 @@ export class TriedItem {
   readonly suspects: Suspect[] = [];
   readonly omissions: Omission[] = [];
   /** What the report says about it. */
-  readonly coverage: Partial<Tally>[] = [];
+  readonly coverage: Partial<CoverageShare>[] = [];
   /** The items that it has discovered. They are tried next. */
   readonly next: AgendaItem[] = [];
   /** The number of its experiments, without their serial runs. */
@@ -187,12 +187,12 @@ export const stillHolds = async ({ experiment, behaviour }: KnownBehaviour, lab:
   behaviourOf((await lab.observe(experiment, { order: [0] })).calls[0]!) === behaviour;
 
 /** Some requests and the state from which they are sent. */
-export interface Subject extends Omit<AgendaItem, 'search'> {
+export interface ItemSubject extends Omit<AgendaItem, 'search'> {
   /** How each move of the round behaved during the survey. Empty if there was no survey, as for an experiment from a file. */
   readonly known: readonly KnownBehaviour[];
 }
 
-export function subjectOf(meeting: Meeting, profiler: Profiler): Subject {
+export function subjectOf(meeting: Meeting, profiler: Profiler): ItemSubject {
   const { state, round, probes, situations } = meeting;
   const known = situations.map(({ walk, call }) => ({
     experiment: profiler.experimentOf(walk.slice(0, -1), walk.slice(-1)),
@@ -202,7 +202,7 @@ export function subjectOf(meeting: Meeting, profiler: Profiler): Subject {
 }
 
 /** The requests of an experiment, without their schedule. */
-export const subjectLike = ({ state, round, probes, settleUs }: Experiment): Subject => ({
+export const subjectLike = ({ state, round, probes, settleUs }: Experiment): ItemSubject => ({
   name: round.map(({ f }) => f).join(' × '),
   subject: sequenceOf([...state, round.map(unscheduled)], settleUs, probes),
   known: [],

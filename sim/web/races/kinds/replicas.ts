@@ -17,7 +17,14 @@ import { callsOf, hasSucceeded, routeOf, routeTextOf, sortedRoutes } from '../ob
 import type { Omission } from '../results.ts';
 import { accessCountOf, type Meeting, ranks } from '../survey/pairs.ts';
 import { affects, dataOf, type Profiler } from '../survey/profiles.ts';
-import type { AgendaItem, Judgement, JudgingContext, Kind, SearchContext, Subject } from './kind.ts';
+import type {
+  AgendaItem,
+  ExperimentJudgement,
+  ExperimentKind,
+  ItemSubject,
+  JudgingContext,
+  SearchContext,
+} from './kind.ts';
 import {
   assumingMemory,
   judgementOf,
@@ -38,7 +45,7 @@ const sentTo = (replica: string, move: ClientMove): ClientMove =>
 /** Is equal for moves that differ only in their labels and replicas. */
 const readOf = (move: ClientMove): string => JSON.stringify(withValues(move, { label: 0, replica: 0 }));
 
-export const replicas: Kind = {
+export const replicas: ExperimentKind = {
   name: 'replicas',
   about: 'After the round, each probe goes to the replica that its value names. Their answers must agree.',
   roundSize: [1, 1],
@@ -69,7 +76,7 @@ export const readsReplicas = ({ probes }: Pick<Experiment, 'probes'>): boolean =
  * Sends a write by itself, and then reads from each replica.
  * @param unrelated the names of the reads that its probes leave out
  */
-function replicasItem(item: Subject, unrelated: readonly string[] = []): AgendaItem {
+function replicasItem(item: ItemSubject, unrelated: readonly string[] = []): AgendaItem {
   const { name, subject } = item;
   const experiment = { ...subject, kind: replicas.name };
   const search = (context: SearchContext) =>
@@ -221,7 +228,7 @@ async function compareReplicas(
   experiment: Experiment,
   seen: Observed,
   { lab, system: declarations, notes }: Omit<JudgingContext, 'references'>,
-): Promise<Judgement> {
+): Promise<ExperimentJudgement> {
   if (!readsReplicas(experiment)) return nothingWrong;
   const afresh = (subject: Experiment, inTurn?: InTurn) => lab.observe(subject, inTurn, 'cold');
   const evidence = {

@@ -10,13 +10,13 @@ import { unlessAbandoned } from '../lab/lab.ts';
 import { withValues } from '../moves.ts';
 import type { Observed } from '../observation.ts';
 import { behaviourOf, callsOf, hasSucceeded, isTurnedAway, outlineOf } from '../observation.ts';
-import type { Omission, Tally } from '../results.ts';
+import type { CoverageShare, Omission } from '../results.ts';
 import type {
   AgendaItem,
-  Judgement,
+  ExperimentJudgement,
+  ItemSubject,
   JudgingContext,
   SearchContext,
-  Subject,
   Suspect,
   TriedItem,
 } from './kind.ts';
@@ -33,13 +33,13 @@ const suspectsMax = 2;
 export const endsItem = ({ cause, experiment }: Suspect): boolean =>
   cause.severity === 'data' || isEndlessRefusal(experiment);
 
-export interface ScheduledSubject extends Subject {
+export interface ScheduledSubject extends ItemSubject {
   /** Whether an earlier item has the same requests. It is then dropped if one of them does nothing in either order. */
   readonly isVariant?: boolean;
 }
 
 /** An experiment that has been played and judged. */
-export interface Judged {
+export interface JudgedExperiment {
   readonly suspects: readonly Suspect[];
   readonly omissions: readonly Omission[];
   readonly experiment: Experiment;
@@ -75,7 +75,7 @@ export abstract class ScheduleSearch<S extends ScheduledSubject = ScheduledSubje
    */
   protected abstract schedules(order: Order, round: Round): Round[][];
 
-  protected abstract judge(experiment: Experiment, seen: Observed): Promise<Judgement>;
+  protected abstract judge(experiment: Experiment, seen: Observed): Promise<ExperimentJudgement>;
 
   /** The indexes of the moves that may get a head start. */
   protected leads(): number[] {
@@ -97,7 +97,7 @@ export abstract class ScheduleSearch<S extends ScheduledSubject = ScheduledSubje
   }
 
   /** What an experiment adds to the coverage. */
-  protected tallyOf({ round }: Experiment, seen: Observed | undefined): Partial<Tally>[] {
+  protected tallyOf({ round }: Experiment, seen: Observed | undefined): Partial<CoverageShare>[] {
     const struck = (seen ? callsOf(seen) : []).flatMap(({ operation, fault }) =>
       fault ? { struck: { [operation.f]: [fault] } } : [],
     );
@@ -180,7 +180,7 @@ export abstract class ScheduleSearch<S extends ScheduledSubject = ScheduledSubje
   protected async trySchedule(
     order: Order,
     experiment: Experiment,
-  ): Promise<Judged | 'ended' | 'not restored'> {
+  ): Promise<JudgedExperiment | 'ended' | 'not restored'> {
     const first = await this.#play(order, experiment);
     if (typeof first === 'string' || !first.suspects.some((suspect) => suspect.experiment === experiment))
       return first;
@@ -203,7 +203,7 @@ export abstract class ScheduleSearch<S extends ScheduledSubject = ScheduledSubje
    * Time goes on between experiments, and a program may behave differently once a new minute or day has begun. If the same interleaving
    * agrees with new serial runs, the schedule was not the cause of the difference.
    */
-  async #playAgain(order: Order, first: Judged): Promise<Judged | 'not restored'> {
+  async #playAgain(order: Order, first: JudgedExperiment): Promise<JudgedExperiment | 'not restored'> {
     if (!this.#references.comparisonFor(first.experiment).isRepeatable) return 'not restored';
     this.#references.forget(first.experiment);
     const second = await this.#play(order, first.experiment);
@@ -218,7 +218,7 @@ export abstract class ScheduleSearch<S extends ScheduledSubject = ScheduledSubje
   }
 
   /** If a serial order violates another check, there is nothing to compare with, and so even an exhaustive search is abandoned. */
-  async #play(order: Order, experiment: Experiment): Promise<Judged | 'ended' | 'not restored'> {
+  async #play(order: Order, experiment: Experiment): Promise<JudgedExperiment | 'ended' | 'not restored'> {
     const { lab, isExhaustive } = this.context;
     const { subject } = this.item;
     const playing = lab.observe(experiment);

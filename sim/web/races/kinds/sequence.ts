@@ -1,9 +1,9 @@
 /** A *sequence* sends requests one at a time. Nothing is compared, but the other checks still apply, such as that for crashes. */
 import { sizeMax } from '../judge/copies.ts';
-import type { Kind } from './kind.ts';
+import type { ExperimentKind } from './kind.ts';
 import { nothingWrong } from './kind.ts';
 
-export const sequence: Kind = {
+export const sequence: ExperimentKind = {
   name: 'sequence',
   about: 'Requests follow each other. Only the other checks apply.',
   roundSize: [0, sizeMax],

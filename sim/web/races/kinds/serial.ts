@@ -10,7 +10,7 @@ import { isIgnored } from '../judge/result.ts';
 import { violationOf } from '../judge/violation.ts';
 import type { Observed } from '../observation.ts';
 import { callsOf } from '../observation.ts';
-import type { Judgement, JudgingContext } from './kind.ts';
+import type { ExperimentJudgement, JudgingContext } from './kind.ts';
 
 /** Long enough for the usual retries, and for a queue to notice that a worker has gone. */
 export const repairUs = 65_000_000;
@@ -24,7 +24,7 @@ export async function judgeSerially(
   played: Observed,
   { references, lab }: JudgingContext,
   { Method = Comparison, describe = violationOf } = {},
-): Promise<Judgement & Fitted> {
+): Promise<ExperimentJudgement & Fitted> {
   const { seen, fit } = await references.fit(experiment, played, Method);
   if (fit.deviations.length === 0) return { seen, fit, suspects: [], omissions: fit.omissions };
   const violation = describe(seen, fit, lab.entries);

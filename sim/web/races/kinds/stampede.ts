@@ -20,7 +20,7 @@ import { callsOf, hasSucceeded, routeOf, routeTextOf } from '../observation.ts';
 import { kindOfLoad, loadsBeyond, loadsOf } from '../survey/loads.ts';
 import { ranks } from '../survey/pairs.ts';
 import { stateOf } from '../survey/profiles.ts';
-import type { AgendaItem, Kind, Proposal, SearchContext, SurveyResult } from './kind.ts';
+import type { AgendaItem, ExperimentKind, Proposal, SearchContext, SurveyResult } from './kind.ts';
 import { judgementOf, TriedItem } from './kind.ts';
 
 /** The usual lifetimes of entries, in seconds. A burst comes just after each, since a cache may treat an entry that has only just expired in another way. */
@@ -68,7 +68,7 @@ interface CachedRead {
   readonly hit?: Call;
 }
 
-export const stampede: Kind = {
+export const stampede: ExperimentKind = {
   name: 'stampede',
   about:
     'Many copies of a read go to one machine at once. It must not load their data more often than it does one at a time.',

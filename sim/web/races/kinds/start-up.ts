@@ -13,10 +13,10 @@ import type { Lab } from '../lab/lab.ts';
 import { withValues } from '../moves.ts';
 import type { Call, Observed } from '../observation.ts';
 import { callsOf, routeOf, routeTextOf } from '../observation.ts';
-import type { Tally } from '../results.ts';
+import type { CoverageShare } from '../results.ts';
 import { ranks } from '../survey/pairs.ts';
 import type { Profiler, Situation } from '../survey/profiles.ts';
-import type { AgendaItem, Judgement, Kind, Subject } from './kind.ts';
+import type { AgendaItem, ExperimentJudgement, ExperimentKind, ItemSubject } from './kind.ts';
 import { assumingMemory, subjectLike } from './kind.ts';
 import { itemSearchedBy, ScheduleSearch } from './schedule-search.ts';
 import type { HoldOptions } from './schedules.ts';
@@ -27,7 +27,7 @@ import { judgeSerially, roundMax } from './serial.ts';
 const probesMax = 4;
 const work = 3_000;
 
-export const startUp: Kind = {
+export const startUp: ExperimentKind = {
   name: 'start-up',
   about:
     'Replicas start together: the `client` of each move names one, and its `f` is `start-up`. They must leave what they do one after the other.',
@@ -55,7 +55,7 @@ export const startUp: Kind = {
   judge: (experiment, seen, context) => judgeSerially(experiment, seen, context, { describe }),
 };
 
-const startUpItem = ({ subject, ...rest }: Subject): AgendaItem =>
+const startUpItem = ({ subject, ...rest }: ItemSubject): AgendaItem =>
   assumingMemory(
     itemSearchedBy(StartUpSearch, 'colliding', { ...rest, subject: { ...subject, kind: startUp.name } }),
   );
@@ -112,11 +112,11 @@ class StartUpSearch extends ScheduleSearch {
     return { ...this.item.subject, round };
   }
 
-  protected judge(experiment: Experiment, seen: Observed): Promise<Judgement> {
+  protected judge(experiment: Experiment, seen: Observed): Promise<ExperimentJudgement> {
     return startUp.judge(experiment, seen, this.context);
   }
 
-  protected override tallyOf({ round }: Experiment): Partial<Tally>[] {
+  protected override tallyOf({ round }: Experiment): Partial<CoverageShare>[] {
     return [{ startUps: { [this.context.lab.entries.get(round[0]!.client)!]: 1 } }];
   }
 }

@@ -31,7 +31,14 @@ import { callsOf, hasSucceeded } from '../observation.ts';
 import { ranks } from '../survey/pairs.ts';
 import type { Situation } from '../survey/profiles.ts';
 import { dataOf } from '../survey/profiles.ts';
-import type { AgendaItem, Kind, Proposal, SearchContext, Subject, SurveyResult } from './kind.ts';
+import type {
+  AgendaItem,
+  ExperimentKind,
+  ItemSubject,
+  Proposal,
+  SearchContext,
+  SurveyResult,
+} from './kind.ts';
 import { subjectLike, tryUntilRestored, workOf } from './kind.ts';
 import { endsItem } from './schedule-search.ts';
 import { heldAfter, switchPoints } from './schedules.ts';
@@ -42,7 +49,7 @@ const schedulesMax = 16;
 /** If the worker polls rarely, the request is sent this long before the next poll, because it can only be held briefly. */
 const leadUs = 100_000;
 
-export const worker: Kind<WorkerExperiment> = {
+export const worker: ExperimentKind<WorkerExperiment> = {
   name: 'worker',
   about:
     'The first request queues a job, and the second meets the worker that does it. It must take effect before the job or after it.',
@@ -127,7 +134,7 @@ function propose({ profiler, moves }: SurveyResult): Proposal[] {
   });
 }
 
-function workerItem({ name, subject }: Subject, places: readonly string[]): AgendaItem {
+function workerItem({ name, subject }: ItemSubject, places: readonly string[]): AgendaItem {
   const base: WorkerExperiment = { ...subject, kind: 'worker', places };
   const search = (context: SearchContext) =>
     tryUntilRestored({ name, subject }, context, `colliding ${name}`, async (tried) => {

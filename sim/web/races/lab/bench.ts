@@ -34,10 +34,10 @@ import type { Order } from '../judge/serial-runs.ts';
 import { duplicateOf, labelAfter, labelOf, withValues } from '../moves.ts';
 import type { Call, Observed } from '../observation.ts';
 import { isUnserved } from '../observation.ts';
-import type { TestedSystem } from '../system.ts';
+import type { BenchedSystem } from './benched-system.ts';
 import { StartUps } from './start-ups.ts';
 import type { WorkerExperiment } from './workers.ts';
-import { meetsWorker, Workers } from './workers.ts';
+import { meetsWorker, WorkerHolds } from './workers.ts';
 
 /** The world has ended by itself: at a violation, or at a limit of skerry. */
 export class WorldEnded extends Error {
@@ -103,9 +103,6 @@ const waitEventsMax = 3_500;
 /** What a lab and a replay need of a bench. Tests have another one, which keeps a whole system in memory. */
 export type AnyBench = Omit<Bench, 'earlier' | 'watchClients'>;
 
-export const openBench = (system: TestedSystem, seed: string, options: BenchOptions): AnyBench =>
-  system.openBench?.(system, seed, options) ?? new Bench(system, seed, options);
-
 export class Bench {
   /** The calls that have led to the saved state. */
   earlier: readonly Call[] = [];
@@ -113,7 +110,7 @@ export class Bench {
   startUs = 0;
   /** The entries of the programs that have written something beyond their own disks while they started. */
   startWriters: readonly string[] = [];
-  readonly #system: TestedSystem;
+  readonly #system: BenchedSystem;
   readonly #isJudged: boolean;
   readonly #outcome: Promise<Outcome>;
   readonly #built: Promise<void>;
@@ -126,14 +123,14 @@ export class Bench {
   #effects = new Map<string, number>();
   #abort: (error: unknown) => void = () => {};
   #startUps: StartUps | undefined;
-  #workers: Workers | undefined;
+  #workers: WorkerHolds | undefined;
   #activeUs = 0;
   #idleEventsPerUs = 0;
   #repetition = 0;
   /** Whether a client has logged in again since the state was saved. An undo would delete its new session, so none is allowed. */
   #hasNewSessions = false;
 
-  constructor(system: TestedSystem, seed: string, { isJudged = false, hasStartUp }: BenchOptions = {}) {
+  constructor(system: BenchedSystem, seed: string, { isJudged = false, hasStartUp }: BenchOptions = {}) {
     this.#system = system;
     this.#isJudged = isJudged;
     let [build, begin] = [() => {}, () => {}];
@@ -300,7 +297,7 @@ export class Bench {
     if (inTurn?.awaitsBackground) return this.#observeRound(experiment, inTurn);
     const { round, places, steps, settleUs } = experiment;
     const [queuing, meeting] = round as [ClientMove, ClientMove];
-    this.#workers ??= new Workers(this.#run.world, (us) => this.#clients.sleep(us));
+    this.#workers ??= new WorkerHolds(this.#run.world, (us) => this.#clients.sleep(us));
     const workers = this.#workers;
     const meet = async (): Promise<Call> => {
       if (steps !== undefined) return workers.after(steps, places, () => this.#send(meeting));

@@ -15,8 +15,9 @@ import type { Call, Observed } from '../observation.ts';
 import { callsOf, hasSucceeded } from '../observation.ts';
 import { loadsOf } from '../survey/loads.ts';
 import type { TestedSystem } from '../system.ts';
+import { openBench } from '../system.ts';
 import type { AnyBench, InTurn, Retried } from './bench.ts';
-import { openBench, WorldEnded } from './bench.ts';
+import { WorldEnded } from './bench.ts';
 import { forever, longerRetentionUs } from './retention.ts';
 
 /** How much later each repetition begins. It changes the seconds and the milliseconds of all timestamps. */

@@ -48,7 +48,7 @@ export const upToLastChange = (accesses: Footprint): Footprint =>
     accesses.findLastIndex(({ committedUs, isCommit }) => committedUs !== undefined || isCommit) + 1,
   );
 
-export class Workers {
+export class WorkerHolds {
   readonly #world: World;
   readonly #sleep: (us: number) => Promise<void>;
   /** Is told of each access of a worker, and says whether to hold back its result. */

@@ -2,13 +2,13 @@
 import { distinctBy } from '../../../check/collections.ts';
 import type { Operation } from '../../../check/index.ts';
 import type { Outcome } from '../../../engine/run/outcome.ts';
-import { Bench, WorldEnded } from '../lab/bench.ts';
 import type { ClientMove } from '../experiment.ts';
-import { duplicateOf, labelOf, type MoveSequence, type Moves, valuesOf, withValues } from '../moves.ts';
 import { scalarsIn } from '../judge/noise.ts';
+import { Bench, WorldEnded } from '../lab/bench.ts';
+import { duplicateOf, labelOf, type MoveSequence, type Moves, valuesOf, withValues } from '../moves.ts';
+import type { TestedSystem } from '../system.ts';
 import { type Meeting, ranks } from './pairs.ts';
 import type { Profiler } from './profiles.ts';
-import type { TestedSystem } from '../system.ts';
 
 const runs = 3;
 const operationsPerRun = 30;

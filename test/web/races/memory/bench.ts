@@ -18,7 +18,7 @@ import type { AnyBench, BenchOptions, InTurn, Retried } from '../../../../sim/we
 import { quietUs, WorldEnded } from '../../../../sim/web/races/lab/bench.ts';
 import { StartUps } from '../../../../sim/web/races/lab/start-ups.ts';
 import type { WorkerExperiment } from '../../../../sim/web/races/lab/workers.ts';
-import { meetsWorker, Workers } from '../../../../sim/web/races/lab/workers.ts';
+import { meetsWorker, WorkerHolds } from '../../../../sim/web/races/lab/workers.ts';
 import { duplicateOf, withValues } from '../../../../sim/web/races/moves.ts';
 import type { Call, Observed } from '../../../../sim/web/races/observation.ts';
 import { isUnserved } from '../../../../sim/web/races/observation.ts';
@@ -43,7 +43,7 @@ export class MemoryBench implements AnyBench {
   readonly #world: MemoryWorld;
   readonly #interruptions: Interruptions;
   readonly #clients: MemoryClients;
-  readonly #workers: Workers;
+  readonly #workers: WorkerHolds;
   readonly #startUps: StartUps | undefined;
   #earlier: readonly Call[] = [];
   #cookies = { first: new Map(), saved: new Map() } as Record<'first' | 'saved', MemoryClients['cookies']>;
@@ -66,7 +66,7 @@ export class MemoryBench implements AnyBench {
     [this.#system, this.#seed, this.#world] = [system, seed, world];
     // These three classes only use the few parts of a run that the world in memory has, too.
     const interruptions = new Interruptions(world as never, faults as never);
-    this.#workers = new Workers(world as never, sleep);
+    this.#workers = new WorkerHolds(world as never, sleep);
     this.#startUps = hasStartUp
       ? new StartUps({ world, scenario } as never, { sleep, interruptions } as never)
       : undefined;

@@ -1,0 +1,47 @@
+/** Decides whether the excuses that need a control run hold. */
+
+import type { Lab } from '../lab/lab.ts';
+import { unlessAbandoned } from '../lab/lab.ts';
+import type { ComparedRuns } from './controls.ts';
+import type { SerialDifference } from './difference.ts';
+import type { Excuse } from './excuses.ts';
+import type { Fit } from './judge.ts';
+
+/** Plays each control run once, and remembers what it has shown. */
+export class ControlRuns {
+  readonly #lab: Lab;
+  readonly #results = new Map<string, boolean>();
+
+  constructor(lab: Lab) {
+    this.#lab = lab;
+  }
+
+  hasRefuted(
+    { name, control }: Excuse,
+    difference: SerialDifference,
+    compared: Omit<ComparedRuns, 'played'>,
+  ): boolean {
+    return (
+      control !== undefined &&
+      this.#results.get(`${name} ${control.subjectOf(difference, compared)}`) === false
+    );
+  }
+
+  /** Whether the control runs bear out all excuses that a fit rests on. One that violates another check bears out nothing. */
+  async bearOut({ excused }: Pick<Fit, 'excused'>, compared: ComparedRuns): Promise<boolean> {
+    for (const {
+      by: { name, control },
+      difference,
+    } of excused) {
+      if (control === undefined) continue;
+      const key = `${name} ${control.subjectOf(difference, compared)}`;
+      if (!this.#results.has(key))
+        this.#results.set(
+          key,
+          (await unlessAbandoned(control.holds(difference, compared, this.#lab))) === true,
+        );
+      if (!this.#results.get(key)) return false;
+    }
+    return true;
+  }
+}
