@@ -119,6 +119,7 @@ describe('a missing part', () => {
   test.each([
     ['a check that the scenario names', '', 'checks: [atomic-commitment]', "'begun', 'voted' and 'decided'"],
     ['a check whose other facts are reported', voted + decided, '', "'begun', which"],
+    ['a check that its absence would violate', begun + decided, '', "'voted', which no"],
   ])('of %s ends the sweep after its first run, with a line to write', async (_, lines, scenario, facts) => {
     const { code, out } = await skerry(
       'run',
@@ -127,7 +128,9 @@ describe('a missing part', () => {
       '1',
     );
     expect(inOneLine(out)).toMatch(new RegExp(`1 seed .*atomic-commitment needs the facts? ${facts}`));
-    expect(inOneLine(out)).toContain("host.report(commitContract, { type: 'begun', transaction: 't7',");
+    expect(inOneLine(out)).toContain(
+      `host.report(commitContract, { type: ${facts.split(',')[0]}, transaction: 't7',`,
+    );
     expect(code).toBe(exitCodes.inconclusive);
   });
 });

@@ -116,6 +116,14 @@ describe('schedules', () => {
     ]);
   });
 
+  test('after a command to Redis are tried even if a rival has waited for that command', () => {
+    const filling = call(200, 0, { footprint: footprintOf('w cache/lock', 'r db/price', 'w cache/price') });
+    const groups = overtakings(round, filling, footprintOf('w cache/lock', 'w db/price'), {
+      usesMemory: false,
+    });
+    expect(groups.map(({ length }) => length).filter(Boolean)).toEqual([1, 1]);
+  });
+
   test('of a long request begin with the last read before a write, and leave nothing out', () => {
     const pointsOf = (share: 'likely' | 'rest') =>
       overtakings(round, lead, footprintOf('w db/user', 'w db/stock'), { usesMemory: false, share })

@@ -94,6 +94,8 @@ export function overtakings(
   for (const access of answered) {
     if (!isSql(access) || publishes(access) || access.syntax?.command === 'end') groups.push([]);
     if (points.includes(access)) groups.at(-1)!.push([heldAfter(first!, access, footprint), ...others]);
+    // A held result of Redis delays all who share its connection, so a rival that waits for it says nothing about later points.
+    if (access.store === 'redis') groups.push([]);
   }
   const moments = [operation.callUs!, ...answered.map(({ atUs }) => atUs), operation.returnUs!];
   const isSilent =
