@@ -9,7 +9,7 @@ import { coveredLines } from '../../../reports/words/covered.ts';
 import type { ScenarioValue } from '../../../sim/main.ts';
 import { loadInput } from '../../../sim/testing/input.ts';
 import { projectOf } from '../../programs/process/projects.ts';
-import { collision, runOnly, runOrSweep, staleReplica, sweepOf } from '../races/experiments.ts';
+import { copiesOf, reportOf, runOnly, runOrSweep, staleReplica, sweepOf } from '../races/experiments.ts';
 
 /** `read` and `write` are the bodies of two handlers. In all code, `bug` says whether to have the defect. */
 interface Service {
@@ -93,7 +93,8 @@ test('an entry whose lifetime begins anew with each read is kept alive until it 
     show: { stale: '1s' },
   };
   // The entry would expire during a longer recovery.
-  const runWith = (hasBug: boolean) => runOnly(staleReplica('show', 'change'), { ...scenarioOf(service, hasBug), recovery: '50ms' });
+  const runWith = (hasBug: boolean) =>
+    runOnly(staleReplica('show', 'change'), { ...scenarioOf(service, hasBug), recovery: '50ms' });
   expect(unwrapped(await runWith(true))).toMatch(/Stale replica: 1.1s after /);
   expect(await runWith(false)).toMatchObject(passed);
 });
@@ -113,8 +114,8 @@ describe('with a model', () => {
   };
 
   test('a single client asks each replica', async () => {
-    expect((await sweepOf(withModel(true, 'http://api'))).text).toMatch(/bounded staleness.* on api\d/is);
-    expect((await sweepOf(withModel(false, 'http://api'))).verdict).toBe('passed');
+    expect((await reportOf(withModel(true, 'http://api'))).text).toMatch(/bounded staleness.* on api\d/is);
+    expect((await reportOf(withModel(false, 'http://api'))).verdict).toBe('passed');
   });
 
   test('a pass names the replica that got no request', async () => {
@@ -135,6 +136,6 @@ test('a capture of a long list does not look like an endless loop', async () => 
     show: { capture: { id: '$[*].id' } },
   });
   expect(
-    (await runOrSweep(collision(['show', ['change', { value: 1 }]]), scenario)).outcomes[0]!.verdict,
+    (await runOrSweep({ kind: 'sequence', round: copiesOf('show', 1) }, scenario)).outcomes[0]!.verdict,
   ).toBe('passed');
 });

@@ -3,6 +3,7 @@
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { type CheckOptions, check, type ScenarioValue } from '../../../sim/main.ts';
+import { violationsOf } from '../../first-violation.ts';
 import { projectOf } from '../../programs/process/projects.ts';
 import { onceUnlessRelease } from '../../release.ts';
 
@@ -43,6 +44,7 @@ test('the ids of a mock are not taken for a counter in memory', async () => {
   const bank = { routes: { 'POST /charges': { json: { id: 'ch_{id}' } } }, faults: {} };
   const { outcomes } = await sweepOf(
     serving(handler, { model: 'self', requests: { pay: 'POST /' } }, { bank }),
+    { seed: '1' },
   );
   expect(outcomes[0]).toMatchObject({
     verdict: 'passed',
@@ -64,8 +66,9 @@ test('what a webhook writes is compared, although a timer writes there, too', as
     faults: { twice: '50%' },
   };
   const workload = { model: 'self', setup: ['POST /start'], requests: { pay: 'POST /', credit: 'GET /' } };
-  const { findings } = await sweepOf(serving(handler, workload, { bank }), { seeds: 1, bail: true });
-  expect(findings).toMatchObject([{ severity: 'data' }]);
+  expect(await violationsOf(serving(handler, workload, { bank }))).toMatchObject([
+    { cause: { severity: 'data' } },
+  ]);
 });
 
 test('a capture may search the whole response', async () => {
@@ -75,9 +78,9 @@ test('a capture may search the whole response', async () => {
     setup,
     requests: { read: 'GET /{item}', write: { request: 'PUT /{item}', status: 200 } },
   };
-  expect((await sweepOf(serving('return { items: [{ id: 1 }] };', workload), { seeds: 1 })).verdict).toBe(
-    'passed',
-  );
+  expect(
+    (await sweepOf(serving('return { items: [{ id: 1 }] };', workload), { seed: '1+random' })).verdict,
+  ).toBe('passed');
 });
 
 test('an idle protocol beside a program does not make its runs longer', async () => {

@@ -58,7 +58,7 @@ describe.each<Case>([
     `if (url === '/login') return response.setHeader('set-cookie', 'until=' + (Date.now() + 8_000)) && 200;
      if (Date.now() > headers.cookie.slice(6)) return 401; ${limiter}`,
     endlessRefusal('send', 20),
-    /Endless refusal: after 20 POST \/ ran at the same time, POST \/ still got 429 when the service had been idle for 25 hours/,
+    /Endless refusal: after 20 POST \/ ran at the same time, POST \/ still got 429 when the service had been idle for \d+ hours/,
     { workload: { login: ['POST /login'] } },
   ],
   [

@@ -6,10 +6,11 @@ import { describe, expect, test } from 'vitest';
 import { check, type ScenarioError, type ScenarioValue } from '../../../sim/main.ts';
 import type { SerialEvidence } from '../../../sim/web/evidence.ts';
 import { counterexampleOf } from '../../counterexample.ts';
+import { firstViolation } from '../../first-violation.ts';
 import { projectOf } from '../../programs/process/projects.ts';
 import { isRelease, onceUnlessRelease, releaseTest, repetitions } from '../../release.ts';
 import type { Report } from '../races/experiments.ts';
-import { collision, fault, heldAfter, runOrSweep } from '../races/experiments.ts';
+import { collision, fault, heldAfter, runOrSweep, sweepOf } from '../races/experiments.ts';
 
 const path = (name: string) => fileURLToPath(new URL(name, import.meta.url));
 const [shop, visitor] = ['shop', 'visitor'].map((name) => path(`fixtures/${name}.yaml`)) as [string, string];
@@ -22,8 +23,9 @@ const verdictOf = async (scenario: ScenarioValue, seeds: number) =>
 
 /** The violation of the first seed that fails. */
 async function found(scenario: ScenarioValue, shrink = false) {
-  const { failure } = await check(scenario, { seeds: 1, bail: true, shrink, jobs: 0, ...onceUnlessRelease });
-  const [violation] = failure!.run!.outcome.violations;
+  const violation = shrink
+    ? (await sweepOf(scenario)).failure!.run!.outcome.violations[0]
+    : await firstViolation(scenario);
   expect(violation!.check).toBe('serial-equivalence');
   return violation!.evidence as SerialEvidence;
 }
@@ -163,7 +165,7 @@ releaseTest('the requests of a function pass if the service is correct', async (
 });
 
 test('the requests of a function find a race', async () => {
-  expect((await found(withBugs(visitor, 'unlocked'))).rows).not.toEqual([]);
+  expect((await found(withBugs(visitor, 'unlocked', { rounds: 1 }))).rows).not.toEqual([]);
 });
 
 describe('a transfer between two accounts in a store', () => {

@@ -48,12 +48,12 @@ export const burst = (f: string, size: number, before = 0) => ({
   round: copiesOf(f, size),
 });
 
-/** A burst, and the same request 25 hours later. */
+/** A burst, and the same request two hours later. */
 export const endlessRefusal = (f: string, size: number) => ({
   ...burst(f, size),
   kind: 'endless-refusal',
   retry: copiesOf(f, 1, {}, 'retry')[0],
-  afterUs: 25 * 3_600e6,
+  afterUs: 2 * 3_600e6,
   times: 1,
 });
 

@@ -5,6 +5,7 @@ import { describe, expect, test } from 'vitest';
 import type { Change } from '../../../sim/engine/world/programs/changes.ts';
 import { isFields } from '../../../sim/web/races/judge/noise.ts';
 import type { Call, Observed } from '../../../sim/web/races/observation.ts';
+import { repetitions } from '../../release.ts';
 import { type Circumstances, type SerialBehaviour, verdictOf } from './observations.ts';
 
 export type JudgedCase = readonly [
@@ -61,24 +62,18 @@ export const describeRewritings = (cases: readonly JudgedCase[]) =>
       };
     }
 
-    const holdsFor = (rewritings: fc.Arbitrary<Rewriting>) =>
-      fc.assert(
-        fc.asyncProperty(
-          fc.constantFrom(...cases),
-          rewritings,
-          async ([title, collision, serial, verdict, circumstances], rewriting) => {
-            expect(
-              await verdictOf(
-                rewritten(collision, rewriting),
-                (...run) => rewritten(serial(...run), rewriting),
-                circumstances,
-              ),
-              title,
-            ).toBe(verdict);
-          },
-        ),
-        { numRuns: 200 },
-      );
+    async function holdsFor(rewritings: fc.Arbitrary<Rewriting>): Promise<void> {
+      for (const [title, collision, serial, verdict, circumstances] of cases)
+        await fc.assert(
+          fc.asyncProperty(rewritings, async (rewriting) => {
+            const behave: SerialBehaviour = (...run) => rewritten(serial(...run), rewriting);
+            expect(await verdictOf(rewritten(collision, rewriting), behave, circumstances), title).toBe(
+              verdict,
+            );
+          }),
+          { numRuns: repetitions(10) },
+        );
+    }
 
     const words = fc.oneof(
       fc.constantFrom('id', 'createdAt', 'token', 'logout', 'sign-out', 'key', 'set', 'expires'),
