@@ -8,7 +8,7 @@ import type { SerialEvidence } from '../../../sim/web/evidence.ts';
 import { counterexampleOf } from '../../counterexample.ts';
 import { firstViolation } from '../../first-violation.ts';
 import { projectOf } from '../../programs/process/projects.ts';
-import { isRelease, onceUnlessRelease, releaseTest, repetitions } from '../../release.ts';
+import { isRelease, onceUnlessRelease, repetitions } from '../../release.ts';
 import type { Report } from '../races/experiments.ts';
 import { collision, fault, heldAfter, runOrSweep, sweepOf } from '../races/experiments.ts';
 
@@ -160,7 +160,7 @@ describe('a service with logins, sequences that skip, tokens and reads of two st
   });
 });
 
-releaseTest('the requests of a function pass if the service is correct', async () => {
+test('the requests of a function pass if the service is correct', async () => {
   expect(await verdictOf(withBugs(visitor, ''), 3)).toBe('passed');
 });
 

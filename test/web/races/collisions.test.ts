@@ -197,6 +197,7 @@ describePairs({
     finding: /db\/account had value: 1; one at a time, it has value: 2/,
   },
   'a cancellation that meets the worker which ships the order': {
+    isKept: true,
     service: (bug) => () => {
       const change = (from: string, to: string) =>
         update<string>('db/order', (state) => (state === from ? to : state));

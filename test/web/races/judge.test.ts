@@ -26,6 +26,11 @@ const listed = (...ids: number[]) =>
     [],
     { probes: [read(ids.map((id) => ({ id })))] },
   );
+const afterFirst = (id: number) =>
+  seen([call(201, { id }), call(409)], [], {
+    earlier: [call(201, { id: 1 })],
+    probes: [read([{ id: 1 }, { id }])],
+  });
 const inMemory: SerialBehaviour = (n) => seen([ok, ok], [], { probes: [read({ n })] });
 
 const cases: JudgedCase[] = [
@@ -67,6 +72,8 @@ const cases: JudgedCase[] = [
     'data',
   ],
   ['ids in memory that skip', listed(3, 1), () => listed(1, 2), 'passed'],
+  ['a single id in memory that skips', afterFirst(3), () => afterFirst(2), 'passed'],
+  ['a single id in memory that an earlier request has got', afterFirst(1), () => afterFirst(2), 'data'],
   ['ids in memory that repeat', listed(1, 1), () => listed(1, 2), 'data'],
 ];
 

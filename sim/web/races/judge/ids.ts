@@ -8,6 +8,7 @@ import type { Observed } from '../observation.ts';
 import { callsOf } from '../observation.ts';
 import { type FieldPath, leavesOf, type Mismatch, mapLeaves, scalarsIn, Varying } from './noise.ts';
 import type { ComparedResult } from './result.ts';
+import { parsed } from './result.ts';
 import { isTime } from './times.ts';
 
 /**
@@ -56,10 +57,25 @@ export function idColumns(
   const inPart = (part: string) =>
     [...stable].flatMap(([column, values]) => (column.startsWith(`["${part}"`) ? [values] : []));
   const captured = scalarsIn(calls.map((call) => call.captured));
-  const returned = inPart('answers').filter((values) =>
-    [captured, ...(values.length > 1 ? inPart('probes') : [])].some((shown) =>
-      values.every((value) => shown.includes(value)),
-    ),
+  // The state may have made the things beside which a list shows a single new one.
+  const earlierIn = (column: string) =>
+    observation.earlier
+      .filter(({ operation }) => calls.some((call) => call.operation.f === operation.f))
+      .flatMap(({ operation }) => leavesOf(parsed(operation.output, false)))
+      .flatMap(({ field, value }) =>
+        columnOf(['answers', '', ...field]) === column ? scalarsIn(value) : [],
+      );
+  const isListed = (values: readonly string[]) =>
+    values.length > 1 &&
+    new Set(values).size === values.length &&
+    inPart('probes').some((shown) => values.every((value) => shown.includes(value)));
+  const returned = [...stable].flatMap(([column, values]) =>
+    column.startsWith('["answers"') &&
+    (values.every((value) => captured.includes(value)) ||
+      isListed(values) ||
+      isListed([...earlierIn(column), ...values]))
+      ? [values]
+      : [],
   );
   const families = [...[...keys.values()].filter(({ length }) => length > 1), ...returned].filter(
     (ids) => new Set(ids).size === ids.length && !ids.every((id) => sent.includes(id)),
