@@ -39,7 +39,8 @@ export class AgendaPlan implements SweepPlan {
 
   /**
    * One seed for each part of the agenda, however many those are, and then the given ones as random runs for the checks that need no
-   * comparison. Without faults or invariants, one random run is enough, and a limited sweep has none, since they send all requests. Until a part has told how many there are, each shard gets one.
+   * comparison. Without faults or invariants, one random run is enough, and a limited sweep has none, since they send all requests. Until
+   * a part has told how many there are, each shard gets one.
    */
   due(
     { seeds, shard: { index, count } = { index: 1, count: 1 } }: AskedSeeds,

@@ -58,6 +58,7 @@ export const describeRewritings = (cases: readonly JudgedCase[]) =>
         ...observation,
         calls: observation.calls.map((one) => one && callOf(one)),
         probes: observation.probes.map(callOf),
+        earlier: observation.earlier.map(callOf),
         changes,
       };
     }

@@ -34,7 +34,10 @@ export interface AgreementEvidence {
   readonly known?: readonly Observed[];
   /** The experiment without its round. Later ones have run at other times, and with other random numbers. */
   readonly controls: readonly Observed[];
-  /** The whole experiment, with all of its probes sent to one replica. It shows what reading itself changes, as when it marks a message as read. */
+  /**
+   * The whole experiment, with all of its probes sent to one replica. It shows what reading itself changes, as when it marks a message as
+   * read.
+   */
   readonly onOneReplica?: Observed | undefined;
 }
 

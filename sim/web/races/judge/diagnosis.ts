@@ -263,7 +263,10 @@ const likeTheFirst = (accesses: Footprint): Footprint =>
 const byLastAccess = (left: Interference, right: Interference): number =>
   left.call.footprint.at(-1)!.atUs - right.call.footprint.at(-1)!.atUs;
 
-/** Undefined unless the operation with the stale read has locked what it changes, and the rival has only got in by reading that without a lock. */
+/**
+ * Undefined unless the operation with the stale read has locked what it changes, and the rival has only got in by reading that without a
+ * lock.
+ */
 function bypassedLockOf({ call, rival }: Interference): Interference | undefined {
   const [locked, rivalLocked] = [call, rival].map(({ footprint }) =>
     readBy(footprint.filter(({ syntax }) => syntax?.takesLock)),

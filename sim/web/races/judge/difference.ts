@@ -10,7 +10,10 @@ import type { Mismatch } from './noise.ts';
 import type { ComparedResult, Declarations } from './result.ts';
 import type { SerialRuns } from './serial-runs.ts';
 
-/** A response that differs from the one in a serial run. `mismatches` is empty if the status differs, or if the serial order leaves the request out. */
+/**
+ * A response that differs from the one in a serial run. `mismatches` is empty if the status differs, or if the serial order leaves the
+ * request out.
+ */
 export interface AnswerDifference {
   readonly part: 'answers' | 'probes';
   readonly index: number;

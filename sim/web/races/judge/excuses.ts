@@ -97,7 +97,8 @@ export const excuseTable: readonly (Excuse | Exclusion)[] = [
     basis: 'control run',
     appliedIn: 'serial-runs.ts',
   },
-  // The controls are the same reads without the write, and the same reads sent to a single replica. If the answers still differ, the write is not the cause.
+  // The controls are the same reads without the write, and the same reads sent to a single replica. If the answers still differ, the write
+  // is not the cause.
   {
     name: 'replica',
     basis: 'control run',
@@ -169,7 +170,8 @@ export const excuseTable: readonly (Excuse | Exclusion)[] = [
     basis: 'declaration',
     covers: ofAnswer(seesPartOfWrite),
   },
-  // The control is a serial order in which the request gets the same status and changes the same places. A job has several steps by design, and an answer may show any.
+  // The control is a serial order in which the request gets the same status and changes the same places. A job has several steps by
+  // design, and an answer may show any.
   {
     name: 'mid-job',
     basis: 'control run',

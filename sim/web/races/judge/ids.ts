@@ -12,7 +12,8 @@ import { parsed } from './result.ts';
 import { isTime } from './times.ts';
 
 /**
- * Names the *column* of a value, which groups the same field across all answers or all new rows. Undefined for a value that replaces an earlier one, such as a balance, because that is never an id.
+ * Names the *column* of a value, which groups the same field across all answers or all new rows. Undefined for a value that replaces an
+ * earlier one, such as a balance, because that is never an id.
  */
 function columnOf([part, index, ...rest]: FieldPath): string | undefined {
   if (part === 'answers') return JSON.stringify([part, ...rest]);

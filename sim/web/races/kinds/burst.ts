@@ -1,4 +1,7 @@
-/** A *burst* is one request, sent many times at once. That may empty a pool, leak the slots of a limiter, or show a race that takes more than two requests. */
+/**
+ * A *burst* is one request, sent many times at once. That may empty a pool, leak the slots of a limiter, or show a race that takes more
+ * than two requests.
+ */
 
 import { distinctBy } from '../../../check/collections.ts';
 import type { Interruption } from '../../../engine/scenario/interruption.ts';

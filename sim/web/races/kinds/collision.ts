@@ -38,7 +38,10 @@ import { judgeSerially, roundMax } from './serial.ts';
 /** Of a pair with more accesses, the likely schedules come first, and the others at the end of the agenda. */
 const shortAccessesMax = 40;
 
-/** How many interleavings are tried for each request that may go first: in a targeted test, and for a suspect that a fresh start has not confirmed. */
+/**
+ * How many interleavings are tried for each request that may go first: in a targeted test, and for a suspect that a fresh start has not
+ * confirmed.
+ */
 const interleavingsMax = { ofTest: 150, ofSuspect: 16 };
 
 export const collision: ExperimentKind = {
@@ -151,7 +154,10 @@ export class CollisionSearch extends ScheduleSearch<CollisionSubject> {
     return [...held, ...others.map((each) => [each])];
   }
 
-  /** The schedules with more than one switch between two requests. They assume that each request makes the accesses that it makes when it runs first. */
+  /**
+   * The schedules with more than one switch between two requests. They assume that each request makes the accesses that it makes when it
+   * runs first.
+   */
   #withMoreSwitches(order: Order, round: Round, implied: Footprint): Round[] {
     const all = [...this.serial].flatMap(([[lead], { calls }]) => ({ lead, call: calls[lead!]! }));
     const calls = order.map((index) => (all.find(({ lead }) => lead === index) ?? all[0]!).call);

@@ -21,7 +21,10 @@ import type { Observed } from '../observation.ts';
 import { callsOf, isTurnedAway, isUnserved } from '../observation.ts';
 import type { SearchContext, Suspect } from './kind.ts';
 
-/** The waits between the retries of a refused request. Their running totals just exceed the usual windows of rate limits: a second, a minute, a quarter of an hour, an hour and a day. */
+/**
+ * The waits between the retries of a refused request. Their running totals just exceed the usual windows of rate limits: a second, a
+ * minute, a quarter of an hour, an hour and a day.
+ */
 const waitsUs = [2, 63, 15 * 60 - 5, 49 * 60, (25 * 60 - 65) * 60].map((seconds) => seconds * 1_000_000);
 
 export interface EndlessRefusal extends Experiment {

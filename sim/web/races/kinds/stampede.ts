@@ -23,7 +23,10 @@ import { stateOf } from '../survey/profiles.ts';
 import type { AgendaItem, ExperimentKind, Proposal, SearchContext, SurveyResult } from './kind.ts';
 import { judgementOf, TriedItem } from './kind.ts';
 
-/** The usual lifetimes of entries, in seconds. A burst comes just after each, since a cache may treat an entry that has only just expired in another way. */
+/**
+ * The usual lifetimes of entries, in seconds. A burst comes just after each, since a cache may treat an entry that has only just expired
+ * in another way.
+ */
 const lifetimes = [
   ...[0.1, 0.25, 0.5, 1, 2, 3, 5, 10, 15, 20, 30, 45],
   ...[1, 1.5, 2, 3, 5, 10, 15, 20, 30, 60, 120, 360, 720, 1440].map((minutes) => minutes * 60),
