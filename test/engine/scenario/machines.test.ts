@@ -33,7 +33,11 @@ test('entries of all kinds are read with their kind, and survive being written',
   ]);
   expect([isCluster(scenario), runsProcesses(scenario.machines)]).toEqual([false, true]);
   const written = writeScenario(scenario, loaded.catalogue);
-  expect(readScenario(written, { file: '', catalogue: loaded.catalogue })).toEqual({ ok: true, scenario });
+  // The written file lists its checks, so no others wait for the facts of a contract.
+  expect(readScenario(written, { file: '', catalogue: loaded.catalogue })).toEqual({
+    ok: true,
+    scenario: { ...scenario, standbyChecks: undefined },
+  });
 });
 
 test('a program for Maelstrom is a cluster, but runs processes', () => {

@@ -32,7 +32,10 @@ type WrittenLink = Pick<
   'latency' | 'loss' | 'duplicate' | 'reorder' | 'corrupt' | 'bandwidth'
 >;
 
-/** A scenario as a file writes it. `readScenario` turns it back into the same scenario. */
+/**
+ * A scenario as a file writes it. `readScenario` turns it back into the same scenario, but without its `standbyChecks`, since the file lists
+ * its checks.
+ */
 export function writeScenario(scenario: Scenario, catalogue: Catalogue): WrittenScenario {
   const file: Record<string, unknown> = writeSections(scenario, catalogue);
   const { varied = [] } = scenario;
