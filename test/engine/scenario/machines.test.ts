@@ -33,11 +33,7 @@ test('entries of all kinds are read with their kind, and survive being written',
   ]);
   expect([isCluster(scenario), runsProcesses(scenario.machines)]).toEqual([false, true]);
   const written = writeScenario(scenario, loaded.catalogue);
-  // The written file lists its checks, so no others wait for the facts of a contract.
-  expect(readScenario(written, { file: '', catalogue: loaded.catalogue })).toEqual({
-    ok: true,
-    scenario: { ...scenario, standbyChecks: undefined },
-  });
+  expect(readScenario(written, { file: '', catalogue: loaded.catalogue })).toEqual({ ok: true, scenario });
 });
 
 test('a program for Maelstrom is a cluster, but runs processes', () => {

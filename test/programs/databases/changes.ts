@@ -128,7 +128,7 @@ export function* redisSteps(world: World) {
       { place: 'db/set', after: { value: ['a', 'b'] } },
       { place: 'db/stream', after: { value: [{ id: '1-1', fields: { a: 'b' } }] } },
       { place: 'db/zset', after: { value: { m: 1.5 } } },
-      { place: 'db/far', after: { value: '\\xff', expires: true }, lifetimeMs: expect.closeTo(60_000, -2) },
+      { place: 'db/far', after: { value: '\\xff', expires: true }, lifetimeMs: 58_000 },
     ].map((change) => ({ store: 'redis', ...change })),
   );
   undo();

@@ -4,7 +4,7 @@ import { describe, expect, test } from 'vitest';
 import type { Change } from '../../../sim/engine/world/programs/changes.ts';
 import type { Experiment } from '../../../sim/web/races/experiment.ts';
 import { judgeAgreement } from '../../../sim/web/races/judge/agreement.ts';
-import { allExcuses } from '../../../sim/web/races/judge/excuses.ts';
+import { allExcuses, excuseTable } from '../../../sim/web/races/judge/excuses.ts';
 import { violationOf } from '../../../sim/web/races/judge/violation.ts';
 import type { Call, Observed } from '../../../sim/web/races/observation.ts';
 import { notComparedIn } from '../../../sim/web/races/outcomes.ts';
@@ -762,4 +762,8 @@ describe('a counter of conflicts', () => {
     const { cause } = await violationFor(seen([winner, loser], counted(3)));
     expect(cause).toMatchObject({ kind: 'race condition', severity: 'data' });
   });
+});
+
+test('the table has one row for each excuse that a report can name', () => {
+  expect(excuseTable.map(({ name }) => name).sort()).toEqual(Object.keys(examples).sort());
 });

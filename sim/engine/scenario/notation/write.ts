@@ -32,13 +32,12 @@ type WrittenLink = Pick<
   'latency' | 'loss' | 'duplicate' | 'reorder' | 'corrupt' | 'bandwidth'
 >;
 
-/**
- * A scenario as a file writes it. `readScenario` turns it back into the same scenario, but without its `standbyChecks`, since the file lists
- * its checks.
- */
+/** A scenario as a file writes it. `readScenario` turns it back into the same scenario. */
 export function writeScenario(scenario: Scenario, catalogue: Catalogue): WrittenScenario {
   const file: Record<string, unknown> = writeSections(scenario, catalogue);
   const { varied = [] } = scenario;
+  // Only a file that lists no checks gets those of the contracts to which its machines report.
+  if (scenario.standbyChecks !== undefined && scenario.regression === undefined) delete file.checks;
   for (const path of drawableSettings(scenario, catalogue)) {
     const [first = '', second] = path.split('.');
     const [section, key] = second === undefined ? [file, first] : [file[first] as typeof file, second];
