@@ -23,6 +23,8 @@ const titles: Readonly<Record<Omission['reason'], string>> = {
   overlap: 'reads during a write',
   'mid-job': 'the bodies of responses while a job is half done',
   'second-success': 'second successes that change and return nothing new',
+  hung: 'later reads that a hang has left without a response',
+  started: 'the answers after a start-up, unless they are server errors',
   throttled: 'later reads that a rate limit has turned away',
   rejected: 'reads that were rejected after a fault (was the login lost?)',
   expired: 'collisions during which a session or another deadline has run out',
@@ -34,7 +36,8 @@ const titles: Readonly<Record<Omission['reason'], string>> = {
   unconfirmed: 'suspects that a fresh start did not confirm',
   abandoned: 'the other schedules of requests that violate another check',
   'too-many': 'the interleavings with the most switches',
-  'worker-steps': 'requests at some steps of a job, which has too many or is taken at once',
+  'worker-steps':
+    'requests at some steps of a job, which has too many, is taken at once, or must be followed by another request first',
   unrelated: "the replicas' answers after writes that do not seem to concern them",
   unrecorded: 'never recorded',
 };

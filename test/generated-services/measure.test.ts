@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { measure } from './measure.ts';
 import { judge, type Outcome, type ReportedViolation } from './outcome.ts';
-import { isTooHigh, ratesOf } from './rates.ts';
+import { isTooHigh, ratesOf, summaryOf } from './rates.ts';
 import { reduce } from './reduce.ts';
 import { labelOf, nameOf, parseSpec, type Spec } from './spec.ts';
 import type { Measurement } from './sweep.ts';
@@ -74,6 +74,17 @@ describe('rates', () => {
   test('one sweep in twenty may be inconclusive', () => {
     expect(tooHigh(several(19, 'found', true), several(1, 'inconclusive', false))).toEqual([]);
     expect(tooHigh(several(18, 'found', true), several(1, 'inconclusive', false))).toEqual(['inconclusive']);
+  });
+
+  test('the summary counts the correct services that have passed thanks to each excuse', () => {
+    const needing = (excuse: string, group: Measurement[]) =>
+      group.map((each) => ({ ...each, excuses: [excuse] }));
+    const [needed, idle] = summaryOf([
+      ...needing('healed', several(2, 'passed', false)),
+      ...needing('dead', several(1, 'false pass', true)),
+    ]).slice(-2);
+    expect(needed).toMatch(/: healed 2$/);
+    expect(idle).toMatch(/none needed: .*\bdead\b/);
   });
 
   test('a known exception may be wrong, but must finish', () => {

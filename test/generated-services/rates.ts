@@ -1,4 +1,5 @@
 /** How often skerry was wrong, and how often it may be. */
+import { excuseTable } from '../../sim/web/races/judge/excuses.ts';
 import { isRight, type Outcome } from './outcome.ts';
 import type { Measurement } from './sweep.ts';
 
@@ -51,5 +52,19 @@ export function summaryOf(measurements: readonly Measurement[]): string[] {
     ...rates,
     ...exceptions,
     `  processor time of correct services: ${cost(correct)} s for all ${correct.length}, ${cost(passed)} s for the ${passed.length} that passed`,
+    ...excuseLines(passed),
+  ];
+}
+
+/** A row of the table of excuses that no correct service needs is a candidate for deletion. */
+function excuseLines(passed: readonly Measurement[]): string[] {
+  const uses = excuseTable.map(({ name }) => ({
+    name,
+    count: passed.filter(({ excuses }) => excuses?.includes(name)).length,
+  }));
+  const [needed, idle] = [uses.filter(({ count }) => count > 0), uses.filter(({ count }) => count === 0)];
+  return [
+    `  services that needed each excuse: ${needed.map(({ name, count }) => `${name} ${count}`).join(', ') || 'none'}`,
+    `  excuses that none needed: ${idle.map(({ name }) => name).join(', ') || 'none'}`,
   ];
 }

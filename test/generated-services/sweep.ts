@@ -1,9 +1,11 @@
 /** Runs skerry on one service. */
+
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
+import type { Omission } from '../../sim/web/races/results.ts';
 import { isRight, judge, type Outcome, type ReportedViolation } from './outcome.ts';
 import { writeService } from './scenario.ts';
 import { labelOf, nameOf, type Spec } from './spec.ts';
@@ -23,12 +25,17 @@ export interface Measurement {
   readonly outcome: Outcome;
   readonly cpuSeconds: number;
   readonly headline?: string;
+  /** The excuses that the sweep has needed. */
+  readonly excuses?: readonly string[];
   /** Where the service and the output of skerry are kept, unless the verdict was right. */
   readonly folder?: string;
 }
 
 interface Report {
-  readonly results?: readonly { readonly violations: readonly ReportedViolation[] }[];
+  readonly results?: readonly {
+    readonly violations: readonly ReportedViolation[];
+    readonly notCompared?: readonly Omission[];
+  }[];
   readonly sweeps?: readonly { readonly reasons: readonly unknown[] }[];
 }
 
@@ -71,6 +78,7 @@ export async function sweep(
     cpuSeconds: secondsIn(times),
     headline:
       headlines[outcome] ?? (violation && `${violation.cause?.severity ?? 'error'}: ${violation.message}`),
+    excuses: [...new Set(results.flatMap(({ notCompared = [] }) => notCompared.map(({ reason }) => reason)))],
     folder: isRight(outcome) ? undefined : folder,
   };
 }

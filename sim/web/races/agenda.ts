@@ -12,7 +12,6 @@ import { schedulesOf } from './kinds/fault.ts';
 import { kinds } from './kinds/index.ts';
 import type { AgendaItem, Proposal } from './kinds/kind.ts';
 import { subjectOf } from './kinds/kind.ts';
-import { proposeLimits } from './kinds/limits.ts';
 import { allowedIn } from './kinds/schedules.ts';
 import { type Concern, Lab } from './lab/lab.ts';
 import { forever } from './lab/retention.ts';
@@ -114,7 +113,8 @@ export async function agendaOf(given: TestedSystem): Promise<Agenda> {
   const parts = targeted
     ? [meetings.flatMap((meeting) => targetedItems(meeting, profiler))]
     : partsOf(
-        [...kinds.flatMap((kind) => kind.propose(survey)), ...proposeLimits(survey)]
+        kinds
+          .flatMap((kind) => kind.propose(survey))
           .filter(({ item: { subject } }) => involvesSelected([...subject.round, ...subject.probes]))
           .sort((left, right) => left.rank - right.rank),
       );

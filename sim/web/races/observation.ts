@@ -1,6 +1,6 @@
 /** What a lab sees of an experiment, as plain data. */
 
-import type { Operation, Violation } from '../../check/index.ts';
+import type { Operation } from '../../check/index.ts';
 import { answerOf, isThrottled } from '../../check/index.ts';
 import type { Interruption } from '../../engine/scenario/interruption.ts';
 import type { Change } from '../../engine/world/programs/changes.ts';
@@ -9,7 +9,6 @@ import { changedBy, isSql } from '../../engine/world/programs/footprints.ts';
 import type { Route } from '../evidence.ts';
 import { routeText } from '../evidence.ts';
 import type { OperationTraits } from '../serial-support.ts';
-import { roundUs } from './experiment.ts';
 
 /** What has become of a move. */
 export interface Call extends OperationTraits {
@@ -43,25 +42,13 @@ export interface Observed {
   readonly earlier: readonly Call[];
   /** When it has begun and ended, in virtual microseconds. */
   readonly periodUs: readonly [from: number, to: number];
-  /** The UUIDs of a burst, or the names of the replicas that start. It does not matter which of them has got what. */
+  /** Names for which it does not matter which of them has got what, such as the UUIDs of a burst. */
   readonly interchangeable?: readonly string[];
   /** Whether its requests have called `Math.random`. */
   readonly hasTossedCoins?: boolean;
   /** Whether a program still owes an answer to one of its requests. Another check reports that. */
   readonly hasHung?: boolean;
-  /** What the assertion of a targeted test has found wrong. */
-  readonly failure?: string | undefined;
-  /** For a burst: whether each request has had a connection to the database for itself. */
-  readonly hasSpareConnections?: boolean;
-  /** For a burst: the longest time in which nothing moved, since its requests waited for a second connection or for each other. */
-  readonly stall?: { readonly violation: Violation; readonly silentUs: number } | undefined;
 }
-
-/**
- * Whether a burst has deadlocked. A request that can go on without the others is never silent for longer than it takes by itself.
- */
-export const isStalled = ({ stall }: Observed, usualUs: number): boolean =>
-  stall !== undefined && stall.silentUs > usualUs + roundUs;
 
 export const callsOf = ({ calls }: Observed): Call[] => calls.flatMap((call) => call ?? []);
 

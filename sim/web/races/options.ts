@@ -3,8 +3,8 @@
 import type { Outcome } from '../../engine/run/outcome.ts';
 import type { Scenario } from '../../engine/scenario/scenario.ts';
 import type { Agenda } from './agenda.ts';
-import type { TargetedTest } from './lab/benched-system.ts';
 import type { TestedSystem } from './system.ts';
+import type { TargetedTest } from './targeted-test.ts';
 
 /** These are plain data, and can be sent to a worker. */
 export interface RaceControls {

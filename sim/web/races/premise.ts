@@ -6,10 +6,8 @@ import { entriesOf } from '../../engine/scenario/machines/spec.ts';
 import type { Scenario } from '../../engine/scenario/scenario.ts';
 import { changedBy } from '../../engine/world/programs/footprints.ts';
 import { dataIn } from './judge/diagnosis.ts';
-import { burst } from './kinds/burst.ts';
+import { kindOf } from './kinds/index.ts';
 import { roundMax } from './kinds/serial.ts';
-import { stampede } from './kinds/stampede.ts';
-import { startUp } from './kinds/start-up.ts';
 import type { InTurn } from './lab/bench.ts';
 import { Lab, unlessAbandoned } from './lab/lab.ts';
 import type { Call } from './observation.ts';
@@ -87,14 +85,16 @@ export async function sendInTurn(
   premise: readonly PremiseStep[],
 ): Promise<OneAtATime> {
   const experiment = experimentsOf(system).at(-1)!;
-  const { kind, round } = experiment;
-  const isBurst = kind === burst.name || kind === stampede.name || round.length > roundMax;
+  const { round } = experiment;
+  const { isLoad, holdBoot } = kindOf(experiment);
+  const isBurst = isLoad || round.length > roundMax;
   const { recoveryUs, machines } = system.scenario;
   const stated = premise.map(({ request }) => request - 1).filter((at) => at < round.length);
   // A burst that no order has judged is about load, so only its first request matters.
   const order = stated.length > 0 ? stated : isBurst ? [0] : [...round.keys()];
   const lab = new Lab(system, seed);
-  if (round.length === 0 || kind === startUp.name) return { steps: [], isRace: false };
+  // The moves of an experiment that boots the programs are no requests.
+  if (round.length === 0 || holdBoot) return { steps: [], isRace: false };
   const sent = (inTurn: InTurn, settleUs: number) =>
     unlessAbandoned(lab.during(() => lab.observe({ ...experiment, probes: [], settleUs }, inTurn)));
   const seen = await sent({ order }, recoveryUs);

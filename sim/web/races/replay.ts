@@ -15,9 +15,8 @@ import { kindOf } from './kinds/index.ts';
 import type { ExperimentJudgement } from './kinds/kind.ts';
 import { Notes } from './kinds/kind.ts';
 import { roundMax } from './kinds/serial.ts';
-import { startUp } from './kinds/start-up.ts';
+import type { LaunchWorld } from './lab/bench.ts';
 import { WorldEnded } from './lab/bench.ts';
-import type { LaunchWorld } from './lab/benched-system.ts';
 import { Lab, unlessAbandoned } from './lab/lab.ts';
 import { Moves } from './moves.ts';
 import type { Observed } from './observation.ts';
@@ -107,11 +106,13 @@ async function playAfresh(
   experiment: Experiment,
   isJudged: boolean,
 ): Promise<{ readonly outcome: Outcome; readonly seen?: Observed }> {
-  const bench = openBench(system, seed, { isJudged, hasStartUp: experiment.kind === startUp.name });
+  const bench = openBench(system, seed, { isJudged, holdBoot: kindOf(experiment).holdBoot });
   try {
-    await bench.start();
-    if (experiment.state.length > 0) await bench.advance(experiment.state);
-    const seen = await (kindOf(experiment).play?.(experiment, bench) ?? bench.observe(experiment));
+    const seen = await bench.guarded(async () => {
+      await bench.start();
+      if (experiment.state.length > 0) await bench.advance(experiment.state);
+      return bench.observe(experiment);
+    });
     return { seen, outcome: await bench.close() };
   } catch (error) {
     if (error instanceof WorldEnded) return { outcome: error.outcome };

@@ -128,6 +128,8 @@ export type ExcuseName =
   | 'overlap'
   | 'mid-job'
   | 'second-success'
+  | 'hung'
+  | 'started'
   | 'throttled'
   | 'rejected'
   | 'expired'
@@ -145,7 +147,7 @@ export interface Omission {
    * - `unrecorded`: operations do not contain this part. The path is its name.
    * - `abandoned`: another check has ended one of a pair, so its other schedules were not tried.
    * - `too-many`: two requests have more interleavings than were tried.
-   * - `worker-steps`: a job has more steps than were tried, or its worker could not be kept from taking it.
+   * - `worker-steps`: a job has more steps than were tried, its worker could not be kept from taking it, or the request needs another one after it.
    * - `unconfirmed`: no serial order explained it, but that did not happen again from a fresh start, with any schedule.
    */
   readonly reason:

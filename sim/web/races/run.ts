@@ -9,6 +9,7 @@ import type { Outcome } from '../../engine/run/outcome.ts';
 import { runOnce, runScenario } from '../../engine/run/run.ts';
 import { plainSeed, type Seed } from '../../engine/run/strategy.ts';
 import type { Catalogue } from '../../engine/scenario/catalogue/catalogue.ts';
+import { workloadOf } from '../../engine/scenario/notation/workload-model.ts';
 import { asRegression } from '../../engine/scenario/regression.ts';
 import type { Scenario } from '../../engine/scenario/scenario.ts';
 import { serialEquivalenceCheck } from '../evidence.ts';
@@ -19,8 +20,8 @@ import { kindOf } from './kinds/index.ts';
 import type { AgendaItem, SearchContext } from './kinds/kind.ts';
 import { Notes } from './kinds/kind.ts';
 import { allowedFor, allowedLike } from './kinds/schedules.ts';
+import type { LaunchWorld } from './lab/bench.ts';
 import { WorldEnded } from './lab/bench.ts';
-import type { LaunchWorld } from './lab/benched-system.ts';
 import { Lab } from './lab/lab.ts';
 import { forever } from './lab/retention.ts';
 import { duplicateOf, Moves } from './moves.ts';
@@ -36,7 +37,7 @@ import { Profiler } from './survey/profiles.ts';
 import { Routine } from './survey/routine.ts';
 import { RequestSurvey } from './survey/survey.ts';
 import { hasAgenda, isExperiment, isJudgedSerially, isPartOfAgenda } from './sweep.ts';
-import { steadyScenario, type TestedSystem, testedSystem } from './system.ts';
+import { steadyScenario, type TestedSystem } from './system.ts';
 
 type Options = RunControls & RunHooks;
 
@@ -90,6 +91,28 @@ export async function withOneAtATime(
     if (!(error instanceof WorldEnded)) throw error;
     return outcome.verdict === 'passed' ? { ...error.outcome, seed: outcome.seed } : outcome;
   }
+}
+
+/** For a workload that knows nothing about `model: self`, such as that of a protocol. */
+const anyWorkload: TestedSystem['support'] = {
+  consistency: 'strict',
+  checks: [],
+  unrecorded: [],
+  requests: [],
+  hasUsers: false,
+  isRead: ({ f }) => f === 'get' || f === 'read',
+  traitsOf: () => ({}),
+  saveCredentials: () => () => {},
+};
+
+export function testedSystem(
+  scenario: Scenario,
+  catalogue: Catalogue,
+  means: Pick<TestedSystem, 'launch' | 'openBench' | 'announce' | 'onPlayed' | 'targeted'>,
+): TestedSystem {
+  const support = workloadOf(scenario.workload, catalogue).serial ?? anyWorkload;
+  const { consistency = support.consistency, ignore = [] } = scenario.workload;
+  return { scenario, support, consistency, ignore, stagingOf: kindOf, ...means };
 }
 
 class RaceRun {

@@ -1,18 +1,15 @@
 /** The system under test, and how to start it. */
 
-import type { Catalogue } from '../../engine/scenario/catalogue/catalogue.ts';
 import { faultFreeScenario } from '../../engine/scenario/fault-free.ts';
-import { workloadOf } from '../../engine/scenario/notation/workload-model.ts';
 import type { Scenario } from '../../engine/scenario/scenario.ts';
 import type { Round } from './experiment.ts';
-import type { AnyBench, BenchOptions } from './lab/bench.ts';
-import { Bench } from './lab/bench.ts';
-import type { BenchedSystem } from './lab/benched-system.ts';
+import type { Bench, BenchedSystem, BenchOptions } from './lab/bench.ts';
+import { EngineBench } from './lab/engine-bench.ts';
 import type { Observed } from './observation.ts';
 
 export interface TestedSystem extends BenchedSystem {
   /** Takes the place of the bench that would launch a world. */
-  readonly openBench?: ((system: TestedSystem, seed: string, options: BenchOptions) => AnyBench) | undefined;
+  readonly openBench?: ((system: TestedSystem, seed: string, options: BenchOptions) => Bench) | undefined;
   /** Says what is being tried, for a line of progress. */
   announce(activity: string): void;
   /** Is called after each experiment of a lab, and with an empty round after the start of each world. */
@@ -21,30 +18,8 @@ export interface TestedSystem extends BenchedSystem {
   onObserved?(seen: Observed): void;
 }
 
-export const openBench = (system: TestedSystem, seed: string, options: BenchOptions): AnyBench =>
-  system.openBench?.(system, seed, options) ?? new Bench(system, seed, options);
-
-/** For a workload that knows nothing about `model: self`, such as that of a protocol. */
-const anyWorkload: TestedSystem['support'] = {
-  consistency: 'strict',
-  checks: [],
-  unrecorded: [],
-  requests: [],
-  hasUsers: false,
-  isRead: ({ f }) => f === 'get' || f === 'read',
-  traitsOf: () => ({}),
-  saveCredentials: () => () => {},
-};
-
-export function testedSystem(
-  scenario: Scenario,
-  catalogue: Catalogue,
-  means: Pick<TestedSystem, 'launch' | 'openBench' | 'announce' | 'onPlayed' | 'targeted'>,
-): TestedSystem {
-  const support = workloadOf(scenario.workload, catalogue).serial ?? anyWorkload;
-  const { consistency = support.consistency, ignore = [] } = scenario.workload;
-  return { scenario, support, consistency, ignore, ...means };
-}
+export const openBench = (system: TestedSystem, seed: string, options: BenchOptions): Bench =>
+  system.openBench?.(system, seed, options) ?? new EngineBench(system, seed, options);
 
 /** Whether the scenario says that a request goes on after its response. */
 export const finishesLater = (

@@ -1,11 +1,11 @@
 /** Which results of a burst are accepted, on plain data. */
 
 import { describe, expect, test } from 'vitest';
-import { burstOf, silenceUntilFailureUs } from '../../../sim/web/races/judge/copies.ts';
+import { burstOf } from '../../../sim/web/races/judge/copies.ts';
 import { reusesValues, shareLimit, turnsIn } from '../../../sim/web/races/kinds/limits.ts';
 import { isEndless } from '../../../sim/web/races/kinds/refusals.ts';
+import { isDeadlock, silenceUntilFailureUs } from '../../../sim/web/races/lab/stalls.ts';
 import type { Call, Observed } from '../../../sim/web/races/observation.ts';
-import { isStalled } from '../../../sim/web/races/observation.ts';
 import { call, footprintOf, judged, row, seen, verdictOf } from './observations.ts';
 
 const times = <T>(count: number, make: (at: number) => T): T[] =>
@@ -113,8 +113,8 @@ test('the copies of a burst differ in their labels and UUIDs, and in nothing els
 });
 
 test('a stall is a deadlock only if it lasts longer than the request does by itself', () => {
-  const stalled = seen([], [], { stall: { violation: undefined as never, silentUs: 600_000 } });
-  expect([isStalled(stalled, 20_000), isStalled(stalled, 700_000)]).toEqual([true, false]);
+  const stall = { violation: undefined as never, silentUs: 600_000 };
+  expect([isDeadlock(stall, 20_000), isDeadlock(stall, 700_000)]).toEqual([true, false]);
 });
 
 test('a silent burst has deadlocked only if a failure is the first thing that happens', () => {

@@ -48,7 +48,8 @@ function watchedLab(retentionsUs: Record<string, number> = {}) {
       return super.undo(to);
     }
     override sleep(us: number) {
-      log.push(`wait ${Math.round(us / 1e6)}s`);
+      // The bench also sleeps while it plays, but never for a whole second.
+      if (us >= 1e6) log.push(`wait ${Math.round(us / 1e6)}s`);
       return super.sleep(us);
     }
     override advance(rounds: readonly Round[]) {

@@ -251,8 +251,10 @@ export class Accesses {
     return task === this.background ? (this.starting.get(host) ?? task) : task;
   }
 
-  subscribe(listener: AccessListener): void {
+  /** Returns a function that ends the subscription. */
+  subscribe(listener: AccessListener): () => void {
     this.#listeners.push(listener);
+    return () => void this.#listeners.splice(this.#listeners.indexOf(listener), 1);
   }
 
   add(access: Access, result: PendingResult): void {

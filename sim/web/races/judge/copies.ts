@@ -9,7 +9,7 @@ import type { ListedRequest } from '../../serial-support.ts';
 import type { ClientMove, Round } from '../experiment.ts';
 import { duplicateOf, valuesOf, withValues } from '../moves.ts';
 import type { Call, Observed } from '../observation.ts';
-import { callsOf, hasSucceeded, isUnserved, statusOf } from '../observation.ts';
+import { callsOf, hasSucceeded, statusOf } from '../observation.ts';
 import { type FieldPath, leavesOf, mapLeaves, mismatches, scalarsIn, Varying } from './noise.ts';
 import type { ComparedResult } from './result.ts';
 import type { Order, SerialRuns } from './serial-runs.ts';
@@ -55,25 +55,6 @@ export function hasFailureWithFullEffect(seen: Observed): boolean {
     ),
   );
   return failed!.some((places) => places !== '' && done!.includes(places));
-}
-
-/**
- * A semaphore that is merely full lets its holders finish. If a burst has been silent at some time, and then a request fails before any
- * has succeeded, only a timeout has ended the wait.
- * @returns how long that silence has lasted, or 0
- */
-export function silenceUntilFailureUs(calls: readonly Call[], silentAtUs: number): number {
-  const endUsOf = ({ operation }: Call) => operation.returnUs ?? Number.POSITIVE_INFINITY;
-  const [first] = calls
-    .filter((call) => endUsOf(call) > silentAtUs || hasSucceeded(call))
-    .sort((left, right) => endUsOf(left) - endUsOf(right));
-  if (first === undefined || !isUnserved(first)) return 0;
-  const moments = calls.flatMap(({ operation, footprint }) => [
-    operation.callUs!,
-    ...footprint.map(({ atUs }) => atUs),
-  ]);
-  const sinceUs = Math.max(...moments.filter((atUs) => atUs <= silentAtUs));
-  return Math.min(endUsOf(first), ...moments.filter((atUs) => atUs > silentAtUs)) - sinceUs;
 }
 
 /** The indexes of some calls, in the order of their responses. */

@@ -19,7 +19,6 @@ import {
 import type { Call, Observed } from '../observation.ts';
 import { behaviourOf, callsOf, hasFault, hasSucceeded } from '../observation.ts';
 import type { ExcuseName } from '../results.ts';
-import { patternOf } from '../survey/routine.ts';
 import type { Control } from './controls.ts';
 import { goneAfterWaiting, healingMsMax, latestRejectionIn, rejectedByTime } from './controls.ts';
 import type { AnswerDifference, ComparisonEvidence, DataDifference, SerialDifference } from './difference.ts';
@@ -194,6 +193,20 @@ export const excuseTable: readonly (Excuse | Exclusion)[] = [
       isHarmless(difference.index, evidence),
   },
 
+  // The check for hangs reports such a read, which says nothing about the data.
+  {
+    name: 'hung',
+    basis: 'declaration',
+    covers: ofProbe((probe, _, { seen }) => seen.hasHung === true && probe.operation.answer === undefined),
+  },
+  // The requests after a start-up only show whether each replica works. A client may have logged in at another one.
+  {
+    name: 'started',
+    basis: 'declaration',
+    covers: ofProbe(
+      (probe, _, { kind }) => kind === 'start-up' && !isServerFailure(answerOf(probe.operation)),
+    ),
+  },
   // A status such as 429 declares that a response says nothing about the data.
   {
     name: 'throttled',
@@ -288,17 +301,14 @@ function isDeadEntry({ store, place, after }: Change, seen: Observed): boolean {
 /** Whether a row or key differs only in what reads change, too. A request that has not got through may or may not have done that. */
 function isRoutine(difference: DataDifference, evidence: ComparisonEvidence): boolean {
   const [{ observed, serial }, { routine }] = [difference, evidence];
-  // Statistics by route or status are a hash in which each request has a field of its own.
-  const isStatistic = (change: Change) =>
-    routine.sharesKey(change) && !queriedBy(evidence).map(patternOf).includes(patternOf(change.place));
-  if (changesOf(difference).every(isStatistic)) return true;
+  const queried = queriedBy(evidence);
   const isSameRowOrKey =
     observed?.place === serial?.place &&
     (!isSql(observed!) ||
       (observed!.before !== undefined && JSON.stringify(observed!.key) === JSON.stringify(serial!.key)));
   return isSameRowOrKey
-    ? routine.includes({ ...observed!, before: serial!.after })
-    : [observed, serial].every((change) => change === undefined || routine.includes(change));
+    ? routine.includes({ ...observed!, before: serial!.after }, queried)
+    : [observed, serial].every((change) => change === undefined || routine.includes(change, queried));
 }
 
 /** Whether a row or key differs only in fields that already had a value and also vary between serial runs, such as a time of last use. */

@@ -3,7 +3,7 @@
  * Linearizability Checker*, PLDI 2010, §2), and says how much each difference matters. It performs no runs.
  */
 
-import { answerOf, bySeverity, isServerFailure, type Severity } from '../../../check/index.ts';
+import { answerOf, bySeverity, type Severity } from '../../../check/index.ts';
 import type { Observed } from '../observation.ts';
 import { statusOf } from '../observation.ts';
 import type { Omission } from '../results.ts';
@@ -67,15 +67,10 @@ export function fitOf(
   return { serial, deviations: deviations.sort(bySeverity), omissions, excused };
 }
 
-function answerDifferences({ seen, serial, result, kind }: ComparisonEvidence): SerialDifference[] {
+function answerDifferences({ seen, serial, result }: ComparisonEvidence): SerialDifference[] {
   return (['answers', 'probes'] as const).flatMap((part) =>
     (part === 'answers' ? seen.calls : seen.probes).flatMap((_, index) => {
       const [call, other] = callsAt({ part, index }, seen, serial);
-      // A read that a hang has left without a response says nothing about the data, and another check reports the hang.
-      const isHung = seen.hasHung && call.operation.answer === undefined;
-      // The requests after a start-up only show whether each replica works. Their clients have logged in at any of them.
-      const hasStarted = kind === 'start-up' && !isServerFailure(answerOf(call.operation));
-      if (part === 'probes' && (isHung || hasStarted)) return [];
       const isAlike = other !== undefined && statusOf(call) === statusOf(other);
       const found = isAlike ? mismatches(serial.template[part][index], result[part][index]) : [];
       return isAlike && found.length === 0 ? [] : { part, index, mismatches: found };

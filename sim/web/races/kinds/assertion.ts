@@ -6,8 +6,10 @@ import type { Experiment, Round } from '../experiment.ts';
 import { roundUs } from '../experiment.ts';
 import { sizeMax } from '../judge/copies.ts';
 import type { Order } from '../judge/serial-runs.ts';
+import type { Bench } from '../lab/bench.ts';
 import { unlessAbandoned } from '../lab/lab.ts';
-import type { Call } from '../observation.ts';
+import { labelAfter, labelOf } from '../moves.ts';
+import type { Call, Observed } from '../observation.ts';
 import { callsOf, durationUsOf } from '../observation.ts';
 import { CollisionSearch } from './collision.ts';
 import type { AgendaItem, ExperimentKind, ItemSubject } from './kind.ts';
@@ -19,7 +21,12 @@ import { judgeSerially } from './serial.ts';
 
 const assertionCause = { name: 'the assertion of the test', severity: 'data' } as const;
 
-export const assertion: ExperimentKind = {
+interface Asserted extends Observed {
+  /** What the assertion has found wrong. */
+  readonly failure?: string | undefined;
+}
+
+export const assertion: ExperimentKind<Experiment, Asserted> = {
   name: 'assertion',
   about: 'The requests of `collide` overlap, or meet a crash. The assertion of that test must hold.',
   roundSize: [1, sizeMax],
@@ -31,6 +38,10 @@ export const assertion: ExperimentKind = {
       ? undefined
       : 'only a test that calls collide has an assertion; write kind: collision',
   itemsLike: (experiment) => [assertionItem(subjectLike(experiment))],
+  async play(experiment, bench, inTurn) {
+    const seen = await bench.playRound(experiment, inTurn);
+    return inTurn ? seen : { ...seen, failure: await failureOf(experiment.round, callsOf(seen), bench) };
+  },
   async judge(experiment, seen, context) {
     if (seen.failure === undefined) return nothingWrong;
     // If the requests differ from all serial orders, that explains the failure best.
@@ -43,6 +54,29 @@ export const assertion: ExperimentKind = {
     };
   },
 };
+
+/** A schedule may begin with any request of a test, but the assertion gets them in the order in which the test lists them. */
+async function failureOf(
+  round: Round,
+  calls: readonly Call[],
+  { system, run }: Bench,
+): Promise<string | undefined> {
+  const { assertion, before = [], requests = [] } = system.targeted ?? {};
+  if (assertion === undefined || round.length !== requests.length) return undefined;
+  const labels: unknown[] = requests.map(({ client }, at) => labelAfter(before.length + at, client));
+  const placeOf = (call: Call) => labels.indexOf(labelOf(round[calls.indexOf(call)]!));
+  return assertion(
+    calls.toSorted((left, right) => placeOf(left) - placeOf(right)),
+    (id, text, parameters) => {
+      const { database } = run.world.machines.find((machine) => machine.id === id) ?? {};
+      if (database === undefined)
+        throw new TypeError(
+          `query needs Postgres or Redis, and ${id ?? 'the scenario'} ${id ? 'is neither' : 'has no Postgres'}`,
+        );
+      return Promise.resolve(database.queryNow(text, parameters));
+    },
+  );
+}
 
 export const assertionItem = (subject: ItemSubject): AgendaItem =>
   itemSearchedBy(AssertionSearch, 'colliding', subject);

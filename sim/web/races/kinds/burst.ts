@@ -17,11 +17,14 @@ import {
   sequenceOf,
 } from '../experiment.ts';
 import { BurstComparison } from '../judge/burst-comparison.ts';
-import { burstOf, sizeMax } from '../judge/copies.ts';
+import { burstOf, sizeMax, uuidsOf } from '../judge/copies.ts';
 import { SharedReferences } from '../judge/references.ts';
+import type { Bench, InTurn } from '../lab/bench.ts';
+import type { Stall } from '../lab/stalls.ts';
+import { hasSpareConnections, isDeadlock, watchStalls } from '../lab/stalls.ts';
 import { duplicateOf, labelOf } from '../moves.ts';
 import type { Observed } from '../observation.ts';
-import { callsOf, durationUsOf, hasSucceeded, isStalled, isTurnedAway, isUnserved } from '../observation.ts';
+import { callsOf, durationUsOf, hasSucceeded, isTurnedAway, isUnserved } from '../observation.ts';
 import type { Meeting } from '../survey/pairs.ts';
 import { accessCountOf, ranks } from '../survey/pairs.ts';
 import type { Profiler } from '../survey/profiles.ts';
@@ -52,16 +55,26 @@ import { judgeSerially, repairUs } from './serial.ts';
 const smallSizes = [3, 6];
 /** So many different faults are repeated until they would have used up a limiter. */
 const faultsMax = 8;
+/** How long a program gets to carry out the requests that have failed. */
+const queueUs = 5_000_000;
 
 const isCrash = ({ by }: Interruption): boolean => by === 'kill' || by === 'power-loss';
 
-export const burst: ExperimentKind = {
+/** A serial run has neither of these. */
+interface UnderLoad extends Observed {
+  readonly stall?: Stall | undefined;
+  readonly hasSpareConnections?: boolean;
+}
+
+export const burst: ExperimentKind<Experiment, UnderLoad> = {
   name: 'burst',
   about:
     'Many copies of one request overlap. They must not deadlock, and what gets through must be explained by some serial order.',
   roundSize: [2, sizeMax],
   readsEverything: true,
+  isLoad: true,
   propose,
+  play,
   itemsLike: (experiment) => [
     burstItemLike(
       { ...experiment, state: experiment.state.filter((earlier) => !isDisturbed(earlier)) },
@@ -73,7 +86,7 @@ export const burst: ExperimentKind = {
       const alone = sequenceOf([...experiment.state, experiment.round.slice(0, 1)]);
       const { calls } = await context.lab.observe(alone, { order: [0] }, 'cold');
       // A regression test keeps the check of comparisons, without which a timeout would hide the deadlock from it.
-      if (isStalled(seen, durationUsOf(calls[0]!)))
+      if (isDeadlock(seen.stall, durationUsOf(calls[0]!)))
         return judgementOf(experiment, { ...seen.stall.violation, check: serialEquivalenceCheck });
     }
     // Which requests of a burst hang is a matter of chance.
@@ -82,6 +95,22 @@ export const burst: ExperimentKind = {
       : judgeSerially(experiment, seen, context, { Method: BurstComparison });
   },
 };
+
+async function play(experiment: Experiment, bench: Bench, inTurn?: InTurn): Promise<UnderLoad> {
+  const interchangeable = uuidsOf(experiment.round);
+  if (inTurn) return { ...(await bench.playRound(experiment, inTurn)), interchangeable };
+  let load: Omit<UnderLoad, keyof Observed> = {};
+  const seen = await bench.record(experiment, undefined, async () => {
+    const stallOf = watchStalls(bench.run);
+    const calls = await bench.sendTogether(experiment.round);
+    load = { stall: stallOf(calls), hasSpareConnections: hasSpareConnections(bench.run, calls) };
+    // A request that has been given up on may still be in a queue.
+    const hasFailed = calls.some(({ operation }) => operation.type !== 'ok');
+    await bench.settle(Math.max(experiment.settleUs, hasFailed ? queueUs : 0));
+    return calls;
+  });
+  return { ...seen, ...load, interchangeable };
+}
 
 /** The number of requests in a burst. Both sizes exceed the ten connections that Node's database pools have by default. */
 export const burstSizes = { small: 12, large: 20 };
@@ -190,8 +219,8 @@ class BurstSearch {
     const pool = notes.of(PoolSize);
     const size = Math.max(this.#item.size, pool.requests);
     const experiment = this.#experimentOf([this.#burstOf(size)]);
-    const seen = await lab.observe(experiment);
-    if (seen.hasHung || isStalled(seen, usualUs)) {
+    const seen: UnderLoad = await lab.observe(experiment);
+    if (seen.hasHung || isDeadlock(seen.stall, usualUs)) {
       if (!seen.hasHung) lab.concerns.push({ check: 'requests-answered', experiment });
       this.#tried.omissions.push({ reason: 'abandoned', path: [name] });
       return true;

@@ -13,11 +13,11 @@ import { callsOf, routeOf, routeTextOf, statusOf } from '../observation.ts';
 import { burstItemLike } from './burst.ts';
 import { schedulesOf } from './fault.ts';
 import type { ExperimentKind } from './kind.ts';
-import { judgementOf, subjectLike } from './kind.ts';
+import { judgementOf, nothingWrong, subjectLike } from './kind.ts';
 import type { EndlessRefusal } from './refusals.ts';
 import { isEndless, refusalCause, usualRetry } from './refusals.ts';
 
-export const endlessRefusal: ExperimentKind<EndlessRefusal, Observed & { readonly retried: Retried }> = {
+export const endlessRefusal: ExperimentKind<EndlessRefusal, Observed & { readonly retried?: Retried }> = {
   name: 'endless-refusal',
   about:
     'Long after the round, `retry` must not be turned away, unless it also is after the same requests one at a time.',
@@ -45,12 +45,13 @@ export const endlessRefusal: ExperimentKind<EndlessRefusal, Observed & { readonl
     ];
   },
   roundsOf: ({ round, retry, afterUs }) => [round.map((move) => ({ ...move, restUs: afterUs })), [retry]],
-  async play(experiment, bench) {
-    const seen = await bench.observe(experiment);
-    return { ...seen, retried: await bench.retry(experiment.retry, [experiment.afterUs], 0) };
+  async play(experiment, bench, inTurn) {
+    const seen = await bench.playRound(experiment, inTurn);
+    return inTurn ? seen : { ...seen, retried: await bench.retry(experiment.retry, [experiment.afterUs], 0) };
   },
   async judge(experiment, seen, { lab }) {
-    const usual = isEndless(seen.retried) ? await usualRetry(lab, experiment, 'cold') : undefined;
+    if (seen.retried === undefined || !isEndless(seen.retried)) return nothingWrong;
+    const usual = await usualRetry(lab, experiment, 'cold');
     return judgementOf(
       experiment,
       usual && refusalViolation(seen, seen.retried, usual, { times: experiment.times, entries: lab.entries }),

@@ -5,7 +5,7 @@ import type { Cause, Violation } from '../../../check/index.ts';
 import type { Experiment, Round } from '../experiment.ts';
 import { sequenceOf, unscheduled } from '../experiment.ts';
 import type { SerialReferences, SharedMeans } from '../judge/references.ts';
-import type { Bench } from '../lab/bench.ts';
+import type { Staging } from '../lab/bench.ts';
 import type { Concern, Lab } from '../lab/lab.ts';
 import { unlessAbandoned } from '../lab/lab.ts';
 import type { Moves } from '../moves.ts';
@@ -18,7 +18,8 @@ import type { Profiler } from '../survey/profiles.ts';
 import type { TestedSystem } from '../system.ts';
 import type { AllowedFaults } from './schedules.ts';
 
-export interface ExperimentKind<E extends Experiment = Experiment, Seen extends Observed = Observed> {
+export interface ExperimentKind<E extends Experiment = Experiment, Seen extends Observed = Observed>
+  extends Staging<E, Seen> {
   readonly name: E['kind'];
   /** What this kind of experiment looks for. The sentence is printed in the reference of scenario files. */
   readonly about: string;
@@ -30,6 +31,8 @@ export interface ExperimentKind<E extends Experiment = Experiment, Seen extends 
   readonly readsEverything: boolean;
   /** Set if the script of its requests cannot stand for it, so that a regression test for another check must keep the experiment. */
   readonly exceedsScripts?: true;
+  /** Set if its round is about load: all moves are copies of one request. */
+  readonly isLoad?: true;
   /** Why an experiment that a user has written cannot be run, if it cannot. */
   problemWith?(experiment: E, system: TestedSystem): string | undefined;
   /** Returns the items that this kind adds to the agenda. Guesses are allowed here, because they only choose what is tried. */
@@ -38,8 +41,6 @@ export interface ExperimentKind<E extends Experiment = Experiment, Seen extends 
   itemsLike(experiment: E): AgendaItem[];
   /** The requests between its state and its probes, if there are more than those of its round. */
   roundsOf?(experiment: E): Round[];
-  /** Plays an experiment that has `roundsOf`. */
-  play?(experiment: E, bench: Pick<Bench, 'observe' | 'retry'>): Promise<Seen>;
   /** Says what is wrong with an observation, with the help of further runs. The search and the confirmation both call this. */
   judge(experiment: E, seen: Seen, context: JudgingContext): Promise<ExperimentJudgement>;
 }

@@ -5,11 +5,13 @@ import { isOn } from '../../../engine/run/drivers/interruptions.ts';
 import { entriesOf } from '../../../engine/scenario/machines/spec.ts';
 import { publishes } from '../../../engine/world/programs/footprints.ts';
 import type { Experiment, Round } from '../experiment.ts';
-import { roundUs, sequenceOf } from '../experiment.ts';
+import { roundUs, sequenceOf, unscheduled } from '../experiment.ts';
 import type { Fit } from '../judge/judge.ts';
 import type { Order } from '../judge/serial-runs.ts';
 import { violationOf } from '../judge/violation.ts';
+import type { Bench, InTurn } from '../lab/bench.ts';
 import type { Lab } from '../lab/lab.ts';
+import { holdBoot, StartUps } from '../lab/start-ups.ts';
 import { withValues } from '../moves.ts';
 import type { Call, Observed } from '../observation.ts';
 import { callsOf, routeOf, routeTextOf } from '../observation.ts';
@@ -36,6 +38,13 @@ export const startUp: ExperimentKind = {
   exceedsScripts: true,
   // The start of a replica is no request.
   roundsOf: () => [],
+  holdBoot,
+  play,
+  // Once one replica has started, the others follow by themselves.
+  serialOf: (experiment, [first]) => ({
+    ...experiment,
+    round: first === undefined ? [] : [unscheduled(experiment.round[first]!)],
+  }),
   problemWith({ state, round }, { scenario }) {
     const ids = entriesOf(scenario.machines, 'program').flatMap(([entry, { count }]) =>
       count > 1 ? Array.from({ length: count }, (_, at) => `${entry}${at + 1}`) : [],
@@ -54,6 +63,28 @@ export const startUp: ExperimentKind = {
   itemsLike: (experiment) => [startUpItem(subjectLike(experiment))],
   judge: (experiment, seen, context) => judgeSerially(experiment, seen, context, { describe }),
 };
+
+/** The data is read before the clients set up theirs. The probes only show whether each replica works. */
+async function play(experiment: Experiment, bench: Bench, inTurn?: InTurn): Promise<Observed> {
+  const { round, probes, settleUs } = experiment;
+  const startUps = new StartUps(bench);
+  const started = await bench.record({ probes: [] }, inTurn, async () => {
+    const calls = await (inTurn
+      ? bench.sendInTurn(experiment, inTurn, (move) => startUps.start(move))
+      : startUps.startTogether(round));
+    await bench.settle(settleUs);
+    return calls;
+  });
+  const seen = { ...started, interchangeable: round.map(({ client }) => client) };
+  if (probes.length === 0 && !bench.isJudged) return seen;
+  await startUps.finish();
+  await bench.awaitLogins();
+  const answers = await bench.probe(probes);
+  return {
+    ...seen,
+    probes: answers.map((call) => ({ ...call, operation: { ...call.operation, output: undefined } })),
+  };
+}
 
 const startUpItem = ({ subject, ...rest }: ItemSubject): AgendaItem =>
   assumingMemory(

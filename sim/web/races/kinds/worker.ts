@@ -15,16 +15,17 @@ import {
   readBy,
   writtenBy,
 } from '../../../engine/world/programs/footprints.ts';
-import type { ClientMove } from '../experiment.ts';
+import type { ClientMove, Experiment } from '../experiment.ts';
+import { unscheduled } from '../experiment.ts';
 import { Comparison } from '../judge/comparison.ts';
 import { blameMeeting } from '../judge/diagnosis.ts';
 import type { Fit } from '../judge/judge.ts';
 import { SharedReferences } from '../judge/references.ts';
 import { ordersOf } from '../judge/serial-runs.ts';
 import { shortTitleOf, violationOf } from '../judge/violation.ts';
+import type { Bench, InTurn } from '../lab/bench.ts';
 import type { Lab } from '../lab/lab.ts';
-import type { WorkerExperiment } from '../lab/workers.ts';
-import { isOfWorker, stepsIn, touches, upToLastChange } from '../lab/workers.ts';
+import { isOfWorker, stepsIn, touches, upToLastChange, WorkerHolds } from '../lab/workers.ts';
 import { labelOf, sourceOf, valuesOf } from '../moves.ts';
 import type { Call, Observed } from '../observation.ts';
 import { callsOf, hasSucceeded } from '../observation.ts';
@@ -39,7 +40,7 @@ import type {
   SearchContext,
   SurveyResult,
 } from './kind.ts';
-import { subjectLike, tryUntilRestored, workOf } from './kind.ts';
+import { subjectLike, TriedItem, tryUntilRestored, workOf } from './kind.ts';
 import { endsItem } from './schedule-search.ts';
 import { heldAfter, switchPoints } from './schedules.ts';
 import { judgeSerially } from './serial.ts';
@@ -48,6 +49,15 @@ import { judgeSerially } from './serial.ts';
 const schedulesMax = 16;
 /** If the worker polls rarely, the request is sent this long before the next poll, because it can only be held briefly. */
 const leadUs = 100_000;
+
+/** Its round has two moves: the first queues a job, and the second meets the worker. */
+interface WorkerExperiment extends Experiment {
+  readonly kind: 'worker';
+  /** The kinds of data that the job uses. An access to one of them is a *step*, and so is a commit. */
+  readonly places: readonly string[];
+  /** After how many steps the worker waits for the request. Without it, the request's own `interrupt` makes it wait for the worker. */
+  readonly steps?: number | undefined;
+}
 
 export const worker: ExperimentKind<WorkerExperiment> = {
   name: 'worker',
@@ -63,6 +73,7 @@ export const worker: ExperimentKind<WorkerExperiment> = {
   readsEverything: true,
   exceedsScripts: true,
   propose,
+  play,
   itemsLike: (experiment) => [workerItem(subjectLike(experiment), experiment.places)],
   judge: (experiment, seen, context) =>
     judgeSerially(experiment, seen, context, {
@@ -70,6 +81,42 @@ export const worker: ExperimentKind<WorkerExperiment> = {
       describe: (observed, fit, entries) => describe(experiment, observed, fit, entries),
     }),
 };
+
+/** One at a time, the request comes after the job if the order awaits the background, and otherwise before the worker has seen the job. */
+async function play(experiment: WorkerExperiment, bench: Bench, inTurn?: InTurn): Promise<Observed> {
+  if (inTurn?.awaitsBackground) return bench.playRound(experiment, inTurn);
+  const { round, places, steps, settleUs } = experiment;
+  const [queuing, meeting] = round as [ClientMove, ClientMove];
+  const workers = new WorkerHolds(bench.run.world, (us) => bench.sleep(us));
+  const meet = async (): Promise<Call> => {
+    if (inTurn) return bench.send(unscheduled(meeting));
+    if (steps !== undefined) return workers.after(steps, places, () => bench.send(meeting));
+    // A request is only held for a moment, so one that meets a slow poll begins shortly before that.
+    if (meeting.delayUs) workers.release();
+    await bench.sleep(meeting.delayUs ?? 0);
+    const running = bench.send(meeting);
+    await bench.sleep(1);
+    await bench.interruptions.awaited;
+    workers.release();
+    return running;
+  };
+  const seen = await bench.record(experiment, inTurn, () =>
+    bench.withSingleWorkers(async (machines) => {
+      await workers.keepAway(places, machines);
+      const calls: (Call | undefined)[] = [undefined, undefined];
+      bench.slowness = inTurn?.repetition ?? 0;
+      for (const index of inTurn?.order ?? [0, 1]) {
+        bench.restoreCredentials();
+        calls[index] = await (index === 0 ? bench.send(queuing) : meet());
+      }
+      workers.release();
+      await bench.settle(settleUs);
+      return calls;
+    }),
+  );
+  workers.end();
+  return seen;
+}
 
 /** The accesses of the job that a request has queued. Empty if no worker has taken one. */
 function jobOf({ call, background }: Pick<Situation, 'call' | 'background'>): Footprint {
@@ -113,12 +160,9 @@ function propose({ profiler, moves }: SurveyResult): Proposal[] {
       if (walk === undefined) return [];
       // What prepares the second request comes before the job is queued, unless it builds on that.
       const [queuer, between] = [queuing.walk.at(-1)!, walk.slice(queuing.walk.length, -1)];
-      if (
-        between.some((other) =>
-          Object.values(valuesOf(other)).some((value) => sourceOf(value) === labelOf(queuer)),
-        )
-      )
-        return [];
+      const buildsOnJob = between.some((other) =>
+        Object.values(valuesOf(other)).some((value) => sourceOf(value) === labelOf(queuer)),
+      );
       const [state, round] = [
         [...queuing.walk.slice(0, -1), ...between],
         [queuer, walk.at(-1)!],
@@ -128,11 +172,23 @@ function propose({ profiler, moves }: SurveyResult): Proposal[] {
         subject: profiler.experimentOf(state, round),
         known: [],
       };
+      if (buildsOnJob) return { item: untriedItem(subject), rank: ranks.worker, work: 0 };
       const work = (5 + job.length) * (job.length + queuing.call.footprint.length + workOf.freshStart);
       return { item: workerItem(subject, distinctBy([...read, ...written])), rank: ranks.worker, work };
     });
   });
 }
+
+/** An item that only tells the report that its requests have not met the worker. */
+const untriedItem = ({ name, subject }: ItemSubject): AgendaItem => ({
+  name,
+  subject,
+  async search() {
+    const tried = new TriedItem();
+    tried.omissions.push({ reason: 'worker-steps', path: [name] });
+    return tried;
+  },
+});
 
 function workerItem({ name, subject }: ItemSubject, places: readonly string[]): AgendaItem {
   const base: WorkerExperiment = { ...subject, kind: 'worker', places };

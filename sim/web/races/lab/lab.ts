@@ -10,13 +10,14 @@ import type { ClientMove, Experiment, Round } from '../experiment.ts';
 import { replicaOf, sequenceOf, unscheduled } from '../experiment.ts';
 import { burstOf } from '../judge/copies.ts';
 import { isIgnoreUsed } from '../judge/result.ts';
+import type { Order } from '../judge/serial-runs.ts';
 import { duplicateOf, withValues } from '../moves.ts';
 import type { Call, Observed } from '../observation.ts';
 import { callsOf, hasSucceeded } from '../observation.ts';
 import { loadsOf } from '../survey/loads.ts';
 import type { TestedSystem } from '../system.ts';
 import { openBench } from '../system.ts';
-import type { AnyBench, InTurn, Retried } from './bench.ts';
+import type { Bench, InTurn, Retried, Staging } from './bench.ts';
 import { WorldEnded } from './bench.ts';
 import { forever, longerRetentionUs } from './retention.ts';
 
@@ -59,16 +60,16 @@ export class Lab {
   /** The entries of `ignore` that have matched nothing so far. */
   unusedIgnores: readonly string[];
   /** The entry of each machine, such as `api` for `api2`. Like the next two fields, it is only known after the first experiment. */
-  entries: AnyBench['entries'] = new Map();
+  entries: Bench['entries'] = new Map();
   startUs = 0;
-  startWriters: AnyBench['startWriters'] = [];
+  startWriters: Bench['startWriters'] = [];
   /** How long programs remember each request after an undo, by the name of the request. */
   readonly #retentionsUs: Map<string, number>;
   /** By the name of a request: the entry of the program that has answered it. */
   readonly #servers = new Map<string, string | undefined>();
   readonly #system: TestedSystem;
   readonly #seed: string;
-  #bench: AnyBench | undefined;
+  #bench: Bench | undefined;
   /** Whether the present world serves for no further experiment. */
   #isSpoilt = false;
   /** The rounds of the saved state, and the last one that was played from it. */
@@ -162,14 +163,15 @@ export class Lab {
     inTurn?: InTurn,
     beginning: Beginning = 'restored',
   ): Promise<Observed> {
-    const suspected = inTurn ? sentInTurn(experiment, inTurn) : experiment;
+    const { serialOf = sentInTurn } = this.#system.stagingOf(experiment);
+    const suspected = inTurn ? serialOf(experiment, inTurn.order) : experiment;
     try {
       const bench = await this.#prepare(experiment, inTurn?.repetition ?? 0, beginning);
       const kept = bench.keptConnections;
-      const seen = await bench.observe(
-        inTurn?.changesReplica ? this.#onReplica(inTurn.repetition ?? 0, experiment) : experiment,
-        inTurn,
-      );
+      const played = inTurn?.changesReplica
+        ? this.#onReplica(inTurn.repetition ?? 0, experiment)
+        : experiment;
+      const seen = await bench.guarded(() => bench.observe(played, inTurn));
       for (const { operation, servedBy } of [...callsOf(seen), ...seen.probes])
         if (servedBy !== undefined) this.#servers.set(operation.f, this.entries.get(servedBy));
       this.unusedIgnores = this.unusedIgnores.filter((entry) => !isIgnoreUsed(entry, seen));
@@ -188,27 +190,28 @@ export class Lab {
   }
 
   /** Returns a bench whose saved state is that of an experiment. */
-  async #prepare(experiment: Experiment, repetition: number, beginning: Beginning): Promise<AnyBench> {
-    const { kind, state, round, probes } = experiment;
-    const hasStartUp = kind === 'start-up';
-    const needsFresh = beginning === 'cold' || hasStartUp || this.alwaysStartsFresh(round);
+  async #prepare(experiment: Experiment, repetition: number, beginning: Beginning): Promise<Bench> {
+    const { state, round, probes } = experiment;
+    const { holdBoot } = this.#system.stagingOf(experiment);
+    const needsFresh = beginning === 'cold' || holdBoot !== undefined || this.alwaysStartsFresh(round);
     const mayGoOn = beginning === 'approximate';
     const goesOn =
       mayGoOn && this.#bench !== undefined && !this.#isSpoilt && this.#reached === JSON.stringify(state);
     this.#reached = mayGoOn ? JSON.stringify([...state, round]) : undefined;
     if (goesOn) this.#state = state;
     else if (needsFresh || !(await this.#return(state, repetition > 0 ? repetitionUs : 0)))
-      await this.#start(repetition, hasStartUp);
+      await this.#start(repetition, holdBoot);
     // Later repetitions send one extra read first. A value that merely counts all requests then varies, and is recognised as noise.
     const bystander =
       needsFresh &&
       repetition > 1 &&
-      !hasStartUp &&
+      !holdBoot &&
       probes.find(({ f }) => round.every((move) => move.f !== f));
     const missing = [...state.slice(this.#state.length), ...(bystander ? [[bystander]] : [])];
-    if (goesOn || missing.length > 0) await this.#bench!.advance(missing);
+    const bench = this.#bench!;
+    if (goesOn || missing.length > 0) await bench.guarded(() => bench.advance(missing));
     [this.#state, this.#played] = [state, round];
-    return this.#bench!;
+    return bench;
   }
 
   /** Sends the requests that name no replica to the one with this index. */
@@ -225,10 +228,9 @@ export class Lab {
   /** Goes on from the last experiment, as `Bench.sendAt` does. Undefined if that has ruined its world, too. */
   async sendAt(atUs: number, round: Round, settleUs = 0): Promise<Call[] | undefined> {
     const sent = sequenceOf([...this.#state, round], settleUs);
-    this.#reached = undefined;
     // No undo takes back the time, or what these requests put into caches.
     this.#isSpoilt ||= atUs > 0;
-    return this.#bench?.sendAt(atUs, round, settleUs).catch((error) => this.#abandon(error, sent));
+    return this.#goOn(sent, (bench) => bench.sendAt(atUs, round, settleUs));
   }
 
   /**
@@ -246,13 +248,17 @@ export class Lab {
   /** Goes on from the last experiment, as `Bench.retry` does. Undefined if that has ruined its world. */
   async retry(move: ClientMove, waitsUs: readonly number[], settleUs: number): Promise<Retried | undefined> {
     const sent = sequenceOf([...this.#state, this.#played, [move]], settleUs);
-    this.#reached = undefined;
-    const retried = await this.#bench
-      ?.retry(move, waitsUs, settleUs)
-      .catch((error) => this.#abandon(error, sent));
+    const retried = await this.#goOn(sent, (bench) => bench.retry(move, waitsUs, settleUs));
     // Sessions and keys may have expired during the wait.
     if (retried !== undefined && retried.waitedUs > 0) this.#isSpoilt = true;
     return retried;
+  }
+
+  /** @param sent the experiment that the task amounts to */
+  async #goOn<T>(sent: Experiment, task: (bench: Bench) => Promise<T>): Promise<T | undefined> {
+    const bench = this.#bench;
+    this.#reached = undefined;
+    return bench?.guarded(() => task(bench)).catch((error) => this.#abandon(error, sent));
   }
 
   async #abandon(error: unknown, experiment: Experiment): Promise<never> {
@@ -276,35 +282,31 @@ export class Lab {
     const retentionUs = this.retentionUsOf(
       isOnTheWay ? this.#played : [...this.#played, ...this.#state.flat()],
     );
-    if (retentionUs === forever || this.#isSpoilt || !this.#bench?.undo(isOnTheWay ? 'saved' : 'first'))
+    const bench = this.#bench;
+    if (retentionUs === forever || this.#isSpoilt || !bench?.undo(isOnTheWay ? 'saved' : 'first'))
       return false;
     if (!isOnTheWay) this.#state = [];
     if (retentionUs + leastUs === 0) return true;
-    await this.#bench.sleep(retentionUs + leastUs);
+    await bench.guarded(() => bench.sleep(retentionUs + leastUs));
     // Keys may have expired in the meantime.
-    return this.#bench.undo('saved');
+    return bench.undo('saved');
   }
 
   /** Random values that a program has drawn in advance cannot be changed, so a repetition from a fresh start takes another seed. */
-  async #start(repetition: number, hasStartUp: boolean): Promise<void> {
+  async #start(repetition: number, holdBoot: Staging['holdBoot']): Promise<void> {
     await this.#close();
-    this.#isSpoilt = repetition > 0 || hasStartUp;
+    this.#isSpoilt = repetition > 0 || holdBoot !== undefined;
     const bench = openBench(this.#system, repetition === 0 ? this.#seed : `${this.#seed}.${repetition}`, {
-      hasStartUp,
+      holdBoot,
     });
     [this.#bench, this.#state, this.#played] = [bench, [], []];
-    await bench.start(repetition * repetitionUs);
+    await bench.guarded(() => bench.start(repetition * repetitionUs));
     this.#system.onPlayed?.([]);
     this.entries = bench.entries;
-    if (!hasStartUp) [this.startUs, this.startWriters] = [bench.startUs, bench.startWriters];
+    if (!holdBoot) [this.startUs, this.startWriters] = [bench.startUs, bench.startWriters];
   }
 }
 
-/** What a serial run amounts to, as an experiment of its own. Once one replica has started, the others follow by themselves. */
-function sentInTurn(experiment: Experiment, { order }: InTurn): Experiment {
-  const { state, round, probes, settleUs } = experiment;
-  const rounds = order.map((index) => [unscheduled(round[index]!)]);
-  return experiment.kind === 'start-up'
-    ? { ...experiment, round: rounds[0] ?? [] }
-    : sequenceOf([...state, ...rounds], settleUs, probes);
-}
+/** What a serial run amounts to, as an experiment of its own. */
+const sentInTurn = ({ state, round, probes, settleUs }: Experiment, order: Order): Experiment =>
+  sequenceOf([...state, ...order.map((index) => [unscheduled(round[index]!)])], settleUs, probes);

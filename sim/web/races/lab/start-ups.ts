@@ -2,10 +2,10 @@
 
 import type { Operation } from '../../../check/index.ts';
 import type { Run } from '../../../engine/run/build.ts';
-import type { Clients } from '../../../engine/run/drivers/clients.ts';
 import type { Machine } from '../../../engine/world/machines/machine.ts';
 import type { ClientMove, Round } from '../experiment.ts';
 import type { Call } from '../observation.ts';
+import type { Bench } from './bench.ts';
 
 /** A start is only over when it has written nothing for this long. That is longer than an operation is ever held. */
 const quietUs = 600_000;
@@ -17,30 +17,35 @@ const pollUs = 50_000;
 /** Replicas connect a few milliseconds apart. Commits must take longer than that, or even their first statements could not overlap. */
 const syncUs = 15_000;
 
+/** The programs and the clients. */
+const heldIn = ({ world, scenario }: Run): Machine[] => [
+  ...world.serverMachines.filter(({ entry }) => scenario.machines[entry]?.kind === 'program'),
+  ...world.clientMachines,
+];
+
+/** Keeps all programs and clients from booting. Must be called before the first event. */
+export function holdBoot(run: Run): void {
+  const { world, scenario } = run;
+  for (const machine of heldIn(run)) machine.staysDown = true;
+  world.reconfigure({ ...scenario, disk: { ...scenario.disk, sync: { dist: 'constant', valueUs: syncUs } } });
+}
+
+/** Starts what `holdBoot` has kept from booting. */
 export class StartUps {
+  readonly #bench: Bench;
   readonly #run: Run;
-  readonly #clients: Clients;
-  /** The programs and the clients. */
   readonly #waiting: readonly Machine[];
 
-  /** Keeps all programs and clients from booting. Must be called before the first event. */
-  constructor(run: Run, clients: Clients) {
-    const { world, scenario } = run;
-    this.#run = run;
-    this.#clients = clients;
-    const programs = world.serverMachines.filter(({ entry }) => scenario.machines[entry]?.kind === 'program');
-    this.#waiting = [...programs, ...world.clientMachines];
-    for (const machine of this.#waiting) machine.staysDown = true;
-    world.reconfigure({
-      ...scenario,
-      disk: { ...scenario.disk, sync: { dist: 'constant', valueUs: syncUs } },
-    });
+  constructor(bench: Bench) {
+    this.#bench = bench;
+    this.#run = bench.run;
+    this.#waiting = heldIn(bench.run);
   }
 
   /** Starts a replica. With the first one, a copy of each other program starts, since they may need each other. */
   async start({ client, f, interrupt }: ClientMove): Promise<Call> {
     const { world } = this.#run;
-    const { interruptions } = this.#clients;
+    const { interruptions } = this.#bench;
     const machine = world.machine(client);
     const [id, route, callUs] = [`${client}.start`, `start-up of ${machine.entry}`, world.nowUs];
     const others = this.#waiting.filter(
@@ -70,7 +75,7 @@ export class StartUps {
     const starting: Promise<Call>[] = [];
     for (const move of round) {
       if (starting.length > 0)
-        await this.#clients.sleep(Math.max(1, fromUs + (move.delayUs ?? 0) - world.nowUs));
+        await this.#bench.sleep(Math.max(1, fromUs + (move.delayUs ?? 0) - world.nowUs));
       starting.push(this.start(move));
     }
     return Promise.all(starting);
@@ -101,9 +106,9 @@ export class StartUps {
     const fromUs = world.nowUs;
     let listenedUs: number | undefined;
     while (world.nowUs < fromUs + patienceUs) {
-      await this.#clients.sleep(pollUs);
+      await this.#bench.sleep(pollUs);
       if (machine.listened.length > 0) listenedUs ??= world.nowUs;
-      const footprint = this.#clients.interruptions.footprintOf(id);
+      const footprint = this.#bench.interruptions.footprintOf(id);
       const listeners = this.#waiting.filter(({ listened }) => listened.length > 0);
       const isWorker = listeners.length > 0 && listeners.every(({ entry }) => entry !== machine.entry);
       // A program that has yet to listen may wait for a lock, or sleep between two attempts to get it.

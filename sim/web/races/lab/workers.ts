@@ -5,19 +5,6 @@ import type { Access } from '../../../engine/world/programs/accesses.ts';
 import type { Footprint } from '../../../engine/world/programs/footprints.ts';
 import { intersect, kindOfData } from '../../../engine/world/programs/footprints.ts';
 import type { World } from '../../../engine/world/world.ts';
-import type { Experiment } from '../experiment.ts';
-
-/** Its round has two moves: the first queues a job, and the second meets the worker. */
-export interface WorkerExperiment extends Experiment {
-  readonly kind: 'worker';
-  /** The kinds of data that the job uses. An access to one of them is a *step*, and so is a commit. */
-  readonly places: readonly string[];
-  /** After how many steps the worker waits for the request. Without it, the request's own `interrupt` makes it wait for the worker. */
-  readonly steps?: number | undefined;
-}
-
-export const meetsWorker = (experiment: Experiment): experiment is WorkerExperiment =>
-  experiment.kind === 'worker';
 
 /** The longest wait for a worker to look for jobs. */
 const pollUsMax = 16_000_000;
@@ -54,11 +41,13 @@ export class WorkerHolds {
   /** Is told of each access of a worker, and says whether to hold back its result. */
   #holds: ((access: Access) => boolean) | undefined;
   #held: (() => void)[] = [];
+  /** Stops watching the workers. */
+  readonly end: () => void;
 
   constructor(world: World, sleep: (us: number) => Promise<void>) {
     this.#world = world;
     this.#sleep = sleep;
-    world.programs.accesses.subscribe((access, result) => {
+    this.end = world.programs.accesses.subscribe((access, result) => {
       const letGo = isOfWorker(access) && this.#holds?.(access) ? result.hold?.() : undefined;
       if (letGo !== undefined) this.#held.push(letGo);
     });

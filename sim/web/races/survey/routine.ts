@@ -92,17 +92,10 @@ export class Routine {
     return new Routine(reads, reads.length > 1 ? 2 : 1);
   }
 
-  includes(change: Change): boolean {
-    return change.store !== 'call' && this.#covers(traceOf(change));
-  }
-
-  /** Whether reads also set the Redis key that a change sets, in whichever fields. */
-  sharesKey(change: Change): boolean {
-    const { store, pattern, effect } = traceOf(change);
-    const setters = this.#traces.filter((traces) =>
-      traces.some((other) => other.pattern === pattern && other.effect === 'set'),
-    );
-    return store === 'redis' && effect === 'set' && setters.length >= this.#readsMin;
+  /** @param queried the places that any request has been seen to query */
+  includes(change: Change, queried: readonly string[]): boolean {
+    const trace = traceOf(change);
+    return change.store !== 'call' && this.#covers(trace, queried.map(patternOf).includes(trace.pattern));
   }
 
   /** The places in which an observation has nothing but routine changes. */
@@ -112,20 +105,20 @@ export class Routine {
     return distinctBy(traces.map(({ place }) => place).filter((place) => !telling.includes(place)));
   }
 
-  #covers({ store, pattern, effect, fields }: Trace): boolean {
+  #covers({ store, pattern, effect, fields }: Trace, isQueried = true): boolean {
     const byRead = this.#traces.map((traces) =>
       traces.filter((other) => other.pattern === pattern && other.effect === effect),
     );
     const setsFields = (other: Trace) =>
       fields.every((field) => other.fields.map(withoutIds).includes(withoutIds(field)));
     if (byRead.filter((traces) => traces.some(setsFields)).length >= this.#readsMin) return true;
-    // Statistics by route are a hash in which each request has a field of its own.
+    if (store !== 'redis') return false;
+    // Statistics by route or status are a hash with a field for each. If a request queries it, all reads must have fields of their own.
     const names = byRead.map((traces) => traces.flatMap((other) => other.fields));
-    return (
-      store === 'redis' &&
-      names.length > 2 &&
-      names.every(({ length }) => length === 1) &&
-      new Set(names.flat()).size === names.length
-    );
+    return isQueried
+      ? names.length > 2 &&
+          names.every(({ length }) => length === 1) &&
+          new Set(names.flat()).size === names.length
+      : effect === 'set' && byRead.filter(({ length }) => length > 0).length >= this.#readsMin;
   }
 }

@@ -1,8 +1,8 @@
 import { distinctBy } from '../../../check/collections.ts';
 import type { ClientMove } from '../experiment.ts';
-import type { TargetedTest } from '../lab/benched-system.ts';
 import { forever } from '../lab/retention.ts';
 import { duplicateOf, type MoveSequence, type Moves } from '../moves.ts';
+import type { TargetedTest } from '../targeted-test.ts';
 import type { Meeting } from './pairs.ts';
 import type { Profiler } from './profiles.ts';
 

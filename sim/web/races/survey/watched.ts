@@ -1,10 +1,12 @@
 /** Finds meetings for clients that decide by themselves what they send: functions, and the workloads of protocols. */
+
 import { distinctBy } from '../../../check/collections.ts';
 import type { Operation } from '../../../check/index.ts';
 import type { Outcome } from '../../../engine/run/outcome.ts';
 import type { ClientMove } from '../experiment.ts';
 import { scalarsIn } from '../judge/noise.ts';
-import { Bench, WorldEnded } from '../lab/bench.ts';
+import { WorldEnded } from '../lab/bench.ts';
+import { EngineBench } from '../lab/engine-bench.ts';
 import { duplicateOf, labelOf, type MoveSequence, type Moves, valuesOf, withValues } from '../moves.ts';
 import type { TestedSystem } from '../system.ts';
 import { type Meeting, ranks } from './pairs.ts';
@@ -24,10 +26,12 @@ export async function watchClients(
   const histories: (readonly Operation[])[] = [];
   system.announce('watching what the clients send');
   for (let run = 1; run <= runs; run += 1) {
-    const bench = new Bench(system, String(run));
+    const bench = new EngineBench(system, String(run));
     try {
-      await bench.start();
-      histories.push(await bench.watchClients(operationsPerRun));
+      await bench.guarded(async () => {
+        await bench.start();
+        histories.push(await bench.watchClients(operationsPerRun));
+      });
     } catch (error) {
       // A random run reports such a violation.
       if (!(error instanceof WorldEnded) || error.outcome.verdict !== 'failed') throw error;

@@ -217,7 +217,7 @@ export class MemoryMachine {
 
 export class MemoryWorld {
   nowUs = 0;
-  events = 0;
+  readonly loop = { event: 0 };
   boots = 0;
   readonly stores = new Stores(() => this.nowUs);
   /** The machines that run programs. */
@@ -226,6 +226,7 @@ export class MemoryWorld {
   readonly clientMachines = [];
   readonly programs = {
     accesses: new Accesses(),
+    coins: { tosses: 0, variation: 0 },
     setUp: { isUnderWay: false },
     disturbances: { isScripted: (_mock: string, _fault: string) => false, begin() {} },
   };
@@ -281,7 +282,7 @@ export class MemoryWorld {
       isOver = true;
     };
     task.then(end, end);
-    for (let isAwaited = true; ; this.events += 1) {
+    for (let isAwaited = true; ; this.loop.event += 1) {
       if (isAwaited) await setImmediate();
       if (isOver) return task;
       const event = this.#queue.pop();

@@ -1,0 +1,344 @@
+/** The bench whose world the engine simulates, with real programs and real stores. */
+
+import type { Host, HostId } from '../../../../protocols/host.ts';
+import type { Operation } from '../../../check/index.ts';
+import type { Run } from '../../../engine/run/build.ts';
+import type { Driver } from '../../../engine/run/driver.ts';
+import { Clients } from '../../../engine/run/drivers/clients.ts';
+import type { Interruptions } from '../../../engine/run/drivers/interruptions.ts';
+import type { Outcome } from '../../../engine/run/outcome.ts';
+import type { WorkloadContext } from '../../../engine/scenario/catalogue/content.ts';
+import type { Invocation } from '../../../engine/scenario/catalogue/session.ts';
+import type { Gate } from '../../../engine/scenario/interruption.ts';
+import { runsProcesses } from '../../../engine/scenario/machines/spec.ts';
+import type { Machine } from '../../../engine/world/machines/machine.ts';
+import { type Change, trackChanges } from '../../../engine/world/programs/changes.ts';
+import { publishes } from '../../../engine/world/programs/footprints.ts';
+import { type ClientMove, hangsUp } from '../experiment.ts';
+import { isIgnored } from '../judge/result.ts';
+import type { Call } from '../observation.ts';
+import type { BenchedSystem, BenchOptions } from './bench.ts';
+import { Bench, patienceUs, quietUs, slownessUs, WorldEnded } from './bench.ts';
+
+/** How long a mock leaves a call without a response. */
+const silenceUs = 4_000_000;
+/** Experiments begin no earlier than this. A protocol may have to elect a leader first. */
+const warmUpUs = { programs: 1_000_000, protocols: 3_000_000, workers: 5_000_000 };
+const sequenceShift = 1_000;
+
+export class EngineBench extends Bench {
+  /** Is set before the first event. */
+  run!: Run;
+  readonly #outcome: Promise<Outcome>;
+  readonly #built: Promise<void>;
+  readonly #ready: Promise<void>;
+  readonly #performers = new Map<HostId, (invocation: Invocation, gate: Gate) => Promise<unknown>>();
+  #clients!: Clients;
+  #stores!: ReturnType<typeof trackChanges>;
+  #credentials = { first: () => {}, saved: () => {} };
+  #effects = new Map<string, number>();
+  #abort: (error: unknown) => void = () => {};
+  #hasNewSessions = false;
+
+  constructor(system: BenchedSystem, seed: string, options: BenchOptions = {}) {
+    super(system, options);
+    let [build, begin] = [() => {}, () => {}];
+    this.#built = new Promise((resolve) => {
+      build = resolve;
+    });
+    this.#ready = new Promise((resolve) => {
+      begin = resolve;
+    });
+    const driver: Driver = {
+      controlsRun: false,
+      isScripted: true,
+      followsRequests: true,
+      start: (run) => {
+        const clients = new Clients(run);
+        this.#clients = clients;
+        run.phases.isBusy = () => clients.setUpFailure === undefined || run.world.nowUs < 4 * patienceUs;
+        return {
+          boot: clients.afterSetUp(begin),
+          context: clients.context,
+          report: () => ({ setUpFailure: clients.setUpFailure }),
+        };
+      },
+    };
+    this.#outcome = system.launch(system.scenario, seed, driver, (run) => {
+      this.run = run;
+      run.world.programs.coins.areLoaded = true;
+      if (options.holdBoot) {
+        options.holdBoot(run);
+        run.world.at(0, build);
+      }
+    });
+    this.#outcome
+      .then(
+        (outcome) => new WorldEnded(outcome),
+        (error) => error,
+      )
+      .then((error) => this.#abort(error));
+  }
+
+  get interruptions(): Interruptions {
+    return this.#clients.interruptions;
+  }
+
+  guarded<T>(task: () => Promise<T>): Promise<T> {
+    return new Promise((resolve, reject) => {
+      this.#abort = reject;
+      task().then(resolve, reject);
+    });
+  }
+
+  async start(lateUs = 0): Promise<void> {
+    await Promise.race([this.#built, this.#ready]);
+    const { world, scenario } = this.run;
+    this.startUs = world.nowUs;
+    world.programs.disturbances.untilUs = () => world.nowUs + silenceUs;
+    world.programs.accesses.subscribe((access, result) => {
+      if (access.task !== world.programs.accesses.background || publishes(access))
+        this.activeUs = world.nowUs;
+      const letGo = this.slowness > 0 && access.task.operation !== undefined && result.hold?.();
+      if (letGo) world.at(world.nowUs + this.slowness * slownessUs.access, letGo);
+    });
+    await this.settle(warmUpUs[runsProcesses(scenario.machines) ? 'programs' : 'protocols'] - world.nowUs);
+    // Workers may still have jobs from the logins, which would otherwise come back with each undo.
+    if (world.programs.accesses.log.some(({ atUs }) => atUs > this.startUs + quietUs))
+      await this.settle(warmUpUs.workers);
+    this.startWriters = world.programs.accesses.log.flatMap(({ task, host, writes }) =>
+      task === world.programs.accesses.background && writes.some((place) => !place.startsWith(`${host}/`))
+        ? world.machine(host).entry
+        : [],
+    );
+    if (lateUs > 0) await this.sleep(lateUs);
+    this.#stores = await this.#insist(() => trackChanges(world));
+    if (lateUs > 0) await this.skipIds(sequenceShift);
+    this.#noteSaved();
+    this.#credentials.first = this.#credentials.saved;
+  }
+
+  async awaitLogins(): Promise<void> {
+    await this.#ready;
+    this.#credentials.saved = this.keepCredentials();
+  }
+
+  sleep(us: number): Promise<void> {
+    return this.#clients.sleep(us);
+  }
+
+  send(move: ClientMove, patience = 1): Promise<Call> {
+    const { client, f, key, value, interrupt } = move;
+    const { context, interruptions } = this.#clients;
+    const { workload, world, recorder } = this.run;
+    const { support } = this.system;
+    return this.#clients.on(client, async (host) => {
+      // A session takes one operation at a time.
+      const perform = this.#performers.get(client) ?? workload.performer!(context, host);
+      this.#performers.delete(client);
+      const from = recorder.length;
+      let id: string | undefined;
+      const gate: Gate = (given, send) => {
+        id = given;
+        world.programs.accesses.answers.delete(id);
+        if (this.slowness > 0) this.#slowDown(id, world.nowUs + quietUs / 5);
+        return interruptions.during(id, interrupt, send);
+      };
+      const invocation = { f, ...(key !== undefined && { key }), ...(value !== undefined && { value }) };
+      const performed = perform({ ...invocation, isUndisturbed: !hangsUp(move), patience }, gate).then(() =>
+        this.#performers.set(client, perform),
+      );
+      // Requests have their own timeouts, which the operations of a protocol may lack.
+      await (id === undefined ? Promise.race([performed, this.sleep(patienceUs)]) : performed);
+      const operation = recorder
+        .since(from)
+        .find((other) => other.client === client && other.f === f && other.id === id);
+      const isRead = support.isRead(move);
+      if (operation === undefined)
+        return {
+          operation: { process: 0, client, f, type: 'fail', call: -1, return: -1 },
+          footprint: [],
+          isRead,
+          isUnsent: true,
+        };
+      const answer = world.programs.accesses.answers.get(id!);
+      return {
+        operation,
+        footprint: interruptions.footprintOf(id),
+        isRead,
+        ignores: (place) => isIgnored(place, this.system.ignore),
+        ...answer,
+        ...support.traitsOf(context, operation),
+      };
+    });
+  }
+
+  /** Pauses the program for a moment once it has received a request. */
+  #slowDown(id: string, untilUs: number): void {
+    const { world } = this.run;
+    const [, request] = [...world.programs.accesses.open].find(([task]) => task.operation === id) ?? [];
+    if (request === undefined) {
+      if (world.nowUs < untilUs) world.at(world.nowUs + 1_000, () => this.#slowDown(id, untilUs));
+      return;
+    }
+    const machine = world.machine(request.host);
+    machine.pause();
+    world.at(world.nowUs + this.slowness * slownessUs.request, () => machine.resume());
+  }
+
+  get concern(): 'requests-answered' | 'invariants' | undefined {
+    return this.hasOpenRequests
+      ? 'requests-answered'
+      : this.run.invariants.holdNow()
+        ? undefined
+        : 'invariants';
+  }
+
+  get keptConnections(): number {
+    return this.run.world.machines.flatMap(({ database }) => database?.keptConnections() ?? []).length;
+  }
+
+  /** Lets the clients run their own program, one operation at a time, and returns the first operations. */
+  async watchClients(count: number): Promise<readonly Operation[]> {
+    const { workload, world, recorder } = this.run;
+    const { context } = this.#clients;
+    const waiting: (() => Promise<unknown>)[] = [];
+    const session: WorkloadContext['session'] = (host) => {
+      const { operate } = context.session(host);
+      return {
+        operate: (...operation) =>
+          new Promise((resolve) =>
+            waiting.push(() => this.#clients.on(host.id, () => operate(...operation).then(resolve))),
+          ),
+      };
+    };
+    const program = workload.program({ ...context, session, thinkUs: 0 }) as (host: Host<never>) => unknown;
+    for (const { id } of world.clientMachines) void this.#clients.on(id, program);
+    const untilUs = world.nowUs + 2 * patienceUs;
+    while (recorder.history().length < count && world.nowUs < untilUs) {
+      await Promise.race([waiting.shift()?.(), this.sleep(patienceUs)]);
+      await this.settle(0);
+    }
+    return recorder.history();
+  }
+
+  close(): Promise<Outcome> {
+    if (this.run === undefined) return this.#outcome;
+    this.run.phases.isBusy = undefined;
+    if (this.isJudged) this.run.phases.endSafetyAt(this.run.world.nowUs + 2);
+    else this.run.world.loop.stop({ reason: 'interrupted' });
+    return this.#outcome;
+  }
+
+  restoreCredentials(): void {
+    this.#credentials.saved();
+  }
+
+  protected keepCredentials(): () => void {
+    return this.system.support.saveCredentials(this.#clients.context);
+  }
+
+  protected async logInAgain(client: string): Promise<boolean> {
+    const { context } = this.#clients;
+    if (!(await this.#clients.on(client, (host) => this.system.support.logInAgain?.(context, host))))
+      return false;
+    this.#credentials.saved = this.keepCredentials();
+    this.#hasNewSessions = true;
+    return true;
+  }
+
+  protected async save(): Promise<void> {
+    await this.#insist(() => this.#stores.save());
+    this.#noteSaved();
+  }
+
+  protected restore(to: 'saved' | 'first'): boolean {
+    const { world, scenario } = this.run;
+    if (this.#hasNewSessions || 2 * world.loop.event > scenario.limits.events) return false;
+    if (!(to === 'saved' ? this.#stores.undo() : this.#stores.reset())) return false;
+    this.#credentials[to]();
+    world.programs.coins.undo(to);
+    this.#noteSaved();
+    return true;
+  }
+
+  #noteSaved(): void {
+    this.run.world.programs.coins.save();
+    this.#credentials.saved = this.keepCredentials();
+    this.#effects = new Map(
+      this.run.world.serverMachines.map((machine) => [machine.id, this.#effectsOf(machine).length]),
+    );
+  }
+
+  protected async changes(): Promise<Change[]> {
+    const stored = await this.#insist(() => this.#stores.changes());
+    // What a protocol has on its disk is its own business.
+    const disks = ['shared', ...this.programs.map(({ id }) => id)];
+    return [
+      ...stored.filter(({ store, place }) => store !== 'file' || disks.includes(place.split('/')[0]!)),
+      ...this.#newEffects(),
+    ];
+  }
+
+  protected async skipIds(count: number): Promise<void> {
+    for (const { database } of this.run.world.machines) await database?.advanceSequences(count);
+    this.#stores.skipIds(count);
+  }
+
+  protected expiringAmong(keys: readonly string[]): Promise<string[]> {
+    return this.#insist(() =>
+      keys.filter((place) => {
+        const [host, ...key] = place.split('/');
+        return Number(this.run.world.machine(host!).database!.queryNow('PTTL', [key.join('/')])) > 0;
+      }),
+    );
+  }
+
+  protected get wasDisturbed(): boolean {
+    const { faults, world } = this.run;
+    return faults.started.length + world.programs.disturbances.periods.length > 0;
+  }
+
+  protected get hasOpenRequests(): boolean {
+    const { open } = this.run.world.programs.accesses;
+    for (const [task, { socket }] of open) if (socket?.isBroken !== false) open.delete(task);
+    return open.size > 0;
+  }
+
+  /** Repeats a use of the stores while one of them is locked or starting. */
+  async #insist<T>(use: () => T): Promise<T> {
+    for (let waitedUs = 0; ; waitedUs += quietUs) {
+      try {
+        return use();
+      } catch (error) {
+        if (Object(error).code === undefined) throw error;
+        if (waitedUs >= patienceUs) {
+          const text = `the changes in a store cannot be read: ${(error as Error).message}`;
+          this.#abort = () => {};
+          const reasons = [{ type: 'check', check: 'serial-equivalence', text } as const];
+          const outcome = await this.close();
+          throw new WorldEnded(
+            outcome.verdict === 'failed' ? outcome : { ...outcome, verdict: 'inconclusive', reasons },
+          );
+        }
+      }
+      await this.sleep(quietUs);
+    }
+  }
+
+  /** A protocol can expose its calls to the outside as `effects`, as a mock does. */
+  #effectsOf(machine: Machine): readonly unknown[] {
+    const { effects } = Object(machine.state());
+    return Array.isArray(effects) && this.run.scenario.machines[machine.entry]?.kind !== 'mock'
+      ? effects
+      : [];
+  }
+
+  #newEffects(): Change[] {
+    return this.run.world.serverMachines.flatMap((machine) =>
+      this.#effectsOf(machine)
+        .slice(this.#effects.get(machine.id))
+        .map((effect): Change => ({ store: 'call', place: machine.id, after: structuredClone(effect) })),
+    );
+  }
+}
