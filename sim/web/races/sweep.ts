@@ -39,8 +39,9 @@ export class AgendaPlan implements SweepPlan {
 
   /**
    * One seed for each part of the agenda, however many those are, and then the given ones as random runs for the checks that need no
-   * comparison. Without faults or invariants, one random run is enough, and a limited sweep has none, since they send all requests. Until
-   * a part has told how many there are, each shard gets one.
+   * comparison. Without faults or invariants, one random run is enough, and a limited sweep has none, since they send all requests. With
+   * invariants, the two take turns, so that plain load gets its share of a budget. Until a part has told how many there are, each shard
+   * gets one.
    */
   due(
     { seeds, shard: { index, count } = { index: 1, count: 1 } }: AskedSeeds,
@@ -48,17 +49,24 @@ export class AgendaPlan implements SweepPlan {
   ): string[] {
     const { nemesis, faults, machines, varied = [], invariants = {}, seeds: pinned } = this.#scenario;
     const length = raceCoveragesOf(outcomes)[0]?.parts ?? count;
+    const hasInvariants = Object.keys(invariants).length > 0;
     const isVaried =
+      hasInvariants ||
       nemesis !== undefined ||
-      faults.length + varied.length + Object.keys(invariants).length > 0 ||
+      faults.length + varied.length > 0 ||
       withoutMachineFaults(machines) !== machines;
     const parts = Array.from({ length }, (_, at) => String(at + 1));
     const first = seeds.find((seed) => !pinned.includes(seed));
     const chosen = seeds.filter((seed) => isVaried || seed === first || pinned.includes(seed));
     const random = [...new Set(chosen.map((seed) => (seed.includes('+') ? seed : `${seed}+random`)))];
-    return [parts, isLimited(this.#scenario) ? [] : random].flatMap((all) =>
-      all.filter((_, place) => place % count === index - 1),
-    );
+    const ownOf = (all: string[]) => all.filter((_, place) => place % count === index - 1);
+    const [ownParts, ownRandom] = [ownOf(parts), ownOf(isLimited(this.#scenario) ? [] : random)];
+    return hasInvariants
+      ? [
+          ...ownParts.flatMap((part, at) => [part, ...ownRandom.slice(at, at + 1)]),
+          ...ownRandom.slice(ownParts.length),
+        ]
+      : [...ownParts, ...ownRandom];
   }
 
   /** The first part runs alone, since it tells how many there are. A sweep that should stop does so at once only for damaged data. */
@@ -74,14 +82,15 @@ export class AgendaPlan implements SweepPlan {
       (stopsAt(outcome) && !isMild(outcome)) ||
       (outcome.verdict === 'inconclusive' && !outcome.seed.includes('+'));
     for (;;) {
-      const mild = outcomes.findIndex(stopsAt);
+      const tried = outcomes.filter(({ seed }) => !seed.includes('+'));
+      const mild = tried.findIndex(stopsAt);
       const due = this.due(asked, outcomes).filter((seed) =>
         outcomes.every((outcome) => outcome.seed !== seed),
       );
       const parts = due.filter((seed) => !seed.includes('+'));
       let seeds = due;
       if (outcomes.length === 0) seeds = due.slice(0, 1);
-      else if (mild >= 0) seeds = parts.slice(0, mild + 1 + partsAfterMildFinding - outcomes.length);
+      else if (mild >= 0) seeds = parts.slice(0, mild + 1 + partsAfterMildFinding - tried.length);
       else if (mayBail && parts.length > 0) seeds = due.slice(0, 1 + partsAfterMildFinding);
       if (seeds.length === 0) return;
       yield { seeds, isLast };

@@ -174,11 +174,11 @@ describe('a sweep with an agenda of nine parts', () => {
     seeds: [],
   } as unknown as Scenario;
 
-  function seedsRun(plan: Partial<SeedPlan>, severities: Record<string, string> = {}): string {
+  function seedsRun(plan: Partial<SeedPlan>, severities: Record<string, string> = {}, more = {}): string {
     const outcomes: Outcome[] = [];
     const raceCoverage = { parts: 9 };
     for (const { seeds, isLast } of batchesOf(
-      { scenario, catalogue: createCatalogue({ plugins: [webPlugin] }) },
+      { scenario: { ...scenario, ...more }, catalogue: createCatalogue({ plugins: [webPlugin] }) },
       { seeds: ['1', '2'], whole: { seeds: ['1', '2'] }, ...plan },
       outcomes,
     )) {
@@ -203,6 +203,13 @@ describe('a sweep with an agenda of nine parts', () => {
 
   test('runs all of them however few seeds were asked for, and then one random run', () => {
     expect(seedsRun({})).toBe('1 2 3 4 5 6 7 8 9 1+random');
+  });
+
+  test('lets them take turns with all random runs that were asked for if the scenario has invariants', () => {
+    expect(seedsRun({}, {}, { invariants: { stock: {} } })).toBe('1 1+random 2 2+random 3 4 5 6 7 8 9');
+    expect(seedsRun({ bail: true }, { 2: 'error' }, { invariants: { stock: {} } })).toBe(
+      '1 1+random 2 2+random 3 4 5',
+    );
   });
 
   test('begins with the likeliest part, whichever seeds were asked for', () => {

@@ -231,6 +231,36 @@ describePairs({
   },
 });
 
+test('a pass says so if a request could not meet a worker, since it must follow another one after the job is queued', async () => {
+  const service: Service = ({ randomId }) => {
+    function* work(): Steps {
+      for (; ; yield* sleep(500)) if ((yield* read('cache/queued')) > 0) yield* update('db/job', () => 1);
+    }
+    return {
+      start: () => spawn(work()),
+      handlers: {
+        *queue() {
+          yield* write('cache/queued', 1);
+          return [202, { job: randomId() }];
+        },
+        confirm: () => [200, { token: randomId() }],
+        *cancel() {
+          yield* update('cache/queued', () => 0);
+          yield* read('db/job');
+          return 200;
+        },
+      },
+    };
+  };
+  const requests = {
+    queue: { request: 'POST /jobs', background: true, capture: { job: '$.job' } },
+    confirm: { request: 'POST /jobs/{job}', capture: { token: '$.token' } },
+    cancel: 'POST /cancel/{token}',
+  };
+  const { notCompared } = await sweepOf(service, { hasServers: true, requests });
+  expect(notCompared).toContainEqual({ reason: 'worker-steps', path: ['queue × cancel × worker'] });
+});
+
 test('a few starts of a service carry all collisions, because its files are put back', async () => {
   const { coverage, outcomes } = await sweepOf(designs(false), {
     variables: { order: ['a', 'b'] },

@@ -1,7 +1,7 @@
 /** What is blamed for wrong data. */
 
 import { expect, test } from 'vitest';
-import { diagnose } from '../../../sim/web/races/judge/diagnosis.ts';
+import { blameMeeting, diagnose } from '../../../sim/web/races/judge/diagnosis.ts';
 import type { Observed } from '../../../sim/web/races/observation.ts';
 import { access, call, footprintOf, seen } from './observations.ts';
 
@@ -57,4 +57,15 @@ test('a request that reads past the lock of another is blamed, even if it finish
     ]);
   expect(nameOf(observationWith({ syntax }))).toBe('race condition in POST /things on db/queue');
   expect(nameOf(observationWith({}))).toBe('race condition in DELETE /queue on db/ticket');
+});
+
+test('a race with a worker marks the statements of the request, and those of the job', () => {
+  const cancel = call(200, undefined, {
+    route: { name: 'POST /cancel' },
+    footprint: [access('w db/order', 2)],
+  });
+  const job = [access('r db/order', 1), access('w db/order', 3)];
+  const { cause, conflicts } = blameMeeting(cancel, job, entries);
+  expect(cause.name).toBe('race condition between POST /cancel and a worker on db/order');
+  expect(conflicts.map(({ role }) => role)).toEqual(['stale read', 'change', 'stale write']);
 });
