@@ -96,8 +96,7 @@ describe('labels', () => {
     ['likes:row-lock+retry-counter', undefined],
     ['likes:version-409+counted-refusal', 'counted-refusal'],
     ['likes:version-retry+counted-refusal', undefined],
-    ['ledger:none', 'forked-chain'],
-    ['ledger:row-lock', undefined],
+    ['likes:version-retry,seat:none+retry-counter', undefined],
   ])('the known exception of %s is %s', (name, exception) => {
     expect(labelOf(parseSpec(name)).exception).toBe(exception);
   });

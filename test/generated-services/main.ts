@@ -1,6 +1,7 @@
 /** `npm run verdicts`: measures how often the race finder is wrong about generated services. */
-import { existsSync } from 'node:fs';
-import { resolve } from 'node:path';
+import { createHash } from 'node:crypto';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { dirname, join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { checkLabels } from './hammer/labels.ts';
 import { measure } from './measure.ts';
@@ -60,7 +61,24 @@ async function main(): Promise<boolean> {
     throw new UsageError(`${skerry} does not exist. Name the dist/skerry.js of a build.`);
   const [jobs, limitSeconds] = [positive('--jobs', values.jobs), positive('--limit', values.limit)];
   print(`The results go to ${workspace}. To resume, pass that folder as --out.`);
-  return measure(specs, { skerry, workspace, limitSeconds, jobs, reduces: values.reduce, print });
+  return measure(specs, {
+    skerry,
+    build: hashOfBuild(skerry),
+    workspace,
+    limitSeconds,
+    jobs,
+    reduces: values.reduce,
+    print,
+  });
+}
+
+function hashOfBuild(skerry: string): string {
+  const hash = createHash('sha256');
+  for (const name of readdirSync(dirname(skerry))
+    .filter((file) => file.endsWith('.js'))
+    .sort())
+    hash.update(readFileSync(join(dirname(skerry), name)));
+  return hash.digest('hex').slice(0, 12);
 }
 
 function parseCommandLine() {

@@ -2,6 +2,8 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, onTestFinished, test } from 'vitest';
+import type { Severity } from '../../sim/check/index.ts';
+import { evidenceOf } from '../../sim/web/races/judge/violation.ts';
 import { measure } from './measure.ts';
 import { judge, type Outcome, type ReportedViolation } from './outcome.ts';
 import { isTooHigh, ratesOf, summaryOf } from './rates.ts';
@@ -10,10 +12,20 @@ import { labelOf, nameOf, parseSpec, type Spec } from './spec.ts';
 import type { Measurement } from './sweep.ts';
 
 describe('the outcome of a sweep', () => {
-  const race = (route: string, store: string, severity = 'data'): ReportedViolation => ({
-    message: `two POST ${route} both got 200`,
-    cause: { name: `race condition in POST ${route}`, severity, identity: { data: [store] } },
+  const race = (route: string, place: string, severity: Severity = 'data', more = {}): ReportedViolation => ({
+    message: `after two POST ${route} ran at the same time`,
+    cause: { name: `race condition in POST ${route}`, severity },
+    evidence: {
+      ...evidenceOf([], [], []),
+      changes: [{ place, serial: { n: 2 }, observed: { n: 1 } }],
+      ...more,
+    },
   });
+  const answering = (field: string) =>
+    race('/likes/add', '', 'data', {
+      changes: [],
+      differences: [{ field: ['data', field], serial: 0, observed: 2 }],
+    });
   const ofLikes = race('/likes/add', 'db/likes');
   const ofSeat = race('/seat/book', 'db/seat');
 
@@ -24,7 +36,7 @@ describe('the outcome of a sweep', () => {
     ['one finding concerns the defect', 'likes:none,seat:row-lock', 1, [ofSeat, ofLikes], 'found'],
     ['only the correct feature is blamed', 'likes:none,seat:row-lock', 1, [ofSeat], 'other finding'],
     [
-      'only noise is blamed',
+      'only a table of noise differs',
       'likes:none+audit-log',
       1,
       [race('/likes/add', 'db/ops_audit')],
@@ -37,6 +49,8 @@ describe('the outcome of a sweep', () => {
       [race('/likes/add', 'db/likes', 'warning'), ofSeat],
       'other finding',
     ],
+    ['only a field of noise differs', 'likes:none+duration', 1, [answering('tookMs')], 'other finding'],
+    ['a field of the feature differs', 'likes:none+duration', 1, [answering('likes')], 'found'],
     ['skerry cannot decide', 'likes:none', 2, [], 'inconclusive'],
     ['time runs out', 'likes:none', 124, [], 'unfinished'],
     ['skerry does not start', 'likes:row-lock', 1, [], 'unfinished'],
@@ -85,6 +99,12 @@ describe('rates', () => {
     ]).slice(-2);
     expect(needed).toMatch(/: healed 2$/);
     expect(idle).toMatch(/none needed: .*\bdead\b/);
+  });
+
+  test('inconclusive sweeps do not dilute the false passes', () => {
+    expect(
+      tooHigh(several(32, 'found', true), several(1, 'false pass', true), several(1, 'inconclusive', true)),
+    ).toEqual(['false passes']);
   });
 
   test('a known exception may be wrong, but must finish', () => {

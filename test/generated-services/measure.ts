@@ -14,7 +14,7 @@ export interface MeasureSettings extends SweepSettings {
   print(line: string): void;
 }
 
-/** Returns whether all rates are within their limits. Services that the workspace has a result for are not swept again. */
+/** Returns whether all rates are within their limits. Services that the workspace has a result of the same build for are not swept again. */
 export async function measure(specs: readonly Spec[], settings: MeasureSettings): Promise<boolean> {
   const { jobs, print } = settings;
   const measurementOf = remembering(settings);
@@ -44,7 +44,9 @@ export async function measure(specs: readonly Spec[], settings: MeasureSettings)
 function remembering(settings: SweepSettings): (spec: Spec) => Promise<Measurement> {
   const file = join(settings.workspace, 'results.jsonl');
   const lines = existsSync(file) ? readFileSync(file, 'utf8').split('\n').filter(Boolean) : [];
-  const earlier = lines.map((line): Measurement => JSON.parse(line));
+  const earlier = lines
+    .map((line): Measurement => JSON.parse(line))
+    .filter(({ build }) => build === settings.build);
   const known = new Map(earlier.map((measurement) => [measurement.spec, Promise.resolve(measurement)]));
   const sweepAndRecord = async (spec: Spec) => {
     const measurement = await sweep(spec, settings);

@@ -13,8 +13,9 @@ export interface Rate {
 /** A known exception may get a wrong verdict, but its sweep must still finish. */
 export function ratesOf(measurements: readonly Measurement[]): Rate[] {
   const ordinary = measurements.filter(({ exception }) => exception === undefined);
-  const correct = ordinary.filter(({ isDefective }) => !isDefective);
-  const defective = ordinary.filter(({ isDefective }) => isDefective);
+  const decided = ordinary.filter(({ outcome }) => outcome !== 'inconclusive' && outcome !== 'unfinished');
+  const correct = decided.filter(({ isDefective }) => !isDefective);
+  const defective = decided.filter(({ isDefective }) => isDefective);
   const rate = (title: string, among: readonly Measurement[], outcomes: Outcome[], percentMax: number) => ({
     title,
     count: among.filter(({ outcome }) => outcomes.includes(outcome)).length,
@@ -56,7 +57,7 @@ export function summaryOf(measurements: readonly Measurement[]): string[] {
   ];
 }
 
-/** A row of the table of excuses that no correct service needs is a candidate for deletion. */
+/** A row of the table of excuses that no generated service needs must have two unrelated services that do, or be deleted. */
 function excuseLines(passed: readonly Measurement[]): string[] {
   const uses = excuseTable.map(({ name }) => ({
     name,

@@ -109,6 +109,6 @@ export function labelOf(spec: Spec): Label {
     .find(({ conflicts }) => spec.parts.some((each) => guardOf(each).onConflict === conflicts));
   return {
     defect: part && { feature: part.feature, flaw: flawsOf(part, spec.deployments).join(', and ') },
-    exception: (part && features[part.feature]!.exception) ?? counted?.exception,
+    exception: part === undefined ? counted?.exception : undefined,
   };
 }

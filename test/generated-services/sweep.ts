@@ -13,6 +13,8 @@ import { labelOf, nameOf, type Spec } from './spec.ts';
 export interface SweepSettings {
   /** The absolute path of `dist/skerry.js` in some build. */
   readonly skerry: string;
+  /** Identifies the code of that build. */
+  readonly build?: string;
   readonly workspace: string;
   readonly limitSeconds: number;
 }
@@ -20,6 +22,7 @@ export interface SweepSettings {
 /** One line of the results file. */
 export interface Measurement {
   readonly spec: string;
+  readonly build?: string;
   readonly isDefective: boolean;
   readonly exception?: string;
   readonly outcome: Outcome;
@@ -33,9 +36,9 @@ export interface Measurement {
 
 interface Report {
   readonly results?: readonly {
-    readonly violations: readonly ReportedViolation[];
     readonly notCompared?: readonly Omission[];
   }[];
+  readonly findings?: readonly { readonly violations: readonly ReportedViolation[] }[];
   readonly sweeps?: readonly { readonly reasons: readonly unknown[] }[];
 }
 
@@ -49,7 +52,7 @@ const timed = 'timeout --foreground --kill-after=20 "$@" >output.txt 2>&1; statu
 
 export async function sweep(
   spec: Spec,
-  { skerry, workspace, limitSeconds }: SweepSettings,
+  { skerry, build, workspace, limitSeconds }: SweepSettings,
 ): Promise<Measurement> {
   const folder = writeService(spec, workspace);
   const command = [String(limitSeconds), process.execPath, skerry, 'run', ...options];
@@ -58,12 +61,12 @@ export async function sweep(
     stdio: ['ignore', 'pipe', 'inherit'],
   });
   const [times, [exitCode]] = await Promise.all([text(shell.stdout), once(shell, 'close')]);
-  const { results = [], sweeps = [] } = exitCode <= 2 ? reportIn(folder) : {};
+  const { results = [], findings = [], sweeps = [] } = exitCode <= 2 ? reportIn(folder) : {};
   const label = labelOf(spec);
   const { outcome, violation } = judge(
     label,
     exitCode,
-    results.flatMap(({ violations }) => violations),
+    findings.flatMap(({ violations }) => violations.slice(0, 1)),
   );
   const headlines: Partial<Record<Outcome, string>> = {
     unfinished: exitCode === 124 ? `no verdict within ${limitSeconds} s` : `exit code ${exitCode}`,
@@ -72,6 +75,7 @@ export async function sweep(
   if (isRight(outcome)) rmSync(folder, { recursive: true });
   return {
     spec: nameOf(spec),
+    build,
     isDefective: label.defect !== undefined,
     exception: label.exception,
     outcome,

@@ -1,5 +1,6 @@
 /** Which seeds a sweep with `model: self` runs. */
 
+import { causeOf } from '../../engine/run/judging/causes.ts';
 import type { Outcome } from '../../engine/run/outcome.ts';
 import { withoutMachineFaults } from '../../engine/scenario/machines/spec.ts';
 import type { Scenario } from '../../engine/scenario/scenario.ts';
@@ -75,24 +76,25 @@ export class AgendaPlan implements SweepPlan {
     outcomes: readonly Outcome[],
     { stopsAt, mayBail, takesAnyFailure }: StoppingRules,
   ): Generator<SeedBatch> {
-    const isMild = ({ methodResults, violations }: Outcome) =>
-      methodResults?.scripts !== undefined && !takesAnyFailure && violations[0]!.cause!.severity !== 'data';
-    // If one part cannot run, the others cannot either.
-    const isLast = (outcome: Outcome) =>
-      (stopsAt(outcome) && !isMild(outcome)) ||
-      (outcome.verdict === 'inconclusive' && !outcome.seed.includes('+'));
+    const isMild = ({ violations: [first] }: Outcome) =>
+      first !== undefined && !takesAnyFailure && causeOf(first).severity !== 'data';
+    const partsIn = (some: readonly Outcome[]) => some.filter(({ seed }) => !seed.includes('+')).length;
     for (;;) {
-      const tried = outcomes.filter(({ seed }) => !seed.includes('+'));
-      const mild = tried.findIndex(stopsAt);
+      const mild = outcomes.findIndex(stopsAt);
       const due = this.due(asked, outcomes).filter((seed) =>
         outcomes.every((outcome) => outcome.seed !== seed),
       );
       const parts = due.filter((seed) => !seed.includes('+'));
       let seeds = due;
       if (outcomes.length === 0) seeds = due.slice(0, 1);
-      else if (mild >= 0) seeds = parts.slice(0, mild + 1 + partsAfterMildFinding - tried.length);
+      else if (mild >= 0)
+        seeds = parts.slice(0, Math.max(0, partsAfterMildFinding - partsIn(outcomes.slice(mild + 1))));
       else if (mayBail && parts.length > 0) seeds = due.slice(0, 1 + partsAfterMildFinding);
       if (seeds.length === 0) return;
+      // If one part cannot run, the others cannot either.
+      const isLast = (outcome: Outcome) =>
+        (stopsAt(outcome) && !(parts.length > 0 && isMild(outcome))) ||
+        (outcome.verdict === 'inconclusive' && !outcome.seed.includes('+'));
       yield { seeds, isLast };
     }
   }

@@ -24,7 +24,7 @@ type Trait =
 export type Condition = 'always' | 'write skew' | 'several processes' | 'crashes' | 'crashes between writes';
 
 /** The wrong verdicts that skerry is allowed to give. The rates count them separately. */
-export type KnownException = 'retry-counter' | 'counted-refusal' | 'forked-chain';
+export type KnownException = 'retry-counter' | 'counted-refusal';
 
 type ConflictHandling = 'refuses' | 'retries';
 
@@ -107,8 +107,6 @@ export interface Feature {
   /** The guards that only make sense for this feature. */
   readonly guards?: Readonly<Record<string, Guard>>;
   readonly unfitFor?: readonly Deployment[];
-  /** Applies if this feature is the defective one. */
-  readonly exception?: KnownException;
   /** The invariant that the hammer checks. skerry never sees it. */
   holds(aftermath: Aftermath): Promise<boolean>;
 }

@@ -212,6 +212,12 @@ describe('a sweep with an agenda of nine parts', () => {
     );
   });
 
+  test('also looks a little further after a mild finding of a random run', () => {
+    expect(seedsRun({ bail: true }, { '1+random': 'error' }, { invariants: { stock: {} } })).toBe(
+      '1 1+random 2 2+random 3 4',
+    );
+  });
+
   test('begins with the likeliest part, whichever seeds were asked for', () => {
     expect(seedsRun({ whole: { seeds: ['500', '501'] } })).toBe('1 2 3 4 5 6 7 8 9 500+random');
   });

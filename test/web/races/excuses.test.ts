@@ -796,6 +796,12 @@ describe('a counter of conflicts', () => {
     expect(message).not.toContain('ignore');
   });
 
+  test('does not make an error of the unread row that a refused request leaves', async () => {
+    const refused = call(409, 0, { footprint: [lostWrite, access('w db/log', 3_000)] });
+    const { cause } = await violationFor(seen([winner, refused], [...counted(1), ...added('log', 1)]));
+    expect(cause).toMatchObject({ severity: 'warning' });
+  });
+
   test('does not take the name of a retry that counts twice', async () => {
     const { cause } = await violationFor(seen([winner, loser], counted(3)));
     expect(cause).toMatchObject({ kind: 'race condition', severity: 'data' });

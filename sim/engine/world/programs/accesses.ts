@@ -244,7 +244,7 @@ export class Accesses {
   readonly queued = new Map<object, AccessOrigin>();
   /** For the machines whose start is being watched: the task that takes the place of `background` meanwhile. */
   readonly starting = new Map<HostId, Task>();
-  readonly #listeners: AccessListener[] = [];
+  #listeners: AccessListener[] = [];
 
   /** The task under which an access of a machine is reported. */
   taskOf(task: Task, host: HostId): Task {
@@ -254,7 +254,9 @@ export class Accesses {
   /** Returns a function that ends the subscription. */
   subscribe(listener: AccessListener): () => void {
     this.#listeners.push(listener);
-    return () => void this.#listeners.splice(this.#listeners.indexOf(listener), 1);
+    return () => {
+      this.#listeners = this.#listeners.filter((other) => other !== listener);
+    };
   }
 
   add(access: Access, result: PendingResult): void {

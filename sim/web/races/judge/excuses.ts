@@ -1,6 +1,6 @@
 /**
- * Everything that keeps a difference from being a finding. Each row rests on something that the scenario or the protocol declares, or on a
- * control run. The name of a field and the look of a value excuse nothing. A pass lists and counts the rows that it has needed.
+ * Everything that keeps a difference from being a finding. Each row rests on something that the scenario, the protocol or the kind of experiment
+ * declares, or on a control run. The name of a field and the look of a value excuse nothing. A pass lists and counts the rows that it has needed.
  *
  * To add a row, first add the service that needs it to the generator's catalogue. `excuses.test.ts` has an example that each row excuses,
  * and one that it must still report.
@@ -193,13 +193,13 @@ export const excuseTable: readonly (Excuse | Exclusion)[] = [
       isHarmless(difference.index, evidence),
   },
 
-  // The check for hangs reports such a read, which says nothing about the data.
+  // The scenario's check `requests-answered` reports such a read, which says nothing about the data.
   {
     name: 'hung',
     basis: 'declaration',
     covers: ofProbe((probe, _, { seen }) => seen.hasHung === true && probe.operation.answer === undefined),
   },
-  // The requests after a start-up only show whether each replica works. A client may have logged in at another one.
+  // A start-up declares that its probes only show whether each replica works. A client may have logged in at another one.
   {
     name: 'started',
     basis: 'declaration',
@@ -301,7 +301,11 @@ function isDeadEntry({ store, place, after }: Change, seen: Observed): boolean {
 /** Whether a row or key differs only in what reads change, too. A request that has not got through may or may not have done that. */
 function isRoutine(difference: DataDifference, evidence: ComparisonEvidence): boolean {
   const [{ observed, serial }, { routine }] = [difference, evidence];
-  const queried = queriedBy(evidence);
+  // A key that one side has removed is no hash of statistics, whether or not any request queries it.
+  const queried = [
+    ...queriedBy(evidence),
+    ...changesOf(difference).flatMap(({ place, after }) => (after === undefined ? place : [])),
+  ];
   const isSameRowOrKey =
     observed?.place === serial?.place &&
     (!isSql(observed!) ||

@@ -73,7 +73,9 @@ export function violationOf(
   const advice = isMild
     ? ` (if that is harmless, write ignore: [${quotedList(ignoring(data[0]!))}] in the workload)`
     : '';
-  const counters = conflictCountersIn(seen, { ...fit, deviations: telling });
+  // Leftovers that only deserve a warning keep it, also after a conflict.
+  const counters =
+    severity === 'warning' ? undefined : conflictCountersIn(seen, { ...fit, deviations: telling });
   const message = answer
     ? answerText(answer, calls, sample) +
       (isWorse && leftText ? `. It also leaves wrong data: ${leftText}` : '')

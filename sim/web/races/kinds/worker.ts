@@ -50,7 +50,7 @@ const schedulesMax = 16;
 /** If the worker polls rarely, the request is sent this long before the next poll, because it can only be held briefly. */
 const leadUs = 100_000;
 
-/** Its round has two moves: the first queues a job, and the second meets the worker. */
+/** The round of such an experiment has two moves: the first queues a job, and the second meets the worker. */
 interface WorkerExperiment extends Experiment {
   readonly kind: 'worker';
   /** The kinds of data that the job uses. An access to one of them is a *step*, and so is a commit. */
@@ -158,7 +158,7 @@ function propose({ profiler, moves }: SurveyResult): Proposal[] {
       const move = moves.next(queuing.walk, request.name, queuing.walk.at(-1)!.client);
       const walk = usual ? moves.joined(queuing.walk, usual.walk) : move && [...queuing.walk, move];
       if (walk === undefined) return [];
-      // What prepares the second request comes before the job is queued, unless it builds on that.
+      // The requests that prepare the second one are sent before the job is queued. If they need its response, the pair stays untried.
       const [queuer, between] = [queuing.walk.at(-1)!, walk.slice(queuing.walk.length, -1)];
       const buildsOnJob = between.some((other) =>
         Object.values(valuesOf(other)).some((value) => sourceOf(value) === labelOf(queuer)),
@@ -172,7 +172,12 @@ function propose({ profiler, moves }: SurveyResult): Proposal[] {
         subject: profiler.experimentOf(state, round),
         known: [],
       };
-      if (buildsOnJob) return { item: untriedItem(subject), rank: ranks.worker, work: 0 };
+      if (buildsOnJob)
+        return {
+          item: untriedItem(subject.name, profiler.experimentOf(queuing.walk.slice(0, -1), [queuer])),
+          rank: ranks.worker,
+          work: 0,
+        };
       const work = (5 + job.length) * (job.length + queuing.call.footprint.length + workOf.freshStart);
       return { item: workerItem(subject, distinctBy([...read, ...written])), rank: ranks.worker, work };
     });
@@ -180,7 +185,7 @@ function propose({ profiler, moves }: SurveyResult): Proposal[] {
 }
 
 /** An item that only tells the report that its requests have not met the worker. */
-const untriedItem = ({ name, subject }: ItemSubject): AgendaItem => ({
+const untriedItem = (name: string, subject: Experiment): AgendaItem => ({
   name,
   subject,
   async search() {

@@ -38,6 +38,8 @@ export class EngineBench extends Bench {
   #credentials = { first: () => {}, saved: () => {} };
   #effects = new Map<string, number>();
   #abort: (error: unknown) => void = () => {};
+  /** The error with which the world has ended. */
+  #ending: unknown;
   #hasNewSessions = false;
 
   constructor(system: BenchedSystem, seed: string, options: BenchOptions = {}) {
@@ -77,7 +79,10 @@ export class EngineBench extends Bench {
         (outcome) => new WorldEnded(outcome),
         (error) => error,
       )
-      .then((error) => this.#abort(error));
+      .then((error) => {
+        this.#ending = error;
+        this.#abort(error);
+      });
   }
 
   get interruptions(): Interruptions {
@@ -85,6 +90,7 @@ export class EngineBench extends Bench {
   }
 
   guarded<T>(task: () => Promise<T>): Promise<T> {
+    if (this.#ending !== undefined) return Promise.reject(this.#ending);
     return new Promise((resolve, reject) => {
       this.#abort = reject;
       task().then(resolve, reject);

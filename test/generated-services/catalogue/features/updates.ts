@@ -275,5 +275,5 @@ export const updates: Record<string, Feature> = {
   transfer,
   purchase,
   revision: chain('revision', 'randomUUID()'),
-  ledger: { ...chain('ledger', 'sha(parent + Date.now())'), exception: 'forked-chain' },
+  ledger: chain('ledger', 'sha(parent + Date.now())'),
 };
