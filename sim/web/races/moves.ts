@@ -15,7 +15,7 @@ export const withValues = (move: ClientMove, values: Values): ClientMove => ({
   value: { ...valuesOf(move), ...values },
 });
 export const labelOf = (move: ClientMove): unknown => valuesOf(move).label;
-/** The label of a move that follows so many others. */
+/** The label of a move that follows a given number of others. */
 export const labelAfter = (count: number, client: string): string => `${client}.${count + 1}`;
 /** The label of the move from whose response a value comes. */
 export const sourceOf = (value: unknown): unknown => Object(value).from;
@@ -24,7 +24,7 @@ export const sourceOf = (value: unknown): unknown => Object(value).from;
 export const duplicateOf = (move: ClientMove, suffix = 'b'): ClientMove =>
   labelOf(move) === undefined ? move : withValues(move, { label: `${labelOf(move)}${suffix}` });
 
-/** Probes take so many values of a variable, besides those that moves have used. */
+/** The most values of a variable that probes take, besides those that moves have used. */
 const probedValuesMax = 3;
 const probesPerReadMax = 6;
 
@@ -50,7 +50,7 @@ export class Moves {
     return this.requestOf(move).variables.filter((variable) => variable.source === 'pool');
   }
 
-  /** The client that comes so many places after another. */
+  /** The client that comes a given number of places after another. */
   clientAfter(client: string, places = 1): string {
     return `c${((Number(client.slice(1)) - 1 + places) % this.#clients) + 1}`;
   }

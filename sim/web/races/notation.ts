@@ -109,7 +109,7 @@ export const raceNotation: PluginNotation = {
   // A regression test may have been kept for a harmless race, which is only a warning.
   warningsOfRegression: (check) => (check === serialEquivalenceCheck ? 'fail' : undefined),
   asRegression(regression, { checks, workload, warnings }) {
-    // Most experiments only need their requests if they are not compared.
+    // For other checks, the script is usually enough, so the experiment is dropped.
     const isNeeded = (check: CheckSpec) =>
       regression.checks.includes(check) ||
       (check.name === serialEquivalenceCheck &&

@@ -14,13 +14,13 @@ import type { OperationTraits } from '../serial-support.ts';
 export interface Call extends OperationTraits {
   readonly operation: Operation;
   readonly footprint: Footprint;
-  /** It is not meant to change anything. */
+  /** Whether the request is not meant to change anything. */
   readonly isRead: boolean;
-  /** It could not be sent, because an earlier response lacks what it refers to. */
+  /** Whether the request could not be sent, because an earlier response lacks what it refers to. */
   readonly isUnsent?: boolean;
-  /** The program has answered it without waiting for anything, so nothing can have got in between. */
+  /** Whether the program has answered without waiting for anything, so nothing can have got in between. */
   readonly isInstant?: boolean;
-  /** Its status is that of a success, but its answer is not. The judge sets this to try whether it has had no effect. */
+  /** Whether the status is that of a success, but the answer is not. The judge sets this to try whether the request has had no effect. */
   readonly isSoftRefusal?: boolean;
   /** Whether a table, key or file is left out of comparisons. */
   ignores?(place: string): boolean;
@@ -42,7 +42,7 @@ export interface Observed {
   readonly earlier: readonly Call[];
   /** When it has begun and ended, in virtual microseconds. */
   readonly periodUs: readonly [from: number, to: number];
-  /** Names for which it does not matter which of them has got what, such as the UUIDs of a burst. */
+  /** Names that may be swapped without counting as a difference, such as the UUIDs of a burst. */
   readonly interchangeable?: readonly string[];
   /** Whether its requests have called `Math.random`. */
   readonly hasTossedCoins?: boolean;
@@ -81,7 +81,7 @@ export function sortedRoutes(routes: readonly Route[]): Route[] {
   return [...byText.keys()].sort().map((text) => byText.get(text)!);
 }
 
-/** Its accesses, apart from those that only write to places which are left out of comparisons. */
+/** The accesses of a call, apart from those that only write to places which are left out of comparisons. */
 export const comparedAccessesOf = ({ footprint, ignores }: Call): Footprint =>
   footprint.filter(({ writes }) => writes.length === 0 || !writes.every((place) => ignores?.(place)));
 

@@ -6,7 +6,7 @@ import type { Agenda } from './agenda.ts';
 import type { TestedSystem } from './system.ts';
 import type { TargetedTest } from './targeted-test.ts';
 
-/** These are plain data, and can be sent to a worker. */
+/** The options that are plain data, and can be sent to a worker. */
 export interface RaceControls {
   /** Leaves out the serial orders that a script is compared with. The verdict then says nothing about that check. */
   readonly isAlone?: boolean;

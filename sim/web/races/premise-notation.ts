@@ -4,14 +4,14 @@ import { map, text, whole } from '../../engine/scenario/notation/values.ts';
 
 /** A request of the last group that a script sends together. A premise lists them in the order in which it sends them. */
 export interface PremiseStep {
-  /** Its place in that group, from 1. */
+  /** The request's place in that group, from 1. */
   readonly request: number;
   readonly succeeds: boolean;
   /** The label of its answer, such as `409`. It is only shown, since a service may refuse with another status. */
   readonly gets?: string | undefined;
   /** The tables, keys, files and mocks that it changes. Absent if that is unknown. */
   readonly changes?: readonly string[] | undefined;
-  /** Its answer says something else than that of the same request before it, although both succeed. */
+  /** Whether the answer differs from that of the same request before it, although both succeed. */
   readonly differs?: boolean | undefined;
 }
 

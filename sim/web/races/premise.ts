@@ -25,7 +25,7 @@ const canHavePremise = ({ regression, workload, machines }: Scenario): boolean =
   workload.script !== undefined &&
   entriesOf(machines, 'program').length > 0;
 
-/** Whether a run only shows that a bug is fixed together with what `sendInTurn` sees. */
+/** Whether a run that passes also needs its premise to be checked, with `sendInTurn`. */
 export const needsPremise = (scenario: Scenario, { seed, violations }: Outcome): boolean =>
   canHavePremise(scenario) &&
   (scenario.premise !== undefined || isExperiment(scenario)) &&
@@ -59,7 +59,7 @@ export function withPremiseOf(scenario: Scenario, { evidence }: Violation): Scen
 
 /**
  * A regression test with the premise that `sendInTurn` has seen, if that has shown one.
- * @param stillFails if not, what the failure has recorded counts for more than what happens today
+ * @param stillFails if false, a recorded premise that no longer holds is kept
  */
 export function withSeenPremise(
   scenario: Scenario,
@@ -168,7 +168,7 @@ function gistOf({ operation: { answer, output } }: Call): string {
 /** The first request that no longer does what the premise says. */
 export interface LostPremise {
   readonly f: string;
-  /** Its place in the order, from 1. */
+  /** The request's place in the order, from 1. */
   readonly position: number;
   readonly change:
     | 'is refused'

@@ -1,6 +1,6 @@
 /**
  * Judges the experiments of a scenario. Each runs from a fresh start, as do the runs that it is compared with, so nothing that was undone
- * can have a part in the verdict. Only this can make a sweep fail.
+ * can have a part in the verdict. No experiment fails a sweep in any other way.
  */
 
 import { distinctBy } from '../../check/collections.ts';

@@ -28,9 +28,9 @@ export interface OneAtATime {
     readonly f: string;
     readonly gets: string;
     readonly changes: readonly string[];
-    /** Those of its `changes` that have got several new rows or calls. */
+    /** The places in `changes` that have got several new rows or calls. */
     readonly addsAgain: readonly string[];
-    /** It is refused otherwise than the premise says, and also if it comes first. */
+    /** Whether the request gets another refusal than the premise records, even if it is sent first. */
     readonly isAlwaysRefused?: boolean;
   })[];
   /** Whether the script sends several requests together. */
@@ -38,7 +38,7 @@ export interface OneAtATime {
   /** Whether another check fails even when the requests are sent one at a time. */
   readonly hasFailed?: true;
   readonly worksInBackground?: true;
-  /** They use transactions, which the engine of their database cannot overlap. */
+  /** Set if the requests use transactions, which the engine of their database cannot overlap. */
   readonly areKeptApart?: true;
 }
 
@@ -49,7 +49,7 @@ export interface RaceCoverage {
   readonly parts: number;
   /** The number of pairs of requests that conflict, in all parts. */
   readonly pairs: number;
-  /** Those that this part has collided, such as `['book', 'cancel']`. */
+  /** The pairs that this part has collided, such as `['book', 'cancel']`. */
   readonly collided: readonly (readonly string[])[];
   /** The number of its experiments without a fault. No two have the same state, requests and schedule. */
   readonly collisions: number;

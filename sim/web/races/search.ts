@@ -21,7 +21,7 @@ import type { Concern } from './lab/lab.ts';
 import { duplicateOf, Moves, valuesOf } from './moves.ts';
 import type { HiddenExperiments, Omission } from './results.ts';
 
-/** So many suspects of one bug are replayed before it counts as unconfirmed. */
+/** The most suspects of one bug that are replayed before it counts as unconfirmed. */
 const replaysMax = 4;
 
 /** How the scenario that replays an experiment differs from that of the search. */

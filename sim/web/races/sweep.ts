@@ -28,7 +28,7 @@ export const isExperiment = (scenario: Scenario): boolean =>
   scenario.faults.length === 0 &&
   scenario.nemesis === undefined;
 
-/** After a milder finding, a sweep that should stop looks for damaged data in so many more parts. */
+/** After a milder finding, a sweep that should stop looks for damaged data in this many more parts. */
 const partsAfterMildFinding = 3;
 
 export class AgendaPlan implements SweepPlan {

@@ -5,7 +5,7 @@ import type { Call } from './observation.ts';
 
 /** The requests that a test wants to see collide, in the place of an agenda. */
 export interface TargetedTest {
-  /** These lead to the state, one at a time. */
+  /** The requests that lead to the state, one at a time. */
   readonly before: readonly Pick<ClientMove, 'f' | 'client'>[];
   readonly requests: readonly Pick<ClientMove, 'f' | 'client'>[];
   readonly crashes: boolean;

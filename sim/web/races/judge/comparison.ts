@@ -26,7 +26,7 @@ export interface ComparisonMeans {
   readonly excuses?: readonly Excuse[];
 }
 
-/** Before a value counts as wrong, its order is repeated so often. */
+/** Before a value counts as wrong, its order is repeated this often. */
 export const repetitionsMax = 3;
 
 /** A serial order with its runs so far. */
@@ -179,7 +179,7 @@ export class Comparison {
     );
   }
 
-  /** Repeats an order, up to so many times in all, for as long as more noise could explain what differs. */
+  /** Repeats an order, up to `repetitions` times in all, for as long as more noise could explain what differs. */
   async #explains(seen: Observed, candidate: Sampled, repetitions: number): Promise<boolean> {
     for (
       let now = this.fitTo(seen, candidate.runs);

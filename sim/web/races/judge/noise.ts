@@ -112,7 +112,7 @@ export function mismatches(template: unknown, value: unknown, field: FieldPath =
   );
 }
 
-/** Of the elements that are not simply equal, each is compared with at most so many. */
+/** Of the elements that are not simply equal, each is compared with at most this many. */
 const candidatesMax = 100;
 
 /** Returns a function that chooses among some values for a template: those that share its rarest leaf, or else the nearest ones. */

@@ -175,7 +175,7 @@ const quotedList = (entries: readonly string[]): string => entries.map((entry) =
 const counterAdvice = (entries: readonly string[]): string =>
   `All other data agrees, so this may only count a conflict that the service has handled. If so, write ignore: [${quotedList(entries)}] in the workload`;
 
-/** It has no kind, so that a report names no pattern. */
+/** The cause has no kind, so that a report names no pattern. */
 const counterCause = (entries: readonly string[]): Cause => ({
   name: `different count of conflicts in ${entries.at(-1)}`,
   identity: { kind: 'count of conflicts', details: entries },

@@ -53,14 +53,14 @@ import { judgeSerially, repairUs } from './serial.ts';
 
 /** A smaller burst that goes wrong in the same way is easier to read. */
 const smallSizes = [3, 6];
-/** So many different faults are repeated until they would have used up a limiter. */
+/** The most faults that are each repeated until they would have used up a limiter. */
 const faultsMax = 8;
 /** How long a program gets to carry out the requests that have failed. */
 const queueUs = 5_000_000;
 
 const isCrash = ({ by }: Interruption): boolean => by === 'kill' || by === 'power-loss';
 
-/** A serial run has neither of these. */
+/** An observation of a burst, with its stall and its use of the pool. Serial runs lack both. */
 interface UnderLoad extends Observed {
   readonly stall?: Stall | undefined;
   readonly hasSpareConnections?: boolean;
@@ -85,7 +85,7 @@ export const burst: ExperimentKind<Experiment, UnderLoad> = {
     if (seen.stall !== undefined) {
       const alone = sequenceOf([...experiment.state, experiment.round.slice(0, 1)]);
       const { calls } = await context.lab.observe(alone, { order: [0] }, 'cold');
-      // A regression test keeps the check of comparisons, without which a timeout would hide the deadlock from it.
+      // The deadlock counts as a violation of serial equivalence, so that a regression test still sees it if a timeout ends it.
       if (isDeadlock(seen.stall, durationUsOf(calls[0]!)))
         return judgementOf(experiment, { ...seen.stall.violation, check: serialEquivalenceCheck });
     }
@@ -138,7 +138,7 @@ const burstItem = (item: BurstSubject): AgendaItem => ({
   },
 });
 
-/** The item for a burst of the first move of an experiment, with at least so many copies. */
+/** The item for a burst of the first move of an experiment, with at least `size` copies. */
 export const burstItemLike = (experiment: Experiment, size: number): AgendaItem =>
   burstItem({
     ...subjectLike({ ...experiment, round: experiment.round.slice(0, 1) }),

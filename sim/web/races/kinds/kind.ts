@@ -29,7 +29,7 @@ export interface ExperimentKind<E extends Experiment = Experiment, Seen extends 
   readonly roundSize: readonly [least: number, most: number];
   /** Whether all reads of the scenario follow its round when a fresh start is to confirm it. They are then not stored with it. */
   readonly readsEverything: boolean;
-  /** Set if the script of its requests cannot stand for it, so that a regression test for another check must keep the experiment. */
+  /** Set if a plain script cannot reproduce this kind, so that a regression test for another check must keep the experiment. */
   readonly exceedsScripts?: true;
   /** Set if its round is about load: all moves are copies of one request. */
   readonly isLoad?: true;
@@ -41,7 +41,7 @@ export interface ExperimentKind<E extends Experiment = Experiment, Seen extends 
   itemsLike(experiment: E): AgendaItem[];
   /** The requests between its state and its probes, if there are more than those of its round. */
   roundsOf?(experiment: E): Round[];
-  /** Says what is wrong with an observation, with the help of further runs. The search and the confirmation both call this. */
+  /** Says what is wrong with an observation, with the help of further runs. The confirmation calls this, and the search this or its parts. */
   judge(experiment: E, seen: Seen, context: JudgingContext): Promise<ExperimentJudgement>;
 }
 
@@ -59,7 +59,7 @@ export interface SurveyResult {
 export interface AgendaItem {
   /** `book × cancel`, or the name of a single request. */
   readonly name: string;
-  /** Its state and its requests, without a schedule. */
+  /** The item's state and requests, without a schedule. */
   readonly subject: Experiment;
   /** @throws WorldEnded the system cannot be simulated */
   search(context: SearchContext): Promise<TriedItem>;

@@ -1,6 +1,6 @@
 /**
  * Repeats a write until something runs out. Only the requests that meet over the last unit can show a race for it.
- * The last unit is a state rather than a kind: what this finds are further collisions and bursts.
+ * This is no kind of experiment. It finds the state just before a limit, and adds collisions and bursts that begin there.
  */
 
 import { distinctBy } from '../../../check/collections.ts';
@@ -21,7 +21,7 @@ import { assumingMemory, subjectOf, tryUntilRestored, workOf } from './kind.ts';
 
 /** A write is repeated this often in search of a limit. */
 const repetitionsMax = 110;
-/** At a limit, so many pairs collide. */
+/** The most pairs that collide at a limit. */
 const pairsMax = 8;
 /** The waits after which a rate limit may have opened again. They add up to a little more than a minute, and a quarter of an hour. */
 const windowsUs = [65_000_000, 840_000_000];
@@ -114,7 +114,7 @@ export function proposeLimits({ profiler, moves }: SurveyResult): Proposal[] {
   });
 }
 
-/** What it finds are the items that begin just before the limit. */
+/** Finds the limit of a write, and adds the items that begin just before it. */
 function seekLimit(item: LimitSubject, context: SearchContext): Promise<TriedItem> {
   const { lab } = context;
   const { name, walk, known } = item;
@@ -166,7 +166,7 @@ async function repeat(walk: MoveSequence, item: LimitSubject, lab: Lab, beginnin
   // What a new session overcomes is no limit, but the end of the old one.
   const hasExpired = isRejected && retried !== undefined && hasSucceeded(retried.call);
   const windowUs = !isRejected && retried && !isTurnedAway(retried.call) ? retried.waitedUs : undefined;
-  // Workers may still be busy with so many jobs, and no undo gives back what a program has counted in its memory.
+  // Workers may still be busy with all those jobs, and no undo gives back what a program has counted in its memory.
   const isInMemory = (call: Call) => call.footprint.length === 0;
   if (settleUs > 0 || turns.some((turn) => isInMemory(calls[turn]!))) lab.noteLastingEffects();
 

@@ -35,7 +35,7 @@ import {
   workOf,
 } from './kind.ts';
 
-/** Of the reads that a write does not seem to concern, so many go to each replica after it. */
+/** The most reads that go to each replica after a write which does not seem to concern them. */
 const unrelatedMax = 8;
 
 /** The same request, sent to one machine. */

@@ -26,7 +26,7 @@ import type { UsualCourse } from './schedules.ts';
 import { hasWaited } from './schedules.ts';
 import { repairUs } from './serial.ts';
 
-/** Once so many schedules of an item have damaged data, the others can wait until that bug is fixed or accepted. */
+/** Once this many schedules of an item have damaged data, the others can wait until that bug is fixed or accepted. */
 const suspectsMax = 2;
 
 /** Whether a suspect is a reason to leave out the other schedules of its item. */

@@ -46,7 +46,7 @@ export const heldAfter = (move: ClientMove, access: Access, footprint: Footprint
   interrupt: { by: 'others', ...pointOf(access, footprint) },
 });
 
-/** The accesses after which a rival can get in between two that it would notice or affect. A switch anywhere else gives nothing new. */
+/** The accesses after which a switch to a rival can change the result. A switch anywhere else gives nothing new. */
 export function switchPoints(footprint: Footprint, rivals: Footprint): Footprint {
   const [read, written] = [readBy(rivals).map(kindOfData), writtenBy(rivals).map(kindOfData)];
   const conflicts = ({ reads, writes }: Access) =>
@@ -129,7 +129,7 @@ export function overtakings(
   return [...groups, ...delayed, ...ambushes];
 }
 
-/** A request is held after so many of the reads that it makes under a lock. */
+/** The most reads under a lock after which a request is held. */
 const lockedReadsMax = 3;
 
 /** The read with which a request looks at a lock that it then takes, and gives back after some work. */

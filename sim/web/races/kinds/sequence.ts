@@ -10,7 +10,7 @@ export const sequence: ExperimentKind = {
   about: 'Requests follow each other. Only the other checks apply.',
   roundSize: [0, sizeMax],
   readsEverything: false,
-  // The survey has already sent each request by itself, but has only repeated it a few times.
+  // The search for limits sends long sequences of each write.
   propose: proposeLimits,
   itemsLike: () => [],
   judge: async () => nothingWrong,

@@ -65,7 +65,7 @@ const stampedeCause = (read: Call, loads: readonly Access[], entries: Lab['entri
 
 /** A read that may come from a cache. */
 interface CachedRead {
-  /** It names the machine to which it is sent. */
+  /** The read, which names the machine that it is sent to. */
   readonly move: ClientMove;
   /** What it does when it finds the entry. Absent if that is not known. */
   readonly hit?: Call;

@@ -25,7 +25,7 @@ import type { HoldOptions } from './schedules.ts';
 import { overtakings, simultaneous, unholdableUs } from './schedules.ts';
 import { judgeSerially, roundMax } from './serial.ts';
 
-/** So many requests go to each replica after a start-up. */
+/** The most requests that go to each replica after a start-up. */
 const probesMax = 4;
 const work = 3_000;
 
@@ -64,7 +64,7 @@ export const startUp: ExperimentKind = {
   judge: (experiment, seen, context) => judgeSerially(experiment, seen, context, { describe }),
 };
 
-/** The data is read before the clients set up theirs. The probes only show whether each replica works. */
+/** Changes are recorded before the set-up of the clients writes anything. The probes only show whether each replica works. */
 async function play(experiment: Experiment, bench: Bench, inTurn?: InTurn): Promise<Observed> {
   const { round, probes, settleUs } = experiment;
   const startUps = new StartUps(bench);

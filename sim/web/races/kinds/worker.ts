@@ -45,7 +45,7 @@ import { endsItem } from './schedule-search.ts';
 import { heldAfter, switchPoints } from './schedules.ts';
 import { judgeSerially } from './serial.ts';
 
-/** A request meets a job in at most so many ways. */
+/** The most schedules in which a request meets a job. */
 const schedulesMax = 16;
 /** If the worker polls rarely, the request is sent this long before the next poll, because it can only be held briefly. */
 const leadUs = 100_000;

@@ -99,7 +99,7 @@ export const patienceUs = 30_000_000;
 const busyUsMax = 1_000_000;
 /** What each repetition adds to a request, and to each of its accesses. */
 export const slownessUs = { request: 37_000, access: 700 };
-/** So many reads go to each replica while its answer may still be stale. */
+/** The number of reads that go to each replica while its answer may still be stale. */
 const readsWhileStale = 7;
 /** A wait beyond `longWaitUs` is left out if the idle system would need more events for it. */
 const idleEventsMax = 40_000;
@@ -144,7 +144,7 @@ export abstract class Bench {
   abstract guarded<T>(task: () => Promise<T>): Promise<T>;
   /**
    * Waits for the set-up and the logins, and saves the state. After `holdBoot`, it only waits for the databases.
-   * @param lateUs begins so much later, and with other ids
+   * @param lateUs a delay, after which the stores also hand out other ids
    */
   abstract start(lateUs?: number): Promise<void>;
   /** Waits for the logins that `holdBoot` has put off, and saves their credentials. */
@@ -162,9 +162,9 @@ export abstract class Bench {
   protected abstract readonly wasDisturbed: boolean;
   /** Saves the stores and the credentials. */
   protected abstract save(): Promise<void>;
-  /** Returns them to what was saved last, or first. False if that is impossible. */
+  /** Returns the stores and the credentials to what was saved last, or first. False if that is impossible. */
   protected abstract restore(to: 'saved' | 'first'): boolean;
-  /** What has changed since they were saved. */
+  /** What has changed in the stores since they were saved. */
   protected abstract changes(): Promise<Change[]>;
   /** Returns a function that gives all clients the credentials which they have now. */
   protected abstract keepCredentials(): () => void;
@@ -172,7 +172,7 @@ export abstract class Bench {
   protected abstract logInAgain(client: string): Promise<boolean>;
   /** Makes the sequences of databases and mocks leave out some numbers. */
   protected abstract skipIds(count: number): Promise<void>;
-  /** Those of some keys that have an expiry. */
+  /** Returns the given keys that have an expiry. */
   protected abstract expiringAmong(keys: readonly string[]): Promise<string[]>;
 
   /** The entry of each machine. */
@@ -378,7 +378,7 @@ export abstract class Bench {
   }
 
   /**
-   * Sends a round at a given time, or else at once, and waits for its responses and so much longer. Its calls go on to collect their accesses.
+   * Sends a round at a given time, or else at once, and waits for its responses and then for `settleUs`. Its calls go on to collect their accesses.
    * @returns undefined if the wait would take too many events, since the system is never quite idle
    */
   async sendAt(atUs: number, round: Round, settleUs: number): Promise<Call[] | undefined> {
@@ -393,7 +393,7 @@ export abstract class Bench {
     return calls;
   }
 
-  /** Waits for at least so long, and then until all requests are answered and the programs are quiet. */
+  /** Waits for at least `us`, and then until all requests are answered and the programs are quiet. */
   async settle(us: number): Promise<void> {
     const { world } = this.run;
     await this.sleep(Math.max(us, quietUs));

@@ -111,7 +111,7 @@ export class Lab {
     return this.retentionUsOf(moves) === forever;
   }
 
-  /** Notes that programs remember a request for at least so long. */
+  /** Notes that programs remember a request for at least `us`. */
   noteRetention(f: string, us: number): void {
     this.#retentionsUs.set(f, Math.max(us, this.#retentionsUs.get(f) ?? 0));
   }
@@ -225,7 +225,7 @@ export class Lab {
     return { ...experiment, round: experiment.round.map(sent), probes: experiment.probes.map(sent) };
   }
 
-  /** Goes on from the last experiment, as `Bench.sendAt` does. Undefined if that has ruined its world, too. */
+  /** Goes on from the last experiment, as `Bench.sendAt` does. Undefined if its world is closed, or the wait would take too many events. */
   async sendAt(atUs: number, round: Round, settleUs = 0): Promise<Call[] | undefined> {
     const sent = sequenceOf([...this.#state, round], settleUs);
     // No undo takes back the time, or what these requests put into caches.
@@ -245,7 +245,7 @@ export class Lab {
     return calls?.filter(hasSucceeded).sort((left, right) => loadsOf(right).length - loadsOf(left).length)[0];
   }
 
-  /** Goes on from the last experiment, as `Bench.retry` does. Undefined if that has ruined its world. */
+  /** Goes on from the last experiment, as `Bench.retry` does. Undefined if its world is closed. */
   async retry(move: ClientMove, waitsUs: readonly number[], settleUs: number): Promise<Retried | undefined> {
     const sent = sequenceOf([...this.#state, this.#played, [move]], settleUs);
     const retried = await this.#goOn(sent, (bench) => bench.retry(move, waitsUs, settleUs));

@@ -9,7 +9,7 @@ import type { Bench } from './bench.ts';
 
 /** A start is only over when it has written nothing for this long. That is longer than an operation is ever held. */
 const quietUs = 600_000;
-/** So long after it has listened, a program is taken to do its usual work. So is one that has not, if only other programs listen. */
+/** A program is taken to do its usual work this long after it has listened, or after it has booted if only other programs listen. */
 const workingUs = 5_000_000;
 /** A replica that does not listen by then is stuck. */
 const patienceUs = 60_000_000;

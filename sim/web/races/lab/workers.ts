@@ -75,7 +75,7 @@ export class WorkerHolds {
     for (const letGo of held) letGo();
   }
 
-  /** Releases the workers, and performs a task while one of them waits after so many steps. */
+  /** Releases the workers, and performs a task while one of them waits after the given number of steps. */
   async after<T>(steps: number, places: readonly string[], task: () => Promise<T>): Promise<T> {
     this.release();
     const accesses: Access[] = [];

@@ -43,7 +43,7 @@ export interface Situation {
   readonly background: Footprint;
   /** The places that have changed, also through triggers and cascades. */
   readonly changed: readonly string[];
-  /** Those of them in which rows were only added. */
+  /** The changed places in which rows were only added. */
   readonly appended: readonly string[];
   /** The other places, which it has only changed as every request does, such as the time at which a session was last used. */
   readonly routine: readonly string[];
@@ -52,7 +52,7 @@ export interface Situation {
 export interface RequestProfile {
   /** The first is the simplest. In the others it takes another course, or uses the last of something. */
   readonly situations: Situation[];
-  /** Those in which it has other listed values, and takes the same course as in one of `situations`. */
+  /** The situations in which the request has other listed values, and takes the same course as in one of `situations`. */
   otherValues?: Situation[];
   /** Whether it has changed a store, called a mock, or changed a later response. */
   hasEffect: boolean;
@@ -82,7 +82,7 @@ export interface RequestProfile {
 
 /** How long a system is watched for what it changes without any request. */
 const idleUs = 31_000_000;
-/** So many reads look for what a write has left in memory. */
+/** The most reads that look for what a write has left in memory. */
 const probesMax = 8;
 const alone = { order: [0] };
 
@@ -312,7 +312,7 @@ export class Profiler {
     if (isInMemory && !call.isRead) lab.noteRetention(move.f, forever);
 
     const settled = { ...experiment, settleUs: isLate ? recoveryUs : 0 };
-    // This pause keeps times, ids from sequences and the number of all requests from having a steady step, as a counter of this request has.
+    // An extra run makes the steps of clocks, sequences and counts of all requests uneven, so only a counter of this request looks regular.
     const bystanders = new Moves(system.support.requests, 1)
       .probes([], [], false)
       .filter(({ f }) => f !== move.f && this.profiles.has(f) && !this.cachedReads.has(f));

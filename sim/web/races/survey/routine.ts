@@ -17,7 +17,7 @@ interface Trace extends Pick<Change, 'store' | 'place'> {
   readonly pattern: string;
   /** `touched`: a key was written, but has the same value as before. */
   readonly effect: 'added' | 'set' | 'removed' | 'touched';
-  /** Those that were set. */
+  /** The fields that were set. */
   readonly fields: readonly string[];
 }
 
@@ -113,7 +113,8 @@ export class Routine {
       fields.every((field) => other.fields.map(withoutIds).includes(withoutIds(field)));
     if (byRead.filter((traces) => traces.some(setsFields)).length >= this.#readsMin) return true;
     if (store !== 'redis') return false;
-    // Statistics by route or status are a hash with a field for each. If a request queries it, all reads must have fields of their own.
+    // Statistics by route or status are a hash with a field for each. One that a request queries only counts as such
+    // if each read sets exactly one field, and no two set the same.
     const names = byRead.map((traces) => traces.flatMap((other) => other.fields));
     return isQueried
       ? names.length > 2 &&

@@ -29,7 +29,7 @@ export class SampledLogs {
       );
   }
 
-  /** Those that are known so far, as entries for `ignore`. */
+  /** The sampled logs that are known so far, as entries for `ignore`. */
   get tables(): string[] {
     const sporadic = [...this.#additions.values()].flatMap((calls) =>
       [...new Set(calls.flat())].filter((table) => calls.some((tables) => !tables.includes(table))),

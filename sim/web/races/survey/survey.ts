@@ -14,13 +14,13 @@ import { affects, courseOf, dataOf, type Profiler, type RequestProfile, type Sit
 
 /** How many walks are tried for a request that is refused, and for one that succeeds without a visible effect. */
 const attemptsMax = { refused: 60, idle: 8 };
-/** So many values of a range are tried. Twice as many variants of a request are repeated until something runs out. */
+/** The number of values of a range that are tried. Twice as many variants of a request are repeated until something runs out. */
 const valuesMax = 4;
-/** A request that is refused is tried after so many other writes in further ways. */
+/** The number of preceding writes after which a refused request gets further attempts. */
 const statesMax = 4;
 /** A request is repeated this often in search of the last item in stock, or the end of a quota. `limits.ts` goes on from there. */
 const repeatsMax = 12;
-/** After so many other requests, a request is tried in search of another course. */
+/** The number of other requests after which a request is tried in search of another course. */
 const neighboursMax = 8;
 const situationsMax = 5;
 

@@ -7,7 +7,7 @@ import type { Meeting } from './pairs.ts';
 import type { Profiler } from './profiles.ts';
 
 const probesMax = 12;
-/** So many reads show what is done for every request. */
+/** The most reads that are sent to show what is done for every request. */
 const routineReadsMax = 3;
 
 /**

@@ -14,7 +14,7 @@ import type { Profiler } from './profiles.ts';
 
 const runs = 3;
 const operationsPerRun = 30;
-/** An operation meets so many of those that have followed it. */
+/** The number of later operations that each one meets. */
 const reach = 9;
 const probesMax = 8;
 
