@@ -46,19 +46,15 @@ const programs = [
   ...testsIn('engine/run', 'vacuity settings/draw settings/alternatives read-back data-invariants'),
   ...testsIn('engine/scenario', 'fuzz mixed'),
   ...testsIn('zoo', 'correct known-bad shrunk minimal regressions planted'),
+  ...testsIn('zoo', 'faults pins saved-failures swarm syncs'),
   ...testsIn('.', 'sweep/load/migrations engine/world/nemesis sweep/findings/triage'),
   ...testsIn('.', 'sandbox/threads/workers platform/engines'),
   ...testsIn('.', 'contract/node probes/node exports programs/commands engine/world/determinism'),
+  ...testsIn('.', 'check/models/references protocols/transactions/crashes'),
   'test/sweep/pages/',
 ];
 /** Playwright enables async hooks for good, which slows down every later simulation in its process. So these run last. */
 const inBrowser = ['test/sweep/pages/', 'test/site.test.ts'];
-/** These only run for a release, or if the command names them. `SKERRY_LONG=1` adds those of the zoo. */
-const forReleases = [
-  ...testsIn('.', 'site check/models/references protocols/transactions/crashes'),
-  ...testsIn('.', 'cli/starter cli/devices testing/pools programs/databases/volatile-functions'),
-  ...testsIn('zoo', 'faults pins saved-failures swarm syncs'),
-];
 /** `npm run check` runs these, which only read the source code. */
 const houseRules = ['test/house.test.ts', 'test/house/'];
 const onlyPrograms = process.env.SKERRY_PROGRAMS === '1';
@@ -91,9 +87,9 @@ const leftOut =
 
 const others = [
   ...(onlyPrograms || isRelease || isLong || named.length > 0 ? [] : programs),
-  ...(isRelease ? [] : forReleases),
+  'test/site.test.ts',
   ...houseRules,
-].filter((path) => !(isLong && path.startsWith('test/zoo/')));
+];
 
 export default defineConfig({
   plugins: [plainExports],

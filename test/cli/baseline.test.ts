@@ -2,7 +2,7 @@
 import { readFileSync, renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, expect, test } from 'vitest';
-import { isRelease, releaseTest } from '../release.ts';
+import { isRelease } from '../release.ts';
 import { workplace } from './skerry.ts';
 
 const { folder, write, skerry, reported } = workplace();
@@ -116,7 +116,7 @@ test('a warning only fails if the scenario says so', async () => {
   expect(await run('--bail', '--set', 'warnings=fail')).toMatchObject({ code: 1 });
 });
 
-releaseTest('a harmless race that was kept fails its regression test, without any setting', async () => {
+test('a harmless race that was kept fails its regression test, without any setting', async () => {
   await skerry('keep', 'skerry.yaml', 'draft', '--seed', '1');
   expect(read('regressions/draft.yaml')).not.toContain('warnings:');
   expect(await skerry('run', 'regressions/draft.yaml')).toMatchObject({ code: 1 });

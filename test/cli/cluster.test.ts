@@ -16,7 +16,7 @@ import {
   type OptionTable,
   overlap,
 } from '../../sim/engine/index.ts';
-import { isRelease, sample } from '../release.ts';
+import { isRelease } from '../release.ts';
 import { Cluster, idsOf } from './cluster.ts';
 import { workplace } from './skerry.ts';
 
@@ -114,7 +114,7 @@ function tokensGrow(history: History): string | undefined {
 }
 
 describe(`${servers} processes, one of which is killed and comes back`, { timeout: 120_000 }, () => {
-  test.each(sample(kinds))('$protocol', async (kind) => {
+  test.each(kinds)('$protocol', async (kind) => {
     const { protocol: name, operations, options = [], victim, judge, agreed } = kind;
     const protocol = catalogue.protocols.get(name)!;
     const workload = catalogue.workloads.get(kind.workload)!;

@@ -5,7 +5,6 @@ import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
 import { nodeHost } from '../../protocols/node-host.ts';
 import { freePorts } from '../contract/node.ts';
-import { releaseTest } from '../release.ts';
 import { Cluster } from './cluster.ts';
 import { withEnoughTime } from './enough-time.ts';
 import { protocol as sound } from './fixtures/sound.ts';
@@ -67,7 +66,7 @@ describe('0: done', slow, () => {
     expect(await checked(...words)).toMatchObject({ code: 0, report: { check } });
   });
 
-  releaseTest('a workload without a model is judged by its own check', async () => {
+  test('a workload without a model is judged by its own check', async () => {
     cluster = await Cluster.start(place, 'events/log', ['n1']);
     const words = ['events/log', '--servers', cluster.servers, '--operations', '50'];
     expect(await checked(...words)).toMatchObject({
@@ -89,7 +88,7 @@ describe('0: done', slow, () => {
     expect(report.next).toBe('skerry check .skerry/history.jsonl --model MODEL');
   });
 
-  releaseTest('clients use the options of the servers, except for client options', async () => {
+  test('clients use the options of the servers, except for client options', async () => {
     cluster = await Cluster.start(place, fixture('diary'), ['w1'], ['--set', 'copies=7']);
     const words = [
       'cluster',
@@ -193,7 +192,7 @@ describe('1: broken', slow, () => {
     expect(await skerry('check', 'lost.jsonl', '--model', 'kv')).toMatchObject({ code: 1 });
   });
 
-  releaseTest('a client that does not catch an error', async () => {
+  test('a client that does not catch an error', async () => {
     const store = readFileSync(fixture('store'), 'utf8').replace(
       /'(\.\.\/)+protocols\/host\.ts'/,
       "'skerry/host'",
@@ -224,7 +223,7 @@ describe('2: unknown', slow, () => {
     expect(code).toBe(2);
   });
 
-  releaseTest('too few servers answer for any operation to succeed', async () => {
+  test('too few servers answer for any operation to succeed', async () => {
     cluster = await Cluster.start(
       place,
       'raft',

@@ -3,7 +3,6 @@
 import { existsSync, mkdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { releaseTest, sample } from '../release.ts';
 import { withEnoughTime } from './enough-time.ts';
 import { failureIn, fixture, scenario, skerryIn, workplace } from './skerry.ts';
 
@@ -61,7 +60,7 @@ describe('0: as expected', slow, () => {
     expect((await start(['--version']).ended).out).toMatch(/^\d+\.\d+\.\d+\n$/);
   });
 
-  releaseTest('the files that init writes work and are not overwritten', async () => {
+  test('the files that init writes work and are not overwritten', async () => {
     expect((await skerry('init', 'first/ledger')).code).toBe(0);
     expect(await skerry('run', 'first/ledger.yaml', '--seeds', '10')).toMatchObject({ code: 0, error: '' });
     const again = await skerry('init', 'first/ledger');
@@ -70,20 +69,15 @@ describe('0: as expected', slow, () => {
 });
 
 describe('1: a violation', slow, () => {
-  test.each(
-    sample(
-      [
-        ['endless-loop', 'no-livelock', ' on n', 'endless-loop.ts:'],
-        ['leak', 'memory-bounded', ' on n'],
-        ['throwing-handler', 'no-uncaught-error', 'the map is upside down'],
-        ['unhandled-rejection', 'no-uncaught-error', 'nobody was listening'],
-        ['endless-await', 'no-livelock', 'endless-await.ts:'],
-        ['throwing-program', 'no-uncaught-error', 'no map to be found'],
-        ['zero-time-loop', 'no-livelock', ''],
-      ],
-      5,
-    ),
-  )('%s', async (name, check, ...parts) => {
+  test.each([
+    ['endless-loop', 'no-livelock', ' on n', 'endless-loop.ts:'],
+    ['leak', 'memory-bounded', ' on n'],
+    ['throwing-handler', 'no-uncaught-error', 'the map is upside down'],
+    ['unhandled-rejection', 'no-uncaught-error', 'nobody was listening'],
+    ['endless-await', 'no-livelock', 'endless-await.ts:'],
+    ['throwing-program', 'no-uncaught-error', 'no map to be found'],
+    ['zero-time-loop', 'no-livelock', ''],
+  ])('%s', async (name, check, ...parts) => {
     const file = write(`${name}.yaml`, scenario(fixture(name)));
     // Only endless loops should run into the watchdog, however long the other programs take.
     const budget = name.startsWith('endless') ? 'event=1s' : 'event=1m';
@@ -120,17 +114,14 @@ describe('1: a violation', slow, () => {
     expect(code).toBe(1);
   });
 
-  releaseTest(
-    '--bail ends scenarios that share a budget at the first failure, and leaves them out',
-    async () => {
-      const words = ['long.yaml', 'throwing-handler.yaml', '--seeds', '100000', '--budget', '50s', '--bail'];
-      const { code, report } = await reported('run', ...words);
-      expect(report.sweeps).toMatchObject([
-        { scenario: expect.stringContaining('throwing-handler'), stopped: 'bail' },
-      ]);
-      expect(code).toBe(1);
-    },
-  );
+  test('--bail ends scenarios that share a budget at the first failure, and leaves them out', async () => {
+    const words = ['long.yaml', 'throwing-handler.yaml', '--seeds', '100000', '--budget', '50s', '--bail'];
+    const { code, report } = await reported('run', ...words);
+    expect(report.sweeps).toMatchObject([
+      { scenario: expect.stringContaining('throwing-handler'), stopped: 'bail' },
+    ]);
+    expect(code).toBe(1);
+  });
 });
 
 describe('2 and 3: no verdict', slow, () => {
@@ -175,7 +166,7 @@ describe('130: interrupted', slow, () => {
     return started;
   }
 
-  test.each(sample(['SIGTERM', 'SIGINT'] as const))(
+  test.each(['SIGTERM', 'SIGINT'] as const)(
     '%s prints a complete report of the results so far',
     async (signal) => {
       const { child, ended } = await underWay(signal);
@@ -190,7 +181,7 @@ describe('130: interrupted', slow, () => {
     },
   );
 
-  releaseTest('the summary counts the scenarios that were not run', async () => {
+  test('the summary counts the scenarios that were not run', async () => {
     const options = ['--seeds', '100000', '--jobs', '1', '--reporter', 'json:two.json'];
     const { child, ended } = start(['run', 'long.yaml', 'raft/partition', ...options]);
     await expect.poll(() => statSync(join(folder, 'two.json.journal')).size, slow).toBeGreaterThan(1000);
@@ -208,14 +199,14 @@ describe('130: interrupted', slow, () => {
     expect(await ended).toMatchObject({ code: 130, out: '', error: expect.stringMatching(/interrupted\n$/) });
   });
 
-  releaseTest('the second interrupt ends it immediately', async () => {
+  test('the second interrupt ends it immediately', async () => {
     const { child, ended } = await underWay('twice');
     child.kill('SIGINT');
     setTimeout(() => child.kill('SIGTERM'), 700);
     expect((await ended).code).toBe(130);
   });
 
-  releaseTest('--budget adds branches to the seeds', async () => {
+  test('--budget adds branches to the seeds', async () => {
     const words = ['election/swarm', '--seeds', '80', '--set', 'duration=2s', '--budget', '10m'];
     const { report } = await reported('run', ...words);
     expect(report.results.filter(({ seed }) => seed.includes('~'))).toHaveLength(2);
@@ -309,7 +300,7 @@ describe('output', slow, () => {
   });
 });
 
-test.each(sample(['run', 'replay']))(
+test.each(['run', 'replay'])(
   'in a terminal, %s says that it is loading, and erases that line before an error',
   async (command) => {
     const preload = write('terminal.cjs', 'process.stderr.isTTY = true;');

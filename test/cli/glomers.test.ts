@@ -1,7 +1,6 @@
 /** The Gossip Glomers, with their official commands but for a shorter time: a solution passes, and its typical mistake does not. */
 import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
-import { releaseTest, sample } from '../release.ts';
 import { workplace } from './skerry.ts';
 
 const { skerry, write } = workplace();
@@ -27,46 +26,44 @@ const kafka = '-w kafka --concurrency 2n --time-limit 1 --rate 1000';
 const txn = '-w txn-rw-register --concurrency 2n --availability total';
 const busy = '--time-limit 2 --rate 300';
 
-test.each(
-  sample([
-    ['1', 'echo', '-w echo --node-count 1 --time-limit 10', 'echoed'],
-    [
-      '2',
-      'ids',
-      `-w unique-ids --time-limit 2 --rate 1000 --node-count 3 --availability total ${partition}`,
-      'unique-ids',
-    ],
-    ['3a', 'keeps messages', '-w broadcast --node-count 1 --time-limit 20 --rate 10', 'elements-kept'],
-    ['3b', 'passes messages on', '-w broadcast --node-count 5 --time-limit 5 --rate 10', 'elements-kept'],
-    [
-      '3c',
-      'repeats messages',
-      `-w broadcast --node-count 5 --time-limit 10 --rate 10 ${partition}`,
-      'elements-kept',
-    ],
-    ['4', 'counter', `-w g-counter --node-count 3 --rate 100 --time-limit 2 ${partition}`, 'counters-agree'],
-    ['5a', 'own log', `${kafka} --node-count 1`, 'messages-delivered'],
-    ['5b and 5c', 'shared log', `${kafka} --node-count 2`, 'event-log'],
-    [
-      '6a',
-      'registers',
-      `${txn} ${busy} --node-count 1 --consistency-models read-uncommitted`,
-      'transactions-isolated',
-    ],
-    [
-      '6b',
-      'available registers',
-      `${txn} --node-count 2 --consistency-models read-uncommitted --time-limit 10 --rate 20 ${partition}`,
-      'available',
-    ],
-    [
-      '6c',
-      'committed registers',
-      `${txn} ${busy} --node-count 2 --consistency-models read-committed ${partition}`,
-      'transactions-isolated',
-    ],
-  ]),
-)('challenge %s', async (_, solution, flags, check) => {
+test.each([
+  ['1', 'echo', '-w echo --node-count 1 --time-limit 10', 'echoed'],
+  [
+    '2',
+    'ids',
+    `-w unique-ids --time-limit 2 --rate 1000 --node-count 3 --availability total ${partition}`,
+    'unique-ids',
+  ],
+  ['3a', 'keeps messages', '-w broadcast --node-count 1 --time-limit 20 --rate 10', 'elements-kept'],
+  ['3b', 'passes messages on', '-w broadcast --node-count 5 --time-limit 5 --rate 10', 'elements-kept'],
+  [
+    '3c',
+    'repeats messages',
+    `-w broadcast --node-count 5 --time-limit 10 --rate 10 ${partition}`,
+    'elements-kept',
+  ],
+  ['4', 'counter', `-w g-counter --node-count 3 --rate 100 --time-limit 2 ${partition}`, 'counters-agree'],
+  ['5a', 'own log', `${kafka} --node-count 1`, 'messages-delivered'],
+  ['5b and 5c', 'shared log', `${kafka} --node-count 2`, 'event-log'],
+  [
+    '6a',
+    'registers',
+    `${txn} ${busy} --node-count 1 --consistency-models read-uncommitted`,
+    'transactions-isolated',
+  ],
+  [
+    '6b',
+    'available registers',
+    `${txn} --node-count 2 --consistency-models read-uncommitted --time-limit 10 --rate 20 ${partition}`,
+    'available',
+  ],
+  [
+    '6c',
+    'committed registers',
+    `${txn} ${busy} --node-count 2 --consistency-models read-committed ${partition}`,
+    'transactions-isolated',
+  ],
+])('challenge %s', async (_, solution, flags, check) => {
   expect(await run(solution, false, flags, '--seeds', '2')).toMatchObject({ code: 0 });
   // Some mistakes show in half of the runs.
   const seeds = ['counter', 'available registers', 'repeats messages'].includes(solution) ? '16' : '3';
@@ -76,7 +73,7 @@ test.each(
   expect(out).not.toContain('"no-uncaught-error"');
 });
 
-releaseTest('challenges 3d and 3e are graded by the printed figures', async () => {
+test('challenges 3d and 3e are graded by the printed figures', async () => {
   const figuresOf = async (isWrong: boolean) => {
     const flags = '-w broadcast --node-count 25 --time-limit 2 --rate 100 --latency 100';
     const { code, out } = await run('sends batches', isWrong, flags, '--seeds', '1');

@@ -1,6 +1,5 @@
 /** Text from users and from the network never controls the terminal, whichever command prints it. */
 import { expect, test } from 'vitest';
-import { sample } from '../release.ts';
 import { Cluster } from './cluster.ts';
 import { type Ended, fixture, scenario, workplace } from './skerry.ts';
 
@@ -44,38 +43,28 @@ function expectHarmless({ out, error }: Ended): void {
 
 const colored = (...words: string[]): Promise<Ended> => place.start(words, { FORCE_COLOR: '1' }).ended;
 
-test.each(
-  sample(
-    [
-      ['run', 'hostile.yaml', '--seed', '1', '--reporter', 'verbose', '--budget', 'shrink=100000'],
-      ['replay', 'hostile.yaml', '--seed', '1', '--log', 'n1'],
-      ['run', 'hostile.yaml', '--seed', '1', '--reporter', 'json', '--no-shrink'],
-      ['replay', 'hostile.yaml', '--seed', '1', '--until', '1s'],
-      ['replay', 'hostile.yaml', '--seed', '1', '--budget', '100000'],
-      ['analyze', 'compare', 'hostile.yaml', '--seeds', '1'],
-      ['run', '--dry-run', 'hostile.yaml'],
-      ['check', 'history.jsonl', '--model', 'kv'],
-    ],
-    2,
-  ),
-)('skerry %s %s %s %s %s', async (...words) => {
+test.each([
+  ['run', 'hostile.yaml', '--seed', '1', '--reporter', 'verbose', '--budget', 'shrink=100000'],
+  ['replay', 'hostile.yaml', '--seed', '1', '--log', 'n1'],
+  ['run', 'hostile.yaml', '--seed', '1', '--reporter', 'json', '--no-shrink'],
+  ['replay', 'hostile.yaml', '--seed', '1', '--until', '1s'],
+  ['replay', 'hostile.yaml', '--seed', '1', '--budget', '100000'],
+  ['analyze', 'compare', 'hostile.yaml', '--seeds', '1'],
+  ['run', '--dry-run', 'hostile.yaml'],
+  ['check', 'history.jsonl', '--model', 'kv'],
+])('skerry %s %s %s %s %s', async (...words) => {
   const ended = await colored(...words);
   expect(ended.code).toBeLessThan(64);
   expectHarmless(ended);
 });
 
-test.each(
-  sample(
-    [
-      ['run', '.'],
-      ['check', 'bad.jsonl', '--model', 'kv'],
-      [attack],
-      ['run', '--dry-run', '.'],
-      ['list', attack],
-    ],
-    3,
-  ),
-)('errors: skerry %j %j', async (...words) => {
+test.each([
+  ['run', '.'],
+  ['check', 'bad.jsonl', '--model', 'kv'],
+  [attack],
+  ['run', '--dry-run', '.'],
+  ['list', attack],
+])('errors: skerry %j %j', async (...words) => {
   const ended = await colored(...words);
   expect(ended.code).toBe(64);
   expectHarmless(ended);

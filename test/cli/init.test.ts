@@ -7,7 +7,6 @@ import { parse } from 'yaml';
 import { environmentOf } from '../../sim/init/reading/environment.ts';
 import { hasPackages, inPackages } from '../packages/installed.ts';
 import { hasServers } from '../programs/databases/servers.ts';
-import { releaseTest } from '../release.ts';
 import { skerryIn, workplace } from './skerry.ts';
 
 const { folder, write, start } = workplace('built');
@@ -95,7 +94,7 @@ describe('skerry init', slow, () => {
     expect(scenario()).toBe(before);
   });
 
-  releaseTest.skipIf(!hasServers)(
+  test.skipIf(!hasServers)(
     'gets past a workspace, an invalid document, another kind of token and a request that is unsupported',
     async () => {
       const { path, skerry } = project('workspace', {
@@ -137,7 +136,7 @@ describe('skerry init', slow, () => {
     expect(await skerry('init')).toMatchObject({ code: 64, error: expect.stringContaining('next build') });
   });
 
-  releaseTest.skipIf(!hasServers)('finds a database that only a framework connects to', async () => {
+  test.skipIf(!hasServers)('finds a database that only a framework connects to', async () => {
     const { skerry, scenario } = project('framework', {
       'package.json': '{ "dependencies": { "@adonisjs/redis": "*" } }',
       '.env.example': 'REDIS_CONNECTION=main\nREDIS_HOST=127.0.0.1',
@@ -149,13 +148,13 @@ describe('skerry init', slow, () => {
 
   const endless = 'setTimeout(() => {\n  for (;;);\n});';
 
-  releaseTest('gives up on a program with an endless loop', async () => {
+  test('gives up on a program with an endless loop', async () => {
     const { code, out } = await project('endless', { 'main.js': endless }).skerry('init', 'main.js');
     expect(out).toMatch(/is stuck in an infinite loop \(at main.js:\d/);
     expect(code).toBe(2);
   });
 
-  releaseTest.skipIf(!hasServers)('gives up on a migration with an endless loop', async () => {
+  test.skipIf(!hasServers)('gives up on a migration with an endless loop', async () => {
     const { skerry } = project('endless-migration', {
       'package.json': '{ "scripts": { "start": "node main.js", "migrate": "node migrate.js" } }',
       'compose.yaml': 'services: { db: { image: postgres } }',
@@ -167,22 +166,19 @@ describe('skerry init', slow, () => {
     );
   });
 
-  releaseTest(
-    "names the variable with an unknown host first, and leaves the owner's machines alone",
-    async () => {
-      const text = `schema: 1\nname: mine\nextends: ./skerry.learnt.yaml\nmachines: { api: { run: ./main.js, env: { STORE: 'postgres:5432' } } }\n`;
-      const { skerry, scenario } = project('unknown-host', {
-        'skerry.yaml': text,
-        'openapi.yaml': `{ openapi: 3.0.0, info: { title: t, version: '1' }, paths: { /items: { post: {} } } }`,
-        'main.js': `require('http').createServer((_, response) =>
+  test("names the variable with an unknown host first, and leaves the owner's machines alone", async () => {
+    const text = `schema: 1\nname: mine\nextends: ./skerry.learnt.yaml\nmachines: { api: { run: ./main.js, env: { STORE: 'postgres:5432' } } }\n`;
+    const { skerry, scenario } = project('unknown-host', {
+      'skerry.yaml': text,
+      'openapi.yaml': `{ openapi: 3.0.0, info: { title: t, version: '1' }, paths: { /items: { post: {} } } }`,
+      'main.js': `require('http').createServer((_, response) =>
         require('net').connect(...process.env.STORE.split(':').reverse()).on('error', () => response.writeHead(500).end())).listen(80);`,
-      });
-      const { code, out } = await skerry('init');
-      expect(out).toMatch(/^✗ no route works, because the host postgres is unknown\n/);
-      expect(out).toContain('STORE: db:5432\n      db:\n        service: postgres');
-      expect([code, scenario()]).toEqual([2, text]);
-    },
-  );
+    });
+    const { code, out } = await skerry('init');
+    expect(out).toMatch(/^✗ no route works, because the host postgres is unknown\n/);
+    expect(out).toContain('STORE: db:5432\n      db:\n        service: postgres');
+    expect([code, scenario()]).toEqual([2, text]);
+  });
 
   test('writes no protocol in a project that depends on packages', async () => {
     const { skerry } = project('scriptless', { 'package.json': '{ "dependencies": { "some-cms": "*" } }' });
@@ -192,7 +188,7 @@ describe('skerry init', slow, () => {
     });
   });
 
-  releaseTest.skipIf(!hasServers || !hasPackages)(
+  test.skipIf(!hasServers || !hasPackages)(
     'supplies the variables and the database that a program complains about',
     async () => {
       const { path, skerry, scenario } = project('demanding', {
@@ -210,7 +206,7 @@ describe('skerry init', slow, () => {
     },
   );
 
-  releaseTest.skipIf(!hasPackages || !hasServers)(
+  test.skipIf(!hasPackages || !hasServers)(
     'leads to a race behind a login, in Postgres at localhost',
     async () => {
       const { path, skerry, scenario } = project('shop', {

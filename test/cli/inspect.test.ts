@@ -3,7 +3,6 @@ import { readFileSync } from 'node:fs';
 import { SourceMap } from 'node:module';
 import { join } from 'node:path';
 import { describe, expect, onTestFinished, test } from 'vitest';
-import { releaseTest } from '../release.ts';
 import { DebuggerClient } from './debugger-client.ts';
 import { scenario, workplace } from './skerry.ts';
 
@@ -80,7 +79,7 @@ describe('replay with a debugger', { timeout: 120_000 }, () => {
     expect((await ended).error).toMatch(/paused at 1\.5\d\ds on app/);
   });
 
-  releaseTest('pauses at an event of the trace, where Ctrl-C ends it', async () => {
+  test('pauses at an event of the trace, where Ctrl-C ends it', async () => {
     const { out } = await skerry('replay', 'ticker.yaml', '--seed', '1', '--trace', 'trace.ndjson');
     expect(ticksIn(out)).toEqual(printed);
     const lines = readFileSync(join(folder, 'trace.ndjson'), 'utf8').split('\n');

@@ -3,7 +3,6 @@ import { execFileSync } from 'node:child_process';
 import { mkdirSync, readFileSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, expect, test } from 'vitest';
-import { releaseTest } from '../release.ts';
 import { fencesOf, writeFences } from '../reports/fences.ts';
 import { failureIn, main, oneProcessor, readOnlyStore, scenario, workplace } from './skerry.ts';
 
@@ -62,7 +61,7 @@ test('keep shrinks a failure, and reports take it and its test for one finding',
   expect(merged).toMatchObject({ code: 1, report: { groups: report.groups } });
 });
 
-releaseTest('the recipe for git bisect finds the commit, and skips those that cannot run', slow, () => {
+test('the recipe for git bisect finds the commit, and skips those that cannot run', slow, () => {
   const guide = readFileSync(new URL('../../docs/guides/replaying.md', import.meta.url), 'utf8');
   const fences = fencesOf(guide.slice(guide.indexOf('## Find the commit')));
   writeFences(fences, folder);

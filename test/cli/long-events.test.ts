@@ -1,7 +1,6 @@
 /** A request that uses up the time of its event. None of these loops ends, so that no result depends on the speed of the machine. */
 import { isBuiltin } from 'node:module';
 import { expect, test } from 'vitest';
-import { releaseTest } from '../release.ts';
 import { workplace } from './skerry.ts';
 
 const { write, reported, skerry } = workplace();
@@ -44,18 +43,16 @@ test('a request that keeps reading other files has reached a limit', () =>
 
 test('so has one that only computes', () => expectLimit('for (let sum = 0; ; ) sum += 1;'));
 
-releaseTest('one that keeps reading the same file is stuck', () =>
-  expectEndlessLoop("fs.writeFileSync('/tmp/lock', 'held'); while (fs.readFileSync('/tmp/lock', 'utf8'));"),
-);
+test('one that keeps reading the same file is stuck', () =>
+  expectEndlessLoop("fs.writeFileSync('/tmp/lock', 'held'); while (fs.readFileSync('/tmp/lock', 'utf8'));"));
 
 if (isBuiltin('node:sqlite')) {
   const prepare = "const echo = new (require('node:sqlite').DatabaseSync)(':memory:').prepare('select ?');";
   test('a request that keeps sending other statements has reached a limit', () =>
     expectLimit(`${prepare} for (let row = 0; ; row += 1) echo.get(row);`));
 
-  releaseTest('one that keeps sending the same statement is stuck', () =>
-    expectEndlessLoop(`${prepare} while (echo.get(1));`),
-  );
+  test('one that keeps sending the same statement is stuck', () =>
+    expectEndlessLoop(`${prepare} while (echo.get(1));`));
 }
 
 test('skerry try names the limit, too', async () => {

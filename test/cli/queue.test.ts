@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { freePorts } from '../contract/node.ts';
-import { isRelease, releaseTest } from '../release.ts';
+import { isRelease } from '../release.ts';
 import { readOnlyStore, scenario, workplace } from './skerry.ts';
 
 const hasRedis = spawnSync('redis-server', ['--version']).status === 0;
@@ -74,7 +74,7 @@ describe.skipIf(!hasRedis)('a queue (skipped without redis-server)', { timeout: 
     expect(reportIn('queue.json')).toEqual(reportIn('alone.json'));
   });
 
-  releaseTest('the parts of an agenda give the same findings as without a queue', async () => {
+  test('the parts of an agenda give the same findings as without a queue', async () => {
     const command = [
       'run',
       'programs/lost-update/bug',
@@ -137,7 +137,7 @@ describe.skipIf(!hasRedis)('a queue (skipped without redis-server)', { timeout: 
       expect(there).toHaveLength(here!.length);
     });
 
-  releaseTest('a worker with another program refuses to work', async () => {
+  test('a worker with another program refuses to work', async () => {
     write('here/store.mjs', readOnlyStore('null'));
     write('there/store.mjs', readOnlyStore('7'));
     write('here/store.yaml', scenario('./store.mjs', { nodes: '1' }));

@@ -160,8 +160,7 @@ describe('the life of a bug', slow, () => {
   test('everything is green once it is fixed', async () => {
     write('store.mjs', store(true));
     expect(await signal('run', 'store.yaml', '--seed', '1')).toBe(green);
-    // A replay always tries other timings, so CI only runs the one below.
-    for (const words of commands().filter(([command]) => isRelease || command === 'run'))
+    for (const words of commands())
       expect(await signal(...words, ...onlySeed('1')), words.join(' ')).toBe(green);
     expect(await replayed()).toEqual({
       code: 0,

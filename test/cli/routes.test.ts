@@ -4,7 +4,6 @@ import { symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, test } from 'vitest';
 import { hasPackages, inPackages, withoutPackages } from '../packages/installed.ts';
-import { releaseTest } from '../release.ts';
 import { workplace } from './skerry.ts';
 
 const { folder, write, skerry, reported } = workplace();
@@ -69,34 +68,31 @@ describe.skipIf(!hasPackages)(`a service in a repository (${withoutPackages})`, 
     ]);
   });
 
-  releaseTest(
-    'a new route that nothing requests is inconclusive, even if the service dies of any other path',
-    async () => {
-      write(
-        'api.js',
-        api(
-          atomic,
-          "app.post('/coupon', (_, response) => {\n  response.end();\n});\napp.use(() => process.exit(1));\n",
-        ),
-      );
-      write(
-        'clean.yaml',
-        '{ extends: ./skerry.yaml, schema: 1, name: clean, workload: { requests: { restock: null, double: null } } }',
-      );
-      git('add', 'clean.yaml');
-      git('commit', '-qm', 'second');
-      const { code, out } = await skerry(
-        'run',
-        'clean.yaml',
-        '--changed',
-        'HEAD',
-        '--set',
-        'workload.leftOut={ other: [/restock, /double] }',
-      );
-      expect(out).toMatch(/POST \/coupon may change data.*run skerry init clean\.yaml/s);
-      expect(code).toBe(2);
-    },
-  );
+  test('a new route that nothing requests is inconclusive, even if the service dies of any other path', async () => {
+    write(
+      'api.js',
+      api(
+        atomic,
+        "app.post('/coupon', (_, response) => {\n  response.end();\n});\napp.use(() => process.exit(1));\n",
+      ),
+    );
+    write(
+      'clean.yaml',
+      '{ extends: ./skerry.yaml, schema: 1, name: clean, workload: { requests: { restock: null, double: null } } }',
+    );
+    git('add', 'clean.yaml');
+    git('commit', '-qm', 'second');
+    const { code, out } = await skerry(
+      'run',
+      'clean.yaml',
+      '--changed',
+      'HEAD',
+      '--set',
+      'workload.leftOut={ other: [/restock, /double] }',
+    );
+    expect(out).toMatch(/POST \/coupon may change data.*run skerry init clean\.yaml/s);
+    expect(code).toBe(2);
+  });
 
   test('a GET route that nothing requests is inconclusive if it writes', async () => {
     const reads = `app.get('/stock', (_, response) => response.json(readFileSync('stock', 'utf8')));
@@ -118,7 +114,7 @@ app.get('/reset/:id', async (_, response) => {
     ]);
   });
 
-  releaseTest('a change to the documentation selects nothing', async () => {
+  test('a change to the documentation selects nothing', async () => {
     write('api.js', api(atomic));
     const { code, out } = await skerry('run', '--changed', 'HEAD');
     expect([code, out]).toEqual([0, expect.stringContaining('covered: nothing')]);

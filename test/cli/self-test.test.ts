@@ -4,7 +4,6 @@ import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { knownNodes } from '../../sim/platform/installation.ts';
-import { releaseTest } from '../release.ts';
 import { fixture, scenario, workplace } from './skerry.ts';
 
 const { folder, write, start } = workplace('built');
@@ -31,13 +30,13 @@ test('a Node that fails the self-test is unsupported, which is said once, with t
   expect((await run('app.yaml', 'failing')).code).toBe(0);
 });
 
-releaseTest('a Node that has passed is not tested again', async () => {
+test('a Node that has passed is not tested again', async () => {
   expect((await run('app.yaml', 'passing')).code).toBe(0);
   expect(readdirSync(join(folder, 'passing/skerry'))).not.toEqual([]);
   expect((await run('app.yaml', 'passing', true)).code).toBe(0);
 });
 
-releaseTest('a scenario without programs needs no self-test', async () => {
+test('a scenario without programs needs no self-test', async () => {
   expect((await run('protocol.yaml', 'unused')).code).toBe(0);
   expect(existsSync(join(folder, 'unused/skerry'))).toBe(false);
 });

@@ -16,7 +16,6 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { hasServers, withoutServers } from '../programs/databases/servers.ts';
-import { releaseTest, sample } from '../release.ts';
 import { main } from './skerry.ts';
 
 const scenario = `schema: 1
@@ -78,7 +77,7 @@ function processesIn(folder: string): string[] {
 const segments = () => readFileSync('/proc/sysvipc/shm', 'utf8');
 
 describe.skipIf(!hasServers)(`real servers (${withoutServers})`, () => {
-  test.for(sample(['SIGINT', 'SIGKILL'] as const))(
+  test.for(['SIGINT', 'SIGKILL'] as const)(
     'leave no process, file or shared memory after %s',
     async (signal) => {
       const { start, servers, folders } = project();
@@ -93,7 +92,7 @@ describe.skipIf(!hasServers)(`real servers (${withoutServers})`, () => {
     },
   );
 
-  releaseTest('run for an ordinary user without a home', async () => {
+  test('run for an ordinary user without a home', async () => {
     const { start, folders } = project();
     const idOf = (option: string) => Number(execFileSync('id', [option, 'nobody']));
     const account = isRoot ? { uid: idOf('-u'), gid: idOf('-g') } : {};

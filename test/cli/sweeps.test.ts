@@ -6,7 +6,6 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { beforeAll, expect, test } from 'vitest';
 import type { JsonReport } from '../../reports/formats/json.ts';
 import { checkBody } from '../../sim/testing/body.ts';
-import { releaseTest } from '../release.ts';
 import { type Ended, readOnlyStore, scenario, workplace } from './skerry.ts';
 
 const { folder, write, skerry, start } = workplace();
@@ -88,7 +87,7 @@ test('reporters of recorded runs also get one if nothing fails', { timeout: 60_0
   expect(lines.some((line) => /^skerry_state\{.*name="lags\.n\d\.lagMs"/.test(line))).toBe(true);
 });
 
-releaseTest('a failure is shown while its sweep is still running', async () => {
+test('a failure is shown while its sweep is still running', async () => {
   write('wrong.ts', readOnlyStore('1'));
   const file = write('wrong.yaml', scenario('./wrong.ts', { nodes: '1' }));
   const { child, ended } = start(['run', file, '--seeds', '1000000', '--jobs', '1']);

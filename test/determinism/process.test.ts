@@ -2,7 +2,6 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { sweep } from '../../sim/sweep/runner/sweep.ts';
 import { WorkerPool } from '../../sim/sweep/runner/worker-pool.ts';
-import { releaseTest, sample } from '../release.ts';
 import { essence, loadedNamed, outcomeOf, scenarioNames, shortened } from './runs.ts';
 
 const pool = new WorkerPool();
@@ -10,7 +9,7 @@ afterAll(() => pool.close());
 
 const seeds = ['1', '2', '3', '4'];
 
-describe.each(sample(scenarioNames))('%s', async (name) => {
+describe.each(scenarioNames)('%s', async (name) => {
   const loaded = await loadedNamed(name);
   const scenario = shortened(loaded.scenario);
   const once = async (seed: string) => essence(await outcomeOf(scenario, seed));
@@ -42,7 +41,7 @@ describe.each(sample(scenarioNames))('%s', async (name) => {
     expect(essence(await outcomeOf(scenario, '4', { way: 'hop' }))).toEqual(alone[3]);
   });
 
-  releaseTest('1 and 2 workers give the results of a single thread, in the same order', async () => {
+  test('1 and 2 workers give the results of a single thread, in the same order', async () => {
     for (const jobs of [1, 2]) {
       const { outcomes, nondeterministic } = await sweep({ ...loaded, scenario }, { pool, seeds, jobs });
       expect(outcomes.map(essence), `${jobs} workers`).toEqual(alone);
@@ -51,7 +50,7 @@ describe.each(sample(scenarioNames))('%s', async (name) => {
   });
 });
 
-releaseTest('--check-determinism finds no difference', async () => {
+test('--check-determinism finds no difference', async () => {
   const loaded = await loadedNamed('raft/churn');
   const swept = await sweep(
     { ...loaded, scenario: shortened(loaded.scenario) },

@@ -7,29 +7,26 @@ import { promisify } from 'node:util';
 import { describe, expect, test } from 'vitest';
 import { seedsBetween } from '../../sim/engine/search/seeds.ts';
 import { nodeOfVersion } from '../node-versions.ts';
-import { isRelease, sample } from '../release.ts';
+import { isRelease } from '../release.ts';
 import { essence, loadedNamed, outcomeOf, root, scenarioNames, shortened } from './runs.ts';
 
 const execute = promisify(execFile);
 const program = join(root, 'dist/skerry.js');
 const lastSeed = isRelease ? 3 : 1;
 /** One scenario of each family: all other tests of protocols and checkers run on one version of Node only. */
-const names = sample(
-  [
-    ...scenarioNames,
-    'caching/swarm',
-    'clocks/hybrid',
-    'gossip/deletions',
-    'ids/leased',
-    'locks/swarm',
-    'membership/joins',
-    'placement/join-under-load',
-    'replication/leaderless-swarm',
-    'replication/primary-swarm',
-    'transactions/crashes',
-  ],
-  2,
-);
+const names = [
+  ...scenarioNames,
+  'caching/swarm',
+  'clocks/hybrid',
+  'gossip/deletions',
+  'ids/leased',
+  'locks/swarm',
+  'membership/joins',
+  'placement/join-under-load',
+  'replication/leaderless-swarm',
+  'replication/primary-swarm',
+  'transactions/crashes',
+].slice(0, isRelease ? undefined : 2);
 /** An ordinary program with timers and files. Those that use `fetch` run the undici of their Node, which differs between versions. */
 const programs = ['programs/proper-lockfile/stale-lock'];
 const scenarios = [...names, ...programs].map((name) => join(root, `scenarios/${name}.yaml`));

@@ -2,7 +2,6 @@
 import { describe, expect, test } from 'vitest';
 import { assertBody } from '../../sim/main.ts';
 import { hasServers, withoutServers } from '../programs/databases/servers.ts';
-import { sample } from '../release.ts';
 import { hasPackages, inPackages, withoutPackages } from './installed.ts';
 
 const rounds = 40;
@@ -43,7 +42,7 @@ async function occurrences(service: Service, name: string, variant: 'broken' | '
 }
 
 describe.skipIf(!hasPackages || !hasServers)(`anomalies (${withoutPackages}; ${withoutServers})`, () => {
-  test.for(sample(cases, 3))('%s: %s, but not with the fix', async ([service, name]) => {
+  test.for(cases)('%s: %s, but not with the fix', async ([service, name]) => {
     expect(await occurrences(service, name, 'broken')).toBeGreaterThan(0);
     expect(await occurrences(service, name, 'fixed')).toBe(0);
   });

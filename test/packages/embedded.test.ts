@@ -12,7 +12,6 @@ import { kinds } from '../../sim/programs/databases/kinds.ts';
 import { Standalone } from '../../sim/programs/databases/standalone.ts';
 import { loadScenario } from '../../sim/sweep/load/load.ts';
 import { main } from '../cli/skerry.ts';
-import { releaseTest } from '../release.ts';
 import { hasPackages, inPackages, withoutPackages } from './installed.ts';
 
 const timeout = 300_000;
@@ -77,29 +76,26 @@ describe.skipIf(!hasPackages)(`the embedded Postgres (${withoutPackages})`, { ti
     expect(() => d('select 1')).toThrow('a query while another transaction stays open is not supported');
   });
 
-  releaseTest(
-    'has the time and the randomness of the run, and refuses to share a lock between sessions',
-    async () => {
-      const { instance, start } = await fresh('postgres');
-      const sample = (seed: number) => {
-        instance.wipe();
-        const { standalone, connect } = start(seed);
-        standalone.sleep(3_000_000);
-        const rows = connect()('select now()::text, random(), gen_random_uuid()');
-        standalone.server.kill();
-        return rows;
-      };
-      const first = sample(1);
-      expect(first).toMatchObject([{ now: '2026-01-01 00:00:02+00' }]);
-      expect(sample(1)).toEqual(first);
-      expect(sample(2)).not.toEqual(first);
-      const { connect } = start();
-      connect()('select pg_advisory_lock(1)');
-      expect(() => connect()('select pg_try_advisory_lock(1)')).toThrow(
-        'a session-level advisory lock while other',
-      );
-    },
-  );
+  test('has the time and the randomness of the run, and refuses to share a lock between sessions', async () => {
+    const { instance, start } = await fresh('postgres');
+    const sample = (seed: number) => {
+      instance.wipe();
+      const { standalone, connect } = start(seed);
+      standalone.sleep(3_000_000);
+      const rows = connect()('select now()::text, random(), gen_random_uuid()');
+      standalone.server.kill();
+      return rows;
+    };
+    const first = sample(1);
+    expect(first).toMatchObject([{ now: '2026-01-01 00:00:02+00' }]);
+    expect(sample(1)).toEqual(first);
+    expect(sample(2)).not.toEqual(first);
+    const { connect } = start();
+    connect()('select pg_advisory_lock(1)');
+    expect(() => connect()('select pg_try_advisory_lock(1)')).toThrow(
+      'a session-level advisory lock while other',
+    );
+  });
 });
 
 describe.skipIf(!hasPackages)(`the embedded Redis (${withoutPackages})`, { timeout }, () => {

@@ -6,7 +6,6 @@ import { delimiter, join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { main, oneProcessor, workplace } from '../cli/skerry.ts';
 import { hasServers, withoutServers } from '../programs/databases/servers.ts';
-import { isRelease, releaseTest } from '../release.ts';
 import { commandsOf, fencesOf, wording } from '../reports/fences.ts';
 import { hasPackages, inPackages, withoutPackages } from './installed.ts';
 
@@ -47,7 +46,6 @@ describe.each(readdirSync('examples'))('examples/%s', (name) => {
     expect(install!.line).toBe(`npm install --save-dev ./skerry-${jsonIn('package.json').version}.tgz`);
   });
 
-  if (!isRelease) return;
   test.runIf(hasPackages && hasServers)(
     `fails, and passes with its fix (${withoutPackages}; ${withoutServers})`,
     { timeout: 300_000 },
@@ -66,7 +64,7 @@ describe.each(readdirSync('examples'))('examples/%s', (name) => {
   );
 });
 
-releaseTest.skipIf(!hasPackages || !hasServers)(
+test.skipIf(!hasPackages || !hasServers)(
   `skerry init says that it does not start a separate worker (${withoutPackages}; ${withoutServers})`,
   () => {
     const copy = installedCopy('bullmq-worker', 'without-scenario');

@@ -2,7 +2,7 @@
 import { describe, expect, test } from 'vitest';
 import { type CheckOptions, check } from '../../sim/main.ts';
 import { hasServers, withoutServers } from '../programs/databases/servers.ts';
-import { isRelease, sample } from '../release.ts';
+import { isRelease } from '../release.ts';
 import { hasPackages, hasPrisma, inPackages, withoutPackages, withoutPrisma } from './installed.ts';
 
 /** The scenario that fails, that of its fix, and what the violation must name. */
@@ -25,7 +25,7 @@ const run = (name: string, options: CheckOptions) =>
   check(inPackages(`gallery/${name}.yaml`), { jobs: 0, shrink: false, twice: false, ...options });
 
 describe.skipIf(!hasPackages || !hasServers)(`the gallery (${withoutPackages}; ${withoutServers})`, () => {
-  test.for(sample(cases, 2))('%s fails, and %s passes', async ([broken, fixed, violated], { skip }) => {
+  test.for(cases)('%s fails, and %s passes', async ([broken, fixed, violated], { skip }) => {
     skip(broken.startsWith('prisma') && !hasPrisma, withoutPrisma);
     const failing = await run(broken, { bail: true });
     expect(failing).toMatchObject({ verdict: 'failed', text: '' });

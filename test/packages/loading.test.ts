@@ -5,7 +5,6 @@ import { runFully } from '../../sim/sweep/runner/one-run.ts';
 import { callingThread } from '../../sim/sweep/runner/perform.ts';
 import { loadInput } from '../../sim/testing/input.ts';
 import { printedBy } from '../programs/process/projects.ts';
-import { releaseTest } from '../release.ts';
 import { hasPackages, inPackages, withoutPackages } from './installed.ts';
 
 describe.runIf(hasPackages)(`packages (${withoutPackages})`, { timeout: 300_000 }, () => {
@@ -27,34 +26,31 @@ describe.runIf(hasPackages)(`packages (${withoutPackages})`, { timeout: 300_000 
     expect(await printedBy(program)).toEqual(printed);
   });
 
-  releaseTest(
-    'bcrypt and bcryptjs hash for real during the set-up, and cheaply with new salts after it',
-    async () => {
-      const workload = {
-        clients: 1,
-        login: ['POST http://api/login'],
-        requests: { signUp: 'POST http://api/' },
-      };
-      const machines = { api: inPackages('passwords/costly.js') };
-      const { loaded } = await loadInput({ machines, workload, duration: '200ms', recovery: '0s' }, {});
-      const fingerprint = async () => (await runFully(loaded, '1', { pool: callingThread })).fingerprint;
-      expect(await fingerprint(), 'with and without remembered hashes').toBe(await fingerprint());
-      const linesOf = async (seed: string) =>
-        (await runFully(loaded, seed, { pool: callingThread })).record!.trace.flatMap((event) =>
-          event.type === 'log' && event.name === 'stdout' ? [String(event.fields?.line)] : [],
-        );
-      const [first, second] = [await linesOf('1'), await linesOf('2')];
-      for (const line of first) expect(line).toMatch(/^\$2b\$(05|11|31)\$.{53} true true false false$/);
-      expect(first.slice(0, 5).map((line, at) => line === second[at])).toEqual([
-        true,
-        true,
-        true,
-        false,
-        false,
-      ]);
-      expect(first.slice(0, 3).join()).not.toContain('skerry');
-    },
-  );
+  test('bcrypt and bcryptjs hash for real during the set-up, and cheaply with new salts after it', async () => {
+    const workload = {
+      clients: 1,
+      login: ['POST http://api/login'],
+      requests: { signUp: 'POST http://api/' },
+    };
+    const machines = { api: inPackages('passwords/costly.js') };
+    const { loaded } = await loadInput({ machines, workload, duration: '200ms', recovery: '0s' }, {});
+    const fingerprint = async () => (await runFully(loaded, '1', { pool: callingThread })).fingerprint;
+    expect(await fingerprint(), 'with and without remembered hashes').toBe(await fingerprint());
+    const linesOf = async (seed: string) =>
+      (await runFully(loaded, seed, { pool: callingThread })).record!.trace.flatMap((event) =>
+        event.type === 'log' && event.name === 'stdout' ? [String(event.fields?.line)] : [],
+      );
+    const [first, second] = [await linesOf('1'), await linesOf('2')];
+    for (const line of first) expect(line).toMatch(/^\$2b\$(05|11|31)\$.{53} true true false false$/);
+    expect(first.slice(0, 5).map((line, at) => line === second[at])).toEqual([
+      true,
+      true,
+      true,
+      false,
+      false,
+    ]);
+    expect(first.slice(0, 3).join()).not.toContain('skerry');
+  });
 
   test('the salts of the set-up are the same for all seeds, unlike its tokens and later salts', async () => {
     const signUp = 'POST http://api/';

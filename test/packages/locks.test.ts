@@ -3,7 +3,6 @@
 import { describe, expect, test } from 'vitest';
 import { check, type ScenarioValue } from '../../sim/main.ts';
 import { hasServers, withoutServers } from '../programs/databases/servers.ts';
-import { sample } from '../release.ts';
 import { hasPackages, inPackages, withoutPackages } from './installed.ts';
 
 async function kindsWith(
@@ -28,13 +27,11 @@ async function kindsWith(
 }
 
 describe.runIf(hasPackages && hasServers)(`locks (${withoutPackages}; ${withoutServers})`, () => {
-  test.each(
-    sample([
-      ['blind renewal', ['unnoticed loss']],
-      ['token from the clock', ['stale token']],
-      ['none', 'passed'],
-    ]),
-  )('the strategy leases, with the defect "%s"', async (defect, expected) => {
+  test.each([
+    ['blind renewal', ['unnoticed loss']],
+    ['token from the clock', ['stale token']],
+    ['none', 'passed'],
+  ])('the strategy leases, with the defect "%s"', async (defect, expected) => {
     expect(await kindsWith(defect)).toEqual(expected);
   });
 

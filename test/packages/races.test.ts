@@ -118,8 +118,7 @@ describe.runIf(hasPackages && hasServers)(`races (${withoutPackages}; ${withoutS
     await expectDamage('pg/tempting', races);
   });
 
-  // `clients.test.ts` tries each library in CI.
-  test.for(isRelease ? libraries : ['pg'])(
+  test.for(libraries)(
     'with %s, the bugs do damage and the fixes pass',
     // For a release, each fix is compared with its serial orders, from fresh starts.
     { timeout: 900_000 },

@@ -8,7 +8,6 @@ import { bodyDriver } from '../../sim/sweep/test-body/body-driver.ts';
 import { parsed, type Received } from '../../sim/web/http/messages.ts';
 import { RouteFinder } from '../../sim/web/routes/finder.ts';
 import { type ServiceRoute, titleOf } from '../../sim/web/routes/route.ts';
-import { releaseTest } from '../release.ts';
 import { hasPackages, inPackages, withoutPackages } from './installed.ts';
 
 async function findIn(...command: string[]) {
@@ -50,29 +49,26 @@ const routesOf = async (...command: string[]): Promise<Record<string, ServiceRou
 describe.skipIf(!hasPackages)(`the routes of a running program (${withoutPackages})`, () => {
   // `test/init/learn/learning.test.ts` reads the routes of Express, too.
   for (const name of ['express', 'express-4'])
-    releaseTest(
-      `${name} has nested routers, a document with a wrong base, and a hidden sign-up`,
-      async () => {
-        const routes = await routesOf('./express.js', name);
-        expect(Object.keys(routes)).toEqual([
-          'GET /v1.0/shows/{show}/seats',
-          'PUT /v1.0/shows/{show}/seats/{seat}',
-          'PATCH /v1.0/shows/{id}',
-          'DELETE /admin/users/{id}',
-          'DELETE /staff/users/{id}',
-          'POST /queue/jobs',
-          'POST /a',
-          'POST /b',
-          'GET /docs-json',
-          'POST /auth/sign-up/email',
-          'POST /auth/sign-in/email',
-          'GET /auth/get-session',
-        ]);
-        const { body, parameters } = routes['PATCH /v1.0/shows/{id}']!;
-        expect(body!.properties!.sequel).toBe(body);
-        expect(parameters!.properties).toEqual({ id: { type: 'integer' } });
-      },
-    );
+    test(`${name} has nested routers, a document with a wrong base, and a hidden sign-up`, async () => {
+      const routes = await routesOf('./express.js', name);
+      expect(Object.keys(routes)).toEqual([
+        'GET /v1.0/shows/{show}/seats',
+        'PUT /v1.0/shows/{show}/seats/{seat}',
+        'PATCH /v1.0/shows/{id}',
+        'DELETE /admin/users/{id}',
+        'DELETE /staff/users/{id}',
+        'POST /queue/jobs',
+        'POST /a',
+        'POST /b',
+        'GET /docs-json',
+        'POST /auth/sign-up/email',
+        'POST /auth/sign-in/email',
+        'GET /auth/get-session',
+      ]);
+      const { body, parameters } = routes['PATCH /v1.0/shows/{id}']!;
+      expect(body!.properties!.sequel).toBe(body);
+      expect(parameters!.properties).toEqual({ id: { type: 'integer' } });
+    });
 
   // Searching the heap takes seconds, so a single search has to serve all readers.
   test('each framework is recognised', async () => {
@@ -96,13 +92,13 @@ describe.skipIf(!hasPackages)(`the routes of a running program (${withoutPackage
     ['hono.js', undefined],
     ['hapi.js', undefined],
   ] as const)
-    releaseTest(`${file} has each route once, under its full path`, async () => {
+    test(`${file} has each route once, under its full path`, async () => {
       const routes = await routesOf(`./${file}`);
       expect(Object.keys(routes).sort()).toEqual(['GET /api/shows/{id}', 'POST /api/shows']);
       expect(routes['POST /api/shows']!.body?.properties).toEqual(fields);
     });
 
-  releaseTest('tRPC, GraphQL and Auth.js are found where they are mounted', async () => {
+  test('tRPC, GraphQL and Auth.js are found where they are mounted', async () => {
     const routes = await routesOf('./mounted.js');
     const document =
       'mutation($draft: Draft!) { addShow(draft: $draft) { __typename ... on Added { code show { id } } ... on Refused { message } } }';

@@ -3,7 +3,7 @@
 import { describe, expect, test } from 'vitest';
 import { assertBody, type BodyOptions, check, type TestWorld } from '../../sim/main.ts';
 import { hasServers, withoutServers } from '../programs/databases/servers.ts';
-import { isRelease, releaseTest } from '../release.ts';
+import { isRelease } from '../release.ts';
 import { hasPackages, inPackages, withoutPackages } from './installed.ts';
 
 const file = (name: string) => inPackages(`transfers/${name}`);
@@ -26,23 +26,19 @@ const acknowledgedIn = (world: TestWorld) =>
 describe.skipIf(!hasPackages || !hasServers)(
   `programs with services (${withoutPackages}; ${withoutServers})`,
   () => {
-    releaseTest(
-      'repeat exactly under crashes, with one worker and with two',
-      { timeout: 3_600_000 },
-      async () => {
-        const fingerprintsWith = async (jobs: number) => {
-          const { outcomes } = await check(file('locked.yaml'), {
-            seeds: process.env.SKERRY_LONG === '1' ? 300 : isRelease ? 8 : 2,
-            jobs,
-            twice: false,
-          });
-          return outcomes.map(({ seed, verdict, fingerprint }) => ({ seed, verdict, fingerprint }));
-        };
-        const first = await fingerprintsWith(1);
-        expect(first.filter(({ verdict }) => verdict !== 'passed')).toEqual([]);
-        expect(await fingerprintsWith(2)).toEqual(first);
-      },
-    );
+    test('repeat exactly under crashes, with one worker and with two', { timeout: 3_600_000 }, async () => {
+      const fingerprintsWith = async (jobs: number) => {
+        const { outcomes } = await check(file('locked.yaml'), {
+          seeds: process.env.SKERRY_LONG === '1' ? 300 : isRelease ? 8 : 2,
+          jobs,
+          twice: false,
+        });
+        return outcomes.map(({ seed, verdict, fingerprint }) => ({ seed, verdict, fingerprint }));
+      };
+      const first = await fingerprintsWith(1);
+      expect(first.filter(({ verdict }) => verdict !== 'passed')).toEqual([]);
+      expect(await fingerprintsWith(2)).toEqual(first);
+    });
 
     test('fail as their scenario expects', async () => {
       expect(await check(file('unlocked.yaml'), { jobs: 0, twice: false })).toMatchObject({
@@ -69,7 +65,7 @@ describe.skipIf(!hasPackages || !hasServers)(
       has({ result: expect.stringMatching(/^\(total: \d+\)$/), where: line });
     });
 
-    releaseTest('find the data of a migration program, which is the same in every seed', async () => {
+    test('find the data of a migration program, which is the same in every seed', async () => {
       const machines = {
         db: { ...db, init: file('migrate.js'), user: 'app', password: 'p@ss word', database: 'bank' },
       };
@@ -84,7 +80,7 @@ describe.skipIf(!hasPackages || !hasServers)(
       expect([...seen]).toEqual([expect.stringContaining('"by":"app","balance":100')]);
     });
 
-    releaseTest('do not start if the migration program fails', async () => {
+    test('do not start if the migration program fails', async () => {
       const init = { run: file('migrate.js'), args: ['locked.yaml'] };
       await expect(inWorld({ db: { ...db, init } }, async () => {})).rejects.toThrow(
         /migrate\.js.*syntax error/s,

@@ -2,29 +2,23 @@
 import { describe, expect, test } from 'vitest';
 import { hasServers, withoutServers } from '../programs/databases/servers.ts';
 import { followed } from '../programs/process/followed.ts';
-import { sample } from '../release.ts';
 import { hasPackages, hasPrisma, inPackages, withoutPackages, withoutPrisma } from './installed.ts';
 
 const init = inPackages('transfers/schema.sql');
 const postgres = { service: 'postgres', init, user: 'app', password: 'secret', database: 'bank' };
 
 describe.skipIf(!hasPackages || !hasServers)(`tasks (${withoutPackages}; ${withoutServers})`, () => {
-  test.for(
-    sample(
-      [
-        ['pg', 3],
-        ['postgres', 5],
-        ['postgres-3.4', 2],
-        ['knex', 4],
-        ['drizzle', 4],
-        ['typeorm', 4],
-        ['prisma', 4],
-        ['ioredis', 5],
-        ['redis', 5],
-      ] as const,
-      3,
-    ),
-  )('are followed through %s', async ([name, count], { skip }) => {
+  test.for([
+    ['pg', 3],
+    ['postgres', 5],
+    ['postgres-3.4', 2],
+    ['knex', 4],
+    ['drizzle', 4],
+    ['typeorm', 4],
+    ['prisma', 4],
+    ['ioredis', 5],
+    ['redis', 5],
+  ] as const)('are followed through %s', async ([name, count], { skip }) => {
     skip(name === 'prisma' && !hasPrisma, withoutPrisma);
     const run = await followed({
       machines: {

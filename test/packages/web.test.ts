@@ -2,7 +2,6 @@
 
 import { describe, expect, test } from 'vitest';
 import { assertBody, check } from '../../sim/main.ts';
-import { releaseTest } from '../release.ts';
 import { hasPackages, inPackages, withoutPackages } from './installed.ts';
 
 const program = (name: string, ...args: string[]) => ({ run: inPackages(`web/${name}`), args });
@@ -59,7 +58,7 @@ describe.skipIf(!hasPackages)(`published packages (${withoutPackages})`, () => {
     });
   });
 
-  releaseTest('grpc-js works under faults', async () => {
+  test('grpc-js works under faults', async () => {
     const { outcomes } = await check(inPackages('web/counter.yaml'), { seeds: 3, jobs: 0 });
     expect(outcomes.map(({ verdict, violations }) => violations[0] ?? verdict)).toEqual(
       Array(3).fill('passed'),

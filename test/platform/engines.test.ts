@@ -12,7 +12,6 @@ import { installCommand } from '../../sim/sandbox/modules/package-manager.ts';
 import { withEngineOverride } from '../../sim/sweep/load/engine-override.ts';
 import { check } from '../../sim/testing/check.ts';
 import { hasPackages, inPackages, withoutPackages } from '../packages/installed.ts';
-import { isRelease } from '../release.ts';
 
 const pathOf = (path: string) => fileURLToPath(new URL(path, import.meta.url));
 const service = {
@@ -67,23 +66,22 @@ test("init never gives the weaker engine to a team's existing scenario", () => {
   expect(scenarioIn(folder)).not.toContain('embedded');
 });
 
-if (isRelease)
-  test.skipIf(!hasPackages)(`the README's race condition is found on macOS (${withoutPackages})`, () => {
-    const folder = projectWith(service);
-    symlinkSync(inPackages('node_modules'), join(folder, 'node_modules'));
-    expect(skerryOn('darwin', folder, 'init').status).toBe(0);
-    const { status, stdout } = skerryOn('darwin', folder, 'run', '--bail', '--no-shrink', '--jobs', '1');
-    expect(status).toBe(1);
-    expect(stdout).toContain('insert into booking');
-    expect(stdout).not.toContain('implicit commit');
-    vi.stubEnv('SKERRY_ENGINE', 'installed');
-    expect(skerryOn('darwin', folder, 'run').status).toBe(64);
+test.skipIf(!hasPackages)(`the README's race condition is found on macOS (${withoutPackages})`, () => {
+  const folder = projectWith(service);
+  symlinkSync(inPackages('node_modules'), join(folder, 'node_modules'));
+  expect(skerryOn('darwin', folder, 'init').status).toBe(0);
+  const { status, stdout } = skerryOn('darwin', folder, 'run', '--bail', '--no-shrink', '--jobs', '1');
+  expect(status).toBe(1);
+  expect(stdout).toContain('insert into booking');
+  expect(stdout).not.toContain('implicit commit');
+  vi.stubEnv('SKERRY_ENGINE', 'installed');
+  expect(skerryOn('darwin', folder, 'run').status).toBe(64);
 
-    const file = /\.skerry\/failures\/\S+\.json/.exec(stdout)![0];
-    const { stderr } = skerryOn('darwin', folder, 'replay', file, '--no-shrink');
-    expect(stderr).toContain('SKERRY_ENGINE does not apply to failure files');
-    expect(stderr).not.toContain('has changed');
-  });
+  const file = /\.skerry\/failures\/\S+\.json/.exec(stdout)![0];
+  const { stderr } = skerryOn('darwin', folder, 'replay', file, '--no-shrink');
+  expect(stderr).toContain('SKERRY_ENGINE does not apply to failure files');
+  expect(stderr).not.toContain('has changed');
+});
 
 test('SKERRY_ENGINE overrides the scenario, and --set overrides both', () => {
   const machines: Machines = {
@@ -126,13 +124,12 @@ test.each([
   expect(containerCommands(join(root, 'apps/api'))[1]).toBe(`docker run --rm -it -v ${mount} skerry`);
 });
 
-if (isRelease)
-  test.skipIf(!hasPackages)(
-    `a test that passes on an embedded engine warns of its limits (${withoutPackages})`,
-    async () => {
-      const warn = vi.spyOn(console, 'warn').mockImplementation(() => {});
-      onTestFinished(() => warn.mockRestore());
-      expect((await check(inPackages('embedded/visits.yaml'), { seeds: 1, jobs: 1 })).ok).toBe(true);
-      expect(warn.mock.calls).toEqual([[expect.stringContaining('embedded engine')]]);
-    },
-  );
+test.skipIf(!hasPackages)(
+  `a test that passes on an embedded engine warns of its limits (${withoutPackages})`,
+  async () => {
+    const warn = vi.spyOn(console, 'warn').mockImplementation(() => {});
+    onTestFinished(() => warn.mockRestore());
+    expect((await check(inPackages('embedded/visits.yaml'), { seeds: 1, jobs: 1 })).ok).toBe(true);
+    expect(warn.mock.calls).toEqual([[expect.stringContaining('embedded engine')]]);
+  },
+);

@@ -1,5 +1,4 @@
 import { describe, expect, test } from 'vitest';
-import { sample } from '../release.ts';
 import { type Plan, play } from './real-hosts.ts';
 
 const lock = ['hold=4ms', 'work=2ms'];
@@ -194,7 +193,7 @@ test('duplicate ids of a known-bad protocol are found', {
 });
 
 describe('one server crashes and restarts, on real sockets and files', { timeout: 120_000 }, () => {
-  test.each(sample(families))('$protocol', async ({ came = [], ...plan }) => {
+  test.each(families)('$protocol', async ({ came = [], ...plan }) => {
     const result = await play(plan);
     expect(result.verdict).toEqual({ verdict: 'passed' });
     expect(result.came).toEqual(came);

@@ -7,8 +7,6 @@
  * - Of a command that simulates, only the outline must match: which seed fails, and how, changes with every random draw.
  * - All TypeScript must compile, and `ts` fences that call `simulate` must pass with one seed.
  *
- * Every page runs in full for a release. Otherwise only the commands of the README do, the scenarios of the other pages are only
- * validated, and the examples only compiled.
  * `UPDATE_DOCS=1` writes what the commands print into the pages, to be read in review.
  */
 import { spawnSync } from 'node:child_process';
@@ -16,14 +14,14 @@ import { mkdirSync, mkdtempSync, readdirSync, readFileSync, symlinkSync, writeFi
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { parse, quote } from 'shell-quote';
+import { parse } from 'shell-quote';
 import { beforeAll, describe, expect, test } from 'vitest';
 import { oneProcessor, skerryIn } from '../cli/skerry.ts';
 import { freePorts } from '../contract/node.ts';
 import { docstringExamples } from '../docstrings.ts';
 import { hasPackages, inPackages } from '../packages/installed.ts';
 import { hasServers } from '../programs/databases/servers.ts';
-import { isRelease, releaseTest } from '../release.ts';
+import { isRelease } from '../release.ts';
 import { commandsOf, fencesOf, fits, shape, writeFences } from './fences.ts';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
@@ -88,12 +86,14 @@ function run(command: string, folder: string, variables: Record<string, string> 
   return spawnSync('bash', ['-c', direct], { cwd: folder, encoding: 'utf8', env });
 }
 
-/** The arguments of a `skerry run` that only needs files of its page, without what follows for the shell. */
-function argumentsOfRun(line: string): string[] | undefined {
-  if (!line.startsWith('npx skerry run') || /run \S*(\.json|regressions)/.test(line)) return undefined;
+/** Runs skerry in this process where a line needs no shell, which saves its start. Its sweeps then end after the default seeds. */
+async function runLine(line: string, folder: string) {
   const words = parse(line);
-  const end = words.findIndex((word) => typeof word !== 'string');
-  return words.slice(2, end < 0 ? undefined : end) as string[];
+  const isPlain = words.every((word) => typeof word === 'string') && !/[$`]/.test(line);
+  if (isRelease || update || !isPlain || !/^npx skerry (run|replay|keep|list|check) /.test(line))
+    return run(line, folder, !isRelease && line.startsWith('npx vitest') ? { SKERRY_SEEDS: '3' } : {});
+  const { code, out, error } = await skerryIn(folder, words.slice(2));
+  return { status: code, stdout: out, stderr: error };
 }
 
 /**
@@ -145,7 +145,6 @@ describe.each(pages)('%s', (page) => {
   const path = join(root, page);
   const fences = fencesOf(readFileSync(path, 'utf8'));
   const folder = folders.get(page)!;
-  const validated = new Set<string>();
   let written = 0;
   const write = (count: number) => {
     writeFences(fences.slice(written, count), folder, elsewhere);
@@ -157,41 +156,15 @@ describe.each(pages)('%s', (page) => {
 
   for (const { line, output, after } of commandsOf(fences)) {
     const [, large] = /^npm install --ignore-scripts (@coaty\S+)$/.exec(line) ?? [];
-    if (large !== undefined && (isRelease || update))
-      test(line, { timeout: 300_000 }, () => install(large, folder));
-    // The README runs the service of the quick start, too.
-    const isForRelease =
-      page === 'docs/guides/services.md' || (line.includes(' raft.yaml') && page.endsWith('clusters.md'));
-    if (notHere.test(line) || (isForRelease && !isRelease && !update)) continue;
+    if (large !== undefined) test(line, { timeout: 300_000 }, () => install(large, folder));
+    if (notHere.test(line)) continue;
     const needsPostgres =
       /(databases|services|clusters|changes|targeted-tests)\.md$/.test(page) ||
       (page === 'README.md' && /skerry (init|run --bail)$/.test(line));
     const skip = needsPostgres && !(hasPackages && hasServers);
-    // Later fences may change the files that init writes, so it always runs.
-    if (!isRelease && !update && page !== 'README.md' && !line.startsWith('npx skerry init')) {
-      const words = argumentsOfRun(line);
-      // Each scenario is validated once for each page.
-      if (words === undefined || validated.has(words[1]!)) continue;
-      validated.add(words[1]!);
-      test(`${line} is valid`, { skip }, async () => {
-        write(after);
-        // The modules of these pages import much of skerry, whose sources take longer to load than the built program.
-        if (/(extending|replicated-protocol)\.md$/.test(page)) {
-          const { status, stdout, stderr } = run(`npx skerry ${quote(words)} --dry-run`, folder);
-          return expect(status, stdout + stderr).toBe(0);
-        }
-        const { code, out, error } = await skerryIn(folder, [...words, '--dry-run']);
-        expect(code, out + error).toBe(0);
-      });
-      continue;
-    }
-    test(line, { timeout: 300_000, skip }, () => {
+    test(line, { timeout: 300_000, skip }, async () => {
       write(after);
-      const { stdout, stderr, status } = run(
-        line,
-        folder,
-        !isRelease && line.startsWith('npx vitest') ? { SKERRY_SEEDS: '3' } : {},
-      );
+      const { stdout, stderr, status } = await runLine(line, folder);
       const printed = stdout.trim();
       expect(status, stdout + stderr).toBe(/^✗/m.test(output) ? 1 : /^\? /m.test(output) ? 2 : 0);
       if (output === '') return;
@@ -230,7 +203,7 @@ describe('the examples of all pages and docstrings', () => {
     }
   });
 
-  releaseTest('pass', { timeout: 240_000 }, () => {
+  test('pass', { timeout: 240_000 }, () => {
     const { stdout, stderr, status } = run('SKERRY_SEEDS=1 npx vitest run --no-isolate', folder);
     expect(status, stdout + stderr).toBe(0);
   });

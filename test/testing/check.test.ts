@@ -13,7 +13,6 @@ import { assertHolds, check, SimulationError } from '../../sim/testing/check.ts'
 import { testCommand } from '../../sim/testing/commands.ts';
 import { ScenarioError, type ScenarioValue } from '../../sim/testing/input.ts';
 import type { CheckResult } from '../../sim/testing/run-test.ts';
-import { releaseTest } from '../release.ts';
 import '../../sim/testing/vitest.ts';
 import { checkOf } from '../engine/run/fixture.ts';
 import { forgetfulPair } from './forgetful.ts';
@@ -106,7 +105,7 @@ describe('check', () => {
     expect(text).toContain(violationText(failure!.outcome.violations[0]!));
   });
 
-  releaseTest('runs a file in workers, with the same results', async () => {
+  test('runs a file in workers, with the same results', async () => {
     const prints = ({ outcomes }: CheckResult) => outcomes.map(({ fingerprint }) => fingerprint);
     const file = 'scenarios/caching/writers.yaml';
     const [there, here] = [await check(file, { seed: 3 }), await check(file, { seed: 3, jobs: 0 })];

@@ -2,7 +2,6 @@ import { createHook } from 'node:async_hooks';
 import { fileURLToPath } from 'node:url';
 import { expect, onTestFinished, test } from 'vitest';
 import { checkBody } from '../../sim/testing/body.ts';
-import { releaseTest } from '../release.ts';
 
 test.each<[string, () => unknown]>([
   [
@@ -37,13 +36,9 @@ test.each<[string, () => unknown]>([
   expect(types).toEqual(['Timeout']);
 });
 
-releaseTest(
-  'an endless loop at the top level of a module ends with its place',
-  { timeout: 600_000 },
-  async () => {
-    const protocol = fileURLToPath(new URL('fixtures/loops-while-loading.ts', import.meta.url));
-    await expect(checkBody('loading', { protocol }, () => {})).rejects.toThrow(
-      /loops-while-loading\.ts:2.*it got stuck in an infinite loop while loading/,
-    );
-  },
-);
+test('an endless loop at the top level of a module ends with its place', { timeout: 600_000 }, async () => {
+  const protocol = fileURLToPath(new URL('fixtures/loops-while-loading.ts', import.meta.url));
+  await expect(checkBody('loading', { protocol }, () => {})).rejects.toThrow(
+    /loops-while-loading\.ts:2.*it got stuck in an infinite loop while loading/,
+  );
+});

@@ -2,7 +2,6 @@
 import { spawn } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
-import { sample } from '../release.ts';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
 
@@ -27,7 +26,7 @@ function vitest(...args: string[]): Promise<string> {
 const pools =
   process.env.SKERRY_LONG === '1' ? ['forks', 'threads', 'vmForks', 'vmThreads'] : ['threads', 'vmForks'];
 
-test.each(sample(pools))('--pool %s', async (pool) => {
+test.each(pools)('--pool %s', async (pool) => {
   const file = 'test/testing/fixtures/pool.test.ts';
   const text = await vitest('--pool', pool, '--config', 'test/testing/fixtures/vitest.config.ts', file);
   expect(text).toMatch(/Tests {2}3 failed \| 5 passed/);

@@ -10,24 +10,19 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
-import { sample } from '../release.ts';
 
 const update = process.env.UPDATE_TRANSCRIPTS === '1';
 
-/**
- * One test for each step of `test/transcripts/<name>.txt`; its first line, a comment, is the title.
- * @param countInCi later steps are left to releases
- */
+/** One test for each step of `test/transcripts/<name>.txt`; its first line, a comment, is the title. */
 export function transcript(
   name: string,
   execute: (script: readonly string[]) => string | Promise<string>,
-  countInCi = Number.POSITIVE_INFINITY,
 ): void {
   const file = fileURLToPath(new URL(`./${name}.txt`, import.meta.url));
   const text = readFileSync(file, 'utf8');
   const written: string[] = [];
   const steps = text.split(/^====\n/m).filter((step) => step.trim() !== '');
-  for (const step of update ? steps : sample(steps, countInCi)) {
+  for (const step of steps) {
     const [script = '', expected = ''] = step.split(/^----\n/m);
     const lines = script.split('\n').filter((line) => line !== '' && !line.startsWith('#'));
     const title = /^# (.+)$/m.exec(script)?.[1] ?? lines.join('; ');

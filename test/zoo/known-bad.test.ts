@@ -4,7 +4,7 @@ import { describe, expect, test } from 'vitest';
 import { buildCounterexample } from '../../sim/engine/index.ts';
 import { systemName } from '../../sim/engine/scenario/machines/spec.ts';
 import { pinnedRun } from './pins.ts';
-import { judged, knownBad, knownBadToFind, seedsOf, seedsTo, sweepOver } from './zoo.ts';
+import { judged, knownBad, seedsOf, seedsTo, sweepOver } from './zoo.ts';
 
 /** Besides the first one that fails. */
 const seedCount = seedsOf(500, 0);
@@ -13,7 +13,7 @@ test('there are known-bad protocols', () => {
   expect(knownBad.length).toBeGreaterThan(60);
 });
 
-describe.each(knownBadToFind.map((bad) => [bad.name, bad] as const))('%s', (_, bad) => {
+describe.each(knownBad.map((bad) => [bad.name, bad] as const))('%s', (_, bad) => {
   /** The run that is explained, without its record, which is large. */
   const first = once(async () => {
     const { record, ...outcome } = await pinnedRun(bad);

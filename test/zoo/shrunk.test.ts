@@ -8,7 +8,6 @@ import { toScript } from '../../sim/engine/search/shrink/script.ts';
 import { makePump } from '../../sim/sandbox/guards/pump.ts';
 import type { Loaded } from '../../sim/sweep/load/load.ts';
 import { loadedNamed, outcomeOf, shortened } from '../determinism/runs.ts';
-import { releaseTest, sample } from '../release.ts';
 import { failingRun } from './pins.ts';
 import { isLong, knownBad } from './zoo.ts';
 
@@ -52,7 +51,7 @@ async function shrunkFailure(loaded: Loaded) {
   return verdictWith;
 }
 
-test.each(isLong ? knownBad.map(({ name }) => name) : sample(ofEachFamily, 3))('%s', async (name) => {
+test.each(isLong ? knownBad.map(({ name }) => name) : ofEachFamily)('%s', async (name) => {
   const bad = await loadedNamed(name);
   const correct = await loadedNamed(/^extends: (\S+)/m.exec(readFileSync(bad.file, 'utf8'))![1]!);
   const verdictWith = await shrunkFailure(bad);
@@ -62,7 +61,7 @@ test.each(isLong ? knownBad.map(({ name }) => name) : sample(ofEachFamily, 3))('
   ]);
 });
 
-releaseTest('the script of a workload with two connections is the same run', async () => {
+test('the script of a workload with two connections is the same run', async () => {
   const loaded = await loadedNamed('events/members');
   const scenario = shortened(loaded.scenario);
   const run = await outcomeOf(scenario, '1', { record: 'full' });

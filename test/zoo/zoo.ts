@@ -8,7 +8,6 @@ import type { Loaded } from '../../sim/sweep/load/load.ts';
 import { sweep } from '../../sim/sweep/runner/sweep.ts';
 import { WorkerPool } from '../../sim/sweep/runner/worker-pool.ts';
 import { loadedNamed, root } from '../determinism/runs.ts';
-import { isRelease } from '../release.ts';
 
 /** Whether to run all seeds (`npm run test:long`) or a small sample. */
 export const isLong = process.env.SKERRY_LONG === '1';
@@ -32,15 +31,6 @@ const namesIn = (folder: string): string[] =>
 
 export const knownBad: readonly Loaded[] = await loadedIn('zoo');
 
-/** Each of these takes seconds to find, and its family has cheaper bugs. The `shipping` bugs count as part of the `events` family. */
-const slowToFind = /^zoo\/(shipping|shards-(?!split)|hlc-(?!forgets-counter)|multi-primary-answers)/;
-
-/** All known bugs for a release, and otherwise one of each family: `zoo/raft-…`. */
-export const knownBadToFind: readonly Loaded[] = firstOfEach(
-  knownBad.filter(({ name }) => isRelease || !slowToFind.test(name)),
-  '-',
-);
-
 /** The folders of protocol families have scenarios that correct protocols pass. */
 const others = ['demo', 'faults', 'lessons', 'presets', 'packages', 'programs', 'regressions', 'zoo'];
 const correctFolders = readdirSync(`${root}scenarios`, { withFileTypes: true })
@@ -52,14 +42,6 @@ export const correct: readonly Loaded[] = (await Promise.all(correctFolders.map(
 export function environment({ scenario }: Loaded): object {
   const { machines: _, seeds: __, expect: ___, ...rest } = scenario;
   return rest;
-}
-
-/** All correct scenarios for a release, and otherwise the first of each folder. */
-export const correctToRun: readonly Loaded[] = firstOfEach(correct, '/');
-
-function firstOfEach(all: readonly Loaded[], separator: string): Loaded[] {
-  const familyOf = (loaded: Loaded | undefined) => loaded?.name.split(separator)[0];
-  return all.filter((loaded, at) => isRelease || familyOf(loaded) !== familyOf(all[at - 1]));
 }
 
 /** Shared by all sweeps, because starting workers takes as long as dozens of runs. They end with the process. */

@@ -2,7 +2,6 @@ import { describe, expect, test } from 'vitest';
 import { illegal, kv, linearizable, type Model, type Operation, register } from '../../../sim/check/index.ts';
 import { decide } from '../../../sim/check/linearizable/decide.ts';
 import type { EngineDecision, LinearizabilityEngine } from '../../../sim/check/linearizable/engine.ts';
-import { releaseTest } from '../../release.ts';
 import { timeline } from '../timeline.ts';
 
 const budget = { steps: 1e6, words: 1e6 };
@@ -70,32 +69,28 @@ test('the verdict names all engines that decided something', () => {
   expect(enginesOf('')).toEqual([]);
 });
 
-releaseTest(
-  '300,000 operations on one key are searched, or the budget runs out',
-  { timeout: 120_000 },
-  () => {
-    const count = 300_000;
-    const history = Array.from(
-      { length: count },
-      (_, at): Operation => ({ process: at, f: 'add', value: 1, type: 'ok', call: at, return: at + 50 }),
-    );
-    history.push({ process: 0, f: 'read', output: count, type: 'ok', call: 2e6, return: 3e6 });
-    const counter: Model = {
-      ...register,
-      name: 'own counter',
-      vocabulary: { add: '', read: '' },
-      initial: 0,
-      step(state, { f, output }) {
-        if (f === 'add') return Number(state) + 1;
-        return output === state ? state : illegal;
-      },
-      isOverwrite: () => false,
-      isReadOnly: ({ f }) => f === 'read',
-    };
-    expect(linearizable(history, counter).verdict).toBe('passed');
-    expect(linearizable(history, counter, { budget: { steps: 1e5 } }).verdict).toBe('inconclusive');
-  },
-);
+test('300,000 operations on one key are searched, or the budget runs out', { timeout: 120_000 }, () => {
+  const count = 300_000;
+  const history = Array.from(
+    { length: count },
+    (_, at): Operation => ({ process: at, f: 'add', value: 1, type: 'ok', call: at, return: at + 50 }),
+  );
+  history.push({ process: 0, f: 'read', output: count, type: 'ok', call: 2e6, return: 3e6 });
+  const counter: Model = {
+    ...register,
+    name: 'own counter',
+    vocabulary: { add: '', read: '' },
+    initial: 0,
+    step(state, { f, output }) {
+      if (f === 'add') return Number(state) + 1;
+      return output === state ? state : illegal;
+    },
+    isOverwrite: () => false,
+    isReadOnly: ({ f }) => f === 'read',
+  };
+  expect(linearizable(history, counter).verdict).toBe('passed');
+  expect(linearizable(history, counter, { budget: { steps: 1e5 } }).verdict).toBe('inconclusive');
+});
 
 test('large numbers as values take no more time than small ones', () => {
   const processorMs = (first: number): number => {

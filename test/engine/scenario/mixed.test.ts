@@ -5,7 +5,6 @@ import { catalogue } from '../../../scenarios/catalogue.ts';
 import { parseScenario } from '../../../sim/engine/index.ts';
 import { strictestOf } from '../../../sim/engine/scenario/assumptions.ts';
 import { assertBody, check, type ScenarioValue } from '../../../sim/main.ts';
-import { releaseTest } from '../../release.ts';
 
 const fixture = (name: string) => fileURLToPath(new URL(`fixtures/mixed/${name}`, import.meta.url));
 
@@ -64,7 +63,7 @@ describe('protocols under machines', () => {
     expect(verdict).toBe('passed');
   });
 
-  releaseTest('have their own options, and a violation names the entry and its machines', async () => {
+  test('have their own options, and a violation names the entry and its machines', async () => {
     const machines = {
       ...twoClusters.machines,
       front: { protocol: fixture('front.ts'), options: { limit: 2 } },

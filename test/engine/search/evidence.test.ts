@@ -6,7 +6,6 @@ import { callingThread } from '../../../sim/sweep/runner/perform.ts';
 import { runScenarios } from '../../../sim/sweep/runner/scenarios.ts';
 import { loadInput } from '../../../sim/testing/input.ts';
 import { outcomeOf } from '../../determinism/runs.ts';
-import { releaseTest } from '../../release.ts';
 
 const load = async (more: object) =>
   (await loadInput({ name: 'evidence', protocol: 'raft', nodes: 3, workload: { type: 'kv' }, ...more }, {}))
@@ -81,7 +80,7 @@ describe('short runs', () => {
     expect(await drawnBy({})).toEqual(expect.arrayContaining(additions));
   });
 
-  releaseTest('pause a server that has just been sent a message', async () => {
+  test('pause a server that has just been sent a message', async () => {
     const records = await recordsOf(
       { nemesis: { faults: ['partition', 'pause', 'packet'] } },
       30,

@@ -23,7 +23,6 @@ import { nodes } from '../../../sim/engine/search/shrink/reductions.ts';
 import { toScript } from '../../../sim/engine/search/shrink/script.ts';
 import { makePump } from '../../../sim/sandbox/guards/pump.ts';
 import { loadedNamed, outcomeOf } from '../../determinism/runs.ts';
-import { releaseTest, sample } from '../../release.ts';
 import { failingRun } from '../../zoo/pins.ts';
 
 describe('delta debugging', () => {
@@ -67,7 +66,7 @@ describe('delta debugging', () => {
 const operationsIn = ({ record }: Outcome) =>
   record!.history.map(({ call: _, return: __, ...operation }) => operation);
 
-test.each(sample(['raft/overthrow', 'raft/chaos']))(
+test.each(['raft/overthrow', 'raft/chaos'])(
   'clients observe the same in a run of %s and in its script',
   async (name) => {
     const { scenario } = await loadedNamed(name);
@@ -237,7 +236,7 @@ describe('a shrunk failure', () => {
       return { file: formatScenario(found.scenario, catalogue), text, violations, ...small };
     }
 
-    releaseTest('if the budget of events ends the search', async () => {
+    test('if the budget of events ends the search', async () => {
       const [fast, slow] = [await shrunkBy(0.001, 1e6), await shrunkBy(500, 1e6)];
       expect(fast).toMatchObject({ isCutShort: true, ranOutOfTime: false });
       expect(slow.text).toBe(fast.text);
@@ -251,7 +250,7 @@ describe('a shrunk failure', () => {
     });
   });
 
-  releaseTest('exists even if the budget ends soon', async () => {
+  test('exists even if the budget ends soon', async () => {
     const options = { ...fixed, budget: { runs: 25 } };
     const early = (await shrink(scenario, outcome, trial, options))!;
     expect(early.isCutShort).toBe(true);

@@ -8,7 +8,6 @@ import { Nemesis } from '../../../sim/engine/world/faults/nemesis.ts';
 import { FaultScript } from '../../../sim/engine/world/faults/script.ts';
 import type { FaultKind, FaultOf, NemesisSpec } from '../../../sim/engine/world/spec.ts';
 import type { World } from '../../../sim/engine/world/world.ts';
-import { sample } from '../../release.ts';
 import { type LooseHost, ms, run, seconds, serversOf, worldOf } from './fixture.ts';
 
 const kinds: readonly FaultKind[] = ['partition', 'packet', 'kill', 'pause', 'clock'];
@@ -183,7 +182,7 @@ describe('a nemesis', () => {
     }
   });
 
-  test.each(sample([4, 3, 5]))(
+  test.each([4, 3, 5])(
     'never takes down, pauses or isolates a majority of %d servers if that is ruled out',
     async (size) => {
       let most = 0;

@@ -9,7 +9,6 @@ import { seededAccounts } from '../../../sim/init/learn/sign-in/seeded-accounts.
 import { skerryIn, workplace } from '../../cli/skerry.ts';
 import { hasPackages, inPackages, withoutPackages } from '../../packages/installed.ts';
 import { hasServers } from '../../programs/databases/servers.ts';
-import { isRelease, releaseTest } from '../../release.ts';
 
 const { folder, write, start } = workplace('built');
 
@@ -71,7 +70,7 @@ describe.skipIf(!hasPackages)(`skerry init (${withoutPackages})`, { timeout: 240
     expect(error).toContain('POST http://app:3000/liar {}\n  → 200 {"success":false}');
   });
 
-  releaseTest.skipIf(!hasServers)(
+  test.skipIf(!hasServers)(
     'follows ids, constraints and the order of a process, and uses a seeded administrator',
     async () => {
       const { out, error, workload } = await service(
@@ -179,39 +178,36 @@ describe.skipIf(!hasPackages)(`skerry init (${withoutPackages})`, { timeout: 240
     },
   );
 
-  releaseTest(
-    'keeps a request that only an earlier recording has shown, and learns for machines that somebody else wrote',
-    async () => {
-      const scenario = `extends: ./skerry.learnt.yaml
+  test('keeps a request that only an earlier recording has shown, and learns for machines that somebody else wrote', async () => {
+    const scenario = `extends: ./skerry.learnt.yaml
 schema: 1
 name: mine
 machines: { idle: ./idle.js, api: { run: ./server.js, count: 2 } }
 workload: { requests: { post-likes: null } }
 `;
-      const { init, text } = service(
-        'owned',
-        `app.post('/likes', (_, res) => res.json({}));
+    const { init, text } = service(
+      'owned',
+      `app.post('/likes', (_, res) => res.json({}));
       app.post('/doors', express.json(), ({ body }, res) => body.word === 'friend' ? res.json({ way: { in: 'x7' } }) : res.sendStatus(400));
       app.use((req, res) => res.sendStatus(req.url === '/rooms/x7' && req.method === 'PUT' ? 204 : 404));`,
-        {
-          'idle.js': 'setInterval(() => {}, 1000);',
-          'skerry.yaml': scenario,
-          'skerry.learnt.yaml': `workload: { requests: {
+      {
+        'idle.js': 'setInterval(() => {}, 1000);',
+        'skerry.yaml': scenario,
+        'skerry.learnt.yaml': `workload: { requests: {
           a: { request: POST /doors, json: { word: friend }, capture: { room: $.way.in } }, b: 'PUT /rooms/{room}', c: DELETE /gone } }`,
-        },
-      );
-      const { out, error, workload } = await init();
-      expect(workload, out + error).toEqual({
-        ...{ model: 'self', keys: 200, target: 'http://api:3000' },
-        requests: {
-          'post-likes': { request: 'POST /likes', json: {} },
-          'post-doors': { request: 'POST /doors', json: { word: 'friend' }, capture: { room: '$.way.in' } },
-          'put-room': { request: 'PUT /rooms/{room}', json: {} },
-        },
-      });
-      expect(text()).toBe(scenario);
-    },
-  );
+      },
+    );
+    const { out, error, workload } = await init();
+    expect(workload, out + error).toEqual({
+      ...{ model: 'self', keys: 200, target: 'http://api:3000' },
+      requests: {
+        'post-likes': { request: 'POST /likes', json: {} },
+        'post-doors': { request: 'POST /doors', json: { word: 'friend' }, capture: { room: '$.way.in' } },
+        'put-room': { request: 'PUT /rooms/{room}', json: {} },
+      },
+    });
+    expect(text()).toBe(scenario);
+  });
 
   test('signs in with Passport, forms, a CSRF token and a confirmation mail', async () => {
     const { init, run } = service(
@@ -241,10 +237,10 @@ workload: { requests: { post-likes: null } }
     const { out, error, workload } = await init();
     expect(out, error).toContain('3 of 3 writes work');
     expect(workload.requests['post-notes'].form).toEqual({ _csrf: '{csrf}', text: 'text-{key}' });
-    if (isRelease) expect((await run()).out).toMatch(/covered: (\d+) of \1 writes worked/);
+    expect((await run()).out).toMatch(/covered: (\d+) of \1 writes worked/);
   });
 
-  releaseTest('finds the kind of thing, the header and the second user that a request needs', async () => {
+  test('finds the kind of thing, the header and the second user that a request needs', async () => {
     const { out, error, workload } = await service(
       'teams',
       `import session from 'express-session';
@@ -265,7 +261,7 @@ workload: { requests: { post-likes: null } }
     expect(workload.requests['post-invitation-accept'].headers.cookie).toBe('connect.sid={guest_cookie}');
   });
 
-  releaseTest('signs in with better-auth', async () => {
+  test('signs in with better-auth', async () => {
     const { out, error, workload } = await service(
       'better-auth',
       `import { betterAuth } from 'better-auth';
@@ -282,7 +278,7 @@ workload: { requests: { post-likes: null } }
     expect(workload.requests).toHaveProperty('post-notes');
   });
 
-  releaseTest('signs in with the credentials of Auth.js', async () => {
+  test('signs in with the credentials of Auth.js', async () => {
     const { out, error, workload } = await service(
       'auth-js',
       `import { Auth } from '@auth/core';
@@ -302,7 +298,7 @@ workload: { requests: { post-likes: null } }
     expect(workload.requests).toHaveProperty('post-notes');
   });
 
-  releaseTest('passes ids through GraphQL and tRPC', async () => {
+  test('passes ids through GraphQL and tRPC', async () => {
     const { out, error } = await service(
       'rpc',
       `import { initTRPC } from '@trpc/server';
@@ -327,50 +323,42 @@ workload: { requests: { post-likes: null } }
     expect(out, error).toContain('6 of 6 routes and 4 of 4 writes work');
   });
 
-  releaseTest(
-    'says first that it cannot sign in, goes on from the login that the user adds, and has the run repeat what is left out',
-    async () => {
-      const routes = `let count = 0;
+  test('says first that it cannot sign in, goes on from the login that the user adds, and has the run repeat what is left out', async () => {
+    const routes = `let count = 0;
       app.post('/door', express.json(), ({ body }, res) => body.word === 'friend' ? res.json({ pass: 'p' }) : res.sendStatus(400));
       app.post('/likes', (req, res) => req.get('authorization') === 'p' ? res.json({ count: ++count }) : res.sendStatus(401));`;
-      const { init, run, text } = service('door', routes);
-      expect(await init()).toMatchObject({ code: 2, out: expect.stringMatching(/^✗ could not sign in/) });
-      const login = `  setup: [{ request: POST /door, json: { word: friend }, capture: { pass: $.pass } }] # mine\n  headers: { authorization: '{pass}' }\n`;
-      write('door/skerry.yaml', `${text()}workload:\n${login}`);
-      write('door/server.js', serverOf(`${routes} app.post('/new', (_, res) => res.sendStatus(500));`));
-      const { code, out, workload } = await init();
-      expect(code, out).toBe(0);
-      expect(Object.keys(workload.requests)).toEqual(['post-likes']);
-      expect(text()).toContain('# mine');
-      expect((await run()).out).toContain('left out because the service failed: POST /new');
-    },
-  );
+    const { init, run, text } = service('door', routes);
+    expect(await init()).toMatchObject({ code: 2, out: expect.stringMatching(/^✗ could not sign in/) });
+    const login = `  setup: [{ request: POST /door, json: { word: friend }, capture: { pass: $.pass } }] # mine\n  headers: { authorization: '{pass}' }\n`;
+    write('door/skerry.yaml', `${text()}workload:\n${login}`);
+    write('door/server.js', serverOf(`${routes} app.post('/new', (_, res) => res.sendStatus(500));`));
+    const { code, out, workload } = await init();
+    expect(code, out).toBe(0);
+    expect(Object.keys(workload.requests)).toEqual(['post-likes']);
+    expect(text()).toContain('# mine');
+    expect((await run()).out).toContain('left out because the service failed: POST /new');
+  });
 
-  releaseTest(
-    'reuses the names that clients choose, fills nested forms, and gets past a route that hangs',
-    async () => {
-      const { out, workload } = await service(
-        'store',
-        `const values = new Map();
+  test('reuses the names that clients choose, fills nested forms, and gets past a route that hangs', async () => {
+    const { out, workload } = await service(
+      'store',
+      `const values = new Map();
       app.use(express.urlencoded({ extended: true }));
       app.put('/kv/:key', ({ params, body }, res) => body?.entry?.text ? values.set(params.key, body.entry) && res.end() : res.sendStatus(400));
       app.get('/kv/:name', ({ params }, res) => values.has(params.name) ? res.json(values.get(params.name)) : res.sendStatus(404));
       app.post('/spin', () => { for (;;); });`,
-      ).init();
-      expect(out).toContain('POST /spin → it is stuck in an infinite loop');
-      expect(workload.requests, out).toEqual({
-        'put-kv': { request: 'PUT /kv/key-a', form: { 'entry[text]': 'text-{key}' } },
-        'get-kv': 'GET /kv/key-a',
-      });
-    },
-  );
+    ).init();
+    expect(out).toContain('POST /spin → it is stuck in an infinite loop');
+    expect(workload.requests, out).toEqual({
+      'put-kv': { request: 'PUT /kv/key-a', form: { 'entry[text]': 'text-{key}' } },
+      'get-kv': 'GET /kv/key-a',
+    });
+  });
 
-  releaseTest(
-    'keeps a read that is answered from memory, once a write clears its cache or changes its answer',
-    async () => {
-      const { workload } = await service(
-        'cached',
-        `import { readFile, writeFile } from 'node:fs/promises';
+  test('keeps a read that is answered from memory, once a write clears its cache or changes its answer', async () => {
+    const { workload } = await service(
+      'cached',
+      `import { readFile, writeFile } from 'node:fs/promises';
       const load = () => readFile('/motto', 'utf8').catch(() => '');
       let motto = await load();
       app.get('/health', (_, res) => res.json({ ok: true }));
@@ -383,17 +371,11 @@ workload: { requests: { post-likes: null } }
         motto = undefined;
         res.json({});
       });`,
-      ).init();
-      expect(Object.keys(workload.requests).sort()).toEqual([
-        'get-motto',
-        'get-tone',
-        'put-motto',
-        'put-tone',
-      ]);
-    },
-  );
+    ).init();
+    expect(Object.keys(workload.requests).sort()).toEqual(['get-motto', 'get-tone', 'put-motto', 'put-tone']);
+  });
 
-  releaseTest('stops when its time is up', async () => {
+  test('stops when its time is up', async () => {
     const { code, out } = await service('hurry', `app.post('/likes', (_, res) => res.json({}));`).init(
       '--budget',
       '1ms',

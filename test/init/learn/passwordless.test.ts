@@ -9,7 +9,6 @@ import { insertion, userTables } from '../../../sim/init/learn/sign-in/user-rows
 import { workplace } from '../../cli/skerry.ts';
 import { hasPackages, inPackages, withoutPackages } from '../../packages/installed.ts';
 import { hasServers } from '../../programs/databases/servers.ts';
-import { releaseTest } from '../../release.ts';
 
 const { folder, write, start } = workplace('built');
 
@@ -64,32 +63,29 @@ describe.skipIf(!hasPackages)(`skerry init (${withoutPackages})`, { timeout: 120
     },
   );
 
-  releaseTest(
-    'mocks the provider whose keys the service fetches, and exchanges its token for a session',
-    async () => {
-      const { out, machines, workload } = await init(
-        'provider',
-        'return sessions.has(token);',
-        `const [sessions, issuer] = [new Set(), 'https://shop.eu.auth0.com/'];
+  test('mocks the provider whose keys the service fetches, and exchanges its token for a session', async () => {
+    const { out, machines, workload } = await init(
+      'provider',
+      'return sessions.has(token);',
+      `const [sessions, issuer] = [new Set(), 'https://shop.eu.auth0.com/'];
       const keys = jose.createRemoteJWKSet(new URL(issuer + '.well-known/jwks.json'));
       app.post('/login', (req, res) => jose.jwtVerify(req.body.idToken, keys, { issuer, audience: process.env.CLIENT_ID }).then(
         ({ payload }) => sessions.add(payload.sub) && res.json({ accessToken: payload.sub }),
         () => res.sendStatus(401),
       ));
       ${note}`,
-        { '.env.example': 'CLIENT_ID=shop' },
-      );
-      expect(out).toContain('each client gets a token from auth, then sends POST /login');
-      expect(machines).toMatchObject({ auth: { issuer: 'https://shop.eu.auth0.com' } });
-      expect(workload.login[0]).toEqual({
-        sign: { sub: '{client}', aud: 'shop', iss: 'https://shop.eu.auth0.com/' },
-        by: 'auth',
-        as: 'id_token',
-      });
-    },
-  );
+      { '.env.example': 'CLIENT_ID=shop' },
+    );
+    expect(out).toContain('each client gets a token from auth, then sends POST /login');
+    expect(machines).toMatchObject({ auth: { issuer: 'https://shop.eu.auth0.com' } });
+    expect(workload.login[0]).toEqual({
+      sign: { sub: '{client}', aud: 'shop', iss: 'https://shop.eu.auth0.com/' },
+      by: 'auth',
+      as: 'id_token',
+    });
+  });
 
-  releaseTest('shows how to sign a token if the scenario lacks the secret', async () => {
+  test('shows how to sign a token if the scenario lacks the secret', async () => {
     const guard = "return jose.jwtVerify(token, Buffer.from(process.env.JWT_SECRET ?? 'default'));";
     const { out } = await init('unknown', guard, note, {});
     expect(out).toMatch(/It has looked for JWT_SECRET.*\n.*\n +login:\n +- \{ sign: .*secret: YOUR_SECRET/);

@@ -12,7 +12,6 @@ import { type ServiceRoute, titleOf } from '../../../sim/web/routes/route.ts';
 import { workplace } from '../../cli/skerry.ts';
 import { hasPackages, inPackages } from '../../packages/installed.ts';
 import { hasServers } from '../../programs/databases/servers.ts';
-import { releaseTest } from '../../release.ts';
 
 const { folder, write, start } = workplace('built');
 const read = (file: string) => readFileSync(join(folder, file), 'utf8');
@@ -286,7 +285,7 @@ describe.skipIf(!canIsolate || !hasServers || !hasPackages)(
       expect(read('script/skerry.yaml')).toContain('STORE: postgres://ann@db:5432/notes');
     });
 
-    releaseTest('serves a browser until Ctrl-C', async () => {
+    test('serves a browser until Ctrl-C', async () => {
       const { child, ended } = project('development')('node server.js');
       const url = await new Promise((found) =>
         child.stderr!.on('data', (text) =>

@@ -3,7 +3,6 @@ import { describe, expect, test } from 'vitest';
 import { trackChanges } from '../../../sim/engine/world/programs/changes.ts';
 import { collectingReplies } from '../../../sim/programs/databases/replies.ts';
 import { inSteps, restart } from '../../engine/world/tracked.ts';
-import { releaseTest } from '../../release.ts';
 import { postgresSteps, redisSteps } from './changes.ts';
 import { hasServers, withoutServers } from './servers.ts';
 
@@ -23,7 +22,7 @@ describe.skipIf(!hasServers)(`changes (${withoutServers})`, () => {
     },
   );
 
-  releaseTest('are tracked once a lock is released, undone on replicas too, and lost with the disk', () => {
+  test('are tracked once a lock is released, undone on replicas too, and lost with the disk', () => {
     const machines = {
       db: { service: 'postgres', database: 'shop' },
       reader: { service: 'postgres', replicaOf: 'db' },

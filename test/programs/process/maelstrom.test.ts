@@ -9,7 +9,7 @@ import type { Outcome } from '../../../sim/engine/index.ts';
 import { shortForm } from '../../../sim/engine/scenario/machines/spec.ts';
 import { check } from '../../../sim/main.ts';
 import { loadCatalogue } from '../../../sim/sweep/load/catalogue.ts';
-import { isRelease, releaseTest } from '../../release.ts';
+import { isRelease } from '../../release.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'skerry-maelstrom-'));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -45,7 +45,7 @@ describe('a broadcast', () => {
   });
 });
 
-releaseTest('lin-kv is linearizable, and seq-kv is not', async () => {
+test('lin-kv is linearizable, and seq-kv is not', async () => {
   const workload = 'workload: { type: kv, clients: 3, rate: 30, keys: 2, deletes: 0 }';
   expect(verdicts(await outcomesOf('lin-kv.cjs', workload))).toEqual(['passed']);
   const broken = await outcomesOf('seq-kv.cjs', workload, 5);
@@ -59,7 +59,7 @@ test('a node may pass a request on to another one, which answers the client', as
   expect(outcome?.operations.ok).toBeGreaterThan(100);
 });
 
-releaseTest('a set on disk survives power losses if it is synced', async () => {
+test('a set on disk survives power losses if it is synced', async () => {
   const workload = 'workload: { type: g-set, clients: 3, rate: 20, writesUntil: 6s }';
   const kills = 'nemesis: { faults: [kill], every: 1s, lasts: 300ms }';
   expect(verdicts(await outcomesOf('synced-set.cjs', `${workload}\n${kills}`))).toEqual(['passed']);

@@ -9,7 +9,7 @@ import {
   type ScenarioValue,
   type TestWorld,
 } from '../../../sim/main.ts';
-import { onceUnlessRelease, releaseTest } from '../../release.ts';
+import { onceUnlessRelease } from '../../release.ts';
 
 const program = (name: string) => fileURLToPath(new URL(`fixtures/machines/${name}`, import.meta.url));
 const api = program('api.ts');
@@ -120,7 +120,7 @@ describe('requests of the scenario', () => {
   const notes = (name: string) =>
     fileURLToPath(new URL(`../../../scenarios/programs/${name}.yaml`, import.meta.url));
 
-  releaseTest('find the bug of a service that repeats writes, and none in one that does not', async () => {
+  test('find the bug of a service that repeats writes, and none in one that does not', async () => {
     const { seed, violations } = await failureOf(notes('notes-with-retries'));
     expect(violations[0]?.check).toBe('linearizable');
     const correct = await check(notes('notes'), {
@@ -138,7 +138,7 @@ describe('requests of the scenario', () => {
   });
 });
 
-releaseTest('copies of a Yjs document converge, unless they do not catch up', async () => {
+test('copies of a Yjs document converge, unless they do not catch up', async () => {
   const editors = (name: string) =>
     fileURLToPath(new URL(`../../../scenarios/programs/yjs/${name}.yaml`, import.meta.url));
   const { seed, violations } = await failureOf(editors('no-catching-up'));

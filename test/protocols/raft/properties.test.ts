@@ -3,7 +3,6 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { raft, raftWith } from '../../../protocols/raft/index.ts';
 import { holds, scenario } from '../../../sim/testing/fast-check.ts';
-import { releaseTest } from '../../release.ts';
 
 const long = process.env.SKERRY_LONG === '1';
 
@@ -25,12 +24,9 @@ test('figure 3: what it promises holds under whatever schedule of faults', async
   await fc.assert(fc.asyncProperty(scenarios, holds()), { numRuns: long ? 2_000 : 10 });
 });
 
-releaseTest(
-  'figure 2: entries that are not stored before they are acknowledged get lost in a crash',
-  async () => {
-    const protocol = raftWith({ persistEntries: () => Promise.resolve() });
-    const property = fc.asyncProperty(scenario({ extends: 'raft/power', protocol }), holds());
-    const { errorInstance } = await fc.check(property, { numRuns: 10 });
-    expect((errorInstance as Error).message).toMatch(/entries stay: .*shrunk: /s);
-  },
-);
+test('figure 2: entries that are not stored before they are acknowledged get lost in a crash', async () => {
+  const protocol = raftWith({ persistEntries: () => Promise.resolve() });
+  const property = fc.asyncProperty(scenario({ extends: 'raft/power', protocol }), holds());
+  const { errorInstance } = await fc.check(property, { numRuns: 10 });
+  expect((errorInstance as Error).message).toMatch(/entries stay: .*shrunk: /s);
+});

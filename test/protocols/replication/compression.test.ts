@@ -4,7 +4,7 @@ import { describe, expect, test } from 'vitest';
 import { compress, decompress } from '../../../protocols/replication/compression.ts';
 import { primarySecondary, statusClients } from '../../../protocols/replication/main.ts';
 import { assertBody, check } from '../../../sim/main.ts';
-import { isRelease, releaseTest } from '../../release.ts';
+import { isRelease } from '../../release.ts';
 
 const seeds = isRelease ? 2 : 1;
 
@@ -43,7 +43,7 @@ describe('a compressed message', () => {
   });
 });
 
-releaseTest('on a narrow link, updates arrive in time only if they are compressed', async () => {
+test('on a narrow link, updates arrive in time only if they are compressed', async () => {
   const verdictWith = async (isOn: boolean) =>
     (
       await check(

@@ -9,7 +9,6 @@ import { assertBody } from '../../../sim/testing/body.ts';
 import { hasPackages, inPackages } from '../../packages/installed.ts';
 import { hasServers } from '../../programs/databases/servers.ts';
 import { projectOf } from '../../programs/process/projects.ts';
-import { releaseTest } from '../../release.ts';
 
 test.each([
   ['-- migrate:up transaction:false', '-- migrate:down'],
@@ -84,7 +83,7 @@ test.each([
   expect(chosen.project.databases[0]!.init).toEqual(expected);
 });
 
-releaseTest.skipIf(!hasServers)(
+test.skipIf(!hasServers)(
   'the output of a migration does not hide that it needs an addon',
   { timeout: 120_000 },
   async () => {
@@ -157,20 +156,17 @@ test.skipIf(!hasServers)(
   },
 );
 
-releaseTest.skipIf(!hasServers)(
-  'a migration whose imports work in only one order gets further attempts',
-  () => {
-    const folder = projectOf({
-      'migrate.mjs': `await import(Math.random() < 0.6 ? './user.mjs' : './post.mjs');`,
-      'user.mjs': `import { post } from './post.mjs'; export const user = post;`,
-      'post.mjs': `import './user.mjs'; export const post = 1;`,
-    });
-    const cache = { service: 'redis', init: Array(5).fill(join(folder, 'migrate.mjs')) } as const;
-    return assertBody('a cycle', { machines: { cache }, seeds: 1 }, (world) => world.sleep('1s'));
-  },
-);
+test.skipIf(!hasServers)('a migration whose imports work in only one order gets further attempts', () => {
+  const folder = projectOf({
+    'migrate.mjs': `await import(Math.random() < 0.6 ? './user.mjs' : './post.mjs');`,
+    'user.mjs': `import { post } from './post.mjs'; export const user = post;`,
+    'post.mjs': `import './user.mjs'; export const post = 1;`,
+  });
+  const cache = { service: 'redis', init: Array(5).fill(join(folder, 'migrate.mjs')) } as const;
+  return assertBody('a cycle', { machines: { cache }, seeds: 1 }, (world) => world.sleep('1s'));
+});
 
-releaseTest.skipIf(!hasServers)('a seed that only logs that a command is missing has failed', async () => {
+test.skipIf(!hasServers)('a seed that only logs that a command is missing has failed', async () => {
   const folder = projectOf({
     'seed.js': `try { require('child_process').execSync('psql -f seed.sql') } catch (error) { console.error(error) }`,
   });

@@ -8,7 +8,6 @@ import { parseScenario } from '../../../sim/engine/index.ts';
 import { loadLesson } from '../../../sim/sweep/pages/lessons/lesson-file.ts';
 import { coursePage, lessonPage, playgroundPage } from '../../../sim/sweep/pages/page.ts';
 import { loadedNamed, outcomeOf, root } from '../../determinism/runs.ts';
-import { releaseTest } from '../../release.ts';
 import { accessibilityProblems, browserPath, fingerprintOn, pages } from './browser.ts';
 
 const loaded = await loadedNamed('lessons/04-quorums');
@@ -119,7 +118,7 @@ describe.skipIf(browserPath === undefined)('in a browser (skipped without Chromi
     expect(await accessibilityProblems(page)).toEqual([]);
   });
 
-  releaseTest('a presenter has keys for the common actions', async () => {
+  test('a presenter has keys for the common actions', async () => {
     const raft = await playgroundPage(await loadedNamed('lessons/05-raft'), '1', () => Promise.reject());
     const { page, complaints } = await open(save(raft), { at: '1/cluster/2000000', isStill: true });
     const expectAfter = async (keys: string, action: RegExp) => {
@@ -149,7 +148,7 @@ describe.skipIf(browserPath === undefined)('in a browser (skipped without Chromi
     await expect.poll(() => page.getByRole('button', { name: 'Stop', exact: true }).count()).toBe(1);
   });
 
-  releaseTest('a finger is enough on a narrow screen', async () => {
+  test('a finger is enough on a narrow screen', async () => {
     const { page } = await open(address, {
       at: underWay,
       width: 400,

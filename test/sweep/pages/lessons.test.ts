@@ -6,7 +6,6 @@ import { afterAll, describe, expect, test } from 'vitest';
 import { type LoadedLesson, loadLesson } from '../../../sim/sweep/pages/lessons/lesson-file.ts';
 import { rehearse } from '../../../sim/sweep/pages/lessons/rehearsal.ts';
 import { recorded, root } from '../../determinism/runs.ts';
-import { sample } from '../../release.ts';
 
 const folder = `${root}scenarios/lessons`;
 const names = readdirSync(folder).filter((name) => name.endsWith('.md'));
@@ -16,7 +15,7 @@ const withSeed = ({ lesson, scenarios }: LoadedLesson, seed: string): LoadedLess
   scenarios,
 });
 
-test.each(sample(names, 3))('%s shows its subject and can be solved, whatever the seed', async (name) => {
+test.each(names)('%s shows its subject and can be solved, whatever the seed', async (name) => {
   const loaded = await loadLesson(`${folder}/${name}`);
   // A thousand machines take seconds.
   const seeds = name.includes('gossip') ? ['1'] : ['1', '2', '3'];

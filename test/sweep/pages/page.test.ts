@@ -26,7 +26,6 @@ import { findingPage, historyPage, playgroundPage, sweepPage } from '../../../si
 import { bundleSimulator, pageText } from '../../../sim/sweep/pages/page-simulator.ts';
 import { fixture, scenario as scenarioText } from '../../cli/skerry.ts';
 import { loadedNamed } from '../../determinism/runs.ts';
-import { releaseTest, sample } from '../../release.ts';
 import { failingRun } from '../../zoo/pins.ts';
 import { accessibilityProblems, browserPath, fingerprintOn, pages } from './browser.ts';
 
@@ -135,7 +134,7 @@ describe.skipIf(browserPath === undefined)('in a browser (skipped without Chromi
     expect(await page.locator('main').innerText()).toContain('network.loss 5%');
   });
 
-  releaseTest('a request to a machine that is down is drawn as lost', async () => {
+  test('a request to a machine that is down is drawn as lost', async () => {
     const demo = await loadedNamed('demo/unsynced');
     const findingOf = (run: Outcome) => ({
       ...buildFinding(demo.scenario, run, demo.catalogue),
@@ -261,13 +260,11 @@ describe.skipIf(browserPath === undefined)('in a browser (skipped without Chromi
     await page.locator('[aria-selected=true]').waitFor();
   });
 
-  test.each(
-    sample([
-      [1280, false],
-      [390, true],
-    ]),
-  )('no view has accessibility problems (%i pixels wide, dark: %s)', async (width, isDark) => {
-    for (const view of sample(views, 2)) {
+  test.each([
+    [1280, false],
+    [390, true],
+  ])('no view has accessibility problems (%i pixels wide, dark: %s)', async (width, isDark) => {
+    for (const view of views) {
       const { page } = await open(address, { at: `1/${view}`, width, isDark, isStill: true });
       if (view === 'cluster') await fingerprintOn(page);
       const problems = await accessibilityProblems(page);
@@ -363,7 +360,7 @@ describe.skipIf(browserPath === undefined)('in a browser (skipped without Chromi
     }
   });
 
-  releaseTest('100,000 events open in less than two seconds', async () => {
+  test('100,000 events open in less than two seconds', async () => {
     const run = embedded();
     const { trace } = run.run!;
     const last = trace.at(-1)!;

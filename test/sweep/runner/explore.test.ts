@@ -4,7 +4,6 @@ import { loadFromValue } from '../../../sim/sweep/load/load.ts';
 import { explore } from '../../../sim/sweep/runner/explore.ts';
 import { callingThread } from '../../../sim/sweep/runner/perform.ts';
 import { loadedNamed } from '../../determinism/runs.ts';
-import { releaseTest } from '../../release.ts';
 
 /** A single transfer, in a world where servers may crash. */
 async function small(protocol: string) {
@@ -23,7 +22,7 @@ async function small(protocol: string) {
   });
 }
 
-releaseTest('a bug that needs one crash is found, and not looked for with more changes', async () => {
+test('a bug that needs one crash is found, and not looked for with more changes', async () => {
   const { verdict, outcomes, explored } = await explore(await small('zoo/two-phase-commit-forgets-vote'), 3, {
     pool: callingThread,
   });

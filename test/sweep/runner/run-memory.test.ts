@@ -15,7 +15,6 @@ import { withWorkerPool } from '../../../sim/sweep/runner/worker-pool.ts';
 import { loadInput } from '../../../sim/testing/input.ts';
 import { hasServers, withoutServers } from '../../programs/databases/servers.ts';
 import { projectOf } from '../../programs/process/projects.ts';
-import { releaseTest } from '../../release.ts';
 
 const losesUpdates = `
   import { once } from 'node:events';
@@ -41,7 +40,7 @@ async function load(program: string, others: object, workload: object): Promise<
   return (await loadInput({ machines: { api, ...others }, workload } as ScenarioValue, {})).loaded;
 }
 
-releaseTest.skipIf(!hasServers)(
+test.skipIf(!hasServers)(
   `the record and the replies of a confirmed race take no further run (${withoutServers})`,
   async () => {
     const workload = { model: 'self', requests: { toggle: 'POST http://api/' } };

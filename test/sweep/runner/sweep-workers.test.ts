@@ -5,7 +5,6 @@ import { shrinkFailure } from '../../../sim/sweep/runner/shrink.ts';
 import { type SweepOptions, sweep } from '../../../sim/sweep/runner/sweep.ts';
 import { WorkerPool } from '../../../sim/sweep/runner/worker-pool.ts';
 import { loadedNamed, shortened } from '../../determinism/runs.ts';
-import { releaseTest } from '../../release.ts';
 import { failingSeed } from '../../zoo/pins.ts';
 
 /** Starting workers takes longer than these runs. */
@@ -87,7 +86,7 @@ test('workers report functions that were never called before', async () => {
   expect(found[1]).toBeLessThan(found[0]! / 2);
 });
 
-releaseTest('branches come on top of the seeds, and do not depend on the number of workers', async () => {
+test('branches come on top of the seeds, and do not depend on the number of workers', async () => {
   const tiny = { ...twin, scenario: { ...twin.scenario, durationUs: 800_000, recoveryUs: 0, checks: [] } };
   const seeds = Array.from({ length: 96 }, (_, index) => String(index));
   const runsWith = async (jobs: number) =>

@@ -8,7 +8,6 @@ import { assertBody } from '../../../../sim/main.ts';
 import { workplace } from '../../../cli/skerry.ts';
 import { hasPackages, inPackages, withoutPackages } from '../../../packages/installed.ts';
 import { projectOf } from '../../../programs/process/projects.ts';
-import { releaseTest } from '../../../release.ts';
 import { problemOf, sweepOf } from './scenarios.ts';
 
 const { folder, write, start } = workplace('built');
@@ -110,7 +109,7 @@ describe.skipIf(!hasPackages)(`mail (${withoutPackages})`, () => {
     );
   });
 
-  releaseTest('random tokens in messages do not make final states differ', async () => {
+  test('random tokens in messages do not make final states differ', async () => {
     const api = programOf(`import mailer from 'nodemailer';
       import { randomBytes } from 'node:crypto';
       import { createServer } from 'node:http';

@@ -2,7 +2,6 @@
 
 import { fileURLToPath } from 'node:url';
 import { describe } from 'vitest';
-import { sample } from '../../../release.ts';
 import { type Service, testService } from './services.ts';
 
 const api = 'http://api:8080';
@@ -55,4 +54,4 @@ const services: Readonly<Record<string, Service>> = {
 
 const folder = fileURLToPath(new URL('fixtures/services', import.meta.url));
 
-describe.each(sample(Object.entries(services), 6))('%s', (_, service) => testService(folder, service));
+describe.each(Object.entries(services))('%s', (_, service) => testService(folder, service));
