@@ -1,6 +1,5 @@
 /** For programs whose runs depend on more than the seed, skerry finds the first difference and its line. */
 import { describe, expect, test } from 'vitest';
-import { sample } from '../release.ts';
 import { fixture, scenario, workplace } from './skerry.ts';
 
 const { write, skerry } = workplace();
@@ -25,20 +24,15 @@ test('the first seed is always compared', slow, async () => {
 });
 
 describe('--check-determinism names event, host and line', slow, () => {
-  test.each(
-    sample<[string, name: string, lines: string[]]>(
-      [
-        ['a random choice that depends on earlier runs', 'leaks-draw', ['leaks-draw.ts:10']],
-        [
-          'a message with other contents, after an await',
-          'leaks-message',
-          ['leaks-message.ts:14', 'leaks-message.ts:10'],
-        ],
-        ['a timer set by global state', 'leaks-timer', ['leaks-timer.ts:9']],
-      ],
-      2,
-    ),
-  )('of %s', async (_, name, lines) => {
+  test.each<[string, name: string, lines: string[]]>([
+    ['a random choice that depends on earlier runs', 'leaks-draw', ['leaks-draw.ts:10']],
+    [
+      'a message with other contents, after an await',
+      'leaks-message',
+      ['leaks-message.ts:14', 'leaks-message.ts:10'],
+    ],
+    ['a timer set by global state', 'leaks-timer', ['leaks-timer.ts:9']],
+  ])('of %s', async (_, name, lines) => {
     const { code, difference } = await twice(name);
     expect(code).toBe(3);
     expect(difference).toMatchObject({ seed: '1', cause: { host: 'n1', event: expect.any(Number) } });

@@ -72,8 +72,9 @@ async function main(): Promise<boolean> {
   });
 }
 
+/** This tool is bundled with its catalogue, so a changed entry also changes the hash. */
 function hashOfBuild(skerry: string): string {
-  const hash = createHash('sha256');
+  const hash = createHash('sha256').update(readFileSync(new URL(import.meta.url)));
   for (const name of readdirSync(dirname(skerry))
     .filter((file) => file.endsWith('.js'))
     .sort())

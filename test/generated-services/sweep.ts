@@ -13,7 +13,7 @@ import { labelOf, nameOf, type Spec } from './spec.ts';
 export interface SweepSettings {
   /** The absolute path of `dist/skerry.js` in some build. */
   readonly skerry: string;
-  /** Identifies the code of that build. */
+  /** Identifies the code of that build, and of the generator. */
   readonly build?: string;
   readonly workspace: string;
   readonly limitSeconds: number;
@@ -28,7 +28,7 @@ export interface Measurement {
   readonly outcome: Outcome;
   readonly cpuSeconds: number;
   readonly headline?: string;
-  /** The excuses that the sweep has needed. */
+  /** The excuses that the sweep has listed. */
   readonly excuses?: readonly string[];
   /** Where the service and the output of skerry are kept, unless the verdict was right. */
   readonly folder?: string;
@@ -77,7 +77,11 @@ export async function sweep(
     spec: nameOf(spec),
     build,
     isDefective: label.defect !== undefined,
-    exception: label.exception,
+    // An exception only allows for a finding that names no pattern, and offers the line to write.
+    exception:
+      isRight(outcome) || violation?.cause?.identity?.kind === 'count of conflicts'
+        ? label.exception
+        : undefined,
     outcome,
     cpuSeconds: secondsIn(times),
     headline:

@@ -62,8 +62,8 @@ export interface Aftermath {
   /** The first column of the first row of a query, as a number. */
   number(sql: string): Promise<number>;
   rows(sql: string): Promise<readonly Row[]>;
-  /** The number in a Redis key, or 0 if there is no such key. */
-  stored(key: string): Promise<number>;
+  /** The number in a Redis key or in a field of a hash, or 0 if there is none. */
+  stored(key: string, field?: string): Promise<number>;
   /** How many Redis keys match a pattern. */
   keys(pattern: string): Promise<number>;
   /** The bodies of the successful answers to a write. */

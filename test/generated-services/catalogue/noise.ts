@@ -14,6 +14,14 @@ const inTables: Record<string, Noise> = {
     alter: (table) => `alter table ${table} add changes int default 0;
       ${onUpdate(table, 'count', 'new.changes = old.changes + 1')}`,
   },
+  'row-history': {
+    alter: (
+      table,
+    ) => `create table ops_history_${table} (id serial primary key, action text, was jsonb, became jsonb);
+      create function ops_record_${table}() returns trigger language plpgsql as
+        'begin insert into ops_history_${table} (action, was, became) values (tg_op, to_jsonb(old), to_jsonb(new)); return null; end';
+      create trigger history after insert or update or delete on ${table} for each row execute function ops_record_${table}();`,
+  },
   'public-id': { alter: (table) => `alter table ${table} add public_id uuid default gen_random_uuid();` },
   'uuid-ids': { id: 'uuid primary key default gen_random_uuid()' },
   'newest-page': { page: 'order by id desc limit 2' },
@@ -59,6 +67,19 @@ const ofAllRequests: Record<string, Noise> = {
     before: `const [[, used]] = await redis.multi().incr('ops:rate:' + request.user).expire('ops:rate:' + request.user, 10, 'NX').exec();
       if (used > 60) return [429, { error: 'slow down' }];`,
   },
+  'write-limit': {
+    before: `if (request.isWrite) {
+        const key = 'ops:writes:' + request.user + ':' + Math.floor(Date.now() / 60_000);
+        const [[, writes]] = await redis.multi().incr(key).expire(key, 120).exec();
+        if (writes > 300) return [429, { error: 'too many writes' }];
+      }`,
+  },
+  'first-visit': {
+    schema: 'create table ops_visitor (id serial primary key, who text unique, landing text);',
+    before: `if ((await sql('select from ops_visitor where who = $1', [request.user])).length === 0) {
+        await sql('insert into ops_visitor (who, landing) values ($1, $2) on conflict do nothing', [request.user, request.path]);
+      }`,
+  },
   'last-seen': {
     schema: 'create table ops_session (who text primary key, seen timestamptz);',
     before: `await sql('insert into ops_session values ($1, now()) on conflict (who) do update set seen = now()', [request.user]);`,
@@ -86,6 +107,42 @@ const ofAllRequests: Record<string, Noise> = {
       setInterval(() => sql(beat, [hostname()]).catch(console.error), 15_000);`,
   },
   'random-delay': { after: 'await sleep(Math.random() * 40);' },
+};
+
+/** These follow the kinds that can turn a request away, so that each `before` gets its `after`. */
+const forMonitoring: Record<string, Noise> = {
+  'latency-sums': {
+    before: 'request.receivedMs = Date.now();',
+    after: `const latencyKey = 'ops:latency:' + request.path;
+      await redis.multi().hincrby(latencyKey, 'count', 1).hincrby(latencyKey, 'ms', Date.now() - request.receivedMs).exec();`,
+  },
+  'recent-requests': {
+    after: `await redis.lpush('ops:recent', JSON.stringify({ who: request.user, path: request.path, status }));
+      await redis.ltrim('ops:recent', 0, 4);`,
+  },
+  'slow-log': {
+    schema: 'create table ops_slow (id serial primary key, path text, ms int);',
+    before: 'request.enteredMs = performance.now();',
+    after: `const elapsedMs = Math.round(performance.now() - request.enteredMs);
+      if (elapsedMs > 25) await sql('insert into ops_slow (path, ms) values ($1, $2)', [request.path, elapsedMs]);`,
+  },
+  'batched-log': {
+    schema: 'create table ops_log (id serial primary key, line text);',
+    setup: `const logLines = [];
+      function flushLog() {
+        if (logLines.length > 0) sql('insert into ops_log (line) select unnest($1::text[])', [logLines.splice(0)]).catch(console.error);
+      }
+      setInterval(flushLog, 5000);`,
+    after: `if (logLines.push(request.path + ' ' + status) >= 5) flushLog();`,
+    // A crash loses the lines that are still in memory.
+    unfitFor: ['crashes'],
+  },
+  'in-flight': {
+    before: `await redis.zadd('ops:peak', 'GT', await redis.incr('ops:in-flight'), request.path);`,
+    after: `await redis.decr('ops:in-flight');`,
+    // A crash leaves the gauge too high for ever.
+    unfitFor: ['crashes'],
+  },
 };
 
 const ofConflicts: Record<string, Noise> = {
@@ -133,6 +190,7 @@ const inAnswers: Record<string, Noise> = {
 export const noises: Readonly<Record<string, Noise>> = {
   ...inTables,
   ...ofAllRequests,
+  ...forMonitoring,
   ...ofSuccesses,
   ...ofConflicts,
   ...inAnswers,

@@ -126,7 +126,8 @@ function aftermathOf(servers: Servers, all: readonly Answer[], calls: Row[], sho
   return {
     number: (sql) => numberFrom(servers, sql),
     rows: servers.rows,
-    stored: async (key) => Number(await servers.redis.get(key)),
+    stored: async (key, field) =>
+      Number(await (field ? servers.redis.hget(key, field) : servers.redis.get(key))),
     keys: async (pattern) => (await servers.redis.keys(pattern)).length,
     answers,
     unanswered,
