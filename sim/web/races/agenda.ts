@@ -26,18 +26,18 @@ import { watchClients, watchedMeetings } from './survey/watched.ts';
 import { steadyScenario, type TestedSystem } from './system.ts';
 
 export interface Agenda {
-  /** There is at least one, which may be empty. */
+  /** The items, with one part for each seed. There is at least one part, which may be empty. */
   readonly parts: readonly (readonly AgendaItem[])[];
   /** The number of different pairs of requests that conflict. */
   readonly pairs: number;
-  /** See `Lab`. */
+  /** How long programs remember each request after an undo, by the name of the request. */
   readonly retentionsUs: ReadonlyMap<string, number>;
   /** What changes without any request, and is never written by one. */
   readonly ambient: readonly string[];
   /** The tables that only get a sample of the requests. */
   readonly sampled: readonly string[];
   readonly others: OtherRequests;
-  /** For each write that has succeeded: whether it has worked. */
+  /** For each write that has got a successful answer: whether it has also had an effect. */
   readonly writes: Readonly<Record<string, boolean>>;
   /** The writes for which no state was found in which they succeed. */
   readonly unreached: readonly string[];

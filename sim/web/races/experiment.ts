@@ -38,6 +38,9 @@ export const sequenceOf = (rounds: readonly Round[], settleUs = 0, probes: Round
 /** A refusal that ends sooner is never taken for an endless one. */
 export const longWaitUs = 900_000_000;
 
+/** The longest wait for a key to expire: a little more than the hour that a rate limit or the lease of a lock usually lasts at most. */
+export const healingUsMax = 3_660_000_000;
+
 /** Whether a round has anything that a serial order lacks. */
 export const isDisturbed = (round: Round): boolean =>
   round.length > 1 || round.some((move) => move.interrupt !== undefined || hangsUp(move));

@@ -86,8 +86,8 @@ export async function sendInTurn(
 ): Promise<OneAtATime> {
   const experiment = experimentsOf(system).at(-1)!;
   const { round } = experiment;
-  const { isLoad, holdBoot } = kindOf(experiment);
-  const isBurst = isLoad || round.length > roundMax;
+  const { sendsCopies, holdBoot } = kindOf(experiment);
+  const isBurst = sendsCopies || round.length > roundMax;
   const { recoveryUs, machines } = system.scenario;
   const stated = premise.map(({ request }) => request - 1).filter((at) => at < round.length);
   // A burst that no order has judged is about load, so only its first request matters.

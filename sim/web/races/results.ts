@@ -116,6 +116,7 @@ export type ExcuseName =
   | 'stale'
   | 'partial'
   | 'varying'
+  | 'id'
   | 'replica'
   | 'order'
   | 'ambient'
@@ -148,7 +149,7 @@ export interface Omission {
    * - `abandoned`: another check has ended one of a pair, so its other schedules were not tried.
    * - `too-many`: two requests have more interleavings than were tried.
    * - `worker-steps`: a job has more steps than were tried, its worker could not be kept from taking it, or the request needs another one after it.
-   * - `unconfirmed`: no serial order explained it, but that did not happen again from a fresh start, with any schedule.
+   * - `unconfirmed`: an experiment went wrong during the search, but not from a fresh start.
    */
   readonly reason:
     | ExcuseName

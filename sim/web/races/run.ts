@@ -16,7 +16,7 @@ import { serialEquivalenceCheck } from '../evidence.ts';
 import { agendaOf } from './agenda.ts';
 import { type Experiment, replicaOf, sequenceOf } from './experiment.ts';
 import { ControlRuns } from './judge/control-runs.ts';
-import { kindOf } from './kinds/index.ts';
+import { excusesOf, kindOf } from './kinds/index.ts';
 import type { AgendaItem, SearchContext } from './kinds/kind.ts';
 import { Notes } from './kinds/kind.ts';
 import { allowedFor, allowedLike } from './kinds/schedules.ts';
@@ -112,7 +112,7 @@ export function testedSystem(
 ): TestedSystem {
   const support = workloadOf(scenario.workload, catalogue).serial ?? anyWorkload;
   const { consistency = support.consistency, ignore = [] } = scenario.workload;
-  return { scenario, support, consistency, ignore, stagingOf: kindOf, ...means };
+  return { scenario, support, consistency, ignore, stagingOf: kindOf, excusesOf, ...means };
 }
 
 class RaceRun {
@@ -349,6 +349,8 @@ class RaceRun {
       ...withResults(total, { notCompared, excused: countsOf(search.omissions) }),
       ...(record && { record }),
     };
+    const reasons = search.undecided;
+    if (reasons.length > 0 && !search.hasFailed) return { ...passed, verdict: 'inconclusive', reasons };
     if (findings.length === 0) return passed;
     const { unhealthy } = findings[0]!.outcome;
     const scripts = Object.fromEntries(

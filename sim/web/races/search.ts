@@ -13,7 +13,6 @@ import { isDisturbed, isFaulty } from './experiment.ts';
 import { kindOf } from './kinds/index.ts';
 import type { AgendaItem, SearchContext, Suspect, TriedItem } from './kinds/kind.ts';
 import { assumingMemory, Notes } from './kinds/kind.ts';
-import { isEndlessRefusal } from './kinds/refusals.ts';
 import { endsItem } from './kinds/schedule-search.ts';
 import { allowedLike } from './kinds/schedules.ts';
 import { quietUs } from './lab/bench.ts';
@@ -59,6 +58,10 @@ export class AgendaSearch {
   readonly #replays = new Map<string, number>();
   /** The violation that has confirmed each bug, by the name that the search gave the bug. */
   readonly #confirmed = new Map<string, Violation>();
+  /** The concerns in which the search has seen a violation, rather than only a sign of one, by the name of the bug. */
+  readonly #violated = new Map<string, Concern>();
+  /** Why the replay of a bug has come to no verdict, by its name. */
+  readonly #undecided = new Map<string, Outcome['reasons']>();
 
   /** @param stopsAtDamage whether it ends at the first confirmed bug that damages data */
   constructor(context: SearchContext, stopsAtDamage: boolean, replay: Replay) {
@@ -74,13 +77,40 @@ export class AgendaSearch {
     );
   }
 
+  get hasFailed(): boolean {
+    return this.findings.some(({ violation }) => violation.cause!.severity !== 'warning');
+  }
+
+  /** Why a fresh start has neither confirmed nor refuted some suspects. */
+  get undecided(): Outcome['reasons'] {
+    return distinctBy(this.#unconfirmed.flatMap(({ name }) => this.#undecided.get(name) ?? []));
+  }
+
   get omissions(): Omission[] {
-    return [...this.tried.values()].flatMap(({ omissions, suspects }) => [
-      ...omissions,
-      ...suspects.flatMap(({ cause: { name } }): Omission[] =>
+    const names = [...this.#suspects.map(({ cause }) => cause.name), ...this.#violated.keys()];
+    return [
+      ...[...this.tried.values()].flatMap(({ omissions }) => omissions),
+      ...names.flatMap((name): Omission[] =>
         this.#confirmed.has(name) ? [] : [{ reason: 'unconfirmed', path: [name] }],
       ),
-    ]);
+    ];
+  }
+
+  get #suspects(): Suspect[] {
+    return [...this.tried.values()].flatMap(({ suspects }) => suspects);
+  }
+
+  /** The bugs that would fail the sweep if a fresh start confirmed them. An invariant that has not ended its world may yet have come true. */
+  get #unconfirmed(): { readonly name: string; readonly experiment: Experiment }[] {
+    const all = [
+      ...this.#suspects.flatMap(({ cause: { name, severity }, experiment }) =>
+        severity === 'warning' ? [] : { name, experiment },
+      ),
+      ...[...this.#violated].flatMap(([name, { cause, experiment }]) =>
+        cause === undefined ? [] : { name, experiment },
+      ),
+    ];
+    return distinctBy(all, ({ name }) => name).filter(({ name }) => !this.#confirmed.has(name));
   }
 
   /** What the findings have kept from being tried. */
@@ -130,14 +160,9 @@ export class AgendaSearch {
    */
   async #pursueUnconfirmed(): Promise<void> {
     const { lab, isExhaustive } = this.#context;
-    const suspects = [...this.tried.values()]
-      .flatMap((tried) => tried.suspects)
-      .filter(({ cause }) => cause.severity !== 'warning');
-    for (const { experiment, cause } of distinctBy(suspects, (suspect) => suspect.cause.name)) {
+    for (const { experiment, name } of this.#unconfirmed) {
       // A sweep that may have accepted the findings so far is exhaustive. Any other has failed by then.
-      const hasFailed =
-        !isExhaustive && this.findings.some(({ violation }) => violation.cause!.severity !== 'warning');
-      if (this.#confirmed.has(cause.name) || hasFailed) continue;
+      if (this.#confirmed.has(name) || (this.hasFailed && !isExhaustive)) continue;
       const context = {
         ...this.#context,
         notes: new Notes(),
@@ -148,6 +173,7 @@ export class AgendaSearch {
       for (const item of kindOf(experiment).itemsLike(experiment))
         await lab.during(() => this.#try(assumingMemory(item), context));
       for (const pending of this.#pending) this.#replays.delete(pending.cause.name);
+      for (const concern of lab.concerns) this.#replays.delete(this.#bugNameOf(concern));
       await this.#confirmAll();
     }
   }
@@ -195,13 +221,18 @@ export class AgendaSearch {
     for (const suspect of this.#pending.splice(0)) await this.#confirmSuspect(suspect);
   }
 
-  async #confirmSuspect({ experiment, cause: { name, severity }, mayFade, routine }: Suspect): Promise<void> {
-    const { scenario, support } = this.#context.system;
-    const { state, round, settleUs } = experiment;
+  async #confirmSuspect({
+    experiment,
+    cause: { name, severity },
+    mayFade,
+    routine,
+    closesService,
+  }: Suspect): Promise<void> {
+    const { scenario } = this.#context.system;
     // A fix may move some work to the background, so a failure file leaves time for that if it can.
     const changes = {
       ignore: routine,
-      recoveryUs: Math.max(settleUs, mayFade ? quietUs : scenario.recoveryUs),
+      recoveryUs: Math.max(experiment.settleUs, mayFade ? quietUs : scenario.recoveryUs),
     };
     await this.#confirm(name, async () => {
       const first = await this.#replay(experiment, changes);
@@ -212,13 +243,19 @@ export class AgendaSearch {
           : first;
       return isWarning(strict) ? first : strict;
     });
-    // Two statements only overlap if the program has two connections open already.
-    const [read] = new Moves(support.requests, 1).probes(state.flat(), round, false);
+    const warm = closesService ? undefined : this.#withWarmPool(experiment);
+    if (warm !== undefined) await this.#confirm(name, () => this.#replay(warm, changes));
+  }
+
+  /** Sends a read from each client first, since two statements only overlap if the program has two connections open already. */
+  #withWarmPool(experiment: Experiment): Experiment | undefined {
+    const { state, round } = experiment;
+    const [read] = new Moves(this.#context.system.support.requests, 1).probes(state.flat(), round, false);
     const isOverlap =
       isDisturbed(round) && !round.some(isFaulty) && round.every(({ client }) => isClient(client));
-    if (read === undefined || !isOverlap || isEndlessRefusal(experiment)) return;
+    if (read === undefined || !isOverlap) return undefined;
     const warmUp = round.map(({ client }, at) => duplicateOf({ ...read, client }, `w${at}`));
-    await this.#confirm(name, () => this.#replay({ ...experiment, state: [...state, warmUp] }, changes));
+    return { ...experiment, state: [...state, warmUp] };
   }
 
   async #confirmConcern(concern: Concern): Promise<void> {
@@ -236,11 +273,15 @@ export class AgendaSearch {
     // A program may keep one connection on purpose, so the round is repeated three more times to show a real leak.
     const suffixes = check === 'connections-returned' && round.length > 0 ? ['x', 'y', 'z'] : [];
     const copies = suffixes.map((suffix) => round.map((move) => duplicateOf(move, suffix)));
-    await this.#confirm(
-      this.#bugNameOf(concern),
-      () => this.#replay({ ...experiment, state: [...state, ...copies] }, { check }),
-      true,
-    );
+    const name = this.#bugNameOf(concern);
+    const isViolated = concern.cause !== undefined || check === 'invariants';
+    if (isViolated && !this.#violated.has(name)) this.#violated.set(name, concern);
+    const warm = isViolated ? this.#withWarmPool(experiment) : undefined;
+    const replay = async () => {
+      const cold = await this.#replay({ ...experiment, state: [...state, ...copies] }, { check });
+      return warm && cold.outcome.verdict === 'passed' ? this.#replay(warm, { check }) : cold;
+    };
+    await this.#confirm(name, replay, true);
   }
 
   /** @param isHint whether the search has seen no violation, but only a sign of one. Any violation then confirms it, and it gets fewer replays */
@@ -248,12 +289,13 @@ export class AgendaSearch {
     if (!this.#mayReplay(name)) return;
     this.#context.system.announce(`confirming from a fresh start: ${name}`);
     const replayed = await replay();
-    const { violations } = replayed.outcome;
+    const { violations, verdict, reasons } = replayed.outcome;
     const confirming = violations.find(
       ({ check, cause }) => isHint || check === serialEquivalenceCheck || cause!.severity === 'data',
     );
     if (confirming) this.#confirmed.set(name, confirming);
     else this.#replays.set(name, (this.#replays.get(name) ?? 0) + (isHint ? 2 : 1));
+    if (verdict === 'inconclusive') this.#undecided.set(name, reasons);
     for (const violation of violations)
       if (!this.#findings.has(violation.cause!.name))
         this.#findings.set(violation.cause!.name, { ...replayed, violation });

@@ -41,7 +41,7 @@ export class AgendaPlan implements SweepPlan {
   /**
    * One seed for each part of the agenda, however many those are, and then the given ones as random runs for the checks that need no
    * comparison. Without faults or invariants, one random run is enough, and a limited sweep has none, since they send all requests. With
-   * invariants, the two take turns, so that plain load gets its share of a budget. Until a part has told how many there are, each shard
+   * invariants, the two take turns, so that random runs get their share of a budget. Until a part has told how many there are, each shard
    * gets one.
    */
   due(

@@ -2,12 +2,15 @@
 
 import { faultFreeScenario } from '../../engine/scenario/fault-free.ts';
 import type { Scenario } from '../../engine/scenario/scenario.ts';
-import type { Round } from './experiment.ts';
+import type { Experiment, Round } from './experiment.ts';
 import type { Bench, BenchedSystem, BenchOptions } from './lab/bench.ts';
 import { EngineBench } from './lab/engine-bench.ts';
 import type { Observed } from './observation.ts';
+import type { ExcuseName } from './results.ts';
 
 export interface TestedSystem extends BenchedSystem {
+  /** The `excuses` of an experiment's kind. */
+  excusesOf(experiment: Experiment): readonly ExcuseName[];
   /** Takes the place of the bench that would launch a world. */
   readonly openBench?: ((system: TestedSystem, seed: string, options: BenchOptions) => Bench) | undefined;
   /** Says what is being tried, for a line of progress. */
@@ -28,6 +31,10 @@ export const finishesLater = (
 ): boolean =>
   support.requests.some(({ name, isBackground }) => name === move.f && isBackground) ||
   (consistency === 'eventual' && !support.isRead(move));
+
+/** Whether the scenario's clients send a request again when it fails. */
+export const isRetriedIn = ({ support }: TestedSystem, move: { readonly f: string }): boolean =>
+  support.requests.some(({ name, isRetried }) => name === move.f && isRetried);
 
 /** The scenario in which only a schedule disturbs anything. Its latency is constant, so that a schedule means the same in every run. */
 export function steadyScenario(scenario: Scenario): Scenario {

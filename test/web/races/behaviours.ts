@@ -23,3 +23,11 @@ export const once =
     seen([first, call(status)], count > 0 ? changes : []);
 
 export const token = once(ok, 401, counted(1));
+
+/** Each request returns a number, and a later read lists them all. */
+export const listing = (...ids: number[]) =>
+  seen(
+    ids.map((id) => call(201, { id })),
+    [],
+    { probes: [read(ids.map((id) => ({ id })))] },
+  );

@@ -92,6 +92,34 @@ const steps = { pay: 'POST /pay/{order}', ship: 'POST /ship/{order}', refund: 'P
 const design = { service: designs, kind: 'collision' };
 const secondSuccess = /both got 20\d; one at a time, the second gets 4\d\d/;
 
+/** A worker ships an order, unless the customer collects it. With the bug, it does not notice a cancellation. */
+const shipping =
+  (bug: boolean): Service =>
+  () => {
+    const change = (from: string, to: string) =>
+      update<string>('db/order', (state) => (state === from ? to : state));
+    function* work(): Steps {
+      for (; ; yield* sleep(500)) {
+        if ((yield* read<string>('db/order')) !== 'open') continue;
+        if (!bug && (yield* change('open', 'shipped')) !== 'open') continue;
+        yield* send('carrier', 'parcel');
+        if (bug) yield* write('db/order', 'shipped');
+      }
+    }
+    return {
+      start: () => spawn(work()),
+      handlers: {
+        *order({ values }) {
+          const first = values.how === 'collect' ? 'kept' : 'open';
+          return (yield* update<string>('db/order', (state) => state || first)) ? 409 : 202;
+        },
+        *cancel() {
+          return (yield* change('open', 'cancelled')) === 'open' ? 200 : 409;
+        },
+      },
+    };
+  };
+
 describePairs({
   'a link that a GET uses up': {
     ...design,
@@ -198,33 +226,22 @@ describePairs({
   },
   'a cancellation that meets the worker which ships the order': {
     isKept: true,
-    service: (bug) => () => {
-      const change = (from: string, to: string) =>
-        update<string>('db/order', (state) => (state === from ? to : state));
-      function* work(): Steps {
-        for (; ; yield* sleep(500)) {
-          if ((yield* read<string>('db/order')) !== 'open') continue;
-          if (!bug && (yield* change('open', 'shipped')) !== 'open') continue;
-          yield* send('carrier', 'parcel');
-          if (bug) yield* write('db/order', 'shipped');
-        }
-      }
-      return {
-        start: () => spawn(work()),
-        handlers: {
-          *order() {
-            return (yield* update<string>('db/order', (state) => state || 'open')) ? 409 : 202;
-          },
-          *cancel() {
-            return (yield* change('open', 'cancelled')) === 'open' ? 200 : 409;
-          },
-        },
-      };
-    },
+    service: shipping,
     setting: {
       hasServers: true,
       mocks: { carrier: {} },
       requests: { order: { request: 'POST /order', background: true }, cancel: 'POST /cancel' },
+    },
+    kind: 'worker',
+    finding: /POST \/cancel/,
+  },
+  'a cancellation that meets a job which only the second listed value queues': {
+    service: shipping,
+    setting: {
+      hasServers: true,
+      mocks: { carrier: {} },
+      variables: { how: ['collect', 'ship'] },
+      requests: { order: 'POST /order/{how}', cancel: 'POST /cancel' },
     },
     kind: 'worker',
     finding: /POST \/cancel/,
@@ -334,7 +351,7 @@ test('ids that skip are accepted under any name, and the outcome says so', async
   };
   const { verdict, notCompared } = await sweepOf(service, addAndList);
   expect(verdict).toBe('passed');
-  expect(notCompared).toContainEqual({ reason: 'varying', path: ['add', 'total'] });
+  expect(notCompared).toContainEqual({ reason: 'id', path: ['add', 'total'] });
 });
 
 describe('what a program keeps in memory is not taken for noise, although its files are put back', () => {

@@ -10,7 +10,7 @@ import type { Call, Observed } from '../../../sim/web/races/observation.ts';
 import { notComparedIn } from '../../../sim/web/races/outcomes.ts';
 import type { ExcuseName, Omission } from '../../../sim/web/races/results.ts';
 import type { Consistency } from '../../../sim/web/serial-support.ts';
-import { added, counted, counter, ok, once, read, times, token } from './behaviours.ts';
+import { added, counted, counter, listing, ok, once, read, times, token } from './behaviours.ts';
 import * as steps from './memory/steps.ts';
 import { type Setting, sweepOf } from './memory/sweep.ts';
 import type { Circumstances, SerialBehaviour } from './observations.ts';
@@ -34,7 +34,7 @@ const killed = (more: Partial<Call> = {}) => call(502, undefined, { fault: { by:
 const transfer: SerialBehaviour = (count) =>
   seen([ok], count > 0 ? [...counted(1), row('bank', { n: 1 }, { n: 0 })] : []);
 
-const touched = (at: number) => row('session', { at: 0 }, { at });
+const touched = (atMs: number) => row('session', { at: 0 }, { at: 1_767_225_600_000 + atMs });
 const touching: SerialBehaviour = (count, run) =>
   seen([ok], count > 0 ? [touched(1 + run), ...counted(1)] : []);
 const secret = (hash: number, name: number) => [row('user', { hash: 0, name: 0 }, { hash, name })];
@@ -123,6 +123,27 @@ const metered = (status: number, n: number) =>
   });
 const visitor = (seenAt: number, coins: number) => [row('user', { seenAt: 0, coins: 9 }, { seenAt, coins })];
 const visiting = (calls: Call[], changes: Change[]) => seen(calls, changes, { probes: [read(0)] });
+
+/** Each request is counted in a hash by its status. A purchase may also change the credits there. */
+function purchases(statuses: readonly number[], credits: number): Observed {
+  const counts = { footprint: footprintOf('w cache/user') };
+  const value = {
+    views: 1,
+    credits: 100 + credits * statuses.length,
+    ...Object.fromEntries(statuses.map((status) => [status, 1])),
+  };
+  return seen(
+    statuses.map((status) => call(status, 0, counts)),
+    [{ store: 'redis', place: 'cache/user', before: { value: { credits: 100 } }, after: { value } }],
+    { probes: [call(200, 0, counts)] },
+  );
+}
+const refusedPurchase = (title: string, credits: number, verdict: string): JudgedCase => [
+  title,
+  purchases([201, 409], credits),
+  (count) => purchases([201, 200].slice(0, count), credits),
+  verdict,
+];
 
 const lock: Change = {
   store: 'redis',
@@ -283,6 +304,18 @@ const examples: Record<ExcuseName, Examples> = {
         'a lost increment in requests that toss coins',
         { ...sampling(2, 9), changes: counted(1) },
         sampling,
+        'data',
+      ],
+    ],
+  },
+  id: {
+    excuses: [['ids that skip a number', listing(3, 1), () => listing(1, 2), 'passed']],
+    reports: [
+      ['an id that two requests get', listing(1, 1), () => listing(1, 2), 'data'],
+      [
+        'running totals that both build on the same one',
+        listing(1100, 993),
+        (_count, _run, inTurn) => listing(inTurn?.order[0] === 0 ? 1100 : 993, 1093),
         'data',
       ],
     ],
@@ -473,6 +506,12 @@ const examples: Record<ExcuseName, Examples> = {
         'data',
         { consistency: 'strict' },
       ],
+      [
+        'a read that is only allowed during a write',
+        seen([ok, read('secret')]),
+        (_count, _run, inTurn) => seen(inTurn!.order.map((index) => [ok, read(0, 401)][index])),
+        'data',
+      ],
       ['a read that breaks down during a write', seen([ok, read(0, 500)]), () => seen([ok, ok]), 'error'],
     ],
   },
@@ -590,8 +629,22 @@ const examples: Record<ExcuseName, Examples> = {
         'passed',
         { control: sessionEnding(200) },
       ],
+      [
+        'a session that ends before a later read',
+        probed(counter(2, 0), 401),
+        probedCounter,
+        'passed',
+        { control: sessionEnding(200) },
+      ],
     ],
     reports: [
+      [
+        'a lost increment before a read whose session has ended',
+        probed(counter(1, 0), 401),
+        probedCounter,
+        'data',
+        { control: sessionEnding(200) },
+      ],
       ['a token that works twice, and does not end with time', counter(2, 0), token, 'data'],
       [
         'a request that is also rejected without any wait',
@@ -628,8 +681,11 @@ const examples: Record<ExcuseName, Examples> = {
         (count) => metered(200, count),
         'passed',
       ],
+      refusedPurchase('a refusal that is counted by its status', 0, 'passed'),
     ],
     reports: [
+      refusedPurchase('a refusal that takes credits from a hash in which reads are counted', -1, 'data'),
+      refusedPurchase('a refusal that adds credits to such a hash', 10, 'data'),
       [
         'a crash that leaves a column changed beside one that reads set',
         visiting([killed()], visitor(1, 4)),
@@ -645,20 +701,19 @@ const examples: Record<ExcuseName, Examples> = {
     ],
   },
   touched: {
-    excuses: [
-      [
-        'a crash that only changes a value that varies anyway',
-        seen([killed()], [touched(9)]),
-        touching,
-        'warning',
-      ],
-    ],
+    excuses: [['a crash that only changes a timestamp', seen([killed()], [touched(9)]), touching, 'warning']],
     reports: [
       [
-        'a crash that sets such a value for the first time',
-        seen([killed()], [row('session', { at: null }, { at: 9 })]),
+        'a crash that only changes a random value',
+        seen([killed()], secret(9, 0)),
+        (count, run) => seen([ok], count > 0 ? [...secret(1 + run, 0), ...counted(1)] : []),
+        'data',
+      ],
+      [
+        'a crash that sets a timestamp for the first time',
+        seen([killed()], [{ ...touched(9), before: { at: null } }]),
         (count, run) =>
-          seen([ok], count > 0 ? [row('session', { at: null }, { at: run }), ...counted(1)] : []),
+          seen([ok], count > 0 ? [{ ...touched(run), before: { at: null } }, ...counted(1)] : []),
         'data',
       ],
     ],
@@ -737,12 +792,14 @@ describe.each(Object.entries(examples))('the row %s', (name, { excuses, reports 
     });
 });
 
-// An entry of `ignore` names a field, and soft refusals, chains and dates depend on the form of their values.
-const { ignored: _, varying, 'soft-refusal': __, ...indifferent } = examples;
+// An entry of `ignore` names a field, and soft refusals, chains, counts and times depend on the form of their values.
+const { ignored: _, varying, 'soft-refusal': __, touched: ___, routine, ...indifferent } = examples;
 describeRewritings(
   [
     varying.excuses[0],
     varying.reports[0],
+    routine.excuses[0],
+    ...routine.reports.slice(2),
     ...Object.values(indifferent).flatMap(({ excuses, reports }) => [...excuses, ...reports]),
   ].filter(isJudged),
 );
@@ -800,6 +857,23 @@ describe('a counter of conflicts', () => {
     const refused = call(409, 0, { footprint: [lostWrite, access('w db/log', 3_000)] });
     const { cause } = await violationFor(seen([winner, refused], [...counted(1), ...added('log', 1)]));
     expect(cause).toMatchObject({ severity: 'warning' });
+  });
+
+  test.each([
+    ['ignores its conflict', 200, 1],
+    ['is refused, and adds more than a count would', 409, 50],
+  ])('does not take the name of a second refund by a request that %s', async (_title, status, cents) => {
+    const refunded = (times: number) => [
+      ...counted(1),
+      row('balance', { cents: 0 }, { cents: times * cents }),
+    ];
+    const second = call(status, 0, { footprint: [lostWrite, access('w db/balance', 3_000)] });
+    const collision = seen([winner, second], refunded(2));
+    const fit = await judged(collision, () => seen([winner, call(status, 0)], refunded(1)));
+    expect(violationOf(collision, fit, new Map()).cause).toMatchObject({
+      kind: 'race condition',
+      severity: 'data',
+    });
   });
 
   test('does not take the name of a retry that counts twice', async () => {

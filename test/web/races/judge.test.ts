@@ -20,12 +20,6 @@ const numbered: SerialBehaviour = (count) =>
     times(count, (at) => call(201, { id: at + 1 })),
     added('note', ...times(count, (at) => at + 1)),
   );
-const listed = (...ids: number[]) =>
-  seen(
-    ids.map((id) => call(201, { id })),
-    [],
-    { probes: [read(ids.map((id) => ({ id })))] },
-  );
 const afterFirst = (id: number) =>
   seen([call(201, { id }), call(409)], [], {
     earlier: [call(201, { id: 1 })],
@@ -71,10 +65,8 @@ const cases: JudgedCase[] = [
     numbered,
     'data',
   ],
-  ['ids in memory that skip', listed(3, 1), () => listed(1, 2), 'passed'],
   ['a single id in memory that skips', afterFirst(3), () => afterFirst(2), 'passed'],
   ['a single id in memory that an earlier request has got', afterFirst(1), () => afterFirst(2), 'data'],
-  ['ids in memory that repeat', listed(1, 1), () => listed(1, 2), 'data'],
 ];
 
 for (const [title, collision, serial, verdict] of cases)

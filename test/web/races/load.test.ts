@@ -146,6 +146,20 @@ describePairs({
     kind: 'endless-refusal',
     finding: /^endless refusal: after a client hung up during POST \/, 3 times over/,
   },
+  'a lock that a crash leaves in Redis for a year, instead of half an hour': {
+    service: serving(
+      (bug) =>
+        function* () {
+          if (!(yield* claim('cache/lock', bug ? 365 * 86_400_000 : 1_800_000))) return 429;
+          yield* increment('db/usage');
+          yield* write('cache/lock', undefined);
+          return 200;
+        },
+    ),
+    setting: { ...setting, hasServers: true, ignore: ['cache/lock'], nemesis: { faults: ['kill'] } },
+    kind: 'endless-refusal',
+    finding: /^endless refusal: after a crash/,
+  },
   'a ban that ends after an hour': {
     service: serving((bug, { nowMs }) => {
       let [isBusy, bannedUntilMs] = [false, 0];

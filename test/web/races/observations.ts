@@ -13,6 +13,7 @@ import {
 import { ControlRuns } from '../../../sim/web/races/judge/control-runs.ts';
 import type { Fit } from '../../../sim/web/races/judge/judge.ts';
 import type { Declarations } from '../../../sim/web/races/judge/result.ts';
+import { excusesOf } from '../../../sim/web/races/kinds/index.ts';
 import type { InTurn } from '../../../sim/web/races/lab/bench.ts';
 import type { Lab } from '../../../sim/web/races/lab/lab.ts';
 import type { Call, Observed } from '../../../sim/web/races/observation.ts';
@@ -101,6 +102,7 @@ export function judged(
     consistency: 'relaxed',
     ignore: [],
     support: { requests: [] },
+    excusesOf,
     ...declared,
   } as unknown as TestedSystem;
   const movesFor = (calls: Observed['calls']) => calls.map(() => ({ client: 'c1', f: 'request' }));

@@ -62,6 +62,6 @@ test('a change that two reads make is their own work if a third only looks at it
 
 test('a hash of statistics to which reads add the same field is only routine if no request queries it', () => {
   const routine = new Routine([changing(count('200')), changing(count('200'))]);
-  expect(routine.includes(count('conflict'), [])).toBe(true);
-  expect(routine.includes(count('conflict'), ['cache/stats'])).toBe(false);
+  expect(routine.mayBeStatistics(count('conflict'), [])).toBe(true);
+  expect(routine.mayBeStatistics(count('conflict'), ['cache/stats'])).toBe(false);
 });

@@ -4,8 +4,9 @@ import { describe, expect, test } from 'vitest';
 import { sequenceOf } from '../../../sim/web/races/experiment.ts';
 import { ControlRuns } from '../../../sim/web/races/judge/control-runs.ts';
 import { collisionItem } from '../../../sim/web/races/kinds/collision.ts';
-import { Notes, subjectLike } from '../../../sim/web/races/kinds/kind.ts';
+import { Notes, type SearchContext, subjectLike } from '../../../sim/web/races/kinds/kind.ts';
 import { Lab } from '../../../sim/web/races/lab/lab.ts';
+import { AgendaSearch } from '../../../sim/web/races/search.ts';
 import { Routine } from '../../../sim/web/races/survey/routine.ts';
 import type { Reply, Service, Steps } from './memory/steps.ts';
 import { crash, increment, read, sleep, write } from './memory/steps.ts';
@@ -39,15 +40,26 @@ const serviceOf =
     return { handlers: { add: handle } };
   };
 
-function tried(service: Service, isExhaustive = false) {
+const item = collisionItem(subjectLike(sequenceOf([round])));
+
+function contextFor(service: Service, isExhaustive = false): SearchContext {
   const system = systemOf(service, setting);
+  const lab = new Lab(system, '1');
   const others = { read: [], routine: new Routine() };
-  return new Lab(system, '1').during((lab) =>
-    collisionItem(subjectLike(sequenceOf([round]))).search({
-      ...{ system, lab, others, isExhaustive },
-      ...{ notes: new Notes(), controls: new ControlRuns(lab), allowed: () => [] },
-    }),
-  );
+  return {
+    system,
+    lab,
+    others,
+    isExhaustive,
+    notes: new Notes(),
+    controls: new ControlRuns(lab),
+    allowed: () => [],
+  };
+}
+
+function tried(service: Service, isExhaustive = false) {
+  const context = contextFor(service, isExhaustive);
+  return context.lab.during(() => item.search(context));
 }
 
 /** Loses an update in the first collision. @param later what it does in the others, after its read */
@@ -122,4 +134,43 @@ describe('a suspect that a fresh start does not confirm', () => {
       path: [expect.stringContaining('race condition')],
     });
   });
+});
+
+describe('a crash that a fresh start does not confirm', () => {
+  /** Crashes if it is overtaken, but only once a read has warmed it up, or once it is two seconds old. */
+  const crashingWhen =
+    (condition: 'warm' | 'old'): Service =>
+    ({ nowMs }) => {
+      const oldMs = nowMs() + 2_000;
+      let isWarm = false;
+      function* add(): Steps<Reply> {
+        const old = yield* read('db/usage');
+        if ((yield* increment('db/usage')) !== old && (isWarm || nowMs() > oldMs)) yield* crash();
+        return 200;
+      }
+      function* show(): Steps<Reply> {
+        isWarm = condition === 'warm';
+        return [200, { n: yield* read('db/usage') }];
+      }
+      return { handlers: { add, show } };
+    };
+  const withRead = { ...setting, requests: { add: 'POST /', show: 'GET /' } };
+
+  test('is tried again after a read from each client', async () => {
+    const { findings } = await sweepOf(crashingWhen('warm'), withRead);
+    expect(findings[0]?.experiment.state.flat().map(({ f }) => f)).toEqual(['show', 'show']);
+  });
+
+  test('is listed as unconfirmed', async () => {
+    const { notCompared } = await sweepOf(crashingWhen('old'), withRead);
+    expect(notCompared).toContainEqual({ reason: 'unconfirmed', path: ['no-uncaught-error after add'] });
+  });
+});
+
+test('a suspect whose replay comes to no verdict is not taken to be refuted', async () => {
+  const reasons = [{ type: 'check', check: 'serial-equivalence', text: 'a store is locked' }];
+  const replayed = { outcome: { verdict: 'inconclusive', violations: [], reasons } };
+  const search = new AgendaSearch(contextFor(serviceOf(losing)), false, async () => replayed as never);
+  await search.workThrough([item]);
+  expect(search.undecided).toEqual(reasons);
 });

@@ -10,6 +10,7 @@ import {
   realigned,
   withCommonNoise,
 } from './copies.ts';
+import { changeOf } from './difference.ts';
 import type { Deviation, Fit } from './judge.ts';
 import { resultLike } from './result.ts';
 import type { SerialRuns } from './serial-runs.ts';
@@ -25,6 +26,8 @@ export class BurstComparison extends Comparison {
     return this.closestAmong(seen, all);
   }
 
+  protected override async reversalOf(): Promise<undefined> {}
+
   protected override fitTo(seen: Observed, runs: SerialRuns): Fit {
     const { order, samples } = realigned(
       withCommonNoise(runs),
@@ -32,16 +35,12 @@ export class BurstComparison extends Comparison {
       resultLike(runs.samples[0]!, seen, this.system),
     );
     const fit = super.fitTo(seen, withCommonNoise(serialRunsOf(order, samples, this.system)));
-    // Two requests are enough to show what only deserves a warning.
+    // Warnings are left to the collisions of two requests. A surplus row is an error if a failed request has had the effect of a success.
     const deviations = fit.deviations.flatMap((wrong): Deviation[] => {
       if (wrong.severity !== 'warning') return [wrong];
-      const isRow =
-        wrong.part === 'data' && isSql((wrong.observed ?? wrong.serial)!) && wrong.serial === undefined;
+      const isRow = wrong.part === 'data' && isSql(changeOf(wrong)) && wrong.serial === undefined;
       return isRow && hasFailureWithFullEffect(seen) ? [{ ...wrong, severity: 'error' }] : [];
     });
-    const harmless = { reason: 'overload', path: [seen.calls[0]!.operation.f] } as const;
-    return deviations.length === fit.deviations.length
-      ? { ...fit, deviations }
-      : { ...fit, deviations, omissions: [...fit.omissions, harmless] };
+    return { ...fit, deviations };
   }
 }

@@ -6,7 +6,7 @@ import type { Observed } from '../observation.ts';
 import { hasFault, outlineOf } from '../observation.ts';
 import { finishesLater, type TestedSystem } from '../system.ts';
 import type { ControlRuns } from './control-runs.ts';
-import type { OtherRequests } from './difference.ts';
+import { changeOf, type OtherRequests } from './difference.ts';
 import type { Excuse } from './excuses.ts';
 import { allExcuses } from './excuses.ts';
 import { closestOf, type Fit, fitOf } from './judge.ts';
@@ -126,7 +126,7 @@ export class Comparison {
         mismatches(template.answers, hurried.runs.results[0]!.answers).length === 0;
       // A queue in Redis records whether it ran empty between two jobs.
       const differsOnlyInRedis = fitTo(awaiting).deviations.every(
-        (wrong) => wrong.part === 'data' && (wrong.observed ?? wrong.serial)!.store === 'redis',
+        (wrong) => wrong.part === 'data' && changeOf(wrong).store === 'redis',
       );
       if (!isAlike || differsOnlyInRedis) candidates.push(hurried);
     }
@@ -171,7 +171,7 @@ export class Comparison {
     return fitOf(
       seen,
       runs,
-      { ...this.system, ...others, noise, kind: this.#experiment.kind },
+      { ...this.system, ...others, noise, claimed: this.system.excusesOf(this.#experiment) },
       (difference, evidence) =>
         excuses.find(
           (row) => row.covers(difference, evidence) && !controls.hasRefuted(row, difference, compared),
@@ -214,11 +214,17 @@ export class Comparison {
       (flipsCoins) => this.#means.sample({ ...inTurn, flipsCoins }),
       this.#mayFlipCoins,
     );
-    if (repeated === undefined) this.isRepeatable = false;
-    else {
-      sampled.runs = serialRunsOf(order, [...samples, repeated.sample], this.system);
-      this.#mayFlipCoins = repeated.hasFlippedCoins;
-    }
+    this.isRepeatable &&= repeated !== undefined;
+    if (repeated === undefined) return;
+    this.#mayFlipCoins = repeated.hasFlippedCoins;
+    const runs = serialRunsOf(order, [...samples, repeated.sample], this.system);
+    const reversed = runs.noise.some(({ reason }) => reason === 'id') && (await this.reversalOf(sampled));
+    sampled.runs = reversed ? serialRunsOf(order, runs.samples, this.system, reversed) : runs;
+  }
+
+  /** A run of the opposite order. Undefined if the order of these requests cannot matter. */
+  protected async reversalOf({ runs, awaitsBackground }: Sampled): Promise<Observed | undefined> {
+    return (await this.runsOf(runs.order.toReversed(), awaitsBackground)).runs.samples[0];
   }
 }
 

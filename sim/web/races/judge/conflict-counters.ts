@@ -7,7 +7,7 @@ import { distinctBy } from '../../../check/collections.ts';
 import type { Access } from '../../../engine/world/programs/accesses.ts';
 import { changedBy, intersect, readBy, writtenBy } from '../../../engine/world/programs/footprints.ts';
 import type { Call, Observed } from '../observation.ts';
-import { callsOf, hasFault } from '../observation.ts';
+import { callsOf, hasFault, hasSucceeded } from '../observation.ts';
 import type { DataDifference } from './difference.ts';
 import { callsAt, changeOf } from './difference.ts';
 import type { Fit } from './judge.ts';
@@ -19,15 +19,19 @@ import { ignoreEntriesFor } from './result.ts';
 const isLost = ({ writes, committedUs, error }: Access): boolean =>
   error !== undefined || (writes.length > 0 && committedUs === undefined);
 
-const isIncrease = ({ serial, observed }: Mismatch): boolean => Number(observed) > Number(serial);
+const growthOf = ({ serial, observed }: Mismatch): number => Number(observed) - Number(serial);
+const isIncrease = (mismatch: Mismatch): boolean => growthOf(mismatch) > 0;
 
-/** The entries for `ignore` of a new row or key, or of numbers that have grown. Empty for any other change, and for a call to a service. */
-function grownIn({ observed, serial }: DataDifference): string[] {
+/**
+ * The entries for `ignore` of a new row or key, or of numbers that have grown by at most one for each conflict. Empty for any other change,
+ * and for a call to a service.
+ */
+function grownIn({ observed, serial }: DataDifference, conflicts: number): string[] {
   if (observed?.after === undefined || observed.store === 'call') return [];
   const usual = serial ? serial.after : observed.before;
   if (usual === undefined) return serial ? [] : ignoreEntriesFor(observed, []);
   const found = mismatches(usual, observed.after);
-  return found.every(isIncrease)
+  return found.every((each) => isIncrease(each) && growthOf(each) <= conflicts)
     ? ignoreEntriesFor(
         observed,
         found.map(({ field }) => field[0]!),
@@ -43,14 +47,22 @@ export function conflictCountersIn(
   const lostBy = (call: Call | undefined) => call?.footprint.filter(isLost).length ?? 0;
   const losers = callsOf(seen).filter((call, at) => lostBy(call) > lostBy(serial.samples[0]!.calls[at]));
   if (losers.length === 0 || hasFault(seen)) return undefined;
+  const usualChanges = serial.samples[0]!.changes.map(({ place }) => place);
+  const conflicts = losers.reduce((sum, call) => sum + lostBy(call), 0);
   // What a request has written up to its conflict is its real work, and so is what it writes again when it retries.
-  const counters = losers.flatMap(({ footprint }) => {
+  const counters = losers.flatMap((call) => {
+    const { footprint } = call;
     const conflict = footprint.findIndex(isLost);
     const work = writtenBy(footprint.slice(0, conflict + 1));
-    return changedBy(footprint.slice(conflict + 1)).filter((place) => !work.includes(place));
+    const later = changedBy(footprint.slice(conflict + 1));
+    const isRefused = !hasSucceeded(call) || !serial.order.includes(seen.calls.indexOf(call));
+    // A request that neither gives up nor tries again has ignored its conflict, and goes on with the work of the winner.
+    const ofWinner = isRefused || intersect(later, work) ? [] : usualChanges;
+    return later.filter((place) => !work.includes(place) && !ofWinner.includes(place));
   });
   const entries = deviations.map((wrong): string[] => {
-    if (wrong.part === 'data') return counters.includes(changeOf(wrong).place) ? grownIn(wrong) : [];
+    if (wrong.part === 'data')
+      return counters.includes(changeOf(wrong).place) ? grownIn(wrong, conflicts) : [];
     const [call] = callsAt(wrong, seen, serial);
     const isCount =
       wrong.part === 'answers'

@@ -5,7 +5,7 @@ import type { Experiment, Round } from '../experiment.ts';
 import { sequenceOf, unscheduled } from '../experiment.ts';
 import type { Lab } from '../lab/lab.ts';
 import type { Observed } from '../observation.ts';
-import { statusOf } from '../observation.ts';
+import { callsOf, statusOf } from '../observation.ts';
 import { patternOf } from '../survey/routine.ts';
 import type { DataDifference, SerialDifference } from './difference.ts';
 import { changeOf, changesOf } from './difference.ts';
@@ -26,12 +26,11 @@ export interface ComparedRuns {
   readonly serial: SerialRuns;
 }
 
-/** A little more than an hour, which is the longest usual window of a rate limit or lease of a lock. */
-export const healingMsMax = 3_660_000;
-
 /** Plays the side that has the key again, waits for as long as that has to live, and looks whether it is gone. */
 export const goneAfterWaiting: Control = {
-  subjectOf: (difference) => patternOf(changeOf(difference as DataDifference).place),
+  // A lease that expires after a crash may be renewed for ever by a program that has only lost its connection.
+  subjectOf: (difference, { seen }) =>
+    `${patternOf(changeOf(difference as DataDifference).place)} ${callsOf(seen).flatMap(({ fault }) => fault?.by ?? [])}`,
   async holds(difference, { played, experiment, serial: { order } }, lab) {
     const { observed, serial } = difference as DataDifference;
     const changes = changesOf(difference as DataDifference);
@@ -52,8 +51,8 @@ export const goneAfterWaiting: Control = {
   },
 };
 
-/** The last request that only one side has rejected, as it is once its session has ended. */
-export function latestRejectionIn(seen: Observed, { samples: [sample] }: SerialRuns) {
+/** The requests that only one side has rejected, as happens once a session has ended, in the order of time. */
+export function rejectionsIn(seen: Observed, { samples: [sample] }: SerialRuns) {
   const rejections = (['calls', 'probes'] as const).flatMap((part) =>
     [
       [seen, sample!],
@@ -70,7 +69,7 @@ export function latestRejectionIn(seen: Observed, { samples: [sample] }: SerialR
       }),
     ),
   );
-  return rejections.sort((left, right) => left.afterUs - right.afterUs).at(-1);
+  return rejections.sort((left, right) => left.afterUs - right.afterUs);
 }
 
 /**
@@ -79,7 +78,7 @@ export function latestRejectionIn(seen: Observed, { samples: [sample] }: SerialR
  */
 export const rejectedByTime: Control = {
   subjectOf(_, { experiment: { state, round, probes }, seen, serial }) {
-    const { part, index, afterUs } = latestRejectionIn(seen, serial)!;
+    const { part, index, afterUs } = rejectionsIn(seen, serial).at(-1)!;
     return JSON.stringify([
       state,
       unscheduled((part === 'calls' ? round : probes)[index]!),
@@ -87,7 +86,7 @@ export const rejectedByTime: Control = {
     ]);
   },
   async holds(_, { experiment, seen, serial }, lab) {
-    const { part, index, call, afterUs } = latestRejectionIn(seen, serial)!;
+    const { part, index, call, afterUs } = rejectionsIn(seen, serial).at(-1)!;
     const move = unscheduled(experiment[part === 'calls' ? 'round' : 'probes'][index]!);
     const isRejectedIn = async (round: Round, settleUs: number, probes: Round) => {
       const alone = await lab.observe(

@@ -47,7 +47,7 @@ export const uuidsOf = (round: Round): string[] =>
 const isUnanswered = ({ operation }: Call): boolean =>
   operation.type === 'info' && operation.answer?.label === undefined;
 
-/** Whether a request that has not succeeded has changed the same things as one that has. That is more than a trace. */
+/** Whether a request that has not succeeded has changed the same things as one that has. That is more than a record of its attempt. */
 export function hasFailureWithFullEffect(seen: Observed): boolean {
   const [done, failed] = [true, false].map((isSuccess) =>
     callsOf(seen).flatMap((call) =>

@@ -4,7 +4,7 @@ import type { Change } from '../../../engine/world/programs/changes.ts';
 import { intersect, kindOfData, readBy } from '../../../engine/world/programs/footprints.ts';
 import type { Call, Observed } from '../observation.ts';
 import { callsOf } from '../observation.ts';
-import type { Omission } from '../results.ts';
+import type { ExcuseName, Omission } from '../results.ts';
 import type { Routine } from '../survey/routine.ts';
 import type { Mismatch } from './noise.ts';
 import type { ComparedResult, Declarations } from './result.ts';
@@ -38,8 +38,8 @@ export interface OtherRequests {
 }
 
 export interface JudgeContext extends Declarations, OtherRequests {
-  /** The kind of the experiment. */
-  readonly kind: string;
+  /** The rows of the table that the kind of the experiment claims for itself. */
+  readonly claimed: readonly ExcuseName[];
   /** The fields that vary in any order of these requests. */
   readonly noise: readonly Omission[];
 }

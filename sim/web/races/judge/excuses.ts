@@ -16,17 +16,19 @@ import {
   readBy,
   writtenBy,
 } from '../../../engine/world/programs/footprints.ts';
+import { healingUsMax } from '../experiment.ts';
 import type { Call, Observed } from '../observation.ts';
 import { behaviourOf, callsOf, hasFault, hasSucceeded } from '../observation.ts';
 import type { ExcuseName } from '../results.ts';
 import type { Control } from './controls.ts';
-import { goneAfterWaiting, healingMsMax, latestRejectionIn, rejectedByTime } from './controls.ts';
+import { goneAfterWaiting, rejectedByTime, rejectionsIn } from './controls.ts';
 import type { AnswerDifference, ComparisonEvidence, DataDifference, SerialDifference } from './difference.ts';
 import { callsAt, changeOf, changesOf, isQueried, isSurplus, queriedBy } from './difference.ts';
 import type { FieldPath } from './noise.ts';
-import { fieldsIn } from './noise.ts';
-import { groupOf } from './result.ts';
+import { fieldsIn, leavesOf } from './noise.ts';
+import { changedPart, groupOf, parsed } from './result.ts';
 import { isHarmless } from './second-success.ts';
+import { isTime } from './times.ts';
 
 interface Row {
   readonly name: ExcuseName;
@@ -90,11 +92,18 @@ export const excuseTable: readonly (Excuse | Exclusion)[] = [
         (call) => call.mayBePartial && call.fault && (call.wasRepeated || !hasSucceeded(call)),
       ),
   },
-  // The control is a repetition of the same serial order: a value that differs between such runs is noise.
+  // The control is a repetition of the same serial order: a value that differs between such runs is noise. In a burst,
+  // that holds for all copies if it does for one.
   {
     name: 'varying',
     basis: 'control run',
     appliedIn: 'serial-runs.ts',
+  },
+  // A schema declares its primary keys, and a scenario what it captures. Other ids must be the same in the opposite order.
+  {
+    name: 'id',
+    basis: 'declaration',
+    appliedIn: 'ids.ts',
   },
   // The controls are the same reads without the write, and the same reads sent to a single replica. If the answers still differ, the write
   // is not the cause.
@@ -103,10 +112,11 @@ export const excuseTable: readonly (Excuse | Exclusion)[] = [
     basis: 'control run',
     appliedIn: 'agreement.ts',
   },
+  // Unless the consistency is strict, lists have no order. This is only counted where it differs between replicas.
   {
     name: 'order',
     basis: 'declaration',
-    appliedIn: 'agreement.ts',
+    appliedIn: 'result.ts',
   },
   // The survey watches the system while it is idle.
   {
@@ -127,8 +137,8 @@ export const excuseTable: readonly (Excuse | Exclusion)[] = [
     name: 'overload',
     basis: 'control run',
     covers: ofAnswer(
-      (call, other, { kind }) =>
-        kind === 'burst' && isServerFailure(answerOf(call.operation)) && !succeeds(other),
+      (call, other, { claimed }) =>
+        claimed.includes('overload') && isServerFailure(answerOf(call.operation)) && !succeeds(other),
     ),
   },
   {
@@ -144,13 +154,13 @@ export const excuseTable: readonly (Excuse | Exclusion)[] = [
   {
     name: 'refusal',
     basis: 'control run',
-    covers: ofAnswer((call, other, { kind }) => {
+    covers: ofAnswer((call, other, { claimed }) => {
       const answer = answerOf(call.operation);
       if (
         hasSucceeded(call) ||
         call.isSoftRefusal ||
         answer === 'error' ||
-        (kind === 'burst' && isServerFailure(answer))
+        (claimed.includes('overload') && isServerFailure(answer))
       )
         return false;
       // A refusal promises that nothing was done, whereas a request without an answer may have been carried out.
@@ -175,8 +185,8 @@ export const excuseTable: readonly (Excuse | Exclusion)[] = [
     name: 'mid-job',
     basis: 'control run',
     covers: ofAnswer(
-      (call, other, { kind, seen }) =>
-        kind === 'worker' &&
+      (call, other, { claimed, seen }) =>
+        claimed.includes('mid-job') &&
         call === seen.calls[1] &&
         succeeds(other) &&
         behaviourOf(call) === behaviourOf(other),
@@ -193,7 +203,7 @@ export const excuseTable: readonly (Excuse | Exclusion)[] = [
       isHarmless(difference.index, evidence),
   },
 
-  // The scenario's check `requests-answered` reports such a read, which says nothing about the data.
+  // A probe that a hang has left unanswered says nothing about the data. The check `requests-answered` reports the hang.
   {
     name: 'hung',
     basis: 'declaration',
@@ -204,7 +214,7 @@ export const excuseTable: readonly (Excuse | Exclusion)[] = [
     name: 'started',
     basis: 'declaration',
     covers: ofProbe(
-      (probe, _, { kind }) => kind === 'start-up' && !isServerFailure(answerOf(probe.operation)),
+      (probe, _, { claimed }) => claimed.includes('started') && !isServerFailure(answerOf(probe.operation)),
     ),
   },
   // A status such as 429 declares that a response says nothing about the data.
@@ -223,7 +233,7 @@ export const excuseTable: readonly (Excuse | Exclusion)[] = [
   {
     name: 'expired',
     basis: 'control run',
-    covers: (_, { seen, serial }) => latestRejectionIn(seen, serial) !== undefined,
+    covers: mayFollowFromRejection,
     control: rejectedByTime,
   },
 
@@ -254,7 +264,7 @@ export const excuseTable: readonly (Excuse | Exclusion)[] = [
     basis: 'control run',
     leavesWarning: true,
     covers: ofLeftovers(
-      (difference, evidence) => isTrace(difference, evidence) && !isQueried(difference, evidence),
+      (difference, evidence) => mayRecordAttempt(difference, evidence) && !isQueried(difference, evidence),
     ),
   },
   {
@@ -278,10 +288,24 @@ function seesPartOfWrite(
   const meetsWrite = callsOf(seen).some((rival) => rival !== call && !rival.isRead);
   if (!hasSucceeded(call) || call.wasRepeated || call.fault || !meetsWrite) return false;
   if (consistency === 'strict' && call.staleUs === undefined) return false;
+  if (other !== undefined && answerOf(other.operation) === 'rejected') return false;
   if (call.isRead) return succeeds(other) || changedBy(call.footprint).length === 0;
   // Whatever its method is, a request that only makes several queries is a read.
   const onlyQueries = ({ footprint }: Call) => footprint.length > 1 && writtenBy(footprint).length === 0;
   return succeeds(other) && onlyQueries(call) && onlyQueries(other) && seen.changes.length > 0;
+}
+
+/** A request of the round that only one side has rejected may explain any difference, but a probe only what probes do. */
+function mayFollowFromRejection(difference: SerialDifference, { seen, serial }: ComparisonEvidence): boolean {
+  const rejections = rejectionsIn(seen, serial);
+  if (rejections.some(({ part }) => part === 'calls')) return true;
+  if (difference.part !== 'data')
+    return rejections.some(({ part, index }) => part === difference.part && index === difference.index);
+  const places = rejections.flatMap(({ call, index }) => [
+    ...readBy(call.footprint),
+    ...[seen, serial.samples[0]!].flatMap(({ probes }) => writtenBy(probes[index]!.footprint)),
+  ]);
+  return intersect([changeOf(difference).place], places);
 }
 
 /** Whether a read has filled an entry of a cache that expires, and no longer looks at that entry when it is repeated. */
@@ -301,7 +325,7 @@ function isDeadEntry({ store, place, after }: Change, seen: Observed): boolean {
 /** Whether a row or key differs only in what reads change, too. A request that has not got through may or may not have done that. */
 function isRoutine(difference: DataDifference, evidence: ComparisonEvidence): boolean {
   const [{ observed, serial }, { routine }] = [difference, evidence];
-  // A key that one side has removed is no hash of statistics, whether or not any request queries it.
+  // A removed key counts as queried, so that the lenient rule for statistics cannot excuse a deletion.
   const queried = [
     ...queriedBy(evidence),
     ...changesOf(difference).flatMap(({ place, after }) => (after === undefined ? place : [])),
@@ -310,16 +334,25 @@ function isRoutine(difference: DataDifference, evidence: ComparisonEvidence): bo
     observed?.place === serial?.place &&
     (!isSql(observed!) ||
       (observed!.before !== undefined && JSON.stringify(observed!.key) === JSON.stringify(serial!.key)));
-  return isSameRowOrKey
-    ? routine.includes({ ...observed!, before: serial!.after }, queried)
-    : [observed, serial].every((change) => change === undefined || routine.includes(change, queried));
+  const onlyCounts =
+    (observed === undefined || routine.onlyCounts(observed, evidence.seen)) &&
+    (serial === undefined || routine.onlyCounts(serial, evidence.serial.samples[0]!));
+  return (isSameRowOrKey ? [{ ...observed!, before: serial!.after }] : changesOf(difference)).every(
+    (change) => routine.includes(change) || (onlyCounts && routine.mayBeStatistics(change, queried)),
+  );
 }
 
-/** Whether a row or key differs only in fields that already had a value and also vary between serial runs, such as a time of last use. */
+/** Whether a row or key differs only in times that already had a value and also vary between serial runs, such as that of its last use. */
 function isOnlyTouched(difference: DataDifference, { noise }: ComparisonEvidence): boolean {
   const changes = changesOf(difference);
+  const written = changes.flatMap(({ before, after }) =>
+    leavesOf(changedPart(parsed(before, false), parsed(after, false))),
+  );
+  // A random value may be the id of something that the request has not created, or a secret that its client has not received.
+  const isTimestamp = (field: FieldPath) =>
+    written.every((leaf) => leaf.field.join() !== field.join() || isTime(leaf.value));
   const isNoise = (field: FieldPath) =>
-    noise.some(({ path }) => path.join() === [groupOf(changes[0]!), ...field].join());
+    isTimestamp(field) && noise.some(({ path }) => path.join() === [groupOf(changes[0]!), ...field].join());
   return difference.mismatches
     .flatMap(({ field, observed, serial }) => fieldsIn(observed ?? serial, field))
     .every(
@@ -329,8 +362,8 @@ function isOnlyTouched(difference: DataDifference, { noise }: ComparisonEvidence
     );
 }
 
-/** Whether it may merely record an attempt: a file, a surplus row after a refusal, or what a worker writes after a fault. */
-function isTrace(difference: DataDifference, { seen, serial }: ComparisonEvidence): boolean {
+/** Whether a difference may merely record an attempt: a file, a surplus row after a refusal, or what a worker writes after a fault. */
+function mayRecordAttempt(difference: DataDifference, { seen, serial }: ComparisonEvidence): boolean {
   if (changeOf(difference).store === 'file') return true;
   if (!hasFault(seen)) return isSurplus(difference);
   const ofWorkers = [seen, serial.samples[0]!].flatMap(({ background }) =>
@@ -346,6 +379,8 @@ function isTrace(difference: DataDifference, { seen, serial }: ComparisonEvidenc
 function mayHeal(difference: DataDifference, { seen }: ComparisonEvidence): boolean {
   return (
     (hasFault(seen) || difference.observed?.after !== undefined) &&
-    changesOf(difference).every(({ lifetimeMs = Number.POSITIVE_INFINITY }) => lifetimeMs <= healingMsMax)
+    changesOf(difference).every(
+      ({ lifetimeMs = Number.POSITIVE_INFINITY }) => 1000 * lifetimeMs <= healingUsMax,
+    )
   );
 }

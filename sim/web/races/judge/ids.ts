@@ -39,11 +39,13 @@ const partsOf = (text: string): string[] => text.split(/[^\p{L}\p{N}]+/u);
  * The fields that have the ids of new things. The evidence for an id is that it is a primary key, that it tells new Redis keys or files
  * apart, that the scenario captures it, or that answers return different values which a list then shows side by side.
  * @param template of at least two runs, of which `observation` and `result` are the first
+ * @param reversed the result of the opposite order. A counter hands out the same ids there, whereas running totals differ
  */
 export function idColumns(
   observation: Observed,
   result: ComparedResult,
   template: ComparedResult,
+  reversed = result,
 ): Set<string> {
   const [all, stable] = [columnsOf(result), columnsOf(template)];
   const calls = callsOf(observation);
@@ -70,11 +72,15 @@ export function idColumns(
     values.length > 1 &&
     new Set(values).size === values.length &&
     inPart('probes').some((shown) => values.every((value) => shown.includes(value)));
+  const inReverse = columnsOf(reversed);
+  const dependsOnOrder = (column: string, values: readonly string[]) => {
+    const others = inReverse.get(column) ?? [];
+    return others.length === values.length && others.some((value) => !values.includes(value));
+  };
   const returned = [...stable].flatMap(([column, values]) =>
     column.startsWith('["answers"') &&
     (values.every((value) => captured.includes(value)) ||
-      isListed(values) ||
-      isListed([...earlierIn(column), ...values]))
+      ([values, [...earlierIn(column), ...values]].some(isListed) && !dependsOnOrder(column, values)))
       ? [values]
       : [],
   );

@@ -38,14 +38,16 @@ export interface SerialRuns {
   readonly results: readonly ComparedResult[];
   readonly template: ComparedResult;
   readonly ids: ReadonlySet<string>;
-  /** The fields that vary. */
+  /** The fields that vary, and those that hold new ids. */
   readonly noise: readonly Omission[];
 }
 
+/** @param reversed a run of the opposite order, which tells ids from running totals */
 export function serialRunsOf(
   order: Order,
   samples: readonly Observed[],
   declarations: Declarations,
+  reversed?: Observed,
 ): SerialRuns {
   const results = samples.map((sample) => resultLike(samples[0]!, sample, declarations));
   // A table that only some runs have changed is an empty list in the others.
@@ -55,10 +57,12 @@ export function serialRunsOf(
   const common = results
     .map((result): unknown => ({ ...result, data: { ...empty, ...result.data } }))
     .reduce(generalized) as ComparedResult;
-  const ids = samples.length > 1 ? idColumns(samples[0]!, results[0]!, common) : new Set<string>();
+  const inReverse = reversed && resultLike(samples[0]!, reversed, declarations);
+  const ids = samples.length > 1 ? idColumns(samples[0]!, results[0]!, common, inReverse) : new Set<string>();
   const template = withVaryingIds(common, ids);
-  const noise = leavesOf(template).flatMap(({ field, value }): Omission[] =>
-    value instanceof Varying ? [{ reason: 'varying', path: readablePathOf(field, samples[0]!) }] : [],
+  const reasons = leavesOf(common).map(({ value }) => (value instanceof Varying ? 'varying' : 'id'));
+  const noise = leavesOf(template).flatMap(({ field, value }, at): Omission[] =>
+    value instanceof Varying ? [{ reason: reasons[at]!, path: readablePathOf(field, samples[0]!) }] : [],
   );
   return { order, samples, results, template, ids, noise };
 }

@@ -101,7 +101,7 @@ class AssertionSearch extends CollisionSearch {
       round,
       order.map((index) => calls[index]!),
       crashes,
-      lab.startUs + 1_000_000,
+      lab.restartUs,
     );
     // An assertion sees every schedule, also after one in which a request has had to wait.
     return [...inTurn, ...(round.length > 1 ? super.schedules(order, round).flat() : [])].map((each) => [

@@ -33,20 +33,13 @@ import type {
   AgendaItem,
   ExperimentKind,
   ItemSubject,
+  JudgingContext,
   Proposal,
   SearchContext,
   SurveyResult,
   TriedItem,
 } from './kind.ts';
-import {
-  judgementOf,
-  nothingWrong,
-  stillHolds,
-  subjectLike,
-  subjectOf,
-  tryUntilRestored,
-  workOf,
-} from './kind.ts';
+import { judgementOf, stillHolds, subjectLike, subjectOf, tryUntilRestored, workOf } from './kind.ts';
 import { endlessRefusalAfter } from './refusals.ts';
 import { disturbances } from './schedules.ts';
 import { judgeSerially, repairUs } from './serial.ts';
@@ -61,18 +54,19 @@ const queueUs = 5_000_000;
 const isCrash = ({ by }: Interruption): boolean => by === 'kill' || by === 'power-loss';
 
 /** An observation of a burst, with its stall and its use of the pool. Serial runs lack both. */
-interface UnderLoad extends Observed {
+interface ObservedBurst extends Observed {
   readonly stall?: Stall | undefined;
   readonly hasSpareConnections?: boolean;
 }
 
-export const burst: ExperimentKind<Experiment, UnderLoad> = {
+export const burst: ExperimentKind<Experiment, ObservedBurst> = {
   name: 'burst',
   about:
     'Many copies of one request overlap. They must not deadlock, and what gets through must be explained by some serial order.',
   roundSize: [2, sizeMax],
   readsEverything: true,
-  isLoad: true,
+  sendsCopies: true,
+  excuses: ['overload'],
   propose,
   play,
   itemsLike: (experiment) => [
@@ -90,26 +84,29 @@ export const burst: ExperimentKind<Experiment, UnderLoad> = {
         return judgementOf(experiment, { ...seen.stall.violation, check: serialEquivalenceCheck });
     }
     // Which requests of a burst hang is a matter of chance.
-    return seen.hasHung
-      ? nothingWrong
-      : judgeSerially(experiment, seen, context, { Method: BurstComparison });
+    if (seen.hasHung)
+      return { suspects: [], omissions: [{ reason: 'abandoned', path: [experiment.round[0]!.f] }] };
+    return compareBurst(experiment, seen, context);
   },
 };
 
-async function play(experiment: Experiment, bench: Bench, inTurn?: InTurn): Promise<UnderLoad> {
+const compareBurst = (experiment: Experiment, seen: Observed, context: JudgingContext) =>
+  judgeSerially(experiment, seen, context, { Method: BurstComparison });
+
+async function play(experiment: Experiment, bench: Bench, inTurn?: InTurn): Promise<ObservedBurst> {
   const interchangeable = uuidsOf(experiment.round);
   if (inTurn) return { ...(await bench.playRound(experiment, inTurn)), interchangeable };
-  let load: Omit<UnderLoad, keyof Observed> = {};
+  let pool: Omit<ObservedBurst, keyof Observed> = {};
   const seen = await bench.record(experiment, undefined, async () => {
     const stallOf = watchStalls(bench.run);
     const calls = await bench.sendTogether(experiment.round);
-    load = { stall: stallOf(calls), hasSpareConnections: hasSpareConnections(bench.run, calls) };
+    pool = { stall: stallOf(calls), hasSpareConnections: hasSpareConnections(bench.run, calls) };
     // A request that has been given up on may still be in a queue.
     const hasFailed = calls.some(({ operation }) => operation.type !== 'ok');
     await bench.settle(Math.max(experiment.settleUs, hasFailed ? queueUs : 0));
     return calls;
   });
-  return { ...seen, ...load, interchangeable };
+  return { ...seen, ...pool, interchangeable };
 }
 
 /** The number of requests in a burst. Both sizes exceed the ten connections that Node's database pools have by default. */
@@ -219,7 +216,7 @@ class BurstSearch {
     const pool = notes.of(PoolSize);
     const size = Math.max(this.#item.size, pool.requests);
     const experiment = this.#experimentOf([this.#burstOf(size)]);
-    const seen: UnderLoad = await lab.observe(experiment);
+    const seen: ObservedBurst = await lab.observe(experiment);
     if (seen.hasHung || isDeadlock(seen.stall, usualUs)) {
       if (!seen.hasHung) lab.concerns.push({ check: 'requests-answered', experiment });
       this.#tried.omissions.push({ reason: 'abandoned', path: [name] });
@@ -288,7 +285,7 @@ class BurstSearch {
       Array.from({ length: slots }, (_, at) => roundAt(at));
     const { calls, background } = await lab.observe(this.#experimentOf([[this.#move]]), { order: [0] });
     const usual = { call: calls[0]!, background, isRetried: !countsAll, usesMemory: false };
-    const restUs = lab.startUs + 1_000_000;
+    const restUs = lab.restartUs;
     const faults = disturbances(this.#move, usual, allowed)
       .filter((move) => isFaulty(move) && move.interrupt?.on !== 'background')
       // A crash resets a limiter in memory, and the client that gives up first may do so before its request has arrived.
@@ -327,12 +324,7 @@ class BurstSearch {
     const { lab } = this.#context;
     const references = new SharedReferences(this.#context);
     const judge = async (subject: Experiment, known?: Observed) =>
-      judgeSerially(
-        subject,
-        known ?? (await lab.observe(subject)),
-        { ...this.#context, references },
-        { Method: BurstComparison },
-      );
+      compareBurst(subject, known ?? (await lab.observe(subject)), { ...this.#context, references });
     let judged = await judge(experiment, seen);
     // Workers need longer for the jobs of a burst than for one.
     if (judged.suspects.length > 0 && experiment.settleUs > 0)

@@ -54,7 +54,7 @@ export const collision: ExperimentKind = {
   judge: judgeCollision,
 };
 
-/** What varies in the serial orders may still have to be the same on all replicas. */
+/** Compares a collision with serial orders, and then the replicas with each other, since even a value that varies must agree there. */
 async function judgeCollision(
   experiment: Experiment,
   seen: Observed,

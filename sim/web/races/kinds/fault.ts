@@ -4,6 +4,7 @@ import type { Experiment, Round } from '../experiment.ts';
 import type { Order } from '../judge/serial-runs.ts';
 import type { Observed } from '../observation.ts';
 import { accessCountOf } from '../survey/pairs.ts';
+import { isRetriedIn } from '../system.ts';
 import { collisionItem } from './collision.ts';
 import type {
   AgendaItem,
@@ -45,9 +46,7 @@ function propose({ meetings, profiler, allowed }: SurveyResult): Proposal[] {
     .flatMap((meeting) => {
       const { round, probes, situations, rank } = meeting;
       const subject = subjectOf(meeting, profiler);
-      const isRetried = system.support.requests.some(
-        ({ name, isRetried }) => name === subject.name && isRetried,
-      );
+      const isRetried = isRetriedIn(system, round[0]!);
       const usual = { ...situations[0]!, isRetried, usesMemory: lab.retentionUsOf(round) > 0 };
       const { length } = disturbances(round[0]!, usual, allowed);
       if (length === 0) return [];

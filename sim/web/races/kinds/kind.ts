@@ -11,7 +11,7 @@ import { unlessAbandoned } from '../lab/lab.ts';
 import type { Moves } from '../moves.ts';
 import type { Observed } from '../observation.ts';
 import { behaviourOf } from '../observation.ts';
-import type { CoverageShare, Omission } from '../results.ts';
+import type { CoverageShare, ExcuseName, Omission } from '../results.ts';
 import type { Meeting } from '../survey/pairs.ts';
 import { titleOfRound } from '../survey/pairs.ts';
 import type { Profiler } from '../survey/profiles.ts';
@@ -31,8 +31,10 @@ export interface ExperimentKind<E extends Experiment = Experiment, Seen extends 
   readonly readsEverything: boolean;
   /** Set if a plain script cannot reproduce this kind, so that a regression test for another check must keep the experiment. */
   readonly exceedsScripts?: true;
-  /** Set if its round is about load: all moves are copies of one request. */
-  readonly isLoad?: true;
+  /** Set if all moves of its round are copies of one request. */
+  readonly sendsCopies?: true;
+  /** The rows of `judge/excuses.ts` that only apply to the kinds which claim them here. */
+  readonly excuses?: readonly ExcuseName[];
   /** Why an experiment that a user has written cannot be run, if it cannot. */
   problemWith?(experiment: E, system: TestedSystem): string | undefined;
   /** Returns the items that this kind adds to the agenda. Guesses are allowed here, because they only choose what is tried. */
@@ -106,7 +108,7 @@ export interface SearchContext extends SharedMeans {
 /** An experiment that has gone wrong during the search. It only counts once a fresh start has confirmed it. */
 export interface Suspect {
   readonly experiment: Experiment;
-  /** The first cause that its item has given to this request. Other schedules mostly show the same bug under another name. */
+  /** Names the bug. Similar suspects of one item share the cause of the first, so that the bug is only confirmed once. */
   readonly cause: Cause;
   /** The name of the request that is to blame, if one is. */
   readonly culprit?: string | undefined;
@@ -114,10 +116,12 @@ export interface Suspect {
   readonly mayFade: boolean;
   /** Entries for `ignore`. A single experiment may lack the reads which have shown that these differences are routine. */
   readonly routine: readonly string[];
+  /** Set if the bug closes the service, so that further schedules of these requests would only find it again. */
+  readonly closesService?: boolean;
 }
 
 export interface ExperimentJudgement {
-  /** The experiment of each may be simpler than the one that was judged. */
+  /** The violations, each with an experiment that shows it. That may be simpler than the one that was judged. */
   readonly suspects: readonly (Suspect & { readonly violation: Violation })[];
   readonly omissions: readonly Omission[];
 }

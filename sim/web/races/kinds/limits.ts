@@ -20,7 +20,7 @@ import type { AgendaItem, Proposal, SearchContext, SurveyResult, TriedItem } fro
 import { assumingMemory, subjectOf, tryUntilRestored, workOf } from './kind.ts';
 
 /** A write is repeated this often in search of a limit. */
-const repetitionsMax = 110;
+const writesMax = 110;
 /** The most pairs that collide at a limit. */
 const pairsMax = 8;
 /** The waits after which a rate limit may have opened again. They add up to a little more than a minute, and a quarter of an hour. */
@@ -82,7 +82,7 @@ export function proposeLimits({ profiler, moves }: SurveyResult): Proposal[] {
   return writes.map(([f, profile]) => {
     const { situation, next } = profile.repeatable!;
     let { walk } = situation;
-    while (walk.filter((move) => move.f === f).length < repetitionsMax) walk = next(walk);
+    while (walk.filter((move) => move.f === f).length < writesMax) walk = next(walk);
     const itemsAfter = (reached: MoveSequence) => {
       const meetings = meetingsOf(profiler, moves, { ...situation, walk: reached });
       // The repetitions must come at the same pace as in the search, without a rest for workers after each.

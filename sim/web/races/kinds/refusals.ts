@@ -36,11 +36,7 @@ export interface EndlessRefusal extends Experiment {
   readonly times: number;
 }
 
-export const isEndlessRefusal = (experiment: Experiment): experiment is EndlessRefusal =>
-  experiment.kind === 'endless-refusal';
-
-export const isEndless = ({ call, waitedUs, mayExpire }: Retried): boolean =>
-  isUnserved(call) && waitedUs >= longWaitUs && !mayExpire;
+export const isEndless = ({ call, waitedUs }: Retried): boolean => isUnserved(call) && waitedUs >= longWaitUs;
 
 /** The move that shows whether a round has left the service closed. Undefined if nothing suggests that it has. */
 export function retryAfter({ round }: Experiment, { calls }: Observed): ClientMove | undefined {
@@ -110,12 +106,13 @@ export async function endlessRefusalAfter(
     times,
   };
   if (isUsual && !(await usualRetry(lab, refusal))) return undefined;
-  const suspect = {
+  const suspect: Suspect = {
     experiment: refusal,
     culprit: move.f,
     cause: refusalCause({ name: move.f }),
     mayFade: true,
     routine: [],
+    closesService: true,
   };
   known.set(move.f, suspect);
   return suspect;

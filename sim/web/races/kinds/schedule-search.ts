@@ -11,6 +11,7 @@ import { withValues } from '../moves.ts';
 import type { Observed } from '../observation.ts';
 import { behaviourOf, callsOf, hasSucceeded, isTurnedAway, outlineOf } from '../observation.ts';
 import type { CoverageShare, Omission } from '../results.ts';
+import { isRetriedIn } from '../system.ts';
 import type {
   AgendaItem,
   ExperimentJudgement,
@@ -21,7 +22,7 @@ import type {
   TriedItem,
 } from './kind.ts';
 import { stillHolds, tryUntilRestored } from './kind.ts';
-import { endlessRefusalAfter, isEndlessRefusal, retryAfter } from './refusals.ts';
+import { endlessRefusalAfter, retryAfter } from './refusals.ts';
 import type { UsualCourse } from './schedules.ts';
 import { hasWaited } from './schedules.ts';
 import { repairUs } from './serial.ts';
@@ -30,8 +31,8 @@ import { repairUs } from './serial.ts';
 const suspectsMax = 2;
 
 /** Whether a suspect is a reason to leave out the other schedules of its item. */
-export const endsItem = ({ cause, experiment }: Suspect): boolean =>
-  cause.severity === 'data' || isEndlessRefusal(experiment);
+export const endsItem = ({ cause, closesService = false }: Suspect): boolean =>
+  cause.severity === 'data' || closesService;
 
 export interface ScheduledSubject extends ItemSubject {
   /** Whether an earlier item has the same requests. It is then dropped if one of them does nothing in either order. */
@@ -108,10 +109,7 @@ export abstract class ScheduleSearch<S extends ScheduledSubject = ScheduledSubje
   /** What the first move of an order does when nothing disturbs it. */
   protected usualCourseIn(order: Order): UsualCourse {
     const { calls, background } = this.serial.get(order)!;
-    const { f } = this.item.subject.round[order[0]!]!;
-    const isRetried = this.context.system.support.requests.some(
-      (request) => request.name === f && request.isRetried,
-    );
+    const isRetried = isRetriedIn(this.context.system, this.item.subject.round[order[0]!]!);
     return { call: calls[order[0]!]!, background, isRetried, usesMemory: this.usesMemory };
   }
 
@@ -126,7 +124,7 @@ export abstract class ScheduleSearch<S extends ScheduledSubject = ScheduledSubje
     ]);
     for (const order of orders) this.serial.set(order, await usual.serial(order));
 
-    // A request that has stopped working agrees with itself in every order, so this cannot wait for a suspect.
+    // Check that each request still works. One that a bad undo has broken fails alike in all orders, and so raises no suspect.
     const callsAt = (index: number) => [...this.serial.values()].map(({ calls }) => calls[index]!);
     const works = (index: number) =>
       callsAt(index).some(
@@ -158,7 +156,7 @@ export abstract class ScheduleSearch<S extends ScheduledSubject = ScheduledSubje
       const grave = tried.suspects.filter(endsItem);
       tried.isCutShort =
         !this.context.isExhaustive &&
-        (grave.length >= suspectsMax || grave.some(({ experiment }) => isEndlessRefusal(experiment)));
+        (grave.length >= suspectsMax || grave.some(({ closesService }) => closesService));
       if (tried.isCutShort) break;
       const experiment = this.experimentOf(round);
       const judged = await this.trySchedule(order, experiment);
@@ -224,11 +222,11 @@ export abstract class ScheduleSearch<S extends ScheduledSubject = ScheduledSubje
     const playing = lab.observe(experiment);
     const seen = await (isExhaustive ? unlessAbandoned(playing) : playing);
     if (seen === undefined) return 'ended';
-    // A limit that the requests also reach one at a time may well last.
+    // Do not look for an endless refusal if the requests are also turned away one at a time.
     const isLimited = [...this.serial.values()].flatMap(callsOf).some(isTurnedAway);
     const move = isLimited ? undefined : retryAfter(experiment, seen);
     const retried = move && (await lab.retry(move, [0], subject.settleUs));
-    // A refusal is accepted, so it must not be due to a used-up rate limit. And a crash may have lost what no undo brings back.
+    // After a fault or an unusual refusal, repeat a serial order to check that an undo still restores the state.
     const outline = outlineOf({ ...seen, calls: order.map((_, index) => seen.calls[order.indexOf(index)]) });
     const isUsual = [...this.serial.values()].some((each) => outlineOf(each) === outline);
     const isInDoubt = experiment.round.some(isFaulty) || (!isUsual && !callsOf(seen).every(hasSucceeded));

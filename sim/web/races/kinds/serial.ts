@@ -4,6 +4,7 @@ import { distinctBy } from '../../../check/collections.ts';
 import type { SerialEvidence } from '../../evidence.ts';
 import type { Experiment } from '../experiment.ts';
 import { Comparison } from '../judge/comparison.ts';
+import { changeOf } from '../judge/difference.ts';
 import type { Fit } from '../judge/judge.ts';
 import type { Fitted } from '../judge/references.ts';
 import { isIgnored } from '../judge/result.ts';
@@ -42,9 +43,7 @@ export async function judgeSerially(
 }
 
 function routineIn({ omissions, deviations }: Fit): string[] {
-  const wrong = deviations.flatMap((each) =>
-    each.part === 'data' ? (each.observed ?? each.serial)!.place : [],
-  );
+  const wrong = deviations.flatMap((each) => (each.part === 'data' ? changeOf(each).place : []));
   return distinctBy(omissions.flatMap(({ reason, path }) => (reason === 'routine' ? path : []))).filter(
     (entry) => !wrong.some((place) => isIgnored(place, [entry])),
   );

@@ -77,7 +77,7 @@ export const stampede: ExperimentKind = {
     'Many copies of a read go to one machine at once. It must not load their data more often than it does one at a time.',
   roundSize: [2, sizeMax],
   readsEverything: false,
-  isLoad: true,
+  sendsCopies: true,
   propose,
   itemsLike: ({ state, round: [read] }) => [
     stampedeItem(

@@ -3,7 +3,6 @@
 import type { Violation } from '../../../check/index.ts';
 import { isOn } from '../../../engine/run/drivers/interruptions.ts';
 import { entriesOf } from '../../../engine/scenario/machines/spec.ts';
-import { publishes } from '../../../engine/world/programs/footprints.ts';
 import type { Experiment, Round } from '../experiment.ts';
 import { roundUs, sequenceOf, unscheduled } from '../experiment.ts';
 import type { Fit } from '../judge/judge.ts';
@@ -12,6 +11,7 @@ import { violationOf } from '../judge/violation.ts';
 import type { Bench, InTurn } from '../lab/bench.ts';
 import type { Lab } from '../lab/lab.ts';
 import { holdBoot, StartUps } from '../lab/start-ups.ts';
+import { upToLastChange } from '../lab/workers.ts';
 import { withValues } from '../moves.ts';
 import type { Call, Observed } from '../observation.ts';
 import { callsOf, routeOf, routeTextOf } from '../observation.ts';
@@ -36,6 +36,7 @@ export const startUp: ExperimentKind = {
   roundSize: [0, roundMax],
   readsEverything: false,
   exceedsScripts: true,
+  excuses: ['started'],
   // The start of a replica is no request.
   roundsOf: () => [],
   holdBoot,
@@ -157,8 +158,7 @@ const startUpPointsMax = 6;
 
 /** The schedules in which two replicas start together. The first is held after the reads on which its writes are likeliest to rest. */
 function startUpSchedules(round: Round, lead: Call): Round[] {
-  // What follows the last change is mostly a worker that polls.
-  const footprint = lead.footprint.slice(0, lead.footprint.findLastIndex(publishes) + 1);
+  const footprint = upToLastChange(lead.footprint);
   const resumptions = footprint.filter(
     ({ atUs }, at) => at === 0 || atUs - footprint[at - 1]!.atUs > roundUs,
   );

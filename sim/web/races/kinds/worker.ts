@@ -72,6 +72,7 @@ export const worker: ExperimentKind<WorkerExperiment> = {
   roundSize: [2, 2],
   readsEverything: true,
   exceedsScripts: true,
+  excuses: ['mid-job'],
   propose,
   play,
   itemsLike: (experiment) => [workerItem(subjectLike(experiment), experiment.places)],
@@ -135,9 +136,10 @@ function propose({ profiler, moves }: SurveyResult): Proposal[] {
     ({ signature }) => signature,
   );
   return writes.flatMap(({ name }) => {
-    const queuing = profiles.get(name)?.situations[0];
-    const job = queuing ? jobOf(queuing) : [];
-    if (queuing === undefined || job.length === 0) return [];
+    const { situations = [], otherValues = [] } = profiles.get(name) ?? {};
+    const queuing = [...situations, ...otherValues].find((situation) => jobOf(situation).length > 0);
+    if (queuing === undefined) return [];
+    const job = jobOf(queuing);
     const [read, written] = [readBy(job).map(kindOfData), writtenBy(job).map(kindOfData)];
     return writes.flatMap((request) => {
       const usual = profiles.get(request.name)?.situations[0];
@@ -203,10 +205,10 @@ function workerItem({ name, subject }: ItemSubject, places: readonly string[]): 
       const references = new SharedReferences(context);
       const before = await lab.observe(base, { order: [0, 1] });
       if (!hasSucceeded(before.calls[0]!) && !lab.alwaysStartsFresh(base.round)) return false;
-      if (before.calls[1]!.isUnsent) return true;
-      const schedules = wasKeptAway(before, places)
-        ? schedulesFor(base, await lab.observe(base, { order: [0] }), before.calls[1]!)
-        : undefined;
+      const schedules =
+        !before.calls[1]!.isUnsent && wasKeptAway(before, places)
+          ? schedulesFor(base, await lab.observe(base, { order: [0] }), before.calls[1]!)
+          : undefined;
       if (schedules === undefined || schedules.length > schedulesMax)
         tried.omissions.push({ reason: 'worker-steps', path: [name] });
       for (const experiment of schedules?.slice(0, schedulesMax) ?? []) {
@@ -237,12 +239,13 @@ const wasKeptAway = ({ calls, background }: Observed, places: readonly string[])
  * The worker waits for the request after each step that matters to it, and the request for the worker.
  * @param alone the job without the request
  * @param request what the request does before the job
+ * @returns undefined if no worker has taken the job
  */
 function schedulesFor(
   base: WorkerExperiment,
   { calls: [queuing], background }: Observed,
   request: Call,
-): WorkerExperiment[] {
+): WorkerExperiment[] | undefined {
   const { returnUs } = queuing!.operation;
   const job = upToLastChange(
     stepsIn(
@@ -250,7 +253,7 @@ function schedulesFor(
       base.places,
     ),
   );
-  if (job.length === 0) return [];
+  if (job.length === 0) return undefined;
   // A call to another service conflicts with nothing, but it is what cannot be taken back.
   const points = switchPoints(job, request.footprint);
   const steps = job

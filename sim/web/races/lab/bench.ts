@@ -13,10 +13,9 @@ import type { WorkloadContext } from '../../../engine/scenario/catalogue/content
 import type { Scenario } from '../../../engine/scenario/scenario.ts';
 import type { Machine } from '../../../engine/world/machines/machine.ts';
 import type { Change } from '../../../engine/world/programs/changes.ts';
-import { intersect, readBy, writtenBy } from '../../../engine/world/programs/footprints.ts';
 import type { SerialSupport } from '../../serial-support.ts';
 import type { ClientMove, Experiment, Round } from '../experiment.ts';
-import { longWaitUs, replicaOf, roundUs, unscheduled } from '../experiment.ts';
+import { healingUsMax, longWaitUs, replicaOf, roundUs, unscheduled } from '../experiment.ts';
 import type { Declarations } from '../judge/result.ts';
 import type { Order } from '../judge/serial-runs.ts';
 import { duplicateOf, withValues } from '../moves.ts';
@@ -53,8 +52,6 @@ export interface InTurn {
 export interface Retried {
   readonly call: Call;
   readonly waitedUs: number;
-  /** Whether the last thing that it has looked at is a key that has outlasted the wait, but will expire. */
-  readonly mayExpire: boolean;
 }
 
 /** How a kind of experiment is played, if sending its round is not enough. */
@@ -106,6 +103,9 @@ const idleEventsMax = 40_000;
 /** `sendAt` gives up on a wait that would take the idle system more events than this. With Redis, that allows about five minutes. */
 const waitEventsMax = 3_500;
 
+export const programsIn = ({ world, scenario }: Run): Machine[] =>
+  world.serverMachines.filter(({ entry }) => scenario.machines[entry]?.kind === 'program');
+
 /**
  * The ways to send requests, and to record what they do. `EngineBench` supplies a simulated world, and tests one in memory.
  * All methods that let time pass must be called within `guarded`.
@@ -150,7 +150,7 @@ export abstract class Bench {
   /** Waits for the logins that `holdBoot` has put off, and saves their credentials. */
   abstract awaitLogins(): Promise<void>;
   abstract sleep(us: number): Promise<void>;
-  /** @param patience the multiple of its usual timeout */
+  /** Sends one request, and waits for its answer. `patience` multiplies its timeout. */
   abstract send(move: ClientMove, patience?: number): Promise<Call>;
   /** Gives all clients the credentials of the saved state. */
   abstract restoreCredentials(): void;
@@ -168,21 +168,14 @@ export abstract class Bench {
   protected abstract changes(): Promise<Change[]>;
   /** Returns a function that gives all clients the credentials which they have now. */
   protected abstract keepCredentials(): () => void;
-  /** Resolves with false if there is no login. An undo would delete the new session, so none is possible afterwards. */
+  /** Logs a client in again, or resolves with false if the scenario has no login. No undo may follow, since it would delete the session. */
   protected abstract logInAgain(client: string): Promise<boolean>;
   /** Makes the sequences of databases and mocks leave out some numbers. */
   protected abstract skipIds(count: number): Promise<void>;
-  /** Returns the given keys that have an expiry. */
-  protected abstract expiringAmong(keys: readonly string[]): Promise<string[]>;
 
   /** The entry of each machine. */
   get entries(): ReadonlyMap<string, string> {
     return new Map(this.run.world.machines.map(({ id, entry }) => [id, entry]));
-  }
-
-  protected get programs(): Machine[] {
-    const { world, scenario } = this.run;
-    return world.serverMachines.filter(({ entry }) => scenario.machines[entry]?.kind === 'program');
   }
 
   /** Plays rounds, and saves the state that they leave. */
@@ -295,7 +288,7 @@ export abstract class Bench {
   async withSingleWorkers<T>(
     task: (running: readonly Machine[], hasPaused: boolean) => Promise<T>,
   ): Promise<T> {
-    const workers = this.programs.filter(({ listened, up }) => up && listened.length === 0);
+    const workers = programsIn(this.run).filter(({ listened, up }) => up && listened.length === 0);
     const running = distinctBy(workers, ({ entry }) => entry);
     const spare = workers.filter((worker) => !running.includes(worker));
     for (const worker of spare) worker.pause();
@@ -349,13 +342,13 @@ export abstract class Bench {
     const { loop } = this.run.world;
     let [waitedUs, eventsPerUs] = [0, 0];
     let call!: Call;
-    let expiring: string[] = [];
     for (const us of waitsUs) {
-      if (waitedUs >= longWaitUs && eventsPerUs * us > idleEventsMax) break;
+      // A key in Redis gets the time to expire, however many events that takes.
+      const leastUs = call?.footprint.some(({ store }) => store === 'redis') ? healingUsMax : longWaitUs;
+      if (waitedUs >= leastUs && eventsPerUs * us > idleEventsMax) break;
       const from = loop.event;
       await this.sleep(us);
       [waitedUs, eventsPerUs] = [waitedUs + us, (loop.event - from) / us];
-      if (waitedUs >= longWaitUs) expiring = await this.expiringAmong(this.#usedKeys());
       this.restoreCredentials();
       call = await this.send(move);
       if (us > 0 && answerOf(call.operation) === 'rejected' && (await this.logInAgain(move.client)))
@@ -364,17 +357,7 @@ export abstract class Bench {
     }
     await this.settle(isUnserved(call) ? 0 : settleUs);
     this.interruptions.clear();
-    const { reads = [], writes = [] } = call.footprint.at(-1) ?? {};
-    return { call, waitedUs, mayExpire: intersect([...reads, ...writes], expiring) };
-  }
-
-  /** The keys in Redis that requests have used. */
-  #usedKeys(): string[] {
-    const accesses = [
-      ...this.#earlier.flatMap(({ footprint }) => footprint),
-      ...this.run.world.programs.accesses.log,
-    ].filter(({ store, task }) => store === 'redis' && task.operation !== undefined);
-    return [...new Set([...readBy(accesses), ...writtenBy(accesses)])];
+    return { call, waitedUs };
   }
 
   /**

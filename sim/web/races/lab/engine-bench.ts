@@ -18,7 +18,7 @@ import { type ClientMove, hangsUp } from '../experiment.ts';
 import { isIgnored } from '../judge/result.ts';
 import type { Call } from '../observation.ts';
 import type { BenchedSystem, BenchOptions } from './bench.ts';
-import { Bench, patienceUs, quietUs, slownessUs, WorldEnded } from './bench.ts';
+import { Bench, patienceUs, programsIn, quietUs, slownessUs, WorldEnded } from './bench.ts';
 
 /** How long a mock leaves a call without a response. */
 const silenceUs = 4_000_000;
@@ -279,7 +279,7 @@ export class EngineBench extends Bench {
   protected async changes(): Promise<Change[]> {
     const stored = await this.#insist(() => this.#stores.changes());
     // What a protocol has on its disk is its own business.
-    const disks = ['shared', ...this.programs.map(({ id }) => id)];
+    const disks = ['shared', ...programsIn(this.run).map(({ id }) => id)];
     return [
       ...stored.filter(({ store, place }) => store !== 'file' || disks.includes(place.split('/')[0]!)),
       ...this.#newEffects(),
@@ -289,15 +289,6 @@ export class EngineBench extends Bench {
   protected async skipIds(count: number): Promise<void> {
     for (const { database } of this.run.world.machines) await database?.advanceSequences(count);
     this.#stores.skipIds(count);
-  }
-
-  protected expiringAmong(keys: readonly string[]): Promise<string[]> {
-    return this.#insist(() =>
-      keys.filter((place) => {
-        const [host, ...key] = place.split('/');
-        return Number(this.run.world.machine(host!).database!.queryNow('PTTL', [key.join('/')])) > 0;
-      }),
-    );
   }
 
   protected get wasDisturbed(): boolean {

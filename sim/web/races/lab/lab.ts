@@ -78,7 +78,7 @@ export class Lab {
   /** `#state` followed by `#played`, as JSON. It is only set if the next experiment may continue from there without an undo. */
   #reached: string | undefined;
 
-  /** @param retentionsUs those that another lab has learnt */
+  /** @param retentionsUs how long programs remember each request, as an earlier lab has learnt */
   constructor(system: TestedSystem, seed: string, retentionsUs: Iterable<readonly [string, number]> = []) {
     this.#system = system;
     this.#seed = seed;
@@ -93,6 +93,11 @@ export class Lab {
     } finally {
       await this.#close();
     }
+  }
+
+  /** How long a program needs to be back after a crash. */
+  get restartUs(): number {
+    return this.startUs + 1_000_000;
   }
 
   get retentionsUs(): ReadonlyMap<string, number> {
@@ -134,7 +139,7 @@ export class Lab {
   /**
    * Repeats a task until the states that it needs are restored: first in a new world, since a login or a quota may have run out, and then
    * with ever longer retentions for these moves.
-   * @param task resolves with whether they were. That is ignored once each experiment begins with a fresh start
+   * @param task resolves with false if an undo has failed to restore a state. That is ignored once each experiment begins with a fresh start
    */
   async untilRestored(moves: Round, task: () => Promise<boolean>): Promise<void> {
     for (;;) {
@@ -178,7 +183,7 @@ export class Lab {
       this.#system.onObserved?.(seen);
       const check = bench.keptConnections > kept ? 'connections-returned' : bench.concern;
       if (check !== undefined) this.concerns.push({ check, experiment: suspected });
-      // Leaked connections would empty the pool. A single one may be kept on purpose, and then would be in each world.
+      // A world that leaks connections is discarded before its pool runs dry. One is tolerated, since a program may keep it on purpose.
       const hasLeaked = bench.keptConnections > Math.max(1, kept);
       if (hasLeaked || callsOf(seen).some(({ fault }) => fault?.by === 'power-loss')) await this.#close();
       return seen;

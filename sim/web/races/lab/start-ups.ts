@@ -5,23 +5,20 @@ import type { Run } from '../../../engine/run/build.ts';
 import type { Machine } from '../../../engine/world/machines/machine.ts';
 import type { ClientMove, Round } from '../experiment.ts';
 import type { Call } from '../observation.ts';
-import type { Bench } from './bench.ts';
+import { type Bench, programsIn } from './bench.ts';
 
 /** A start is only over when it has written nothing for this long. That is longer than an operation is ever held. */
-const quietUs = 600_000;
+const silenceUs = 600_000;
 /** A program is taken to do its usual work this long after it has listened, or after it has booted if only other programs listen. */
 const workingUs = 5_000_000;
 /** A replica that does not listen by then is stuck. */
-const patienceUs = 60_000_000;
+const stuckUs = 60_000_000;
 const pollUs = 50_000;
 /** Replicas connect a few milliseconds apart. Commits must take longer than that, or even their first statements could not overlap. */
 const syncUs = 15_000;
 
 /** The programs and the clients. */
-const heldIn = ({ world, scenario }: Run): Machine[] => [
-  ...world.serverMachines.filter(({ entry }) => scenario.machines[entry]?.kind === 'program'),
-  ...world.clientMachines,
-];
+const heldIn = (run: Run): Machine[] => [...programsIn(run), ...run.world.clientMachines];
 
 /** Keeps all programs and clients from booting. Must be called before the first event. */
 export function holdBoot(run: Run): void {
@@ -105,7 +102,7 @@ export class StartUps {
     const { world } = this.#run;
     const fromUs = world.nowUs;
     let listenedUs: number | undefined;
-    while (world.nowUs < fromUs + patienceUs) {
+    while (world.nowUs < fromUs + stuckUs) {
       await this.#bench.sleep(pollUs);
       if (machine.listened.length > 0) listenedUs ??= world.nowUs;
       const footprint = this.#bench.interruptions.footprintOf(id);
@@ -116,7 +113,7 @@ export class StartUps {
       const writtenUs =
         footprint.findLast(({ writes, isCommit }) => writes.length > 0 || isCommit)?.atUs ?? 0;
       const dueUs = (listenedUs ?? fromUs) + workingUs;
-      if (world.nowUs >= Math.min(Math.max(writtenUs + quietUs, dueUs), dueUs + workingUs)) return true;
+      if (world.nowUs >= Math.min(Math.max(writtenUs + silenceUs, dueUs), dueUs + workingUs)) return true;
     }
     return listenedUs !== undefined;
   }

@@ -24,7 +24,7 @@ export interface Meeting {
   readonly rank: number;
 }
 
-/** Within each of these, the plainest clients and values come first. */
+/** Places in the agenda, the lowest first. Within a rank, the plainest clients and values come first. */
 export const ranks = {
   replicas: -1,
   unguardedTwin: 0,

@@ -50,7 +50,7 @@ export interface Situation {
 }
 
 export interface RequestProfile {
-  /** The first is the simplest. In the others it takes another course, or uses the last of something. */
+  /** Where the request works: the simplest situation, and then those in which it takes another course or reaches a limit. */
   readonly situations: Situation[];
   /** The situations in which the request has other listed values, and takes the same course as in one of `situations`. */
   otherValues?: Situation[];
@@ -67,7 +67,7 @@ export interface RequestProfile {
   /** For a write that only stores what is there already: the fields whose values make it so. */
   readonly idleFields?: readonly string[];
   /** Whether it goes on after its response. */
-  readonly isLate: boolean;
+  isLate: boolean;
   /** The names of the reads whose answers it has changed. */
   readonly shownBy: readonly string[];
   /** Whether each repetition has moved some number on by the same step, although the stores were restored. */
@@ -97,6 +97,8 @@ export class Profiler {
   /** What has led to the first situation of each profile. */
   readonly #observations = new WeakMap<RequestProfile, Observed>();
   #idleTasks = new Set<string>();
+  /** What workers look at while the system is idle. */
+  #polled: readonly string[] = [];
   #routine = new Routine();
 
   constructor(system: TestedSystem, lab: Lab) {
@@ -109,6 +111,7 @@ export class Profiler {
     const first = await watch(this.system.scenario.recoveryUs);
     const idle = first?.background.length ? await watch(idleUs) : undefined;
     this.ambient = [...new Set(idle?.changes.map(({ place }) => place))];
+    this.#polled = [readBy, writtenBy].flatMap((placesOf) => placesOf(idle?.background ?? []));
     this.#idleTasks = new Set([
       'background',
       ...(idle?.background ?? []).map(({ task }) => guessRoute(task)),
@@ -199,7 +202,7 @@ export class Profiler {
         (result ? lab.alwaysStartsFresh(walk.slice(-1)) : retentionUs === forever)
       )
         return result?.profile;
-      // Otherwise the reads would show the effect from the beginning of the next check.
+      // A cache may still show this write, and the next check would take that for its initial state.
       if (result?.stale.size !== 0) lab.noteLastingEffects();
       const mayOnlyEvict =
         isRepeatable && retentionUs === 0 && [...result!.stale].every((read) => this.#mayCache(read));
@@ -228,6 +231,26 @@ export class Profiler {
     };
     this.#observations.set(profile, seen!);
     return profile;
+  }
+
+  /** A write may only queue a job in another state or with other values than in its first situation. This finds the first that does. */
+  async findLateWork(profile: RequestProfile): Promise<void> {
+    const { situations, otherValues = [] } = profile;
+    const [first, ...others] = situations as [Situation, ...Situation[]];
+    const mayQueue = ({ changed }: Situation) =>
+      intersect(changed, this.#polled) ||
+      changed.some((place) => !first.changed.map(kindOfData).includes(kindOfData(place)));
+    for (const known of profile.isLate ? [] : [...others, ...otherValues].filter(mayQueue)) {
+      const { walk } = known;
+      const experiment = this.experimentOf(stateOf(known), walk.slice(-1));
+      const settleUs = this.system.scenario.recoveryUs;
+      const seen = await unlessAbandoned(this.lab.observe({ ...experiment, settleUs }, alone));
+      const late = seen && this.#goesOnLater(walk.at(-1)!, seen) && this.#situationOf(walk, seen, true);
+      if (!late) continue;
+      situations[others.includes(known) ? situations.indexOf(known) : situations.length] = late;
+      profile.isLate = true;
+      return;
+    }
   }
 
   #goesOnLater(move: ClientMove, seen: Observed): boolean {
@@ -320,7 +343,7 @@ export class Profiler {
       await lab.observe({ ...experiment, probes: bystanders.slice(0, 1) }, { order: [], skipsIds: true });
     const slow = await lab.observe(settled, { ...alone, repetition: 1 });
     const again = await lab.observe(settled, alone);
-    // Only the last one has reads, since they may change something, too.
+    // Only the last repetition is followed by reads, since they may change data, too.
     const probed = await lab.observe({ ...settled, probes }, alone);
     const results = [first, slow, again, probed].map((seen) => resultOf(seen, system));
     const drifts = mismatches(results[1], results[2]).some(

@@ -6,19 +6,21 @@
 import { distinctBy } from '../../../check/collections.ts';
 import type { Change } from '../../../engine/world/programs/changes.ts';
 import { changedBy, isSql, readBy } from '../../../engine/world/programs/footprints.ts';
-import { fieldsIn } from '../judge/noise.ts';
+import { fieldsIn, leavesOf } from '../judge/noise.ts';
 import { changedPart, parsed } from '../judge/result.ts';
 import type { Observed } from '../observation.ts';
 import { callsOf } from '../observation.ts';
 
 /** A change without its values. */
-interface Trace extends Pick<Change, 'store' | 'place'> {
+interface ChangeShape extends Pick<Change, 'store' | 'place'> {
   /** The same for each user and each time window: `cache/rate:#:#`. */
   readonly pattern: string;
   /** `touched`: a key was written, but has the same value as before. */
   readonly effect: 'added' | 'set' | 'removed' | 'touched';
   /** The fields that were set. */
   readonly fields: readonly string[];
+  /** By how much each of those that hold a number has grown. */
+  readonly growth?: readonly (readonly [field: string, step: number])[];
 }
 
 /** A part of a name that contains a digit is taken for an id, apart from a leading word, as in `stock-42`. */
@@ -26,7 +28,7 @@ const withoutIds = (text: string): string =>
   text.replace(/[^:/]+/g, (part) => (/\d/.test(part) ? `${/^[a-z]+[_.-]/.exec(part) ?? ''}#` : part));
 export const patternOf = (place: string): string => place.replace(/\/.*/, withoutIds);
 
-function traceOf(change: Change): Trace {
+function shapeOf(change: Change): ChangeShape {
   const { place, store } = change;
   const where = { store, place, pattern: isSql(change) ? place : patternOf(place) };
   if (change.after === undefined) return { ...where, effect: 'removed', fields: [] };
@@ -36,25 +38,40 @@ function traceOf(change: Change): Trace {
     parsed(store === 'redis' ? Object(side).value : side, false),
   );
   const fields = fieldsIn(changedPart(before, after)).map((field) => field.join(':'));
-  return { ...where, effect: 'set', fields: distinctBy(fields) };
+  const growth = leavesOf(changedPart(before, after)).map(({ field, value }) => {
+    const old = field.reduce((part, name) => Object(part)[name], before);
+    return [field.join(':'), Number(value) - Number(old ?? 0)] as const;
+  });
+  return {
+    ...where,
+    effect: 'set',
+    fields: distinctBy(fields),
+    growth: growth.filter(([, step]) => !Number.isNaN(step)),
+  };
 }
 
-function tracesOf(seen: Observed): Trace[] {
+function shapesOf(seen: Observed): ChangeShape[] {
   const accesses = callsOf(seen).flatMap(({ footprint }) => footprint);
   const touched = changedBy(accesses.filter(({ store }) => store === 'redis')).filter((key) =>
     seen.changes.every(({ place }) => place !== key),
   );
   return [
-    ...seen.changes.filter(({ store }) => store !== 'call').map(traceOf),
+    ...seen.changes.filter(({ store }) => store !== 'call').map(shapeOf),
     ...touched.map(
-      (place): Trace => ({ store: 'redis', place, pattern: patternOf(place), effect: 'touched', fields: [] }),
+      (place): ChangeShape => ({
+        store: 'redis',
+        place,
+        pattern: patternOf(place),
+        effect: 'touched',
+        fields: [],
+      }),
     ),
   ];
 }
 
 export class Routine {
-  /** For each read that writes anything. */
-  readonly #traces: readonly (readonly Trace[])[];
+  /** The changes of each read that writes anything. */
+  readonly #shapes: readonly (readonly ChangeShape[])[];
   readonly #readsMin: number;
 
   /**
@@ -63,8 +80,8 @@ export class Routine {
    * @param excluded the patterns of places where no change is routine
    */
   constructor(reads: readonly Observed[] = [], readsMin = 2, excluded: readonly string[] = []) {
-    this.#traces = reads
-      .map((seen) => tracesOf(seen).filter(({ pattern }) => !excluded.includes(pattern)))
+    this.#shapes = reads
+      .map((seen) => shapesOf(seen).filter(({ pattern }) => !excluded.includes(pattern)))
       .filter(({ length }) => length > 0);
     this.#readsMin = readsMin;
   }
@@ -75,10 +92,10 @@ export class Routine {
    */
   static given(reads: readonly Observed[], writes: readonly Observed[]): Routine {
     const ofReads = new Routine(reads);
-    const shared = writes.flatMap(tracesOf).filter((trace) => ofReads.#covers(trace));
+    const shared = writes.flatMap(shapesOf).filter((shape) => ofReads.#covers(shape));
     const lookedAt = reads.flatMap((seen) => {
       const places = readBy(callsOf(seen).flatMap(({ footprint }) => footprint));
-      const changed = tracesOf(seen).map(({ pattern }) => pattern);
+      const changed = shapesOf(seen).map(({ pattern }) => pattern);
       return places.filter((place) => !changed.includes(place) && !changed.includes(patternOf(place)));
     });
     const excluded = lookedAt
@@ -87,39 +104,72 @@ export class Routine {
     return new Routine(reads, 2, excluded);
   }
 
-  /** For leftovers, the only read of a service is evidence enough. */
+  /** The routine that excuses leftovers. Two reads must make a change, or one if the service has no other. */
   static forLeftovers(reads: readonly Observed[]): Routine {
     return new Routine(reads, reads.length > 1 ? 2 : 1);
   }
 
-  /** @param queried the places that any request has been seen to query */
-  includes(change: Change, queried: readonly string[]): boolean {
-    const trace = traceOf(change);
-    return change.store !== 'call' && this.#covers(trace, queried.map(patternOf).includes(trace.pattern));
+  /** Whether enough reads make the same change. */
+  includes(change: Change): boolean {
+    return this.#isCommon(shapeOf(change));
+  }
+
+  /**
+   * Whether a change is to a hash in which reads keep statistics by route or status.
+   * @param queried the places that any request has been seen to query
+   */
+  mayBeStatistics(change: Change, queried: readonly string[]): boolean {
+    const shape = shapeOf(change);
+    return this.#isStatistics(shape, queried.map(patternOf).includes(shape.pattern));
+  }
+
+  /** Whether the fields that no read sets have only grown, and by one for each write if reads count that way. A balance does neither. */
+  onlyCounts(change: Change, seen: Observed): boolean {
+    const shape = shapeOf(change);
+    const ofReads = this.#alikeByRead(shape).flatMap((shapes) => shapes.flatMap(({ growth = [] }) => growth));
+    const writes = [...callsOf(seen), ...seen.probes]
+      .flatMap(({ footprint }) => footprint)
+      .filter((access) => access.writes.includes(change.place));
+    const most = ofReads.some(([, step]) => step !== 1) ? Number.POSITIVE_INFINITY : writes.length;
+    return (shape.growth ?? []).every(
+      ([field, step]) => ofReads.some(([other]) => other === field) || (step >= 0 && step <= most),
+    );
   }
 
   /** The places in which an observation has nothing but routine changes. */
   placesIn(seen: Observed): string[] {
-    const traces = this.#traces.length === 0 ? [] : tracesOf(seen);
-    const telling = traces.filter((trace) => !this.#covers(trace)).map(({ place }) => place);
-    return distinctBy(traces.map(({ place }) => place).filter((place) => !telling.includes(place)));
+    const shapes = this.#shapes.length === 0 ? [] : shapesOf(seen);
+    const telling = shapes.filter((shape) => !this.#covers(shape)).map(({ place }) => place);
+    return distinctBy(shapes.map(({ place }) => place).filter((place) => !telling.includes(place)));
   }
 
-  #covers({ store, pattern, effect, fields }: Trace, isQueried = true): boolean {
-    const byRead = this.#traces.map((traces) =>
-      traces.filter((other) => other.pattern === pattern && other.effect === effect),
+  #covers(shape: ChangeShape): boolean {
+    return this.#isCommon(shape) || this.#isStatistics(shape, true);
+  }
+
+  /** For each read: its changes of the same kind to the same place. */
+  #alikeByRead({ pattern, effect }: ChangeShape): ChangeShape[][] {
+    return this.#shapes.map((shapes) =>
+      shapes.filter((other) => other.pattern === pattern && other.effect === effect),
     );
-    const setsFields = (other: Trace) =>
-      fields.every((field) => other.fields.map(withoutIds).includes(withoutIds(field)));
-    if (byRead.filter((traces) => traces.some(setsFields)).length >= this.#readsMin) return true;
-    if (store !== 'redis') return false;
+  }
+
+  #isCommon(shape: ChangeShape): boolean {
+    const setsFields = (other: ChangeShape) =>
+      shape.fields.every((field) => other.fields.map(withoutIds).includes(withoutIds(field)));
+    return this.#alikeByRead(shape).filter((shapes) => shapes.some(setsFields)).length >= this.#readsMin;
+  }
+
+  #isStatistics(shape: ChangeShape, isQueried: boolean): boolean {
+    if (shape.store !== 'redis') return false;
+    const byRead = this.#alikeByRead(shape);
     // Statistics by route or status are a hash with a field for each. One that a request queries only counts as such
     // if each read sets exactly one field, and no two set the same.
-    const names = byRead.map((traces) => traces.flatMap((other) => other.fields));
+    const names = byRead.map((shapes) => shapes.flatMap((other) => other.fields));
     return isQueried
       ? names.length > 2 &&
           names.every(({ length }) => length === 1) &&
           new Set(names.flat()).size === names.length
-      : effect === 'set' && byRead.filter(({ length }) => length > 0).length >= this.#readsMin;
+      : shape.effect === 'set' && byRead.filter(({ length }) => length > 0).length >= this.#readsMin;
   }
 }

@@ -171,7 +171,10 @@ export class RequestSurvey {
     return this.#profiler.profiles.get(name)?.situations[0]?.walk;
   }
 
-  /** The likeliest first: after its flow and what captures its variables, with other values or clients, and after other writes. */
+  /**
+   * The walks that may make a request succeed, the likeliest first: after its flow and what captures its variables, with other values or
+   * clients, and after other writes.
+   */
   *#walksTo(request: ListedRequest): Generator<MoveSequence> {
     const moves = this.#moves;
     const previous = request.predecessors.at(-1);
@@ -215,7 +218,7 @@ export class RequestSurvey {
     const states = writes.slice(0, 2 * neighboursMax).map((walk) => moves.joined(base, walk));
     for (const state of states) yield* after(state);
     for (const state of states.slice(0, statesMax)) yield* after(state, moves.clientAfter(client));
-    // It may need the same write several times, or several different ones.
+    // The request may only succeed after the same write several times, or after several different ones.
     for (let state of states.slice(0, statesMax)) {
       for (let count = 1; count < statesMax; count += 1) {
         state = [...state, moves.placed(state, moves.shifted(state.at(-1)!))];
@@ -281,6 +284,7 @@ export class RequestSurvey {
         (situation) => !profile.situations.includes(situation),
       );
       profile.hasEffect ||= found.length > 1;
+      await this.#profiler.findLateWork(profile);
     }
   }
 

@@ -166,11 +166,4 @@ export class MemoryBench extends Bench {
 
   /** The stores in memory have no sequences. */
   protected async skipIds(): Promise<void> {}
-
-  protected async expiringAmong(keys: readonly string[]): Promise<string[]> {
-    return keys.filter((key) => {
-      const us = this.#world.stores.lifetimeUsOf(key);
-      return us > 0 && Number.isFinite(us);
-    });
-  }
 }
