@@ -31,6 +31,8 @@ const titles: Readonly<Record<Omission['reason'], string>> = {
   expired: 'collisions during which a session or another deadline has run out',
   dead: 'entries of a cache that are no longer looked up',
   routine: 'what even reads change, if a request did not get through',
+  arrival: 'the order in which requests make a change that even reads make',
+  gauge: 'numbers that even reads record and none looks at, if they are higher when requests overlap',
   touched: 'leftovers in timestamps',
   unread: "leftovers in logs, files and workers' records that no request reads",
   healed: 'leftovers in keys that were seen to expire within an hour',

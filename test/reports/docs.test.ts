@@ -7,6 +7,8 @@
  * - Of a command that simulates, only the outline must match: which seed fails, and how, changes with every random draw.
  * - All TypeScript must compile, and `ts` fences that call `simulate` must pass with one seed.
  *
+ * Every page runs in full for a release. Otherwise only the commands of the README do, and the scenarios of the other pages are only
+ * validated, since their sweeps repeat what other tests try, with more seeds.
  * `UPDATE_DOCS=1` writes what the commands print into the pages, to be read in review.
  */
 import { spawnSync } from 'node:child_process';
@@ -14,7 +16,7 @@ import { mkdirSync, mkdtempSync, readdirSync, readFileSync, symlinkSync, writeFi
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { parse } from 'shell-quote';
+import { parse, quote } from 'shell-quote';
 import { beforeAll, describe, expect, test } from 'vitest';
 import { oneProcessor, skerryIn } from '../cli/skerry.ts';
 import { freePorts } from '../contract/node.ts';
@@ -86,14 +88,12 @@ function run(command: string, folder: string, variables: Record<string, string> 
   return spawnSync('bash', ['-c', direct], { cwd: folder, encoding: 'utf8', env });
 }
 
-/** Runs skerry in this process where a line needs no shell, which saves its start. Its sweeps then end after the default seeds. */
-async function runLine(line: string, folder: string) {
+/** The arguments of a `skerry run` that only needs files of its page, without what follows for the shell. */
+function argumentsOfRun(line: string): string[] | undefined {
+  if (!line.startsWith('npx skerry run') || /run \S*(\.json|regressions)/.test(line)) return undefined;
   const words = parse(line);
-  const isPlain = words.every((word) => typeof word === 'string') && !/[$`]/.test(line);
-  if (isRelease || update || !isPlain || !/^npx skerry (run|replay|keep|list|check) /.test(line))
-    return run(line, folder, !isRelease && line.startsWith('npx vitest') ? { SKERRY_SEEDS: '3' } : {});
-  const { code, out, error } = await skerryIn(folder, words.slice(2));
-  return { status: code, stdout: out, stderr: error };
+  const end = words.findIndex((word) => typeof word !== 'string');
+  return words.slice(2, end < 0 ? undefined : end) as string[];
 }
 
 /**
@@ -145,6 +145,7 @@ describe.each(pages)('%s', (page) => {
   const path = join(root, page);
   const fences = fencesOf(readFileSync(path, 'utf8'));
   const folder = folders.get(page)!;
+  const validated = new Set<string>();
   let written = 0;
   const write = (count: number) => {
     writeFences(fences.slice(written, count), folder, elsewhere);
@@ -156,15 +157,41 @@ describe.each(pages)('%s', (page) => {
 
   for (const { line, output, after } of commandsOf(fences)) {
     const [, large] = /^npm install --ignore-scripts (@coaty\S+)$/.exec(line) ?? [];
-    if (large !== undefined) test(line, { timeout: 300_000 }, () => install(large, folder));
-    if (notHere.test(line)) continue;
+    if (large !== undefined && (isRelease || update))
+      test(line, { timeout: 300_000 }, () => install(large, folder));
+    // The README runs the service of the quick start, too.
+    const isForRelease =
+      page === 'docs/guides/services.md' || (line.includes(' raft.yaml') && page.endsWith('clusters.md'));
+    if (notHere.test(line) || (isForRelease && !isRelease && !update)) continue;
     const needsPostgres =
       /(databases|services|clusters|changes|targeted-tests)\.md$/.test(page) ||
       (page === 'README.md' && /skerry (init|run --bail)$/.test(line));
     const skip = needsPostgres && !(hasPackages && hasServers);
-    test(line, { timeout: 300_000, skip }, async () => {
+    // Later fences may change the files that init writes, so it always runs.
+    if (!isRelease && !update && page !== 'README.md' && !line.startsWith('npx skerry init')) {
+      const words = argumentsOfRun(line);
+      // Each scenario is validated once for each page.
+      if (words === undefined || validated.has(words[1]!)) continue;
+      validated.add(words[1]!);
+      test(`${line} is valid`, { skip }, async () => {
+        write(after);
+        // The modules of these pages import much of skerry, whose sources take longer to load than the built program.
+        if (/(extending|replicated-protocol)\.md$/.test(page)) {
+          const { status, stdout, stderr } = run(`npx skerry ${quote(words)} --dry-run`, folder);
+          return expect(status, stdout + stderr).toBe(0);
+        }
+        const { code, out, error } = await skerryIn(folder, [...words, '--dry-run']);
+        expect(code, out + error).toBe(0);
+      });
+      continue;
+    }
+    test(line, { timeout: 300_000, skip }, () => {
       write(after);
-      const { stdout, stderr, status } = await runLine(line, folder);
+      const { stdout, stderr, status } = run(
+        line,
+        folder,
+        !isRelease && line.startsWith('npx vitest') ? { SKERRY_SEEDS: '3' } : {},
+      );
       const printed = stdout.trim();
       expect(status, stdout + stderr).toBe(/^✗/m.test(output) ? 1 : /^\? /m.test(output) ? 2 : 0);
       if (output === '') return;

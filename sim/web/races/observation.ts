@@ -52,6 +52,12 @@ export interface Observed {
 
 export const callsOf = ({ calls }: Observed): Call[] => calls.flatMap((call) => call ?? []);
 
+/** How many accesses of the round and its probes have asked to change a place. */
+export const writesTo = (place: string, seen: Observed): number =>
+  [...callsOf(seen), ...seen.probes]
+    .flatMap(({ footprint }) => footprint)
+    .filter(({ writes }) => writes.includes(place)).length;
+
 /** For a workload that does not classify its answers, `false` says that a condition did not hold. */
 export const hasSucceeded = ({
   operation,

@@ -136,6 +136,8 @@ export type ExcuseName =
   | 'expired'
   | 'dead'
   | 'routine'
+  | 'arrival'
+  | 'gauge'
   | 'touched'
   | 'unread'
   | 'healed';

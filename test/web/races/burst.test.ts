@@ -130,19 +130,12 @@ test('a silent burst has deadlocked only if a failure is the first thing that ha
   expect(bursts.map((calls) => silenceUntilFailureUs(calls, 800))).toEqual([1000, 0, 0]);
 });
 
-test('a refusal is endless only after a long wait, and if it does not rest on a key that expires', () => {
-  const retried = { call: call(429), waitedUs: 3_600_000_000, mayExpire: false };
-  const variants = [
-    {},
-    { call: call(503) },
-    { call: call(409) },
-    { waitedUs: 65_000_000 },
-    { mayExpire: true },
-  ];
+test('a refusal is endless only after a long wait', () => {
+  const retried = { call: call(429), waitedUs: 3_600_000_000 };
+  const variants = [{}, { call: call(503) }, { call: call(409) }, { waitedUs: 65_000_000 }];
   expect(variants.map((variant) => isEndless({ ...retried, ...variant }))).toEqual([
     true,
     true,
-    false,
     false,
     false,
   ]);

@@ -145,6 +145,18 @@ const refusedPurchase = (title: string, credits: number, verdict: string): Judge
   verdict,
 ];
 
+/** A session notes its first request, even if that is a read. The first write gets a seat. */
+const arriving = (first: number, owner?: number) =>
+  visiting(
+    times(2, () => call(200, 0, { footprint: footprintOf('r db/session') })),
+    [
+      row('session', { first: null }, { first }),
+      ...(owner === undefined ? [] : [row('seat', { owner: null }, { owner })]),
+    ],
+  );
+const arrivingInTurn: SerialBehaviour = (_count, _run, inTurn) =>
+  arriving(inTurn?.order[0] ?? 9, inTurn?.order[0]);
+
 const lock: Change = {
   store: 'redis',
   place: 'cache/lock',
@@ -700,6 +712,57 @@ const examples: Record<ExcuseName, Examples> = {
       ],
     ],
   },
+  arrival: {
+    excuses: [
+      [
+        'a session that names the request which got the lock second',
+        arriving(1, 0),
+        arrivingInTurn,
+        'passed',
+      ],
+    ],
+    reports: [
+      ['a session that names neither request', arriving(7, 0), arrivingInTurn, 'data'],
+      [
+        'two tables that follow different orders, if reads change neither',
+        { ...arriving(1, 0), probes: [] },
+        arrivingInTurn,
+        'data',
+      ],
+    ],
+  },
+  gauge: {
+    excuses: [
+      ['a higher peak of requests in flight', metered(200, 5), () => metered(200, 1), 'passed'],
+      [
+        'a peak that serial runs leave as it is',
+        metered(200, 5),
+        (count) => metered(200, count > 0 ? -1 : 0),
+        'passed',
+      ],
+    ],
+    reports: [
+      ['a lower number', metered(200, 0), () => metered(200, 1), 'data'],
+      [
+        'a higher number that a request looks at',
+        { ...metered(200, 5), earlier: [call(200, 0, { footprint: footprintOf('r db/usage') })] },
+        () => metered(200, 1),
+        'data',
+      ],
+      [
+        'a request that is counted twice',
+        {
+          ...metered(200, 2),
+          calls: [
+            call(200, 0, charged),
+            call(200, 0, { footprint: footprintOf('w db/usage', 'w db/usage') }),
+          ],
+        },
+        () => metered(200, 1),
+        'data',
+      ],
+    ],
+  },
   touched: {
     excuses: [['a crash that only changes a timestamp', seen([killed()], [touched(9)]), touching, 'warning']],
     reports: [
@@ -793,14 +856,18 @@ describe.each(Object.entries(examples))('the row %s', (name, { excuses, reports 
 });
 
 // An entry of `ignore` names a field, and soft refusals, chains, counts and times depend on the form of their values.
-const { ignored: _, varying, 'soft-refusal': __, touched: ___, routine, ...indifferent } = examples;
+const { varying, routine } = examples;
+const dependent = ['ignored', 'varying', 'soft-refusal', 'touched', 'routine', 'gauge'];
+const indifferent = Object.entries(examples).flatMap(([name, each]) =>
+  dependent.includes(name) ? [] : each,
+);
 describeRewritings(
   [
     varying.excuses[0],
     varying.reports[0],
     routine.excuses[0],
     ...routine.reports.slice(2),
-    ...Object.values(indifferent).flatMap(({ excuses, reports }) => [...excuses, ...reports]),
+    ...indifferent.flatMap(({ excuses, reports }) => [...excuses, ...reports]),
   ].filter(isJudged),
 );
 

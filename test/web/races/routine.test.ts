@@ -65,3 +65,11 @@ test('a hash of statistics to which reads add the same field is only routine if 
   expect(routine.mayBeStatistics(count('conflict'), [])).toBe(true);
   expect(routine.mayBeStatistics(count('conflict'), ['cache/stats'])).toBe(false);
 });
+
+test('a key for each route may hold statistics, unless a request queries it', () => {
+  const timed = (name: string) => key(name, undefined, { count: '1', ms: '7' });
+  const routine = Routine.forLeftovers([changing(timed('latency:GET /orders'))]);
+  expect(routine.mayBeStatistics(timed('latency:POST /pay'), [])).toBe(true);
+  expect(routine.mayBeStatistics(timed('latency:POST /pay'), ['cache/latency:POST /pay'])).toBe(false);
+  expect(routine.mayBeStatistics(timed('latency:credits'), [])).toBe(false);
+});

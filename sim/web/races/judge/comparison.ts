@@ -165,13 +165,14 @@ export class Comparison {
 
   /** How well some runs of one order explain an observation. */
   protected fitTo(seen: Observed, runs: SerialRuns): Fit {
-    const noise = [...this.#sampled.values()].flatMap((other) => other.runs.noise);
+    const orders = [...this.#sampled.values()].map((other) => other.runs);
+    const noise = orders.flatMap((other) => other.noise);
     const { others, controls, excuses = allExcuses } = this.#means;
     const compared = { experiment: this.#experiment, seen, serial: runs };
     return fitOf(
       seen,
       runs,
-      { ...this.system, ...others, noise, claimed: this.system.excusesOf(this.#experiment) },
+      { ...this.system, ...others, orders, noise, claimed: this.system.excusesOf(this.#experiment) },
       (difference, evidence) =>
         excuses.find(
           (row) => row.covers(difference, evidence) && !controls.hasRefuted(row, difference, compared),

@@ -11,16 +11,12 @@ import { callsOf, hasFault, hasSucceeded } from '../observation.ts';
 import type { DataDifference } from './difference.ts';
 import { callsAt, changeOf } from './difference.ts';
 import type { Fit } from './judge.ts';
-import type { Mismatch } from './noise.ts';
-import { mismatches } from './noise.ts';
+import { growthOf, isIncrease, mismatches } from './noise.ts';
 import { ignoreEntriesFor } from './result.ts';
 
 /** A write that has failed, or has found nothing left to change. */
 const isLost = ({ writes, committedUs, error }: Access): boolean =>
   error !== undefined || (writes.length > 0 && committedUs === undefined);
-
-const growthOf = ({ serial, observed }: Mismatch): number => Number(observed) - Number(serial);
-const isIncrease = (mismatch: Mismatch): boolean => growthOf(mismatch) > 0;
 
 /**
  * The entries for `ignore` of a new row or key, or of numbers that have grown by at most one for each conflict. Empty for any other change,

@@ -40,6 +40,8 @@ export interface OtherRequests {
 export interface JudgeContext extends Declarations, OtherRequests {
   /** The rows of the table that the kind of the experiment claims for itself. */
   readonly claimed: readonly ExcuseName[];
+  /** The serial orders of these requests that have been run so far. */
+  readonly orders: readonly SerialRuns[];
   /** The fields that vary in any order of these requests. */
   readonly noise: readonly Omission[];
 }

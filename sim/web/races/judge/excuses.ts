@@ -18,16 +18,17 @@ import {
 } from '../../../engine/world/programs/footprints.ts';
 import { healingUsMax } from '../experiment.ts';
 import type { Call, Observed } from '../observation.ts';
-import { behaviourOf, callsOf, hasFault, hasSucceeded } from '../observation.ts';
+import { behaviourOf, callsOf, hasFault, hasSucceeded, writesTo } from '../observation.ts';
 import type { ExcuseName } from '../results.ts';
 import type { Control } from './controls.ts';
 import { goneAfterWaiting, rejectedByTime, rejectionsIn } from './controls.ts';
 import type { AnswerDifference, ComparisonEvidence, DataDifference, SerialDifference } from './difference.ts';
 import { callsAt, changeOf, changesOf, isQueried, isSurplus, queriedBy } from './difference.ts';
 import type { FieldPath } from './noise.ts';
-import { fieldsIn, leavesOf } from './noise.ts';
+import { fieldsIn, isIncrease, leavesOf, mismatches } from './noise.ts';
 import { changedPart, groupOf, parsed } from './result.ts';
 import { isHarmless } from './second-success.ts';
+import type { SerialRuns } from './serial-runs.ts';
 import { isTime } from './times.ts';
 
 interface Row {
@@ -68,6 +69,16 @@ const ofLeftovers =
     difference.part === 'data' &&
     changeOf(difference).store !== 'call' &&
     (hasFault(evidence.seen) || evidence.serial.order.length < evidence.seen.calls.length) &&
+    covers(difference, evidence);
+
+/** For a row or key that both runs have, and that only differs in what reads change, too. */
+const ofRoutine =
+  (covers: Asked<DataDifference>): Asked<SerialDifference> =>
+  (difference, evidence) =>
+    difference.part === 'data' &&
+    difference.observed?.after !== undefined &&
+    !isSurplus(difference) &&
+    isRoutine(difference, evidence) &&
     covers(difference, evidence);
 
 const succeeds = (call: Call | undefined): call is Call => call !== undefined && hasSucceeded(call);
@@ -252,6 +263,18 @@ export const excuseTable: readonly (Excuse | Exclusion)[] = [
     basis: 'control run',
     covers: ofLeftovers(isRoutine),
   },
+  // The further control is another serial order of the same requests.
+  {
+    name: 'arrival',
+    basis: 'control run',
+    covers: ofRoutine(followsOtherOrder),
+  },
+  // The further controls are all requests of the survey, none of which has queried such data.
+  {
+    name: 'gauge',
+    basis: 'control run',
+    covers: ofRoutine(measuresOverlap),
+  },
   {
     name: 'touched',
     basis: 'control run',
@@ -342,6 +365,40 @@ function isRoutine(difference: DataDifference, evidence: ComparisonEvidence): bo
   );
 }
 
+/** Whether a table is as another order leaves it. A request may be the first to be noted in a session, and the second to get a lock. */
+function followsOtherOrder(
+  difference: DataDifference,
+  { serial, result, orders }: ComparisonEvidence,
+): boolean {
+  const change = changeOf(difference);
+  const isPermutation = ({ order }: SerialRuns) => `${order.toSorted()}` === `${serial.order.toSorted()}`;
+  const explains = ({ template }: SerialRuns) =>
+    mismatches(template.data[change.place], result.data[change.place]).length === 0;
+  return (
+    isSql(change) &&
+    orders.filter(isPermutation).some((other) => `${other.order}` !== `${serial.order}` && explains(other))
+  );
+}
+
+/** The fields in which two changes differ. Each path begins with `key`, `added`, `set` or `removed`. */
+const differingFields = (difference: DataDifference): FieldPath[] =>
+  difference.mismatches.flatMap(({ field, observed, serial }) => fieldsIn(observed ?? serial, field));
+
+/** Whether the usual writes have stored higher numbers that no request queries, such as the peak of requests in flight. */
+function measuresOverlap(difference: DataDifference, evidence: ComparisonEvidence): boolean {
+  const { place, before, after } = changeOf(difference);
+  const differing = differingFields(difference).map((field) => field.slice(1).join());
+  const found = mismatches(parsed(difference.serial?.after ?? before, false), parsed(after, false)).filter(
+    ({ field }) => differing.includes(field.join()),
+  );
+  return (
+    found.length > 0 &&
+    found.every(isIncrease) &&
+    writesTo(place, evidence.seen) === writesTo(place, evidence.serial.samples[0]!) &&
+    !isQueried(difference, evidence)
+  );
+}
+
 /** Whether a row or key differs only in times that already had a value and also vary between serial runs, such as that of its last use. */
 function isOnlyTouched(difference: DataDifference, { noise }: ComparisonEvidence): boolean {
   const changes = changesOf(difference);
@@ -353,13 +410,11 @@ function isOnlyTouched(difference: DataDifference, { noise }: ComparisonEvidence
     written.every((leaf) => leaf.field.join() !== field.join() || isTime(leaf.value));
   const isNoise = (field: FieldPath) =>
     isTimestamp(field) && noise.some(({ path }) => path.join() === [groupOf(changes[0]!), ...field].join());
-  return difference.mismatches
-    .flatMap(({ field, observed, serial }) => fieldsIn(observed ?? serial, field))
-    .every(
-      ([part, ...field]) =>
-        (part === 'key' && changes.length === 1) ||
-        (part === 'set' && isNoise(field) && Object(changes[0]!.before)[field[0]!] !== null),
-    );
+  return differingFields(difference).every(
+    ([part, ...field]) =>
+      (part === 'key' && changes.length === 1) ||
+      (part === 'set' && isNoise(field) && Object(changes[0]!.before)[field[0]!] !== null),
+  );
 }
 
 /** Whether a difference may merely record an attempt: a file, a surplus row after a refusal, or what a worker writes after a fault. */

@@ -98,6 +98,10 @@ export interface Mismatch {
   readonly observed: unknown;
 }
 
+/** By how much the observed number exceeds the serial one. NaN unless both are numbers. */
+export const growthOf = ({ serial, observed }: Mismatch): number => Number(observed) - Number(serial);
+export const isIncrease = (mismatch: Mismatch): boolean => growthOf(mismatch) > 0;
+
 export function mismatches(template: unknown, value: unknown, field: FieldPath = []): Mismatch[] {
   if (template === value || (template instanceof Varying && template.admits(value))) return [];
   if (Array.isArray(template) && Array.isArray(value))

@@ -11,6 +11,7 @@ import { isIgnored } from '../judge/result.ts';
 import { violationOf } from '../judge/violation.ts';
 import type { Observed } from '../observation.ts';
 import { callsOf } from '../observation.ts';
+import type { Omission } from '../results.ts';
 import type { ExperimentJudgement, JudgingContext } from './kind.ts';
 
 /** Long enough for the usual retries, and for a queue to notice that a worker has gone. */
@@ -42,11 +43,14 @@ export async function judgeSerially(
   return { seen, fit, suspects: [suspect], omissions: fit.omissions };
 }
 
+/** The excuses whose evidence is what the reads of the survey have changed. */
+const restingOnReads: readonly Omission['reason'][] = ['routine', 'arrival', 'gauge'];
+
 function routineIn({ omissions, deviations }: Fit): string[] {
   const wrong = deviations.flatMap((each) => (each.part === 'data' ? changeOf(each).place : []));
-  return distinctBy(omissions.flatMap(({ reason, path }) => (reason === 'routine' ? path : []))).filter(
-    (entry) => !wrong.some((place) => isIgnored(place, [entry])),
-  );
+  return distinctBy(
+    omissions.flatMap(({ reason, path }) => (restingOnReads.includes(reason) ? path : [])),
+  ).filter((entry) => !wrong.some((place) => isIgnored(place, [entry])));
 }
 
 const mayFade = ({ deviations }: Fit): boolean =>

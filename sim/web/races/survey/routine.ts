@@ -9,7 +9,7 @@ import { changedBy, isSql, readBy } from '../../../engine/world/programs/footpri
 import { fieldsIn, leavesOf } from '../judge/noise.ts';
 import { changedPart, parsed } from '../judge/result.ts';
 import type { Observed } from '../observation.ts';
-import { callsOf } from '../observation.ts';
+import { callsOf, writesTo } from '../observation.ts';
 
 /** A change without its values. */
 interface ChangeShape extends Pick<Change, 'store' | 'place'> {
@@ -27,6 +27,8 @@ interface ChangeShape extends Pick<Change, 'store' | 'place'> {
 const withoutIds = (text: string): string =>
   text.replace(/[^:/]+/g, (part) => (/\d/.test(part) ? `${/^[a-z]+[_.-]/.exec(part) ?? ''}#` : part));
 export const patternOf = (place: string): string => place.replace(/\/.*/, withoutIds);
+/** Cuts off the name of a key where a route begins, as in `cache/latency:GET /orders`. */
+const withoutRoute = (pattern: string): string => pattern.replace(/:([A-Z]+[ :]?)?\/.*/, ':/');
 
 function shapeOf(change: Change): ChangeShape {
   const { place, store } = change;
@@ -115,7 +117,7 @@ export class Routine {
   }
 
   /**
-   * Whether a change is to a hash in which reads keep statistics by route or status.
+   * Whether a change is to a key in which reads keep statistics by route or status.
    * @param queried the places that any request has been seen to query
    */
   mayBeStatistics(change: Change, queried: readonly string[]): boolean {
@@ -126,11 +128,12 @@ export class Routine {
   /** Whether the fields that no read sets have only grown, and by one for each write if reads count that way. A balance does neither. */
   onlyCounts(change: Change, seen: Observed): boolean {
     const shape = shapeOf(change);
-    const ofReads = this.#alikeByRead(shape).flatMap((shapes) => shapes.flatMap(({ growth = [] }) => growth));
-    const writes = [...callsOf(seen), ...seen.probes]
-      .flatMap(({ footprint }) => footprint)
-      .filter((access) => access.writes.includes(change.place));
-    const most = ofReads.some(([, step]) => step !== 1) ? Number.POSITIVE_INFINITY : writes.length;
+    const ofReads = this.#alikeByRead(shape, withoutRoute).flatMap((shapes) =>
+      shapes.flatMap(({ growth = [] }) => growth),
+    );
+    const most = ofReads.some(([, step]) => step !== 1)
+      ? Number.POSITIVE_INFINITY
+      : writesTo(change.place, seen);
     return (shape.growth ?? []).every(
       ([field, step]) => ofReads.some(([other]) => other === field) || (step >= 0 && step <= most),
     );
@@ -148,9 +151,9 @@ export class Routine {
   }
 
   /** For each read: its changes of the same kind to the same place. */
-  #alikeByRead({ pattern, effect }: ChangeShape): ChangeShape[][] {
+  #alikeByRead({ pattern, effect }: ChangeShape, general = (text: string) => text): ChangeShape[][] {
     return this.#shapes.map((shapes) =>
-      shapes.filter((other) => other.pattern === pattern && other.effect === effect),
+      shapes.filter((other) => general(other.pattern) === general(pattern) && other.effect === effect),
     );
   }
 
@@ -162,8 +165,8 @@ export class Routine {
 
   #isStatistics(shape: ChangeShape, isQueried: boolean): boolean {
     if (shape.store !== 'redis') return false;
-    const byRead = this.#alikeByRead(shape);
-    // Statistics by route or status are a hash with a field for each. One that a request queries only counts as such
+    const byRead = this.#alikeByRead(shape, isQueried ? undefined : withoutRoute);
+    // Statistics by route or status are a hash with a field for each, or a key for each. A hash that a request queries only counts as such
     // if each read sets exactly one field, and no two set the same.
     const names = byRead.map((shapes) => shapes.flatMap((other) => other.fields));
     return isQueried
