@@ -1,6 +1,6 @@
 import { Body, Controller, Get, Param, ParseIntPipe, Post } from '@nestjs/common';
-import type { CreateBookingDto, CreateEventDto } from './events.dto.js';
-import type { EventsService } from './events.service.js';
+import { CreateBookingDto, CreateEventDto } from './events.dto.js';
+import { EventsService } from './events.service.js';
 
 @Controller('events')
 export class EventsController {

@@ -1,5 +1,5 @@
 import { ConflictException, Injectable, NotFoundException } from '@nestjs/common';
-import type { PrismaService } from './prisma.service.js';
+import { PrismaService } from './prisma.service.js';
 
 @Injectable()
 export class EventsService {

@@ -57,7 +57,7 @@ function createBinding(loop: EventLoop, sources: RandomSources): object {
   const real = realBinding();
   clearErrors();
   const randomFillSync = (target: ArrayBufferView, offset: number, size: number) =>
-    viewOf(target).set(sources.stream().bytes(size), offset);
+    viewOf(target).set((sources.fixedSalt() ?? sources.stream()).bytes(size), offset);
   const jobs: Record<string, Prepare> = {
     ...generatingJobs(sources),
     ...Object.fromEntries(['PBKDF2Job', 'ScryptJob', 'Argon2Job'].map((name) => [name, slowJob(name)])),
