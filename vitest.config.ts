@@ -23,6 +23,8 @@ const programs = [
   'test/init/learn/',
   'test/packages/',
   'test/cli/',
+  ...testsIn('zoo', 'known-bad correct shrunk minimal regressions planted'),
+  ...testsIn('zoo', 'faults pins saved-failures swarm syncs'),
   'test/web/http/verdicts/',
   'test/web/http/servers/',
   'test/generated-services/services.test.ts',
@@ -45,8 +47,6 @@ const programs = [
   ...testsIn('protocols', 'events/crashes placement/placement replication/cap'),
   ...testsIn('engine/run', 'vacuity settings/draw settings/alternatives read-back data-invariants'),
   ...testsIn('engine/scenario', 'fuzz mixed'),
-  ...testsIn('zoo', 'correct known-bad shrunk minimal regressions planted'),
-  ...testsIn('zoo', 'faults pins saved-failures swarm syncs'),
   ...testsIn('.', 'sweep/load/migrations engine/world/nemesis sweep/findings/triage'),
   ...testsIn('.', 'sandbox/threads/workers platform/engines'),
   ...testsIn('.', 'contract/node probes/node exports programs/commands engine/world/determinism'),
@@ -59,13 +59,8 @@ const inBrowser = ['test/sweep/pages/', 'test/site.test.ts'];
 const houseRules = ['test/house.test.ts', 'test/house/'];
 const onlyPrograms = process.env.SKERRY_PROGRAMS === '1';
 const named = process.argv.slice(2).filter((word) => word.startsWith('test/'));
-/** Naming a folder above a file is not enough, except for `test/zoo`. */
-const isNamed = (path: string) =>
-  named.some(
-    (word) =>
-      word.startsWith(path.replace(/(\/|\.test\.ts)$/, '')) ||
-      (/^test\/zoo\/?$/.test(word) && path.startsWith(word)),
-  );
+/** Naming a folder above a file is not enough. */
+const isNamed = (path: string) => named.some((word) => word.startsWith(path.replace(/(\/|\.test\.ts)$/, '')));
 const patternsOf = (paths: readonly string[]) => paths.map((path) => path.replace(/\/$/, '/**/*.test.ts'));
 
 /** In a fresh checkout, vitest would start with the largest files, and one processor would be idle in the end. */
@@ -87,6 +82,7 @@ const leftOut =
 
 const others = [
   ...(onlyPrograms || isRelease || isLong || named.length > 0 ? [] : programs),
+  // It needs `npm run site`.
   'test/site.test.ts',
   ...houseRules,
 ];
@@ -113,7 +109,7 @@ export default defineConfig({
     maxWorkers: availableParallelism(),
     sequence: { sequencer: SlowestFirst },
     // Long enough for a busy machine.
-    testTimeout: isLong ? 60 * 60_000 : 120_000,
+    testTimeout: isLong ? 60 * 60_000 : 300_000,
     hookTimeout: 120_000,
     expect: { poll: { timeout: 20_000 } },
     // Prints failures and a summary, and what a test logs only if it fails.

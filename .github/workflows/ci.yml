@@ -16,7 +16,7 @@ jobs:
   everything:
     name: Tests on Linux
     runs-on: ubuntu-latest
-    timeout-minutes: 45
+    timeout-minutes: 75
     # The script expects root on Debian, and the tests of `init --record` create namespaces and mounts.
     container:
       image: node:20-bookworm

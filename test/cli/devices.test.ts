@@ -3,6 +3,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterEach, expect, test } from 'vitest';
+import { isRelease } from '../release.ts';
 import { Cluster } from './cluster.ts';
 import { workplace } from './skerry.ts';
 
@@ -13,11 +14,10 @@ const scenario = (name: string) =>
 let cluster: Cluster | undefined;
 afterEach(() => cluster?.end());
 
-test('it passes under the default nemesis, and its twin that trusts its locks is caught', async () => {
-  expect(await place.skerry('run', scenario('devices'), '--seeds', '4')).toMatchObject({ code: 0 });
-  expect(
-    await place.skerry('run', scenario('devices-trusting-locks'), '--seeds', '30', '--bail'),
-  ).toMatchObject({ code: 0 });
+// `test/zoo/pins.test.ts` catches its twin, which trusts its locks.
+test('it passes under the default nemesis', async () => {
+  const seeds = isRelease ? ['--seeds', '4'] : ['--seed', '1'];
+  expect(await place.skerry('run', scenario('devices'), ...seeds)).toMatchObject({ code: 0 });
 });
 
 test('it runs on real sockets', async () => {

@@ -82,7 +82,7 @@ describe('1: a violation', slow, () => {
     // Only endless loops should run into the watchdog, however long the other programs take.
     const budget = name.startsWith('endless') ? 'event=1s' : 'event=1m';
     const run = name === 'endless-loop' ? reportedByProcess : reported;
-    const { code, error, report } = await run('run', file, '--seed', '1', '--budget', budget);
+    const { code, error, report } = await run('run', file, '--seed', '1', '--budget', budget, '--no-shrink');
     const [violation] = report.results[0]!.violations;
     expect(violation).toMatchObject({ check });
     for (const part of parts) expect(violation!.message).toContain(part);

@@ -80,6 +80,7 @@ describe.skipIf(!hasRedis)('a queue (skipped without redis-server)', { timeout: 
       'programs/lost-update/bug',
       '--set',
       'expect=passed',
+      ...(isRelease ? [] : ['--set', 'workload.rounds=1', '--no-shrink']),
       '--seeds',
       '1',
       '--reporter',

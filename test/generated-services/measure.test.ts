@@ -98,7 +98,7 @@ describe('rates', () => {
       ...needing('dead', several(1, 'false pass', true)),
     ]).slice(-2);
     expect(needed).toMatch(/: healed 2$/);
-    expect(idle).toMatch(/none needed: .*\bdead\b/);
+    expect(idle).toMatch(/none listed: .*\bdead\b/);
   });
 
   test('inconclusive sweeps do not dilute the false passes', () => {

@@ -65,7 +65,7 @@ function excuseLines(passed: readonly Measurement[]): string[] {
   }));
   const [needed, idle] = [uses.filter(({ count }) => count > 0), uses.filter(({ count }) => count === 0)];
   return [
-    `  services that needed each excuse: ${needed.map(({ name, count }) => `${name} ${count}`).join(', ') || 'none'}`,
-    `  excuses that none needed: ${idle.map(({ name }) => name).join(', ') || 'none'}`,
+    `  services that listed each excuse: ${needed.map(({ name, count }) => `${name} ${count}`).join(', ') || 'none'}`,
+    `  excuses that none listed: ${idle.map(({ name }) => name).join(', ') || 'none'}`,
   ];
 }

@@ -2,9 +2,10 @@
 import { describe, expect, test } from 'vitest';
 import { assertBody } from '../../sim/main.ts';
 import { hasServers, withoutServers } from '../programs/databases/servers.ts';
+import { repetitions } from '../release.ts';
 import { hasPackages, inPackages, withoutPackages } from './installed.ts';
 
-const rounds = 40;
+const rounds = { broken: 40, fixed: repetitions(40) };
 
 const services = {
   postgres: { DATABASE_URL: 'postgres://postgres@db/postgres' },
@@ -24,7 +25,7 @@ const cases = [
 async function occurrences(service: Service, name: string, variant: 'broken' | 'fixed'): Promise<number> {
   const app = {
     run: inPackages('anomalies/load.js'),
-    args: [name, variant, String(rounds)],
+    args: [name, variant, String(rounds[variant])],
     env: services[service],
   };
   let count = Number.NaN;

@@ -6,6 +6,7 @@ import { delimiter, join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { main, oneProcessor, workplace } from '../cli/skerry.ts';
 import { hasServers, withoutServers } from '../programs/databases/servers.ts';
+import { isRelease } from '../release.ts';
 import { commandsOf, fencesOf, wording } from '../reports/fences.ts';
 import { hasPackages, inPackages, withoutPackages } from './installed.ts';
 
@@ -56,7 +57,10 @@ describe.each(readdirSync('examples'))('examples/%s', (name) => {
       const searches = commands.filter(({ line }) => line.startsWith('npm test'));
       expect(searches.map(({ line }) => line)).toEqual([searches[0]!.line, searches[0]!.line]);
       for (const command of commands) {
-        const { status, stdout, stderr } = run(command.line, copy);
+        const { status, stdout, stderr } = run(
+          isRelease ? command.line : command.line.replace(/--seeds \d+/, '--seeds 1'),
+          copy,
+        );
         expect(status, stdout + stderr).toBe(command === searches[0] ? 1 : 0);
         for (const part of command.output.split('…')) expect(wording(stdout)).toContain(wording(part));
       }

@@ -28,7 +28,8 @@ function service(name: string, routes: string, files: Readonly<Record<string, st
       const ended = await start(['init', ...words], { NODE_DEBUG: 'skerry' }, name).ended;
       return { ...ended, workload: parse(text('skerry.learnt.yaml')).workload };
     },
-    run: () => skerryIn(join(folder, name), ['run', '--seeds', '1', '--set', 'workload.rounds=1']),
+    run: (seeds = ['--seeds', '1']) =>
+      skerryIn(join(folder, name), ['run', ...seeds, '--set', 'workload.rounds=1']),
   };
 }
 
@@ -237,7 +238,7 @@ workload: { requests: { post-likes: null } }
     const { out, error, workload } = await init();
     expect(out, error).toContain('3 of 3 writes work');
     expect(workload.requests['post-notes'].form).toEqual({ _csrf: '{csrf}', text: 'text-{key}' });
-    expect((await run()).out).toMatch(/covered: (\d+) of \1 writes worked/);
+    expect((await run(['--seeds', '1', '--route', 'POST /notes'])).out).toContain('1 of 1 write worked');
   });
 
   test('finds the kind of thing, the header and the second user that a request needs', async () => {

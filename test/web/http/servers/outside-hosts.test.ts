@@ -8,6 +8,7 @@ import { assertBody } from '../../../../sim/main.ts';
 import { workplace } from '../../../cli/skerry.ts';
 import { hasPackages, inPackages, withoutPackages } from '../../../packages/installed.ts';
 import { projectOf } from '../../../programs/process/projects.ts';
+import { collision, runOnly } from '../../races/experiments.ts';
 import { problemOf, sweepOf } from './scenarios.ts';
 
 const { folder, write, start } = workplace('built');
@@ -119,7 +120,10 @@ describe.skipIf(!hasPackages)(`mail (${withoutPackages})`, () => {
         response.end();
       }).listen(80);`);
     const workload = { model: 'self', clients: 2, requests: { reset: 'POST http://api/reset' } };
-    const { outcomes, text } = await sweepOf({ machines: { api, mail }, workload, duration: '1s' }, 1);
+    const { outcomes, text } = await runOnly(collision(['reset', 'reset']), {
+      machines: { api, mail },
+      workload,
+    });
     expect(outcomes[0]?.verdict, text).toBe('passed');
   });
 
