@@ -25,6 +25,7 @@ export function coveredLines({ sweep, scenario, findings, replay }: Result): str
   const neglected = unasked.length > 0 && `${abridged(unasked)}, which got no request`;
   if (coverages.length === 0) return neglected ? [`not covered: ${neglected}`] : [];
   const { writes, unreached, pairs, parts } = coverages[0]!;
+  const metWorkers = [...new Set(coverages.flatMap((coverage) => coverage.metWorkers))];
   const distinct = [...new Map(coverages.map((coverage) => [coverage.part, coverage])).values()];
   const sum = (count: 'collisions' | 'faults') =>
     distinct.reduce((total, coverage) => total + coverage[count], 0);
@@ -48,6 +49,7 @@ export function coveredLines({ sweep, scenario, findings, replay }: Result): str
       `bursts of ${new Set(bursts).size > 1 ? 'up to ' : ''}${Math.max(...bursts)} for ${counted(bursts.length, 'request')}, and the recovery from them`,
     caches.length > 0 && `stampedes in the cache behind ${abridged(caches.map(([name]) => name))}`,
     compared.length > 0 && `reads from each replica of ${abridged(compared)} after a write`,
+    metWorkers.length > 0 && `${abridged(metWorkers)} in the middle of a worker's job`,
     limited.length > 0 && `the last unit of ${abridged(limited)}`,
     ...Object.entries(merged('startUps')).map(
       ([entry, ways]) =>
@@ -64,7 +66,8 @@ export function coveredLines({ sweep, scenario, findings, replay }: Result): str
   const left = [
     distinct.length < parts && `${parts - distinct.length} of the ${parts} parts of the agenda`,
     collided < pairs && counted(pairs - collided, 'pair'),
-    unreached.length > 0 && `collisions of ${abridged(unreached)}, for lack of a state in which to send them`,
+    unreached.length > 0 &&
+      `${unreached.some((name) => metWorkers.includes(name)) ? 'other ' : ''}collisions of ${abridged(unreached)}, for lack of a state in which to send them`,
     bursts.length === 0 && 'bursts',
     lasting.length > 0 &&
       `the expiry of entries that lasted ${duration(Math.min(...lasting.map(([, { lastedUs }]) => lastedUs!)) / 1000)} (${abridged(lasting.map(([name]) => name))})`,

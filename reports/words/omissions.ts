@@ -33,6 +33,7 @@ const titles: Readonly<Record<Omission['reason'], string>> = {
   routine: 'what even reads change, if a request did not get through',
   arrival: 'the order in which requests make a change that even reads make',
   gauge: 'numbers that even reads record and none looks at, if they are higher when requests overlap',
+  'idle-notes': 'how often a worker makes the same note in a log that no request reads',
   touched: 'leftovers in timestamps',
   unread: "leftovers in logs, files and workers' records that no request reads",
   healed: 'leftovers in keys that were seen to expire within an hour',

@@ -10,7 +10,6 @@ import { containerCommands } from '../../sim/programs/databases/container.ts';
 import { commandsToInstall } from '../../sim/programs/databases/embedded/engine.ts';
 import { installCommand } from '../../sim/sandbox/modules/package-manager.ts';
 import { withEngineOverride } from '../../sim/sweep/load/engine-override.ts';
-import { check } from '../../sim/testing/check.ts';
 import { hasPackages, inPackages, withoutPackages } from '../packages/installed.ts';
 
 const pathOf = (path: string) => fileURLToPath(new URL(path, import.meta.url));

@@ -107,6 +107,7 @@ export function totalTally(all: readonly Partial<CoverageShare>[]): CoverageShar
     compared: distinctBy(valuesFor('compared').flat()),
     caches: Object.assign({}, ...valuesFor('caches')),
     bursts: Object.assign({}, ...valuesFor('bursts')),
+    metWorkers: distinctBy(valuesFor('metWorkers').flat()),
     limited: valuesFor('limited').flat(),
     unlimited: Object.assign({}, ...valuesFor('unlimited')),
     startUps: sumOf(valuesFor('startUps')),

@@ -78,6 +78,8 @@ export interface RaceCoverage {
   readonly restarted: readonly string[];
   /** For each request that this part has sent many times at once: how many. */
   readonly bursts: Readonly<Record<string, number>>;
+  /** The requests that this part has sent while a worker was in the middle of a job. */
+  readonly metWorkers: readonly string[];
   /** The writes whose last unit was found, so that they collide over it. */
   readonly limited: readonly string[];
   /** The writes that this part has repeated without reaching a limit, and how often. */
@@ -96,6 +98,7 @@ export type CoverageShare = Pick<
   | 'compared'
   | 'caches'
   | 'bursts'
+  | 'metWorkers'
   | 'limited'
   | 'unlimited'
   | 'startUps'
@@ -138,6 +141,7 @@ export type ExcuseName =
   | 'routine'
   | 'arrival'
   | 'gauge'
+  | 'idle-notes'
   | 'touched'
   | 'unread'
   | 'healed';

@@ -248,6 +248,12 @@ describePairs({
   },
 });
 
+test('a pass names the requests that have met a worker', async () => {
+  const requests = { order: 'POST /order', cancel: 'POST /cancel' };
+  const { coverage } = await sweepOf(shipping(false), { hasServers: true, mocks: { carrier: {} }, requests });
+  expect(coverage.metWorkers).toContain('cancel');
+});
+
 test('a pass says so if a request could not meet a worker, since it must follow another one after the job is queued', async () => {
   const service: Service = ({ randomId }) => {
     function* work(): Steps {

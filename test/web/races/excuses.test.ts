@@ -157,6 +157,24 @@ const arriving = (first: number, owner?: number) =>
 const arrivingInTurn: SerialBehaviour = (_count, _run, inTurn) =>
   arriving(inTurn?.order[0] ?? 9, inTurn?.order[0]);
 
+/** A worker adds entries to a log in Redis. */
+const noting = (...value: string[]) =>
+  seen([ok, ok], [{ store: 'redis', place: 'cache/events', after: { value } }], {
+    background: footprintOf('w cache/events'),
+  });
+const notingInTurn = () => noting('done 1', 'empty', 'done 2', 'empty');
+
+/** A seat moves from one list to another, and both expire in half an hour. */
+const [taken, put] = [
+  { place: 'cache/held', before: { value: ['a', 'b'] }, after: { value: ['b'] } },
+  { place: 'cache/basket', after: { value: ['a'] } },
+].map((change): Change => ({ store: 'redis', lifetimeMs: 1_800_000, ...change })) as [Change, Change];
+const attempts: Change = { ...put, place: 'cache/attempts', after: { value: '1' } };
+const changing =
+  (...changes: Change[]): SerialBehaviour =>
+  (count) =>
+    seen([ok], count > 0 ? changes : []);
+
 const lock: Change = {
   store: 'redis',
   place: 'cache/lock',
@@ -763,6 +781,21 @@ const examples: Record<ExcuseName, Examples> = {
       ],
     ],
   },
+  'idle-notes': {
+    excuses: [
+      [
+        'a queue that runs empty once for two jobs',
+        noting('done 1', 'done 2', 'empty'),
+        notingInTurn,
+        'passed',
+      ],
+    ],
+    reports: [
+      ['a job that is missing from its log', noting('done 1', 'empty'), notingInTurn, 'data'],
+      ['a job that is logged twice', noting('done 1', 'done 1', 'done 2', 'empty'), notingInTurn, 'data'],
+      ['a lost entry in a list of equal ones', noting('mail'), () => noting('mail', 'mail'), 'data'],
+    ],
+  },
   touched: {
     excuses: [['a crash that only changes a timestamp', seen([killed()], [touched(9)]), touching, 'warning']],
     reports: [
@@ -800,8 +833,22 @@ const examples: Record<ExcuseName, Examples> = {
     ],
   },
   healed: {
-    excuses: [['a crash that leaves a lock to expire', locking(lock), transfer, 'warning']],
+    excuses: [
+      ['a crash that leaves a lock to expire', locking(lock), transfer, 'warning'],
+      [
+        'a crash that only counts an attempt',
+        seen([killed({ footprint: footprintOf('w cache/attempts') })], [attempts]),
+        changing(attempts, put),
+        'warning',
+      ],
+    ],
     reports: [
+      [
+        'a crash that loses a seat between two lists that expire',
+        seen([killed()], [taken]),
+        changing(taken, put),
+        'data',
+      ],
       ['a lock that expires in a year', locking({ ...lock, lifetimeMs: 365 * 86_400_000 }), transfer, 'data'],
       [
         'a lock that is renewed during the control run',
@@ -857,7 +904,7 @@ describe.each(Object.entries(examples))('the row %s', (name, { excuses, reports 
 
 // An entry of `ignore` names a field, and soft refusals, chains, counts and times depend on the form of their values.
 const { varying, routine } = examples;
-const dependent = ['ignored', 'varying', 'soft-refusal', 'touched', 'routine', 'gauge'];
+const dependent = ['ignored', 'varying', 'soft-refusal', 'touched', 'routine', 'gauge', 'idle-notes'];
 const indifferent = Object.entries(examples).flatMap(([name, each]) =>
   dependent.includes(name) ? [] : each,
 );
@@ -941,6 +988,13 @@ describe('a counter of conflicts', () => {
       kind: 'race condition',
       severity: 'data',
     });
+  });
+
+  test('may be a column of the contested row', async () => {
+    const usage = (n: number, retries: number) => [row('usage', { n: 0, retries: 0 }, { n, retries })];
+    const collision = seen([winner, loser], usage(2, 1));
+    const fit = await judged(collision, (count) => seen([winner, winner], usage(count, 0)));
+    expect(violationOf(collision, fit, new Map()).message).toContain("ignore: ['usage.retries']");
   });
 
   test('does not take the name of a retry that counts twice', async () => {

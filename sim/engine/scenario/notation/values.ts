@@ -287,7 +287,7 @@ export const targetsAbout =
   'server each time). For a client, use `one-client`. You can also list machines by name: `[n1, c2]`.';
 
 export const targets = z
-  .union([nameOf('target', targetNames, 'a list of machines: [n1]'), hostList])
+  .union([nameOf('target', targetNames, 'a list of machines: [n1], or [[n1]] in a nemesis'), hostList])
   .transform(whenValid((value): Targets => value))
   .meta({ id: 'Targets', description: targetsAbout });
 

@@ -6,7 +6,7 @@ import type { Observed } from '../observation.ts';
 import { hasFault, outlineOf } from '../observation.ts';
 import { finishesLater, type TestedSystem } from '../system.ts';
 import type { ControlRuns } from './control-runs.ts';
-import { changeOf, type OtherRequests } from './difference.ts';
+import type { OtherRequests } from './difference.ts';
 import type { Excuse } from './excuses.ts';
 import { allExcuses } from './excuses.ts';
 import { closestOf, type Fit, fitOf } from './judge.ts';
@@ -124,11 +124,7 @@ export class Comparison {
       const isAlike =
         outlineOf(samples[0]!) === outlineOf(hurried.runs.samples[0]!) &&
         mismatches(template.answers, hurried.runs.results[0]!.answers).length === 0;
-      // A queue in Redis records whether it ran empty between two jobs.
-      const differsOnlyInRedis = fitTo(awaiting).deviations.every(
-        (wrong) => wrong.part === 'data' && changeOf(wrong).store === 'redis',
-      );
-      if (!isAlike || differsOnlyInRedis) candidates.push(hurried);
+      if (!isAlike) candidates.push(hurried);
     }
     for (const candidate of candidates)
       if (await explains(candidate, repetitionsMax)) return fitTo(candidate);

@@ -9,9 +9,9 @@ import { changedBy, intersect, readBy, writtenBy } from '../../../engine/world/p
 import type { Call, Observed } from '../observation.ts';
 import { callsOf, hasFault, hasSucceeded } from '../observation.ts';
 import type { DataDifference } from './difference.ts';
-import { callsAt, changeOf } from './difference.ts';
-import type { Fit } from './judge.ts';
-import { growthOf, isIncrease, mismatches } from './noise.ts';
+import { callsAt, changeOf, differingValues } from './difference.ts';
+import type { Deviation, Fit } from './judge.ts';
+import { growthOf, isIncrease } from './noise.ts';
 import { ignoreEntriesFor } from './result.ts';
 
 /** A write that has failed, or has found nothing left to change. */
@@ -22,18 +22,24 @@ const isLost = ({ writes, committedUs, error }: Access): boolean =>
  * The entries for `ignore` of a new row or key, or of numbers that have grown by at most one for each conflict. Empty for any other change,
  * and for a call to a service.
  */
-function grownIn({ observed, serial }: DataDifference, conflicts: number): string[] {
+function grownIn(difference: DataDifference, conflicts: number): string[] {
+  const { observed, serial } = difference;
   if (observed?.after === undefined || observed.store === 'call') return [];
   const usual = serial ? serial.after : observed.before;
   if (usual === undefined) return serial ? [] : ignoreEntriesFor(observed, []);
-  const found = mismatches(usual, observed.after);
-  return found.every((each) => isIncrease(each) && growthOf(each) <= conflicts)
+  const found = differingValues(difference);
+  return found.length > 0 && found.every((each) => isIncrease(each) && growthOf(each) <= conflicts)
     ? ignoreEntriesFor(
         observed,
         found.map(({ field }) => field[0]!),
       )
     : [];
 }
+
+const isInSpareColumn = ({ observed, serial, mismatches }: DataDifference): boolean =>
+  observed?.before !== undefined &&
+  serial !== undefined &&
+  mismatches.every((each) => each.serial === undefined);
 
 /** The entries for `ignore` that leave out all deviations, if each of them is a count that has grown after a conflict. */
 export function conflictCountersIn(
@@ -56,14 +62,21 @@ export function conflictCountersIn(
     const ofWinner = isRefused || intersect(later, work) ? [] : usualChanges;
     return later.filter((place) => !work.includes(place) && !ofWinner.includes(place));
   });
+  // A count may also be a column of the contested row, if serial runs leave that column alone.
+  const inRow = deviations.filter(
+    (wrong): wrong is DataDifference & Deviation => wrong.part === 'data' && isInSpareColumn(wrong),
+  );
+  const counted = [...counters, ...inRow.map((wrong) => changeOf(wrong).place)];
   const entries = deviations.map((wrong): string[] => {
     if (wrong.part === 'data')
-      return counters.includes(changeOf(wrong).place) ? grownIn(wrong, conflicts) : [];
+      return counters.includes(changeOf(wrong).place) || inRow.includes(wrong)
+        ? grownIn(wrong, conflicts)
+        : [];
     const [call] = callsAt(wrong, seen, serial);
     const isCount =
       wrong.part === 'answers'
         ? losers.includes(call) && wrong.mismatches.every(isIncrease)
-        : intersect(readBy(call.footprint), counters);
+        : intersect(readBy(call.footprint), counted);
     return isCount ? wrong.mismatches.map(({ field }) => [call.operation.f, ...field].join('.')) : [];
   });
   return entries.every(({ length }) => length > 0) ? distinctBy(entries.flat()) : undefined;

@@ -301,7 +301,10 @@ function staleReadOf(call: Call, rival: Call, hasBrokenDown: boolean, graceUs = 
   const rewritten = plainReads.flatMap(({ reads, atUs }) =>
     reads.filter((name) => writesOf(call).some((write) => write.atUs >= atUs && write.writes.includes(name))),
   );
-  const later = acts.filter(({ atUs }) => atUs >= stale[0]!.atUs);
+  const afterRead = acts.filter(({ atUs }) => atUs >= stale[0]!.atUs);
+  // A write that was committed before the rival's change has not rested on stale data.
+  const afterChange = afterRead.filter((act) => endUsOf(act) >= changes[0]!.atUs);
+  const later = afterChange.length > 0 ? afterChange : afterRead;
   const onContested = later.filter(({ writes }) => intersect(writes, contested));
   return {
     call,

@@ -6,8 +6,8 @@ import type { Call, Observed } from '../observation.ts';
 import { callsOf } from '../observation.ts';
 import type { ExcuseName, Omission } from '../results.ts';
 import type { Routine } from '../survey/routine.ts';
-import type { Mismatch } from './noise.ts';
-import type { ComparedResult, Declarations } from './result.ts';
+import { type FieldPath, fieldsIn, type Mismatch, mismatches } from './noise.ts';
+import { type ComparedResult, type Declarations, parsed } from './result.ts';
 import type { SerialRuns } from './serial-runs.ts';
 
 /**
@@ -67,6 +67,20 @@ export const changeOf = ({ observed, serial }: DataDifference): Change => (obser
 
 export const changesOf = ({ observed, serial }: DataDifference): Change[] =>
   [observed, serial].flatMap((change) => change ?? []);
+
+/** The fields in which two changes differ. Each path begins with `key`, `added`, `set` or `removed`. */
+export const differingFields = (difference: DataDifference): FieldPath[] =>
+  difference.mismatches.flatMap(({ field, observed, serial }) => fieldsIn(observed ?? serial, field));
+
+/** The values that those fields end up with in both runs, also if the serial one has left them as they were. */
+export function differingValues(difference: DataDifference): Mismatch[] {
+  const { observed, serial } = difference;
+  const fields = differingFields(difference).map((field) => field.slice(1).join());
+  return mismatches(
+    parsed(serial ? serial.after : observed?.before, false),
+    parsed(observed?.after, false),
+  ).filter(({ field }) => fields.some((differing) => `${differing},`.startsWith(`${field},`)));
+}
 
 /** Whether it is a new row, key or file that the serial run lacks. */
 export const isSurplus = ({ observed, serial }: DataDifference): boolean =>

@@ -7,29 +7,25 @@
  */
 
 import { answerOf, isServerFailure, isThrottled } from '../../../check/index.ts';
-import type { Change } from '../../../engine/world/programs/changes.ts';
-import {
-  changedBy,
-  intersect,
-  isSql,
-  kindOfData,
-  readBy,
-  writtenBy,
-} from '../../../engine/world/programs/footprints.ts';
-import { healingUsMax } from '../experiment.ts';
-import type { Call, Observed } from '../observation.ts';
-import { behaviourOf, callsOf, hasFault, hasSucceeded, writesTo } from '../observation.ts';
+import { changedBy, intersect, readBy, writtenBy } from '../../../engine/world/programs/footprints.ts';
+import type { Call } from '../observation.ts';
+import { behaviourOf, callsOf, hasFault, hasSucceeded } from '../observation.ts';
 import type { ExcuseName } from '../results.ts';
+import {
+  followsOtherOrder,
+  isDeadEntry,
+  isOnlyTouched,
+  isRoutine,
+  lacksIdleNotes,
+  mayHeal,
+  mayRecordAttempt,
+  measuresOverlap,
+} from './bookkeeping.ts';
 import type { Control } from './controls.ts';
 import { goneAfterWaiting, rejectedByTime, rejectionsIn } from './controls.ts';
 import type { AnswerDifference, ComparisonEvidence, DataDifference, SerialDifference } from './difference.ts';
-import { callsAt, changeOf, changesOf, isQueried, isSurplus, queriedBy } from './difference.ts';
-import type { FieldPath } from './noise.ts';
-import { fieldsIn, isIncrease, leavesOf, mismatches } from './noise.ts';
-import { changedPart, groupOf, parsed } from './result.ts';
+import { callsAt, changeOf, isQueried, isSurplus } from './difference.ts';
 import { isHarmless } from './second-success.ts';
-import type { SerialRuns } from './serial-runs.ts';
-import { isTime } from './times.ts';
 
 interface Row {
   readonly name: ExcuseName;
@@ -275,6 +271,12 @@ export const excuseTable: readonly (Excuse | Exclusion)[] = [
     basis: 'control run',
     covers: ofRoutine(measuresOverlap),
   },
+  // The control is the serial order itself, in which a worker makes the same note after each job.
+  {
+    name: 'idle-notes',
+    basis: 'control run',
+    covers: (difference, evidence) => difference.part === 'data' && lacksIdleNotes(difference, evidence),
+  },
   {
     name: 'touched',
     basis: 'control run',
@@ -329,113 +331,4 @@ function mayFollowFromRejection(difference: SerialDifference, { seen, serial }: 
     ...[seen, serial.samples[0]!].flatMap(({ probes }) => writtenBy(probes[index]!.footprint)),
   ]);
   return intersect([changeOf(difference).place], places);
-}
-
-/** Whether a read has filled an entry of a cache that expires, and no longer looks at that entry when it is repeated. */
-function isDeadEntry({ store, place, after }: Change, seen: Observed): boolean {
-  if (store !== 'redis' || Object(after).expires !== true) return false;
-  const writers = callsOf(seen).filter(({ footprint }) => writtenBy(footprint).includes(place));
-  const [filler] = writers;
-  if (filler === undefined || !writers.every(({ isRead }) => isRead)) return false;
-  const { title, client } = filler.operation;
-  const ofClient = seen.probes.filter(({ operation }) => operation.client === client);
-  return (
-    (ofClient.length > 0 ? ofClient : seen.probes).some(({ operation }) => operation.title === title) &&
-    !intersect([place], readBy(seen.probes.flatMap(({ footprint }) => footprint)))
-  );
-}
-
-/** Whether a row or key differs only in what reads change, too. A request that has not got through may or may not have done that. */
-function isRoutine(difference: DataDifference, evidence: ComparisonEvidence): boolean {
-  const [{ observed, serial }, { routine }] = [difference, evidence];
-  // A removed key counts as queried, so that the lenient rule for statistics cannot excuse a deletion.
-  const queried = [
-    ...queriedBy(evidence),
-    ...changesOf(difference).flatMap(({ place, after }) => (after === undefined ? place : [])),
-  ];
-  const isSameRowOrKey =
-    observed?.place === serial?.place &&
-    (!isSql(observed!) ||
-      (observed!.before !== undefined && JSON.stringify(observed!.key) === JSON.stringify(serial!.key)));
-  const onlyCounts =
-    (observed === undefined || routine.onlyCounts(observed, evidence.seen)) &&
-    (serial === undefined || routine.onlyCounts(serial, evidence.serial.samples[0]!));
-  return (isSameRowOrKey ? [{ ...observed!, before: serial!.after }] : changesOf(difference)).every(
-    (change) => routine.includes(change) || (onlyCounts && routine.mayBeStatistics(change, queried)),
-  );
-}
-
-/** Whether a table is as another order leaves it. A request may be the first to be noted in a session, and the second to get a lock. */
-function followsOtherOrder(
-  difference: DataDifference,
-  { serial, result, orders }: ComparisonEvidence,
-): boolean {
-  const change = changeOf(difference);
-  const isPermutation = ({ order }: SerialRuns) => `${order.toSorted()}` === `${serial.order.toSorted()}`;
-  const explains = ({ template }: SerialRuns) =>
-    mismatches(template.data[change.place], result.data[change.place]).length === 0;
-  return (
-    isSql(change) &&
-    orders.filter(isPermutation).some((other) => `${other.order}` !== `${serial.order}` && explains(other))
-  );
-}
-
-/** The fields in which two changes differ. Each path begins with `key`, `added`, `set` or `removed`. */
-const differingFields = (difference: DataDifference): FieldPath[] =>
-  difference.mismatches.flatMap(({ field, observed, serial }) => fieldsIn(observed ?? serial, field));
-
-/** Whether the usual writes have stored higher numbers that no request queries, such as the peak of requests in flight. */
-function measuresOverlap(difference: DataDifference, evidence: ComparisonEvidence): boolean {
-  const { place, before, after } = changeOf(difference);
-  const differing = differingFields(difference).map((field) => field.slice(1).join());
-  const found = mismatches(parsed(difference.serial?.after ?? before, false), parsed(after, false)).filter(
-    ({ field }) => differing.includes(field.join()),
-  );
-  return (
-    found.length > 0 &&
-    found.every(isIncrease) &&
-    writesTo(place, evidence.seen) === writesTo(place, evidence.serial.samples[0]!) &&
-    !isQueried(difference, evidence)
-  );
-}
-
-/** Whether a row or key differs only in times that already had a value and also vary between serial runs, such as that of its last use. */
-function isOnlyTouched(difference: DataDifference, { noise }: ComparisonEvidence): boolean {
-  const changes = changesOf(difference);
-  const written = changes.flatMap(({ before, after }) =>
-    leavesOf(changedPart(parsed(before, false), parsed(after, false))),
-  );
-  // A random value may be the id of something that the request has not created, or a secret that its client has not received.
-  const isTimestamp = (field: FieldPath) =>
-    written.every((leaf) => leaf.field.join() !== field.join() || isTime(leaf.value));
-  const isNoise = (field: FieldPath) =>
-    isTimestamp(field) && noise.some(({ path }) => path.join() === [groupOf(changes[0]!), ...field].join());
-  return differingFields(difference).every(
-    ([part, ...field]) =>
-      (part === 'key' && changes.length === 1) ||
-      (part === 'set' && isNoise(field) && Object(changes[0]!.before)[field[0]!] !== null),
-  );
-}
-
-/** Whether a difference may merely record an attempt: a file, a surplus row after a refusal, or what a worker writes after a fault. */
-function mayRecordAttempt(difference: DataDifference, { seen, serial }: ComparisonEvidence): boolean {
-  if (changeOf(difference).store === 'file') return true;
-  if (!hasFault(seen)) return isSurplus(difference);
-  const ofWorkers = [seen, serial.samples[0]!].flatMap(({ background }) =>
-    changedBy(background.filter(({ task }) => task.name === 'background')),
-  );
-  return intersect(
-    changesOf(difference).map(({ place }) => kindOfData(place)),
-    ofWorkers.map(kindOfData),
-  );
-}
-
-/** A key that a refused request has removed, such as the lock of another, does not come back with time. */
-function mayHeal(difference: DataDifference, { seen }: ComparisonEvidence): boolean {
-  return (
-    (hasFault(seen) || difference.observed?.after !== undefined) &&
-    changesOf(difference).every(
-      ({ lifetimeMs = Number.POSITIVE_INFINITY }) => 1000 * lifetimeMs <= healingUsMax,
-    )
-  );
 }

@@ -219,7 +219,7 @@ function workerItem({ name, subject }: ItemSubject, places: readonly string[]): 
           references,
         });
         tried.experiments += 1;
-        tried.coverage.push({ collisions: 1 });
+        tried.coverage.push({ collisions: 1, metWorkers: [experiment.round[1]!.f] });
         tried.suspects.push(...judged.suspects);
         tried.omissions.push(...judged.omissions);
       }

@@ -65,6 +65,27 @@ const outbox: Feature = {
   holds: (aftermath) => performsDoneJobs(aftermath, 'outbox'),
 };
 
+const noteEvent = (fields: string) => `await redis.xadd('receipt:events', '*', ${fields});`;
+
+/** A single worker logs its events in a stream, including that it has run out of jobs, as the libraries for queues do. */
+const receipt: Feature = {
+  schema: jobTable('receipt'),
+  writes: { send: startJob('receipt') },
+  worker: {
+    count: 1,
+    section: working(
+      nextJob('receipt'),
+      perform('receipt'),
+      markDone('receipt'),
+      noteEvent(`'event', 'completed', 'job', job.id`),
+      `if ((await query("${nextJob('receipt')}")).length === 0) ${noteEvent(`'event', 'drained'`)}`,
+    ),
+  },
+  backlog: backlogOf('receipt'),
+  guards: { 'only-worker': {} },
+  holds: (aftermath) => performsDoneJobs(aftermath, 'receipt'),
+};
+
 const cancelIfQueued = `const cancel = "update export set status = 'cancelled' where id = $1 and status = 'queued' returning id";
   const [job] = await query(cancel, [request.body.id]);
   return job ? [200, job] : [409, { error: 'too late' }];`;
@@ -184,4 +205,4 @@ const signup: Feature = {
   },
 };
 
-export const jobs = { outbox, export: cancellableExport, reminder, signup };
+export const jobs = { outbox, receipt, export: cancellableExport, reminder, signup };

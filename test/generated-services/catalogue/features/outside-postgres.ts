@@ -138,6 +138,31 @@ const credit: Feature = {
   },
 };
 
+/** Seats move from a block to a basket. Both expire in half an hour, and no read shows them. */
+const allotment: Feature = {
+  setup: `await redis.set('allotment:block', 1000, 'EX', 1800, 'NX');`,
+  writes: { take: {} },
+  read: 'return [200, { minutes: 30 }];',
+  guards: {
+    'one-step': {
+      sections: {
+        take: `await redis.multi().decrby('allotment:block', 2).incrby('allotment:basket', 2).expire('allotment:basket', 1800).exec();
+          return [200, {}];`,
+      },
+    },
+    'two-steps': {
+      sections: {
+        take: `await redis.decrby('allotment:block', 2);
+          await redis.multi().incrby('allotment:basket', 2).expire('allotment:basket', 1800).exec();
+          return [200, {}];`,
+      },
+      flaws: { crashes: 'a crash leaves the seats in neither place' },
+    },
+  },
+  holds: async ({ stored }) =>
+    (await stored('allotment:block')) + (await stored('allotment:basket')) === 1000,
+};
+
 const unknownVoucher = `return [404, { error: 'no such code' }];`;
 
 /** A code in Redis that can be redeemed for points once. */
@@ -181,4 +206,4 @@ const voucher: Feature = {
     (await stored('voucher:points')) + (await keys('voucher:code:*')) === (await stored('voucher:issued')),
 };
 
-export const outsidePostgres = { payment, price, banner, credit, voucher };
+export const outsidePostgres = { payment, price, banner, credit, allotment, voucher };

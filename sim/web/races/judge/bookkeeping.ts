@@ -1,0 +1,184 @@
+/** Tells the bookkeeping of a service from its own data. Each exported function is the condition of a row in `excuses.ts`. */
+
+import type { Change } from '../../../engine/world/programs/changes.ts';
+import {
+  changedBy,
+  intersect,
+  isSql,
+  kindOfData,
+  readBy,
+  writtenBy,
+} from '../../../engine/world/programs/footprints.ts';
+import { healingUsMax } from '../experiment.ts';
+import type { Observed } from '../observation.ts';
+import { callsOf, hasFault, writesTo } from '../observation.ts';
+import { patternOf } from '../survey/routine.ts';
+import type { ComparisonEvidence, DataDifference } from './difference.ts';
+import {
+  changeOf,
+  changesOf,
+  differingFields,
+  differingValues,
+  isQueried,
+  isSurplus,
+  queriedBy,
+} from './difference.ts';
+import type { FieldPath } from './noise.ts';
+import { isIncrease, leavesOf, mismatches } from './noise.ts';
+import { changedPart, groupOf, parsed } from './result.ts';
+import type { SerialRuns } from './serial-runs.ts';
+import { isTime } from './times.ts';
+
+/** Whether a read has filled an entry of a cache that expires, and no longer looks at that entry when it is repeated. */
+export function isDeadEntry({ store, place, after }: Change, seen: Observed): boolean {
+  if (store !== 'redis' || Object(after).expires !== true) return false;
+  const writers = callsOf(seen).filter(({ footprint }) => writtenBy(footprint).includes(place));
+  const [filler] = writers;
+  if (filler === undefined || !writers.every(({ isRead }) => isRead)) return false;
+  const { title, client } = filler.operation;
+  const ofClient = seen.probes.filter(({ operation }) => operation.client === client);
+  return (
+    (ofClient.length > 0 ? ofClient : seen.probes).some(({ operation }) => operation.title === title) &&
+    !intersect([place], readBy(seen.probes.flatMap(({ footprint }) => footprint)))
+  );
+}
+
+/** Whether a row or key differs only in what reads change, too. A request that has not got through may or may not have done that. */
+export function isRoutine(difference: DataDifference, evidence: ComparisonEvidence): boolean {
+  const [{ observed, serial }, { routine }] = [difference, evidence];
+  // A removed key counts as queried, so that the lenient rule for statistics cannot excuse a deletion.
+  const queried = [
+    ...queriedBy(evidence),
+    ...changesOf(difference).flatMap(({ place, after }) => (after === undefined ? place : [])),
+  ];
+  const isSameRowOrKey =
+    observed?.place === serial?.place &&
+    (!isSql(observed!) ||
+      (observed!.before !== undefined && JSON.stringify(observed!.key) === JSON.stringify(serial!.key)));
+  const onlyCounts =
+    (observed === undefined || routine.onlyCounts(observed, evidence.seen)) &&
+    (serial === undefined || routine.onlyCounts(serial, evidence.serial.samples[0]!));
+  return (isSameRowOrKey ? [{ ...observed!, before: serial!.after }] : changesOf(difference)).every(
+    (change) => routine.includes(change) || (onlyCounts && routine.mayBeStatistics(change, queried)),
+  );
+}
+
+/** Whether a table is as another order leaves it. A request may be the first to be noted in a session, and the second to get a lock. */
+export function followsOtherOrder(
+  difference: DataDifference,
+  { serial, result, orders }: ComparisonEvidence,
+): boolean {
+  const change = changeOf(difference);
+  const isPermutation = ({ order }: SerialRuns) => `${order.toSorted()}` === `${serial.order.toSorted()}`;
+  const explains = ({ template }: SerialRuns) =>
+    mismatches(template.data[change.place], result.data[change.place]).length === 0;
+  return (
+    isSql(change) &&
+    orders.filter(isPermutation).some((other) => `${other.order}` !== `${serial.order}` && explains(other))
+  );
+}
+
+/** Whether the usual writes have stored higher numbers that no request queries, such as the peak of requests in flight. */
+export function measuresOverlap(difference: DataDifference, evidence: ComparisonEvidence): boolean {
+  const { place } = changeOf(difference);
+  const found = differingValues(difference);
+  return (
+    found.length > 0 &&
+    found.every(isIncrease) &&
+    writesTo(place, evidence.seen) === writesTo(place, evidence.serial.samples[0]!) &&
+    !isQueried(difference, evidence)
+  );
+}
+
+/** Whether a field of a change also varies between serial runs. */
+const varies = (change: Change, field: FieldPath, { noise }: ComparisonEvidence): boolean =>
+  noise.some(
+    ({ reason, path }) => reason === 'varying' && path.join() === [groupOf(change), ...field].join(),
+  );
+
+/**
+ * Whether a worker's log in Redis only has fewer copies of one of its entries, and no request queries it. A queue may note each time that it
+ * runs empty, which happens less often when jobs come together.
+ */
+export function lacksIdleNotes(difference: DataDifference, evidence: ComparisonEvidence): boolean {
+  const change = changeOf(difference);
+  const { value: entries } = Object(parsed(difference.observed?.after, false));
+  if (change.store !== 'redis' || !Array.isArray(entries) || queriedBy(evidence).includes(change.place))
+    return false;
+  const isCopyOf = (missing: unknown) => (entry: unknown) =>
+    mismatches(missing, entry, ['value', '*']).every(({ field }) => varies(change, field, evidence));
+  return (
+    writtenBy(evidence.seen.background).includes(change.place) &&
+    difference.mismatches.every(
+      ({ observed, serial }) =>
+        observed === undefined && entries.some(isCopyOf(serial)) && !entries.every(isCopyOf(serial)),
+    )
+  );
+}
+
+/** Whether a row or key differs only in times that already had a value and also vary between serial runs, such as that of its last use. */
+export function isOnlyTouched(difference: DataDifference, evidence: ComparisonEvidence): boolean {
+  const changes = changesOf(difference);
+  const written = changes.flatMap(({ before, after }) =>
+    leavesOf(changedPart(parsed(before, false), parsed(after, false))),
+  );
+  // A random value may be the id of something that the request has not created, or a secret that its client has not received.
+  const isTimestamp = (field: FieldPath) =>
+    written.every((leaf) => leaf.field.join() !== field.join() || isTime(leaf.value));
+  const isNoise = (field: FieldPath) => isTimestamp(field) && varies(changes[0]!, field, evidence);
+  return differingFields(difference).every(
+    ([part, ...field]) =>
+      (part === 'key' && changes.length === 1) ||
+      (part === 'set' && isNoise(field) && Object(changes[0]!.before)[field[0]!] !== null),
+  );
+}
+
+/** Whether a difference may merely record an attempt: a file, a surplus row after a refusal, or what a worker writes after a fault. */
+export function mayRecordAttempt(difference: DataDifference, { seen, serial }: ComparisonEvidence): boolean {
+  if (changeOf(difference).store === 'file') return true;
+  if (!hasFault(seen)) return isSurplus(difference);
+  const ofWorkers = [seen, serial.samples[0]!].flatMap(({ background }) =>
+    changedBy(background.filter(({ task }) => task.name === 'background')),
+  );
+  return intersect(
+    changesOf(difference).map(({ place }) => kindOfData(place)),
+    ofWorkers.map(kindOfData),
+  );
+}
+
+/** A key that a refused request has removed, such as the lock of another, does not come back with time. */
+export function mayHeal(difference: DataDifference, evidence: ComparisonEvidence): boolean {
+  return (
+    (hasFault(evidence.seen) || difference.observed?.after !== undefined) &&
+    changesOf(difference).every(expiresSoon) &&
+    (countsAttempts(difference, evidence) || !isMainEffect(changeOf(difference), evidence))
+  );
+}
+
+const expiresSoon = ({ lifetimeMs = Number.POSITIVE_INFINITY }: Change): boolean =>
+  1000 * lifetimeMs <= healingUsMax;
+
+/** Whether a key holds a number that is too high by at most one for each write, as that of a rate limit may be. */
+function countsAttempts({ observed, serial }: DataDifference, { seen }: ComparisonEvidence): boolean {
+  if (observed === undefined) return false;
+  const surplus = Object(observed.after).value - (Object(serial ? serial.after : observed.before).value ?? 0);
+  return surplus > 0 && surplus <= writesTo(observed.place, seen);
+}
+
+/**
+ * Whether a request keeps its own data in several keys that expire, including this one, and in no lasting place that matters. An item that
+ * it loses between two of them is lost for as long as those keys have a use.
+ */
+function isMainEffect({ place }: Change, evidence: ComparisonEvidence): boolean {
+  const { orders, routine, seen } = evidence;
+  const complete = orders.find(({ order }) => order.length === seen.calls.length)?.samples[0];
+  const effects = (complete?.changes ?? []).filter((change) => !routine.includes(change));
+  const keys = effects.filter(expiresSoon);
+  const matters = (change: Change) =>
+    change.store === 'call' || intersect([kindOfData(change.place)], queriedBy(evidence).map(kindOfData));
+  return (
+    keys.length > seen.calls.length &&
+    keys.some((key) => patternOf(key.place) === patternOf(place)) &&
+    !effects.some((change) => !expiresSoon(change) && matters(change))
+  );
+}
