@@ -13,7 +13,7 @@ import { essence, loadedNamed, outcomeOf, root, scenarioNames, shortened } from 
 const execute = promisify(execFile);
 const program = join(root, 'dist/skerry.js');
 const lastSeed = isRelease ? 3 : 1;
-/** One scenario of each family: all other tests of protocols and checkers run on one version of Node only. */
+/** One scenario of each family: all other tests of protocols and checkers run on one version of Node only. CI compares no versions. */
 const names = [
   ...scenarioNames,
   'caching/swarm',

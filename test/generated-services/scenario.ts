@@ -84,7 +84,11 @@ function crashesOf({ parts, deployments }: Spec) {
   const workers = parts.filter(({ feature }) => features[feature]!.worker?.crashes);
   const victims = [...servers, ...workers.map(({ feature }) => `${feature}-worker`)];
   // The service only recovers once the lease of a dead process has run out.
-  return { recovery: '15s', nemesis: { faults: ['kill'], targets: victims.map((name) => [name]) } };
+  // Only processes crash. After a power failure, Postgres would really keep the locks of any guard for hours.
+  return {
+    recovery: '15s',
+    nemesis: { faults: ['kill'], storage: ['keep'], targets: victims.map((name) => [name]) },
+  };
 }
 
 /**

@@ -11,6 +11,7 @@ export interface RaceResults {
   readonly notCompared?: readonly Omission[];
   /** For each reason in `notCompared`: how often a comparison has needed it. */
   readonly excused?: Readonly<Partial<Record<Omission['reason'], number>>>;
+  readonly undecidedSuspects?: readonly UndecidedSuspect[];
   /** What was tried, if the seed is a part of an agenda. */
   readonly raceCoverage?: RaceCoverage;
   /** How many schedules were tried, if the seed stands for the other timings of a script. */
@@ -19,6 +20,11 @@ export interface RaceResults {
   readonly scripts?: Readonly<Record<string, Scenario>>;
   /** For a regression test that shows no bug: what its requests get one at a time. */
   readonly oneAtATime?: OneAtATime;
+}
+
+/** A suspect whose replay from a fresh start was inconclusive. */
+export interface UndecidedSuspect extends Pick<Outcome, 'reasons'> {
+  readonly name: string;
 }
 
 /** What the last requests of a script get one at a time. */

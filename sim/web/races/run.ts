@@ -339,18 +339,20 @@ class RaceRun {
     first: AgendaItem | undefined,
     steady: Scenario,
   ): Promise<Outcome> {
-    const { findings } = search;
+    const { findings, undecidedSuspects } = search;
     const notCompared = notComparedIn(this.#system, [...omissions, ...search.omissions]);
     // A seed has many worlds. Its record is that of its worst finding, or else of its first experiment.
     const shown = () => findings[0]?.scenario ?? this.#scenarioFor(first?.subject ?? sequenceOf([]), steady);
     if (this.#options.untilUs !== undefined) return this.replay(shown(), this.#options);
     const { record } = this.#options.record === 'full' ? await this.replay(shown(), this.#options) : {};
     const passed = {
-      ...withResults(total, { notCompared, excused: countsOf(search.omissions) }),
+      ...withResults(total, {
+        notCompared,
+        excused: countsOf(search.omissions),
+        ...(undecidedSuspects.length > 0 && { undecidedSuspects }),
+      }),
       ...(record && { record }),
     };
-    const reasons = search.undecided;
-    if (reasons.length > 0 && !search.hasFailed) return { ...passed, verdict: 'inconclusive', reasons };
     if (findings.length === 0) return passed;
     const { unhealthy } = findings[0]!.outcome;
     const scripts = Object.fromEntries(

@@ -18,7 +18,7 @@ import { allowedLike } from './kinds/schedules.ts';
 import { quietUs } from './lab/bench.ts';
 import type { Concern } from './lab/lab.ts';
 import { duplicateOf, Moves, valuesOf } from './moves.ts';
-import type { HiddenExperiments, Omission } from './results.ts';
+import type { HiddenExperiments, Omission, UndecidedSuspect } from './results.ts';
 
 /** The most suspects of one bug that are replayed before it counts as unconfirmed. */
 const replaysMax = 4;
@@ -60,8 +60,8 @@ export class AgendaSearch {
   readonly #confirmed = new Map<string, Violation>();
   /** The concerns in which the search has seen a violation, rather than only a sign of one, by the name of the bug. */
   readonly #violated = new Map<string, Concern>();
-  /** Why the replay of a bug has come to no verdict, by its name. */
-  readonly #undecided = new Map<string, Outcome['reasons']>();
+  /** The suspects whose replay has come to no verdict, by their names. */
+  readonly #undecided = new Map<string, UndecidedSuspect>();
 
   /** @param stopsAtDamage whether it ends at the first confirmed bug that damages data */
   constructor(context: SearchContext, stopsAtDamage: boolean, replay: Replay) {
@@ -77,13 +77,13 @@ export class AgendaSearch {
     );
   }
 
-  get hasFailed(): boolean {
+  get #hasFailed(): boolean {
     return this.findings.some(({ violation }) => violation.cause!.severity !== 'warning');
   }
 
-  /** Why a fresh start has neither confirmed nor refuted some suspects. */
-  get undecided(): Outcome['reasons'] {
-    return distinctBy(this.#unconfirmed.flatMap(({ name }) => this.#undecided.get(name) ?? []));
+  /** The suspects that a fresh start has neither confirmed nor refuted. */
+  get undecidedSuspects(): UndecidedSuspect[] {
+    return this.#unconfirmed.flatMap(({ name }) => this.#undecided.get(name) ?? []);
   }
 
   get omissions(): Omission[] {
@@ -162,7 +162,7 @@ export class AgendaSearch {
     const { lab, isExhaustive } = this.#context;
     for (const { experiment, name } of this.#unconfirmed) {
       // A sweep that may have accepted the findings so far is exhaustive. Any other has failed by then.
-      if (this.#confirmed.has(name) || (this.hasFailed && !isExhaustive)) continue;
+      if (this.#confirmed.has(name) || (this.#hasFailed && !isExhaustive)) continue;
       const context = {
         ...this.#context,
         notes: new Notes(),
@@ -295,7 +295,7 @@ export class AgendaSearch {
     );
     if (confirming) this.#confirmed.set(name, confirming);
     else this.#replays.set(name, (this.#replays.get(name) ?? 0) + (isHint ? 2 : 1));
-    if (verdict === 'inconclusive') this.#undecided.set(name, reasons);
+    if (verdict === 'inconclusive') this.#undecided.set(name, { name, reasons });
     for (const violation of violations)
       if (!this.#findings.has(violation.cause!.name))
         this.#findings.set(violation.cause!.name, { ...replayed, violation });

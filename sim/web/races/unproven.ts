@@ -6,7 +6,7 @@ import type { Scenario } from '../../engine/scenario/scenario.ts';
 import type { SweepFacts, SweepReason } from '../../engine/search/sweep-result.ts';
 import type { LostPremise } from './premise.ts';
 import { lostPremise } from './premise.ts';
-import { type HiddenExperiments, raceCoveragesOf } from './results.ts';
+import { type HiddenExperiments, raceCoveragesOf, type UndecidedSuspect } from './results.ts';
 import { isLimited } from './sweep.ts';
 
 /** Why a sweep of a web service is inconclusive. */
@@ -19,6 +19,8 @@ export type WebReason =
   | { readonly type: 'untested-routes'; readonly routes: readonly string[] }
   /** An accepted finding has kept experiments from being tried. */
   | { readonly type: 'hidden-by-finding'; readonly hidden: readonly HiddenExperiments[] }
+  /** An experiment has gone wrong, and a fresh start could neither confirm nor refute that. */
+  | ({ readonly type: 'undecided-suspect' } & UndecidedSuspect)
   /** With `model: self`: no two operations that change something have overlapped in any run. */
   | { readonly type: 'never-collided' }
   /** One at a time, the requests of a regression test no longer get what they got when it was saved. */
@@ -35,15 +37,22 @@ export function unprovenByExperiments(scenario: Scenario, outcomes: readonly Out
   return (scenario.regression === undefined ? neverCollided : unconfirmed)(scenario, outcomes);
 }
 
-/** Routes without requests, and experiments that a finding has hidden. In a sweep that has not failed, that finding is an accepted one. */
+/**
+ * Routes without requests, suspects without a verdict, and experiments that a finding has hidden. In a sweep that has not failed, that
+ * finding is an accepted one.
+ */
 export function untestedIn(
   outcomes: readonly Outcome[],
   { untestedRoutes: routes = [] }: SweepFacts,
 ): SweepReason[] {
   const hidden = distinctBy(raceCoveragesOf(outcomes).flatMap((coverage) => coverage.hidden ?? []));
+  const undecided = distinctBy(
+    outcomes.flatMap(({ methodResults }) => methodResults?.undecidedSuspects ?? []),
+  );
   return [
     ...(routes.length === 0 ? [] : [{ type: 'untested-routes' as const, routes }]),
     ...(hidden.length === 0 ? [] : [{ type: 'hidden-by-finding' as const, hidden }]),
+    ...undecided.map((suspect) => ({ type: 'undecided-suspect' as const, ...suspect })),
   ];
 }
 

@@ -2,6 +2,7 @@
 
 import { describe, expect, test } from 'vitest';
 import { coveredLines } from '../../../reports/words/covered.ts';
+import { replayExperiments } from '../../../sim/web/races/replay.ts';
 import { describePairs } from './memory/pairs.ts';
 import type { Process, Reply, Service, Steps } from './memory/steps.ts';
 import {
@@ -17,7 +18,7 @@ import {
   update,
   write,
 } from './memory/steps.ts';
-import { regressionVerdictOf, sweepOf } from './memory/sweep.ts';
+import { regressionVerdictOf, sweepOf, systemOf } from './memory/sweep.ts';
 
 /** Changes a state only if it is the expected one. */
 function* move(name: unknown, from: unknown, to: unknown): Steps<Reply> {
@@ -250,8 +251,35 @@ describePairs({
 
 test('a pass names the requests that have met a worker', async () => {
   const requests = { order: 'POST /order', cancel: 'POST /cancel' };
-  const { coverage } = await sweepOf(shipping(false), { hasServers: true, mocks: { carrier: {} }, requests });
-  expect(coverage.metWorkers).toContain('cancel');
+  const { outcomes, scenario } = await sweepOf(shipping(false), {
+    hasServers: true,
+    mocks: { carrier: {} },
+    requests,
+  });
+  expect(coveredLines({ sweep: { outcomes }, scenario, findings: [] } as never)[1]).toMatch(/cancel.*worker/);
+});
+
+test('a single experiment finds out by itself that reads also record the peak of requests in flight', async () => {
+  const service: Service = () => {
+    let running = 0;
+    function* handle(): Steps<Reply> {
+      const inFlight = ++running;
+      yield* update('cache/peak', (peak) => Math.max(peak, inFlight));
+      running -= 1;
+      return 200;
+    }
+    return { handlers: { add: handle, show: handle } };
+  };
+  const round = ['c1', 'c2'].map((client) => ({ client, f: 'add' }));
+  const setting = {
+    hasServers: true,
+    requests: { add: 'POST /', show: 'GET /' },
+    experiment: { kind: 'collision', round },
+  };
+  const system = systemOf(service, setting);
+  const { verdict, methodResults } = await replayExperiments(system, '1', system.launch);
+  expect(verdict).toBe('passed');
+  expect(methodResults!.notCompared).toContainEqual({ reason: 'gauge', path: ['cache/peak'] });
 });
 
 test('a pass says so if a request could not meet a worker, since it must follow another one after the job is queued', async () => {

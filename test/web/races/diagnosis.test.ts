@@ -69,3 +69,9 @@ test('a race with a worker marks the statements of the request, and those of the
   expect(cause.name).toBe('race condition between POST /cancel and a worker on db/order');
   expect(conflicts.map(({ role }) => role)).toEqual(['stale read', 'change', 'stale write']);
 });
+
+test('a write that comes before the change of a rival is not marked as stale', () => {
+  const job = [access('r db/order', 1), access('w db/order', 2), access('w db/order', 4)];
+  const { conflicts } = blameMeeting(call(200, 0, { footprint: [access('w db/order', 3)] }), job, entries);
+  expect(conflicts.map(({ atUs }) => atUs)).toEqual([1, 3, 4]);
+});

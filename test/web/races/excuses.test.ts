@@ -4,6 +4,7 @@ import { describe, expect, test } from 'vitest';
 import type { Change } from '../../../sim/engine/world/programs/changes.ts';
 import type { Experiment } from '../../../sim/web/races/experiment.ts';
 import { judgeAgreement } from '../../../sim/web/races/judge/agreement.ts';
+import { goneAfterWaiting } from '../../../sim/web/races/judge/controls.ts';
 import { allExcuses, excuseTable } from '../../../sim/web/races/judge/excuses.ts';
 import { violationOf } from '../../../sim/web/races/judge/violation.ts';
 import type { Call, Observed } from '../../../sim/web/races/observation.ts';
@@ -715,7 +716,6 @@ const examples: Record<ExcuseName, Examples> = {
     ],
     reports: [
       refusedPurchase('a refusal that takes credits from a hash in which reads are counted', -1, 'data'),
-      refusedPurchase('a refusal that adds credits to such a hash', 10, 'data'),
       [
         'a crash that leaves a column changed beside one that reads set',
         visiting([killed()], visitor(1, 4)),
@@ -751,19 +751,20 @@ const examples: Record<ExcuseName, Examples> = {
   },
   gauge: {
     excuses: [
-      ['a higher peak of requests in flight', metered(200, 5), () => metered(200, 1), 'passed'],
+      ['a higher peak of requests in flight', metered(200, 2), () => metered(200, 1), 'passed'],
       [
         'a peak that serial runs leave as it is',
-        metered(200, 5),
+        metered(200, 0),
         (count) => metered(200, count > 0 ? -1 : 0),
         'passed',
       ],
     ],
     reports: [
+      ['a fee that is charged twice', metered(200, 1000), () => metered(200, 500), 'data'],
       ['a lower number', metered(200, 0), () => metered(200, 1), 'data'],
       [
         'a higher number that a request looks at',
-        { ...metered(200, 5), earlier: [call(200, 0, { footprint: footprintOf('r db/usage') })] },
+        { ...metered(200, 2), earlier: [call(200, 0, { footprint: footprintOf('r db/usage') })] },
         () => metered(200, 1),
         'data',
       ],
@@ -792,6 +793,12 @@ const examples: Record<ExcuseName, Examples> = {
     ],
     reports: [
       ['a job that is missing from its log', noting('done 1', 'empty'), notingInTurn, 'data'],
+      [
+        'a lost job that has two entries',
+        noting('bill', 'ship'),
+        () => noting('bill', 'ship', 'bill', 'ship'),
+        'data',
+      ],
       ['a job that is logged twice', noting('done 1', 'done 1', 'done 2', 'empty'), notingInTurn, 'data'],
       ['a lost entry in a list of equal ones', noting('mail'), () => noting('mail', 'mail'), 'data'],
     ],
@@ -913,7 +920,7 @@ describeRewritings(
     varying.excuses[0],
     varying.reports[0],
     routine.excuses[0],
-    ...routine.reports.slice(2),
+    ...routine.reports.slice(1),
     ...indifferent.flatMap(({ excuses, reports }) => [...excuses, ...reports]),
   ].filter(isJudged),
 );
@@ -921,6 +928,29 @@ describeRewritings(
 test('a pass lists the fields that it has not compared', async () => {
   const { omissions } = await judged(touching(1, 7), touching);
   expect(omissions).toEqual([{ reason: 'varying', path: ['db/session', 'at'] }]);
+});
+
+test('a refusal that adds more than a count to unread statistics gets a warning', async () => {
+  const [, collision, serial] = refusedPurchase('', 10, '');
+  expect(await verdictOf(collision, serial)).toBe('warning');
+});
+
+test('a read whose session has ended excuses what it would have written', async () => {
+  const renewing: SerialBehaviour = (count) =>
+    seen([ok, ok], [...counted(count), touched(1)], {
+      probes: [call(200, 0, { footprint: footprintOf('w db/session') })],
+    });
+  expect(await verdictOf(probed(counter(2, 0), 401), renewing, { control: sessionEnding(200) })).toBe(
+    'passed',
+  );
+});
+
+test('a key that has expired after one kind of fault is watched again after another', () => {
+  const subjectAfter = (by: 'kill' | 'disconnect') =>
+    goneAfterWaiting.subjectOf({ part: 'data', observed: lock, serial: undefined, mismatches: [] }, {
+      seen: seen([killed({ fault: { by } })]),
+    } as never);
+  expect(subjectAfter('kill')).not.toBe(subjectAfter('disconnect'));
 });
 
 test('a pass lists the routine changes of a refused request', async () => {

@@ -8,6 +8,7 @@ import { Notes, type SearchContext, subjectLike } from '../../../sim/web/races/k
 import { Lab } from '../../../sim/web/races/lab/lab.ts';
 import { AgendaSearch } from '../../../sim/web/races/search.ts';
 import { Routine } from '../../../sim/web/races/survey/routine.ts';
+import { untestedIn } from '../../../sim/web/races/unproven.ts';
 import type { Reply, Service, Steps } from './memory/steps.ts';
 import { crash, increment, read, sleep, write } from './memory/steps.ts';
 import { sweepOf, systemOf } from './memory/sweep.ts';
@@ -167,10 +168,13 @@ describe('a crash that a fresh start does not confirm', () => {
   });
 });
 
-test('a suspect whose replay comes to no verdict is not taken to be refuted', async () => {
+test('a suspect whose replay comes to no verdict makes the sweep inconclusive', async () => {
   const reasons = [{ type: 'check', check: 'serial-equivalence', text: 'a store is locked' }];
   const replayed = { outcome: { verdict: 'inconclusive', violations: [], reasons } };
   const search = new AgendaSearch(contextFor(serviceOf(losing)), false, async () => replayed as never);
   await search.workThrough([item]);
-  expect(search.undecided).toEqual(reasons);
+  const { undecidedSuspects } = search;
+  expect(untestedIn([{ methodResults: { undecidedSuspects } } as never], {})).toMatchObject([
+    { type: 'undecided-suspect', reasons },
+  ]);
 });

@@ -24,7 +24,7 @@ import {
   queriedBy,
 } from './difference.ts';
 import type { FieldPath } from './noise.ts';
-import { isIncrease, leavesOf, mismatches } from './noise.ts';
+import { growthOf, isIncrease, leavesOf, mismatches } from './noise.ts';
 import { changedPart, groupOf, parsed } from './result.ts';
 import type { SerialRuns } from './serial-runs.ts';
 import { isTime } from './times.ts';
@@ -56,8 +56,8 @@ export function isRoutine(difference: DataDifference, evidence: ComparisonEviden
     (!isSql(observed!) ||
       (observed!.before !== undefined && JSON.stringify(observed!.key) === JSON.stringify(serial!.key)));
   const onlyCounts =
-    (observed === undefined || routine.onlyCounts(observed, evidence.seen)) &&
-    (serial === undefined || routine.onlyCounts(serial, evidence.serial.samples[0]!));
+    (observed === undefined || routine.onlyCounts(observed, writesTo(observed.place, evidence.seen))) &&
+    (serial === undefined || routine.onlyCounts(serial, writesTo(serial.place, evidence.serial.samples[0]!)));
   return (isSameRowOrKey ? [{ ...observed!, before: serial!.after }] : changesOf(difference)).every(
     (change) => routine.includes(change) || (onlyCounts && routine.mayBeStatistics(change, queried)),
   );
@@ -72,19 +72,16 @@ export function followsOtherOrder(
   const isPermutation = ({ order }: SerialRuns) => `${order.toSorted()}` === `${serial.order.toSorted()}`;
   const explains = ({ template }: SerialRuns) =>
     mismatches(template.data[change.place], result.data[change.place]).length === 0;
-  return (
-    isSql(change) &&
-    orders.filter(isPermutation).some((other) => `${other.order}` !== `${serial.order}` && explains(other))
-  );
+  return isSql(change) && !explains(serial) && orders.filter(isPermutation).some(explains);
 }
 
-/** Whether the usual writes have stored higher numbers that no request queries, such as the peak of requests in flight. */
+/** Whether the usual writes have stored numbers that no request queries, and that are higher by at most one for each rival. */
 export function measuresOverlap(difference: DataDifference, evidence: ComparisonEvidence): boolean {
   const { place } = changeOf(difference);
   const found = differingValues(difference);
   return (
     found.length > 0 &&
-    found.every(isIncrease) &&
+    found.every((each) => isIncrease(each) && growthOf(each) < evidence.seen.calls.length) &&
     writesTo(place, evidence.seen) === writesTo(place, evidence.serial.samples[0]!) &&
     !isQueried(difference, evidence)
   );
@@ -105,14 +102,17 @@ export function lacksIdleNotes(difference: DataDifference, evidence: ComparisonE
   const { value: entries } = Object(parsed(difference.observed?.after, false));
   if (change.store !== 'redis' || !Array.isArray(entries) || queriedBy(evidence).includes(change.place))
     return false;
-  const isCopyOf = (missing: unknown) => (entry: unknown) =>
-    mismatches(missing, entry, ['value', '*']).every(({ field }) => varies(change, field, evidence));
+  // Copies may differ in their time, with which the id of an entry in a stream begins, too.
+  const isCopy = (entry: unknown) =>
+    mismatches(difference.mismatches[0]?.serial, entry, ['value', '*']).every(
+      ({ field, observed }) =>
+        varies(change, field, evidence) && isTime(String(observed).replace(/-\d+$/, '')),
+    );
   return (
     writtenBy(evidence.seen.background).includes(change.place) &&
-    difference.mismatches.every(
-      ({ observed, serial }) =>
-        observed === undefined && entries.some(isCopyOf(serial)) && !entries.every(isCopyOf(serial)),
-    )
+    difference.mismatches.every(({ observed, serial }) => observed === undefined && isCopy(serial)) &&
+    entries.some(isCopy) &&
+    !entries.every(isCopy)
   );
 }
 
@@ -133,9 +133,14 @@ export function isOnlyTouched(difference: DataDifference, evidence: ComparisonEv
   );
 }
 
-/** Whether a difference may merely record an attempt: a file, a surplus row after a refusal, or what a worker writes after a fault. */
-export function mayRecordAttempt(difference: DataDifference, { seen, serial }: ComparisonEvidence): boolean {
-  if (changeOf(difference).store === 'file') return true;
+/** Whether a difference may merely record an attempt: a file, a sum in statistics, a surplus row after a refusal, or what a worker writes after a fault. */
+export function mayRecordAttempt(
+  difference: DataDifference,
+  { seen, serial, routine }: ComparisonEvidence,
+): boolean {
+  const isSum = (change: Change) =>
+    routine.mayBeStatistics(change, []) && routine.onlyCounts(change, Number.POSITIVE_INFINITY);
+  if (changeOf(difference).store === 'file' || changesOf(difference).every(isSum)) return true;
   if (!hasFault(seen)) return isSurplus(difference);
   const ofWorkers = [seen, serial.samples[0]!].flatMap(({ background }) =>
     changedBy(background.filter(({ task }) => task.name === 'background')),
@@ -172,7 +177,11 @@ function countsAttempts({ observed, serial }: DataDifference, { seen }: Comparis
 function isMainEffect({ place }: Change, evidence: ComparisonEvidence): boolean {
   const { orders, routine, seen } = evidence;
   const complete = orders.find(({ order }) => order.length === seen.calls.length)?.samples[0];
-  const effects = (complete?.changes ?? []).filter((change) => !routine.includes(change));
+  if (complete === undefined) return false;
+  const ofProbes = writtenBy(complete.probes.flatMap(({ footprint }) => footprint));
+  const effects = complete.changes.filter(
+    (change) => !routine.includes(change) && !ofProbes.includes(change.place),
+  );
   const keys = effects.filter(expiresSoon);
   const matters = (change: Change) =>
     change.store === 'call' || intersect([kindOfData(change.place)], queriedBy(evidence).map(kindOfData));

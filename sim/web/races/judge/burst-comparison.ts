@@ -17,6 +17,8 @@ import type { SerialRuns } from './serial-runs.ts';
 import { serialRunsOf } from './serial-runs.ts';
 
 export class BurstComparison extends Comparison {
+  protected override readonly isReversible = false;
+
   protected override async closestFit(seen: Observed): Promise<Fit> {
     const complete = await this.runsOf(completeOrderOf(seen), false);
     const orders = [complete.runs.order, ...partialOrdersOf(seen, complete.runs.samples[0]!)];
@@ -25,8 +27,6 @@ export class BurstComparison extends Comparison {
     );
     return this.closestAmong(seen, all);
   }
-
-  protected override async reversalOf(): Promise<undefined> {}
 
   protected override fitTo(seen: Observed, runs: SerialRuns): Fit {
     const { order, samples } = realigned(

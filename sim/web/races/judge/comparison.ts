@@ -44,6 +44,8 @@ export class Comparison {
   readonly #means: ComparisonMeans;
   /** Whether a request goes on after its response, so that the next one waits for that. */
   protected readonly awaitsBackground: boolean;
+  /** Whether the requests can be sent in the opposite order, and may then give another result. */
+  protected readonly isReversible: boolean = true;
   /** False once other random numbers have made an order take another course. */
   #mayFlipCoins = true;
   readonly #sampled = new Map<string, Sampled>();
@@ -215,13 +217,9 @@ export class Comparison {
     if (repeated === undefined) return;
     this.#mayFlipCoins = repeated.hasFlippedCoins;
     const runs = serialRunsOf(order, [...samples, repeated.sample], this.system);
-    const reversed = runs.noise.some(({ reason }) => reason === 'id') && (await this.reversalOf(sampled));
-    sampled.runs = reversed ? serialRunsOf(order, runs.samples, this.system, reversed) : runs;
-  }
-
-  /** A run of the opposite order. Undefined if the order of these requests cannot matter. */
-  protected async reversalOf({ runs, awaitsBackground }: Sampled): Promise<Observed | undefined> {
-    return (await this.runsOf(runs.order.toReversed(), awaitsBackground)).runs.samples[0];
+    const hasIds = this.isReversible && runs.noise.some(({ reason }) => reason === 'id');
+    const reversed = hasIds && (await this.runsOf(order.toReversed(), sampled.awaitsBackground));
+    sampled.runs = reversed ? serialRunsOf(order, runs.samples, this.system, reversed.runs.samples[0]) : runs;
   }
 }
 

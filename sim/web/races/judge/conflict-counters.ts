@@ -63,8 +63,10 @@ export function conflictCountersIn(
     return later.filter((place) => !work.includes(place) && !ofWinner.includes(place));
   });
   // A count may also be a column of the contested row, if serial runs leave that column alone.
+  const contested = writtenBy(losers.flatMap(({ footprint }) => footprint.filter(isLost)));
   const inRow = deviations.filter(
-    (wrong): wrong is DataDifference & Deviation => wrong.part === 'data' && isInSpareColumn(wrong),
+    (wrong): wrong is DataDifference & Deviation =>
+      wrong.part === 'data' && contested.includes(changeOf(wrong).place) && isInSpareColumn(wrong),
   );
   const counted = [...counters, ...inRow.map((wrong) => changeOf(wrong).place)];
   const entries = deviations.map((wrong): string[] => {

@@ -67,7 +67,7 @@ const ofLeftovers =
     (hasFault(evidence.seen) || evidence.serial.order.length < evidence.seen.calls.length) &&
     covers(difference, evidence);
 
-/** For a row or key that both runs have, and that only differs in what reads change, too. */
+/** For a row or key that exists after both runs, and that only differs in what reads change, too. */
 const ofRoutine =
   (covers: Asked<DataDifference>): Asked<SerialDifference> =>
   (difference, evidence) =>

@@ -99,7 +99,8 @@ export interface Mismatch {
 }
 
 /** By how much the observed number exceeds the serial one. NaN unless both are numbers. */
-export const growthOf = ({ serial, observed }: Mismatch): number => Number(observed) - Number(serial);
+export const growthOf = ({ serial, observed }: Mismatch): number =>
+  Number(String(observed)) - Number(String(serial));
 export const isIncrease = (mismatch: Mismatch): boolean => growthOf(mismatch) > 0;
 
 export function mismatches(template: unknown, value: unknown, field: FieldPath = []): Mismatch[] {

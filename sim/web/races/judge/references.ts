@@ -1,20 +1,19 @@
 /** Supplies the serial runs with which an experiment is compared: cheaply during the search, and beyond doubt to confirm a suspect. */
 
 import { distinctBy } from '../../../check/collections.ts';
-import { writtenBy } from '../../../engine/world/programs/footprints.ts';
+import { readBy, writtenBy } from '../../../engine/world/programs/footprints.ts';
 import type { Experiment, Round } from '../experiment.ts';
 import { sequenceOf, unscheduled } from '../experiment.ts';
 import type { InTurn } from '../lab/bench.ts';
 import type { Lab } from '../lab/lab.ts';
 import { unlessAbandoned } from '../lab/lab.ts';
 import type { Observed } from '../observation.ts';
-import { callsOf, hasFault, hasSucceeded } from '../observation.ts';
 import { Routine } from '../survey/routine.ts';
 import type { TestedSystem } from '../system.ts';
 import type { ComparisonMeans, SerialSampler } from './comparison.ts';
 import { Comparison, repetitionsMax } from './comparison.ts';
 import { ControlRuns } from './control-runs.ts';
-import type { OtherRequests } from './difference.ts';
+import { changeOf } from './difference.ts';
 import type { Fit } from './judge.ts';
 import { repeatRun } from './serial-runs.ts';
 
@@ -105,12 +104,26 @@ export class FreshReferences implements SerialReferences {
 
   async fit(experiment: Experiment, seen: Observed, Method: typeof Comparison): Promise<Fitted> {
     const [afterUndo, withOtherSeed] = this.#samplersFor(experiment, seen);
-    const means = { others: await this.#othersFor(experiment, seen), controls: new ControlRuns(this.#lab) };
-    const fit = await new Method(this.#system, experiment, { ...means, sample: afterUndo }).judge(seen);
-    const fails = ({ deviations }: Fit) => deviations.some(({ severity }) => severity !== 'warning');
-    if (fails(fit)) return { seen, fit };
-    const other = await new Method(this.#system, experiment, { ...means, sample: withOtherSeed }).judge(seen);
-    return { seen, fit: fit.deviations.length === 0 || fails(other) ? other : fit };
+    const controls = new ControlRuns(this.#lab);
+    // A scenario that tolerates no warning takes all data to be read.
+    const read = this.#system.scenario.warnings === 'fail' ? seen.changes.map(({ place }) => place) : [];
+    const fitWith = async (routine: Routine) => {
+      const judge = (sample: SerialSampler) =>
+        new Method(this.#system, experiment, { others: { read, routine }, controls, sample }).judge(seen);
+      const fit = await judge(afterUndo);
+      if (fails(fit)) return fit;
+      const other = await judge(withOtherSeed);
+      return fit.deviations.length === 0 || fails(other) ? other : fit;
+    };
+    // Learning what reads change takes another fresh start, so it is only done if that may matter.
+    const first = seen.probes.some(({ footprint }) => writtenBy(footprint).length > 0)
+      ? undefined
+      : await fitWith(new Routine());
+    return {
+      seen,
+      fit:
+        first && !isHiddenFromProbes(first, seen) ? first : await fitWith(await this.#routineOf(experiment)),
+    };
   }
 
   #samplersFor(experiment: Experiment, seen: Observed): [SerialSampler, SerialSampler] {
@@ -145,24 +158,24 @@ export class FreshReferences implements SerialReferences {
     ];
   }
 
-  /** A single experiment comes without a survey, so this finds out what it can from the probes. */
-  async #othersFor(experiment: Experiment, seen: Observed): Promise<OtherRequests> {
-    const { scenario, support } = this.#system;
-    // A scenario that tolerates no warning takes all data to be read.
-    const read = scenario.warnings === 'fail' ? seen.changes.map(({ place }) => place) : [];
-    // What reads change only matters if a request has not got through.
-    const needsRoutine =
-      (hasFault(seen) || !callsOf(seen).every(hasSucceeded)) &&
-      seen.probes.some(({ footprint }) => writtenBy(footprint).length > 0);
+  /** A single experiment comes without a survey, so this sends each of its probes by itself. */
+  async #routineOf({ state, probes }: Experiment): Promise<Routine> {
     const alone: Observed[] = [];
-    for (const move of needsRoutine
-      ? distinctBy(experiment.probes.filter(support.isRead), ({ f }) => f)
-      : []) {
+    for (const move of distinctBy(probes.filter(this.#system.support.isRead), ({ f }) => f)) {
       const beginning = alone.length === 0 ? 'cold' : 'restored';
-      alone.push(
-        await this.#lab.observe(sequenceOf([...experiment.state, [move]]), { order: [0] }, beginning),
-      );
+      alone.push(await this.#lab.observe(sequenceOf([...state, [move]]), { order: [0] }, beginning));
     }
-    return { read, routine: Routine.forLeftovers(alone) };
+    return Routine.forLeftovers(alone);
   }
+}
+
+const fails = ({ deviations }: Fit): boolean => deviations.some(({ severity }) => severity !== 'warning');
+
+/** Whether only data differs that the probes look at without showing it. The first read of a client may have written that, as a session. */
+function isHiddenFromProbes({ deviations }: Fit, { probes }: Observed): boolean {
+  const read = readBy(probes.flatMap(({ footprint }) => footprint));
+  return (
+    deviations.length > 0 &&
+    deviations.every((wrong) => wrong.part === 'data' && read.includes(changeOf(wrong).place))
+  );
 }

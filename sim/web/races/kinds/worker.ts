@@ -272,6 +272,8 @@ function schedulesFor(
 
 /** The request comes after the job, or before it. */
 class WorkerComparison extends Comparison {
+  protected override readonly isReversible = false;
+
   protected override async closestFit(seen: Observed): Promise<Fit> {
     return this.closestAmong(
       seen,

@@ -8,8 +8,9 @@ import type { Change } from '../../../engine/world/programs/changes.ts';
 import { changedBy, isSql, readBy } from '../../../engine/world/programs/footprints.ts';
 import { fieldsIn, leavesOf } from '../judge/noise.ts';
 import { changedPart, parsed } from '../judge/result.ts';
+import { isTime } from '../judge/times.ts';
 import type { Observed } from '../observation.ts';
-import { callsOf, writesTo } from '../observation.ts';
+import { callsOf } from '../observation.ts';
 
 /** A change without its values. */
 interface ChangeShape extends Pick<Change, 'store' | 'place'> {
@@ -19,7 +20,7 @@ interface ChangeShape extends Pick<Change, 'store' | 'place'> {
   readonly effect: 'added' | 'set' | 'removed' | 'touched';
   /** The fields that were set. */
   readonly fields: readonly string[];
-  /** By how much each of those that hold a number has grown. */
+  /** By how much each of those that hold a number, other than a time, has grown. */
   readonly growth?: readonly (readonly [field: string, step: number])[];
 }
 
@@ -40,10 +41,12 @@ function shapeOf(change: Change): ChangeShape {
     parsed(store === 'redis' ? Object(side).value : side, false),
   );
   const fields = fieldsIn(changedPart(before, after)).map((field) => field.join(':'));
-  const growth = leavesOf(changedPart(before, after)).map(({ field, value }) => {
-    const old = field.reduce((part, name) => Object(part)[name], before);
-    return [field.join(':'), Number(value) - Number(old ?? 0)] as const;
-  });
+  const growth = leavesOf(changedPart(before, after))
+    .filter(({ value }) => !isTime(value))
+    .map(({ field, value }) => {
+      const old = field.reduce((part, name) => Object(part)[name], before);
+      return [field.join(':'), Number(value) - Number(old ?? 0)] as const;
+    });
   return {
     ...where,
     effect: 'set',
@@ -126,14 +129,12 @@ export class Routine {
   }
 
   /** Whether the fields that no read sets have only grown, and by one for each write if reads count that way. A balance does neither. */
-  onlyCounts(change: Change, seen: Observed): boolean {
+  onlyCounts(change: Change, writes: number): boolean {
     const shape = shapeOf(change);
     const ofReads = this.#alikeByRead(shape, withoutRoute).flatMap((shapes) =>
       shapes.flatMap(({ growth = [] }) => growth),
     );
-    const most = ofReads.some(([, step]) => step !== 1)
-      ? Number.POSITIVE_INFINITY
-      : writesTo(change.place, seen);
+    const most = ofReads.some(([, step]) => step !== 1) ? Number.POSITIVE_INFINITY : writes;
     return (shape.growth ?? []).every(
       ([field, step]) => ofReads.some(([other]) => other === field) || (step >= 0 && step <= most),
     );
