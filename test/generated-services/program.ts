@@ -110,7 +110,7 @@ const server = `createServer(async (incoming, response) => {
     const route = routes[method + ' ' + path];
     const content = await text(incoming).catch(() => undefined);
     if (!route || content === undefined) return response.writeHead(route ? 400 : 404).end();
-    const request = { path, user: headers['x-user'], isWrite: method === 'POST', body: JSON.parse(content || '{}'), attempts: 1 };
+    const request = { path, headers, user: headers['x-user'], isWrite: method === 'POST', body: JSON.parse(content || '{}'), attempts: 1 };
     const [status, body] = await handle(route, request);
     response.writeHead(status, { 'content-type': 'application/json' }).end(JSON.stringify(body));
   }).listen(process.env.PORT ?? 3000, process.env.HOST, function () {

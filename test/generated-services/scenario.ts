@@ -53,15 +53,17 @@ function machinesOf(spec: Spec) {
 }
 
 function workloadOf(spec: Spec) {
-  const idPath = ['$', envelopeOf(spec), 'id'].filter((step) => step !== undefined).join('.');
+  const pathTo = (field: string) =>
+    ['$', envelopeOf(spec), field].filter((step) => step !== undefined).join('.');
   const ofFeatures = spec.parts.flatMap(({ feature }) => [
-    ...Object.entries(features[feature]!.writes).map(([write, { json, capture, startsJob }]) => [
+    ...Object.entries(features[feature]!.writes).map(([write, { json, capture, startsJob, retries }]) => [
       `${feature}-${write}`,
       {
         request: `POST /${feature}/${write}`,
         json,
-        capture: capture && { [capture]: idPath },
+        capture: capture && { [capture]: pathTo('id') },
         background: startsJob,
+        retries,
       },
     ]),
     [feature, `GET /${feature}`],
@@ -70,10 +72,17 @@ function workloadOf(spec: Spec) {
     read === undefined ? [] : [[read.slice(1), `GET ${read}`]],
   );
   const variables = spec.parts.flatMap(({ feature }) => Object.entries(features[feature]!.variables ?? {}));
+  const logins = noiseOf(spec).flatMap(({ login }) => login ?? []);
   return {
     model: 'self',
     target: 'http://app:3000',
-    headers: { 'x-user': '{client}' },
+    headers: {
+      'x-user': '{client}',
+      ...Object.fromEntries(logins.map((name) => [`x-${name}`, `{${name}}`])),
+    },
+    ...(logins.length > 0 && {
+      login: logins.map((name) => ({ request: `POST /${name}`, capture: { [name]: pathTo('token') } })),
+    }),
     ...(variables.length > 0 && { variables: Object.fromEntries(variables) }),
     requests: Object.fromEntries([...ofFeatures, ...ofNoise]),
   };

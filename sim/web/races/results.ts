@@ -138,8 +138,6 @@ export type ExcuseName =
   | 'overlap'
   | 'mid-job'
   | 'second-success'
-  | 'hung'
-  | 'started'
   | 'throttled'
   | 'rejected'
   | 'expired'

@@ -53,6 +53,8 @@ interface Write {
   readonly capture?: string;
   /** Marks a write that only hands a job to the background, and so needs no guard. */
   readonly startsJob?: boolean;
+  /** How often a client sends it again if it gets no answer. */
+  readonly retries?: number;
 }
 
 export type Row = Readonly<Record<string, unknown>>;
@@ -130,6 +132,8 @@ export interface Noise {
   readonly after?: string;
   /** The field into which it moves the body of each answer. */
   readonly envelope?: string;
+  /** The name of a login that it adds. Clients send the `token` of `POST /<name>` as `x-<name>`, but the hammer stays anonymous. */
+  readonly login?: string;
   /** The path of a read that it adds. */
   readonly read?: string;
   /** The known exception that applies if some guard handles conflicts in this way. */

@@ -62,6 +62,25 @@ const ofSuccesses: Record<string, Noise> = {
   },
 };
 
+/** @param isValid a condition on `token` */
+const withLogin = (name: string, newToken: string, isValid: string): Noise => ({
+  login: name,
+  setup: `routes['POST /${name}'] = async () => [200, { token: ${newToken} }];`,
+  before: `if (request.path !== '/${name}') {
+      const token = request.headers['x-${name}'];
+      if (token && !(${isValid})) return [401, { error: 'sign in again' }];
+    }`,
+});
+
+const logins: Record<string, Noise> = {
+  // Each process makes up its own secret, so a crash signs everybody out.
+  'memory-sessions': {
+    ...withLogin('session', '(globalThis.secret ??= randomUUID())', 'token === globalThis.secret'),
+    unfitFor: ['replicas'],
+  },
+  'short-tokens': withLogin('access', 'String(Date.now() + 3000)', 'Date.now() < Number(token)'),
+};
+
 const ofAllRequests: Record<string, Noise> = {
   'rate-limit': {
     before: `const [[, used]] = await redis.multi().incr('ops:rate:' + request.user).expire('ops:rate:' + request.user, 10, 'NX').exec();
@@ -189,6 +208,7 @@ const inAnswers: Record<string, Noise> = {
 
 export const noises: Readonly<Record<string, Noise>> = {
   ...inTables,
+  ...logins,
   ...ofAllRequests,
   ...forMonitoring,
   ...ofSuccesses,

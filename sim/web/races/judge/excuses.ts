@@ -210,20 +210,6 @@ export const excuseTable: readonly (Excuse | Exclusion)[] = [
       isHarmless(difference.index, evidence),
   },
 
-  // A probe that a hang has left unanswered says nothing about the data. The check `requests-answered` reports the hang.
-  {
-    name: 'hung',
-    basis: 'declaration',
-    covers: ofProbe((probe, _, { seen }) => seen.hasHung === true && probe.operation.answer === undefined),
-  },
-  // A start-up declares that its probes only show whether each replica works. A client may have logged in at another one.
-  {
-    name: 'started',
-    basis: 'declaration',
-    covers: ofProbe(
-      (probe, _, { claimed }) => claimed.includes('started') && !isServerFailure(answerOf(probe.operation)),
-    ),
-  },
   // A status such as 429 declares that a response says nothing about the data.
   {
     name: 'throttled',

@@ -36,7 +36,6 @@ export const startUp: ExperimentKind = {
   roundSize: [0, roundMax],
   readsEverything: false,
   exceedsScripts: true,
-  excuses: ['started'],
   // The start of a replica is no request.
   roundsOf: () => [],
   holdBoot,

@@ -69,12 +69,19 @@ const noteEvent = (fields: string) => `await redis.xadd('receipt:events', '*', $
 
 /** A single worker logs its events in a stream, including that it has run out of jobs, as the libraries for queues do. */
 const receipt: Feature = {
-  schema: jobTable('receipt'),
-  writes: { send: startJob('receipt') },
+  schema: (id) => `create table receipt (id ${id}, status text default 'queued', starred boolean);`,
+  writes: {
+    send: { ...startJob('receipt'), capture: 'receipt' },
+    // The answer shows how far the job has got.
+    star: {
+      json: { id: '{receipt}' },
+      section: `return [200, (await query('update receipt set starred = true where id = $1 returning status', [request.body.id]))[0]];`,
+    },
+  },
   worker: {
     count: 1,
     section: working(
-      nextJob('receipt'),
+      claim('receipt', ''),
       perform('receipt'),
       markDone('receipt'),
       noteEvent(`'event', 'completed', 'job', job.id`),

@@ -62,6 +62,22 @@ const price: Feature = {
       await redis.set('price:cents', row.cents, 'EX', 3600);
       return [200, row];
     });`,
+  guards: {
+    // A slow read may store an old price, but only under a key that nobody looks up any more.
+    generations: {
+      sections: {
+        raise: `const [row] = await query('update price set cents = cents + 1 returning cents');
+          await redis.incr('price:generation');
+          return [200, row];`,
+        read: `const key = 'price:cents:' + Number(await redis.get('price:generation'));
+          const cached = await redis.get(key);
+          if (cached) return [200, { cents: Number(cached) }];
+          const [row] = await sql('select cents from price');
+          await redis.set(key, row.cents, 'EX', 3600);
+          return [200, row];`,
+      },
+    },
+  },
   holds: (aftermath) => showsStoredValue(aftermath, 'price', 'cents'),
 };
 

@@ -223,6 +223,7 @@ const purchase: Feature = {
   writes: {
     order: {
       json: { key: '{uuid}' },
+      retries: 1,
       section: `const [earlier] = await query('select answer from purchase_key where key = $1', [request.body.key]);
         if (earlier) return [200, earlier.answer];
         ${createOrder}
