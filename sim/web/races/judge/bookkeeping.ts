@@ -133,7 +133,10 @@ export function isOnlyTouched(difference: DataDifference, evidence: ComparisonEv
   );
 }
 
-/** Whether a difference may merely record an attempt: a file, a sum in statistics, a surplus row after a refusal, or what a worker writes after a fault. */
+/**
+ * Whether a difference may merely record an attempt: a file, a sum in statistics, a surplus row after a refusal, or what a worker writes
+ * after a fault.
+ */
 export function mayRecordAttempt(
   difference: DataDifference,
   { seen, serial, routine }: ComparisonEvidence,
@@ -151,7 +154,7 @@ export function mayRecordAttempt(
   );
 }
 
-/** A key that a refused request has removed, such as the lock of another, does not come back with time. */
+/** Whether an expiry may soon undo a difference. A key that a refused request has removed, such as another's lock, does not come back. */
 export function mayHeal(difference: DataDifference, evidence: ComparisonEvidence): boolean {
   return (
     (hasFault(evidence.seen) || difference.observed?.after !== undefined) &&

@@ -116,14 +116,11 @@ export class FreshReferences implements SerialReferences {
       return fit.deviations.length === 0 || fails(other) ? other : fit;
     };
     // Learning what reads change takes another fresh start, so it is only done if that may matter.
-    const first = seen.probes.some(({ footprint }) => writtenBy(footprint).length > 0)
-      ? undefined
-      : await fitWith(new Routine());
-    return {
-      seen,
-      fit:
-        first && !isHiddenFromProbes(first, seen) ? first : await fitWith(await this.#routineOf(experiment)),
-    };
+    if (seen.probes.every(({ footprint }) => writtenBy(footprint).length === 0)) {
+      const fit = await fitWith(new Routine());
+      if (!isHiddenFromProbes(fit, seen)) return { seen, fit };
+    }
+    return { seen, fit: await fitWith(await this.#routineOf(experiment)) };
   }
 
   #samplersFor(experiment: Experiment, seen: Observed): [SerialSampler, SerialSampler] {
