@@ -72,6 +72,15 @@ const sampling: SerialBehaviour = (count, run, inTurn) => {
   return seen(calls, counted(count), { hasTossedCoins: true });
 };
 
+/** With its usual coins, a request also adds a row to a log. */
+const rarelyLogging: SerialBehaviour = (count, _run, inTurn) => {
+  const isLogged = count > 0 && !inTurn?.flipsCoins;
+  const footprint = isLogged ? [access('w db/log', 0, { syntax: { command: 'insert' } })] : [];
+  return seen([call(200, 0, { footprint })], [...counted(count), ...(isLogged ? added('log', 1) : [])], {
+    hasTossedCoins: true,
+  });
+};
+
 const counting: SerialBehaviour = (count) =>
   seen(
     times(count, () => ok),
@@ -405,8 +414,24 @@ const examples: Record<ExcuseName, Examples> = {
     reports: [['a lost increment next to a heartbeat', beating('db/visits'), 'data']],
   },
   sampled: {
-    excuses: [['a table that gets a sample of the reads', tracing(false), 'passed']],
-    reports: [['a lost row in such a table, if a request reads it', tracing(true), 'data']],
+    excuses: [
+      [
+        'a crash before a row that is only added by chance',
+        seen([killed()], counted(1)),
+        rarelyLogging,
+        'passed',
+      ],
+      ['a table that gets a sample of the reads', tracing(false), 'passed'],
+    ],
+    reports: [
+      [
+        'a crash before such a row, if a request reads it',
+        seen([killed()], counted(1), { earlier: [read(0)] }),
+        rarelyLogging,
+        'data',
+      ],
+      ['a lost row in such a table, if a request reads it', tracing(true), 'data'],
+    ],
   },
   overload: {
     excuses: [

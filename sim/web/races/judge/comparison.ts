@@ -48,6 +48,7 @@ export class Comparison {
   protected readonly isReversible: boolean = true;
   /** False once other random numbers have made an order take another course. */
   #mayFlipCoins = true;
+  readonly #byChance: string[] = [];
   readonly #sampled = new Map<string, Sampled>();
 
   constructor(system: TestedSystem, experiment: Experiment, means: ComparisonMeans) {
@@ -170,7 +171,14 @@ export class Comparison {
     return fitOf(
       seen,
       runs,
-      { ...this.system, ...others, orders, noise, claimed: this.system.excusesOf(this.#experiment) },
+      {
+        ...this.system,
+        ...others,
+        orders,
+        noise,
+        byChance: this.#byChance,
+        claimed: this.system.excusesOf(this.#experiment),
+      },
       (difference, evidence) =>
         excuses.find(
           (row) => row.covers(difference, evidence) && !controls.hasRefuted(row, difference, compared),
@@ -216,6 +224,7 @@ export class Comparison {
     this.isRepeatable &&= repeated !== undefined;
     if (repeated === undefined) return;
     this.#mayFlipCoins = repeated.hasFlippedCoins;
+    this.#byChance.push(...repeated.byChance);
     const runs = serialRunsOf(order, [...samples, repeated.sample], this.system);
     const hasIds = this.isReversible && runs.noise.some(({ reason }) => reason === 'id');
     const reversed = hasIds && (await this.runsOf(order.toReversed(), sampled.awaitsBackground));

@@ -42,6 +42,8 @@ export interface JudgeContext extends Declarations, OtherRequests {
   readonly claimed: readonly ExcuseName[];
   /** The serial orders of these requests that have been run so far. */
   readonly orders: readonly SerialRuns[];
+  /** The tables to which these requests add rows with some random numbers, and not with others. */
+  readonly byChance: readonly string[];
   /** The fields that vary in any order of these requests. */
   readonly noise: readonly Omission[];
 }

@@ -132,11 +132,15 @@ export const excuseTable: readonly (Excuse | Exclusion)[] = [
     appliedIn: 'agenda.ts',
   },
 
-  // The same read, sent again and again during the survey, only sometimes adds a row.
+  // The same read, sent again and again during the survey, only sometimes adds a row (`survey/sampled-logs.ts`). For a rare
+  // sample, the control is a serial order with other random numbers.
   {
     name: 'sampled',
     basis: 'control run',
-    appliedIn: 'survey/sampled-logs.ts',
+    covers: ofLeftovers(
+      (difference, evidence) =>
+        evidence.byChance.includes(changeOf(difference).place) && !isQueried(difference, evidence),
+    ),
   },
 
   // For the next five rows, the control is the serial order that leaves the request out or also refuses it. It must explain all data.

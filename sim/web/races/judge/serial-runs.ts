@@ -3,6 +3,7 @@
 import type { Observed } from '../observation.ts';
 import { callsOf, hasSucceeded, outlineOf } from '../observation.ts';
 import type { Omission } from '../results.ts';
+import { sampledBetween } from '../survey/sampled-logs.ts';
 import { idColumns, withVaryingIds } from './ids.ts';
 import type { FieldPath } from './noise.ts';
 import { generalized, leavesOf, Varying } from './noise.ts';
@@ -76,17 +77,19 @@ function readablePathOf([part, index, ...rest]: FieldPath, { calls, probes }: Ob
 /**
  * Repeats a serial run. Other random numbers show what varies, so the same ones are only used if others change what the requests do, as
  * when a trace is sampled.
- * @returns undefined if the repetition takes another course in any case
+ * @returns the run, and the tables that get rows by chance. Undefined if the repetition takes another course in any case
  */
 export async function repeatRun(
   first: Observed,
   play: (flipsCoins: boolean) => Promise<Observed>,
   mayFlipCoins = true,
 ) {
+  let byChance: string[] = [];
   for (const hasFlippedCoins of mayFlipCoins ? [true, false] : [false]) {
     const sample = await play(hasFlippedCoins);
-    if (outlineOf(sample) === outlineOf(first)) return { sample, hasFlippedCoins };
+    if (outlineOf(sample) === outlineOf(first)) return { sample, hasFlippedCoins, byChance };
     if (!sample.hasTossedCoins) break;
+    byChance = sampledBetween(first, sample);
   }
   return undefined;
 }

@@ -43,14 +43,14 @@ export async function judgeSerially(
   return { seen, fit, suspects: [suspect], omissions: fit.omissions };
 }
 
-/** The excuses whose evidence is what the reads of the survey have changed. */
-const restingOnReads: readonly Omission['reason'][] = ['routine', 'arrival', 'gauge'];
+/** The excuses for which a single experiment may lack the evidence. */
+const handedOn: readonly Omission['reason'][] = ['routine', 'arrival', 'gauge', 'sampled'];
 
 function routineIn({ omissions, deviations }: Fit): string[] {
   const wrong = deviations.flatMap((each) => (each.part === 'data' ? changeOf(each).place : []));
-  return distinctBy(
-    omissions.flatMap(({ reason, path }) => (restingOnReads.includes(reason) ? path : [])),
-  ).filter((entry) => !wrong.some((place) => isIgnored(place, [entry])));
+  return distinctBy(omissions.flatMap(({ reason, path }) => (handedOn.includes(reason) ? path : []))).filter(
+    (entry) => !wrong.some((place) => isIgnored(place, [entry])),
+  );
 }
 
 const mayFade = ({ deviations }: Fit): boolean =>

@@ -6,7 +6,7 @@
 import { addTo } from '../../../check/collections.ts';
 import type { Access } from '../../../engine/world/programs/accesses.ts';
 import { changedBy, isSql } from '../../../engine/world/programs/footprints.ts';
-import type { Observed } from '../observation.ts';
+import type { Call, Observed } from '../observation.ts';
 import { hasSucceeded, statusOf } from '../observation.ts';
 
 export class SampledLogs {
@@ -22,21 +22,30 @@ export class SampledLogs {
         if (!isAddition(access))
           for (const place of [...access.reads, ...access.writes]) this.#used.add(place);
     for (const call of all.filter((each) => each.isRead && hasSucceeded(each)))
-      addTo(
-        this.#additions,
-        `${call.operation.f} ${statusOf(call)}`,
-        changedBy(call.footprint.filter(isAddition)),
-      );
+      addTo(this.#additions, `${call.operation.f} ${statusOf(call)}`, additionsOf(call));
   }
 
   /** The sampled logs that are known so far, as entries for `ignore`. */
   get tables(): string[] {
-    const sporadic = [...this.#additions.values()].flatMap((calls) =>
-      [...new Set(calls.flat())].filter((table) => calls.some((tables) => !tables.includes(table))),
-    );
+    const sporadic = [...this.#additions.values()].flatMap(sporadicIn);
     return [...new Set(sporadic)].filter((table) => !this.#used.has(table));
   }
 }
+
+/** The tables to which a request has added rows in only one of two runs, although it has got the same status in both. */
+export const sampledBetween = (first: Observed, second: Observed): string[] =>
+  first.calls.flatMap((call, at) => {
+    const other = second.calls[at];
+    return call && other && statusOf(call) === statusOf(other)
+      ? sporadicIn([call, other].map(additionsOf))
+      : [];
+  });
+
+/** The tables that some of these lists have, and others lack. */
+const sporadicIn = (lists: readonly string[][]): string[] =>
+  [...new Set(lists.flat())].filter((table) => lists.some((tables) => !tables.includes(table)));
+
+const additionsOf = ({ footprint }: Call): string[] => changedBy(footprint.filter(isAddition));
 
 const isAddition = (access: Access): boolean =>
   isSql(access) && access.syntax?.command === 'insert' && access.reads.length === 0;
