@@ -2,7 +2,7 @@
 import type { ProcessHost } from '../../engine/world/programs/process-host.ts';
 import type { Untyped } from '../../sandbox/modules/node-internals.ts';
 import { cryptoPart } from './crypto/crypto.ts';
-import { fractionOf, lineHere, sourcesOf } from './crypto/randomness.ts';
+import { fractionOf, lineCalling, sourcesOf } from './crypto/randomness.ts';
 import { adaptIntrinsics } from './intrinsics/intrinsics.ts';
 import { addAsyncHooks } from './loop/async-hooks.ts';
 import { EventLoop } from './loop/event-loop.ts';
@@ -103,7 +103,8 @@ export function createRuntime(host: ProcessHost, options: ProcessOptions, contex
     globals: globalsOf(library, loop),
     /** Replaces the members of JavaScript's own objects in a context that would show the real machine. */
     adapt(global: Global): void {
-      const random = () => host.run.coins.toss(loop.tasks.current.task, fractionOf(host.random), lineHere);
+      const random = (): number =>
+        host.run.coins.toss(loop.tasks.current.task, fractionOf(host.random), () => lineCalling(random));
       adaptIntrinsics(global, { now: () => loop.clock.now(), random, timeZone: () => process.env.TZ });
       adaptAtomics(global, loop, threads);
     },

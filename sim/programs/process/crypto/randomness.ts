@@ -56,10 +56,19 @@ const isHashingPassword = (): boolean =>
 
 const callerHere = (): string | undefined => unguarded(() => whereIn(framesOf(stackHere()))?.file);
 
-/** The innermost line of the program or of its packages. */
-export function lineHere(): string {
-  const where = unguarded(() => whereIn(framesOf(stackHere())));
-  return `${where?.file.split(/[/\\]/).at(-1)}:${where?.line}`;
+/** The line that has called a running function. Some libraries draw a number for each letter of an id, so this formats no stack trace. */
+export function lineCalling(callee: () => unknown): string {
+  const { stackTraceLimit, prepareStackTrace } = Error;
+  Error.stackTraceLimit = 1;
+  Error.prepareStackTrace = (_, [site]) =>
+    `${site?.getFileName()?.split(/[/\\]/).at(-1)}:${site?.getLineNumber()}`;
+  try {
+    const holder = { stack: '' };
+    Error.captureStackTrace(holder, callee);
+    return holder.stack;
+  } finally {
+    Object.assign(Error, { stackTraceLimit, prepareStackTrace });
+  }
 }
 
 /** @param name is unique in the run, so that two threads differ even when shrinking has simplified all choices */
