@@ -225,6 +225,24 @@ describePairs({
     kind: 'collision',
     finding: /db\/account had value: 1; one at a time, it has value: 2/,
   },
+  'a loser that releases the lock, which lets a third request in': {
+    isKept: true,
+    service: (bug) => () => {
+      const unless = (other: string, own: string) =>
+        function* (): Steps<Reply> {
+          const isHolder = (yield* update('cache/lock', (old) => old || 1)) === 0;
+          const isAllowed = isHolder && (yield* read(other)) === 0;
+          if (isAllowed) yield* write(own, 1);
+          if (isHolder || bug) yield* write('cache/lock', undefined);
+          return isAllowed ? 200 : 409;
+        };
+      return { handlers: { sell: unless('db/lent', 'db/sold'), lend: unless('db/sold', 'db/lent') } };
+    },
+    setting: { hasServers: true, requests: { sell: 'POST /sell', lend: 'POST /lend' } },
+    kind: 'collision',
+    finding: /^race condition/,
+    requests: /^\w+ \w+ \w+$/,
+  },
   'a cancellation that meets the worker which ships the order': {
     isKept: true,
     service: shipping,

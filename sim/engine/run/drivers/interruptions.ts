@@ -36,6 +36,8 @@ interface Running {
 export class Interruptions {
   /** Resolves when the last operation that is to be held after a given access has got there, or has ended. Undefined from then on. */
   awaited: Promise<void> | undefined;
+  /** Set while a further operation is about to be sent. Held ones then wait for that, too, within their usual patience. */
+  expectsAnother = false;
   readonly #world: World;
   readonly #faults: Faults;
   readonly #footprints = new Map<string, Access[]>();
@@ -103,7 +105,7 @@ export class Interruptions {
       if (interruption?.on === 'response' && servedBy !== undefined)
         this.#strike(id, servedBy, { hold: () => () => {} });
       this.#unseen = this.#held.size > 0 ? this.#pendingForBackground() : [];
-      if (this.#unseen.length === 0) this.#releaseAll();
+      if (this.#unseen.length === 0 && !this.expectsAnother) this.#releaseAll();
     }
   }
 

@@ -24,7 +24,7 @@ import type {
 import { stillHolds, tryUntilRestored } from './kind.ts';
 import { endlessRefusalAfter, retryAfter } from './refusals.ts';
 import type { UsualCourse } from './schedules.ts';
-import { hasWaited } from './schedules.ts';
+import { hasWaited, withThirdRequest } from './schedules.ts';
 import { repairUs } from './serial.ts';
 
 /** Once this many schedules of an item have damaged data, the others can wait until that bug is fixed or accepted. */
@@ -103,7 +103,9 @@ export abstract class ScheduleSearch<S extends ScheduledSubject = ScheduledSubje
       fault ? { struck: { [operation.f]: [fault] } } : [],
     );
     if (round.some(isFaulty)) return [{ faults: 1 }, ...struck];
-    return [{ collisions: 1, collided: round.length > 1 ? [round.map(({ f }) => f).sort()] : [] }];
+    return [
+      { collisions: 1, collided: round.length > 1 ? [this.item.subject.round.map(({ f }) => f).sort()] : [] },
+    ];
   }
 
   /** What the first move of an order does when nothing disturbs it. */
@@ -152,7 +154,8 @@ export abstract class ScheduleSearch<S extends ScheduledSubject = ScheduledSubje
   async #tryGroup(order: Order, group: readonly Round[]): Promise<boolean> {
     const { tried } = this;
     const usualCalls = [...this.serial.values()].flatMap(callsOf);
-    for (const round of group) {
+    const rounds = [...group];
+    for (const round of rounds) {
       const grave = tried.suspects.filter(endsItem);
       tried.isCutShort =
         !this.context.isExhaustive &&
@@ -169,6 +172,11 @@ export abstract class ScheduleSearch<S extends ScheduledSubject = ScheduledSubje
         tried.suspects.push(
           suspect.experiment === judged.experiment ? this.#withUsualCause(suspect) : suspect,
         );
+      const third =
+        experiment.kind === 'collision' &&
+        judged.suspects.length === 0 &&
+        withThirdRequest(round, callsOf(judged.seen));
+      if (third) rounds.splice(rounds.indexOf(round) + 1, 0, third);
       if (order.length === 2 && hasWaited(judged.seen.calls[1]!, usualCalls)) break;
     }
     return true;

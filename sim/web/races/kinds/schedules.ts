@@ -20,9 +20,9 @@ import {
   readBy,
   writtenBy,
 } from '../../../engine/world/programs/footprints.ts';
-import { type ClientMove, type Round, roundUs } from '../experiment.ts';
+import { type ClientMove, type Round, roundUs, unscheduled } from '../experiment.ts';
 import type { Lab } from '../lab/lab.ts';
-import { withValues } from '../moves.ts';
+import { duplicateOf, withValues } from '../moves.ts';
 import type { Call } from '../observation.ts';
 import { durationUsOf } from '../observation.ts';
 import type { TestedSystem } from '../system.ts';
@@ -167,6 +167,23 @@ export function lockCheckSchedules([first, second]: Round, calls: readonly Call[
     [heldAfter(second!, rivalCheck, theirs), heldAfter(first!, read, mine)],
     ...(inStep ? [[heldAt(first!, numbersOf([inStep, read], mine)), second!]] : []),
   ]);
+}
+
+/**
+ * The same schedule with a third request, if the rival has failed to take a lock, and has then changed it while the lead still held it. Such a
+ * release does no harm until another request gets in.
+ */
+export function withThirdRequest(round: Round, [lead, rival]: readonly Call[]): Round | undefined {
+  if (round.length !== 2 || round[0]!.interrupt?.after === undefined) return undefined;
+  const lost = writtenBy(rival!.footprint.filter(({ committedUs }) => committedUs === undefined));
+  const isHeldAt = (atUs: number, place: string) =>
+    changedBy(lead!.footprint.filter((access) => access.atUs < atUs)).includes(place) &&
+    writtenBy(lead!.footprint.filter((access) => access.atUs > atUs)).includes(place);
+  const releases = (access: Access) =>
+    changedBy([access]).some((place) => lost.includes(place) && isHeldAt(access.atUs, place));
+  if (!rival!.footprint.some(releases) || rival!.footprint.length >= lead!.footprint.length) return undefined;
+  const delayUs = Math.ceil(rival!.operation.returnUs! - lead!.operation.callUs!) + roundUs;
+  return [...round, { ...duplicateOf(unscheduled(round[1]!), 't'), delayUs }];
 }
 
 /** Whether a rival has got stuck while the lead was held, for much longer than it ever pauses by itself. */

@@ -259,6 +259,7 @@ export abstract class Bench {
         restore();
       }
       running.push(this.send(move, patience));
+      this.interruptions.expectsAnother = running.length < round.length;
     }
     return Promise.all(running);
   }
