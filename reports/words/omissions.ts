@@ -24,6 +24,7 @@ const titles: Readonly<Record<Omission['reason'], string>> = {
   overlap: 'reads during a write',
   'mid-job': 'the bodies of responses while a job is half done',
   'second-success': 'second successes that change and return nothing new',
+  hung: 'later reads that a hang has left without a response',
   throttled: 'later reads that a rate limit has turned away',
   rejected: 'reads that were rejected after a fault (was the login lost?)',
   expired: 'collisions during which a session or another deadline has run out',

@@ -138,6 +138,7 @@ export type ExcuseName =
   | 'overlap'
   | 'mid-job'
   | 'second-success'
+  | 'hung'
   | 'throttled'
   | 'rejected'
   | 'expired'

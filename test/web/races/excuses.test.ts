@@ -104,6 +104,12 @@ const probed = (observation: Observed, status: number) => ({ ...observation, pro
 const probedCounter: SerialBehaviour = (count) => probed(counter(count, 0), 200);
 const probedTransfer: SerialBehaviour = (count) => probed(transfer(count, 0), 200);
 
+const hanging = (count: number): Observed => ({
+  ...counter(count, 0),
+  probes: [{ ...read(0), operation: { ...read(0).operation, type: 'info', answer: undefined } }],
+  hasHung: true,
+});
+
 /** A request by itself is rejected after a wait, and before it only if the session is invalid from the beginning. */
 const sessionEnding =
   (statusAtOnce: number) =>
@@ -618,6 +624,18 @@ const examples: Record<ExcuseName, Examples> = {
         'a link that is removed, and signs in twice',
         seen([call(200, { jwt: 8 }), call(200, { jwt: 9 })], removed),
         (count, run) => once(call(200, { jwt: run }), 401, removed)(count, run),
+        'data',
+      ],
+    ],
+  },
+  hung: {
+    excuses: [['a later read that hangs', hanging(2), probedCounter, 'passed']],
+    reports: [
+      ['a lost increment before a read that hangs', hanging(1), probedCounter, 'data'],
+      [
+        'a later read that gets no response without a hang',
+        { ...hanging(2), hasHung: false },
+        probedCounter,
         'data',
       ],
     ],

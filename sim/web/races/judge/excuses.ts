@@ -214,6 +214,12 @@ export const excuseTable: readonly (Excuse | Exclusion)[] = [
       isHarmless(difference.index, evidence),
   },
 
+  // A probe that a hang has left unanswered says nothing about the data. The check `requests-answered` reports the hang.
+  {
+    name: 'hung',
+    basis: 'declaration',
+    covers: ofProbe((probe, _, { seen }) => seen.hasHung === true && probe.operation.answer === undefined),
+  },
   // A status such as 429 declares that a response says nothing about the data.
   {
     name: 'throttled',
