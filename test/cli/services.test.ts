@@ -1,5 +1,5 @@
 /** What real servers leave behind, and what the program says when they cannot run. */
-import { execFileSync, spawn } from 'node:child_process';
+import { execFileSync, spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import {
   chmodSync,
@@ -29,6 +29,20 @@ recovery: 1s
 
 const isRoot = process.getuid?.() === 0;
 
+/** Node and skerry, or copies of them in a folder if an account cannot reach them, as in the home of root. */
+function programFor(account: object, folder: string): string[] {
+  const program = [process.execPath, main];
+  const [node, skerry] = program.map(
+    (file) => spawnSync('test', ['-r', file], { cwd: folder, ...account }).status === 0 && file,
+  );
+  const copy = join(folder, 'installed');
+  mkdirSync(copy);
+  if (!node) execFileSync('cp', [process.execPath, join(copy, 'node')]);
+  if (!skerry) execFileSync('cp', ['-R', 'dist', 'sim', 'node_modules', 'package.json', copy]);
+  execFileSync('chmod', ['-R', 'a+rX', copy]);
+  return [node || join(copy, 'node'), skerry || join(copy, 'dist/skerry.js')];
+}
+
 /** A project, and a temporary folder of its own. */
 function project() {
   const folder = mkdtempSync(join(tmpdir(), 'skerry-servers-'));
@@ -37,11 +51,14 @@ function project() {
   mkdirSync(temporary);
   for (const path of [folder, temporary]) chmodSync(path, 0o777);
   writeFileSync(join(folder, 'idle.yaml'), scenario);
-  const start = (seeds: number, env: object = {}, { wrapper = [] as string[], account = {} } = {}) => {
+  const start = (
+    seeds: number,
+    env: object = {},
+    { wrapper = [] as string[], account = {}, program = [process.execPath, main] } = {},
+  ) => {
     const [command, ...args] = [
       ...wrapper,
-      process.execPath,
-      main,
+      ...program,
       'run',
       'idle.yaml',
       '--seeds',
@@ -93,10 +110,13 @@ describe.skipIf(!hasServers)(`real servers (${withoutServers})`, () => {
   );
 
   test('run for an ordinary user without a home', async () => {
-    const { start, folders } = project();
+    const { start, folder, folders } = project();
     const idOf = (option: string) => Number(execFileSync('id', [option, 'nobody']));
     const account = isRoot ? { uid: idOf('-u'), gid: idOf('-g') } : {};
-    expect(await start(2, { HOME: '/dev/null', XDG_CACHE_HOME: '' }, { account }).ended).toMatchObject({
+    const program = programFor(account, folder);
+    expect(
+      await start(2, { HOME: '/dev/null', XDG_CACHE_HOME: '' }, { account, program }).ended,
+    ).toMatchObject({
       status: 0,
     });
     await expect.poll(folders).toEqual([]);
