@@ -1,6 +1,6 @@
 /** Every event of a run, next to its diagram; and what the chosen one changed, caused, and depended on. */
 
-import { useEffect, useMemo, useRef, useState } from 'preact/hooks';
+import { useEffect, useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks';
 import { countWhile } from '../../sim/check/collections.ts';
 import type { TraceEvent } from '../../sim/engine/index.ts';
 import { traceEventText } from '../words/events.ts';
@@ -88,7 +88,8 @@ function Events({ run, event, onSelect, model }: EventsViewProps & { readonly mo
     else return false;
     return true;
   };
-  useEffect(() => {
+  // A later effect would leave a moment in which a key still moves on from the previous event.
+  useLayoutEffect(() => {
     const listen = (pressed: KeyboardEvent) => {
       if (onKey(pressed)) pressed.preventDefault();
     };
