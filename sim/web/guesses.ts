@@ -156,6 +156,8 @@ export const guesses = {
   exampleFile: text(/^\.?(env[._-](example|sample|template|dist)([._-]\w+)?|(example|sample)[._-]env)$/, '.env.sample'),
   notProgram: text(/\b(tests?|fixtures|examples?)\b|\.(d|min|spec)\.\w+$/, 'fixtures'),
   packagesFolder: list('apps', 'packages', 'services'),
+  taskContainer: words(/\b(migrat\w+|seed\w*|init|setup)\b/, 'db-migrate'),
+  serviceWord: words(/\b(services?|svc|srv|server|api|app)\b/, 'service'),
 
   // Variables
   databaseVariable: text(/(?:^|_)(REDIS|POSTGRES(?:QL)?|PG|DATABASE|DB)_?(.*)$/, 'APP_DB_HOST'),

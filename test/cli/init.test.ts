@@ -124,6 +124,29 @@ describe('skerry init', slow, () => {
     },
   );
 
+  test('starts the services of a workspace, repairs or leaves out those that fail, and names a missing host', async () => {
+    const serving = (answer: string, place: string) =>
+      `require('http').createServer(async ({ url }, response) => response.writeHead(${answer}).end()).listen(${place});`;
+    const { skerry, scenario } = project('several', {
+      'package.json': '{ "workspaces": ["*"] }',
+      ...Object.fromEntries(['shop', 'stock', 'wiki'].map((name) => [`${name}/package.json`, '{}'])),
+      'openapi.yaml': `{ openapi: 3.0.0, info: { title: t, version: '1' }, paths: { /orders: { post: {} }, /quotes: { post: {} } } }`,
+      'shop/.env.example': 'STOCK_URL=http://localhost:81\nPRICES_URL=http://price_list:82',
+      'shop/server.js': serving(
+        `await fetch(url === '/orders' ? process.env.STOCK_URL : process.env.PRICES_URL).then(() => 201, () => 500)`,
+        '80',
+      ),
+      'stock/server.js': serving('200', `81, '127.0.0.1'`),
+      'wiki/server.js': `throw new Error('no licence'); ${serving('200', '83')}`,
+    });
+    const { out, error } = await skerry('init');
+    expect(out, error).toContain('1 of 2 writes');
+    expect(Object.keys(parse(scenario()).machines)).toEqual(['shop', 'stock']);
+    expect(out).toMatch(/wiki .*no licence/);
+    expect(out).toContain('price-list: { host: price_list, port: 82');
+    expect(out).not.toContain('stock.yaml');
+  });
+
   test('shows why a program does not start', async () => {
     const { skerry } = project('broken', { 'main.js': `throw new Error('no licence');` });
     const { code, out } = await skerry('init', 'main.js');

@@ -9,6 +9,7 @@ const folders = [
   'sim/init/learn/',
   'sim/web/routes/',
   'sim/init/reading/',
+  'sim/init/stack/',
   'sim/init/draft/',
   'sim/cli/init/',
 ];
@@ -18,6 +19,7 @@ const exemptFiles = [
   'routes/frameworks/',
   'reading/databases.ts',
   'reading/workspaces.ts',
+  'stack/signs.ts',
   'recording/vocabulary.ts',
 ];
 
@@ -33,6 +35,9 @@ const exemptDeclarations = [
     'ofTools',
     'isStartCommand',
     'confidential',
+    'builtImage',
+    'defaultsIn',
+    'localPath',
   ],
 ];
 
@@ -43,7 +48,7 @@ const exemptWords = Object.values({
     'html form name value json null true false openapi swagger options query mutation fragment scalar enum',
   types: 'object string uuid char text date timestamp',
   databases:
-    'postgres redis rediss host user database role schema regclass fkey restrict noscript does not exist support ssl migrate',
+    'postgres redis rediss host user database role schema regclass fkey restrict noscript does not exist support ssl migrate create table',
   javascript:
     'node modules listen serve error typeerror cannot undefined reading destructure iterable function map foreach reduce filter',
   validators: 'each must should have required property params',

@@ -2,8 +2,9 @@
 
 import { existsSync, realpathSync } from 'node:fs';
 import { mkdir, stat, writeFile } from 'node:fs/promises';
-import { basename, dirname, resolve, sep } from 'node:path';
+import { basename, dirname, parse, resolve, sep } from 'node:path';
 import { listed } from '../../engine/scenario/nearest.ts';
+import { readProject, type ServiceProject } from '../../init/reading/project.ts';
 import {
   asRelative,
   isFile,
@@ -14,6 +15,7 @@ import {
   startProgram,
 } from '../../init/reading/scripts.ts';
 import { serviceFolders } from '../../init/reading/workspaces.ts';
+import { readStack } from '../../init/stack/machines.ts';
 import { joinPath, relativePath, withSlashes } from '../../platform/paths.ts';
 import { shellWord } from '../../platform/shell.ts';
 import { UsageError, unwritable } from '../../platform/usage-error.ts';
@@ -75,21 +77,22 @@ async function initCommand(given: ParsedArgs, { terminal }: CommandContext): Pro
   const record = source?.endsWith('.har') ? resolve(source) : source;
   const budgetMs = milliseconds('budget', given.text('budget') ?? budgetDefault)!;
   const start = path !== undefined && isStartCommand(path) ? path : undefined;
-  const learn = async (folder: string, file: string, find: () => NodeCommand | UsageError) => {
+  const isRecorded = source?.endsWith('.har') === false;
+  const learn = async (folder: string, file: string, findProject: () => ServiceProject) => {
     const { initService } = await import('./service.ts');
-    const findStart = () => {
-      const found = find();
-      const isWatched =
-        start === undefined ? source?.endsWith('.har') === false : found instanceof NeedsWatching;
-      if (found instanceof UsageError && !isWatched) throw found;
-      return found;
-    };
     const named = start ?? (/\.ya?ml$/.test(path ?? '') ? undefined : path);
-    return initService({ folder, file, findStart }, terminal, { budgetMs, record, start: named });
+    return initService({ folder, file, findProject }, terminal, { budgetMs, record, start: named });
   };
+  const single = (found: NodeCommand | UsageError) => {
+    const isWatched = start === undefined ? isRecorded : found instanceof NeedsWatching;
+    if (found instanceof UsageError && !isWatched) throw found;
+    return readProject(found);
+  };
+  // A recorded command shows by itself which programs there are.
+  const several = (file = defaultScenario) => (isRecorded ? undefined : readStack(parse(file).name));
   const missing = (message: string) =>
     new UsageError(message, 'Specify its entry file: skerry init src/main.ts');
-  if (start !== undefined) return learn('.', defaultScenario, () => programOf(start));
+  if (start !== undefined) return learn('.', defaultScenario, () => single(programOf(start)));
   if (path === undefined ? existsSync(defaultScenario) : /\.ya?ml$/.test(path)) {
     const [folder, file] = [dirname(path ?? '.'), basename(path ?? defaultScenario)];
     if (!existsSync(folder)) throw new UsageError(`the folder ${folder} does not exist`);
@@ -97,12 +100,16 @@ async function initCommand(given: ParsedArgs, { terminal }: CommandContext): Pro
     return learn(
       folder,
       file,
-      () => startProgram() ?? missing(`${file} has no machines, and no service was found`),
+      () =>
+        several(file) ??
+        single(startProgram() ?? missing(`${file} has no machines, and no service was found`)),
     );
   }
+  const stack = path === undefined ? several() : undefined;
+  if (stack !== undefined) return learn('.', defaultScenario, () => stack);
   const { program, folder } = path === undefined ? findService() : { program: programAt(path), folder: '.' };
   if (program !== undefined || (record !== undefined && path === undefined))
-    return learn(folder, defaultScenario, () => program ?? missing('no service was found'));
+    return learn(folder, defaultScenario, () => single(program ?? missing('no service was found')));
   if (record !== undefined) throw missing('--record needs a service, but none was found');
   return initProtocol(path ?? nameDefault, terminal);
 }

@@ -10,11 +10,11 @@ import {
   writeDraft,
 } from '../../init/learn/service.ts';
 import type { Database } from '../../init/reading/environment.ts';
-import type { NodeCommand } from '../../init/reading/scripts.ts';
+import type { ServiceProject } from '../../init/reading/project.ts';
 import { shippedPath } from '../../platform/installation.ts';
 import { joinPath } from '../../platform/paths.ts';
 import { shellWord } from '../../platform/shell.ts';
-import { badScenarios, type UsageError } from '../../platform/usage-error.ts';
+import { badScenarios } from '../../platform/usage-error.ts';
 import { containerCommands } from '../../programs/databases/container.ts';
 import { commandsToInstall } from '../../programs/databases/embedded/engine.ts';
 import { noteProject } from '../../programs/secrets/secrets.ts';
@@ -36,7 +36,7 @@ export async function initService(
   place: {
     readonly folder: string;
     readonly file: string;
-    readonly findStart: () => NodeCommand | UsageError;
+    readonly findProject: () => ServiceProject;
   },
   terminal: Terminal,
   options: LearningOptions,
@@ -44,7 +44,7 @@ export async function initService(
   const { palette, print } = terminal;
   const { folder } = place;
   noteProject('.');
-  const draft = await readService(place.file, place.findStart);
+  const draft = await readService(place.file, place.findProject);
   const [file, learntFile] = [joinPath(folder, place.file), joinPath(folder, draft.files.learntFile)];
   const argument = file === defaultScenario ? '' : ` ${shellWord(file)}`;
   const embedded = draft.project ? embeddedIn(draft.project) : [];

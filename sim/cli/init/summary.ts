@@ -6,9 +6,11 @@ import { startUpLines } from '../../../reports/terminal/unhealthy.ts';
 import { absenceLines } from '../../../reports/words/absences.ts';
 import { unsentLines } from '../../../reports/words/covered.ts';
 import { troubleLines } from '../../../reports/words/trouble.ts';
+import { missingHosts } from '../../init/draft/missing-hosts.ts';
 import { mockText } from '../../init/draft/mocks.ts';
 import type { RouteCoverage } from '../../init/learn/coverage.ts';
 import type { LearntRequest, ServiceKnowledge, SignIn } from '../../init/learn/knowledge.ts';
+import { sourceText } from '../../init/learn/recording/vocabulary.ts';
 import { featureName } from '../../init/learn/requests/names.ts';
 import { cureLines, listOf } from '../../init/learn/scenario/text.ts';
 import type { LearntService } from '../../init/learn/service.ts';
@@ -18,6 +20,7 @@ import { guesses } from '../../web/guesses.ts';
 import { asRequest, asWritten } from '../../web/http/requests/local-steps.ts';
 import { isWrite, titleOf } from '../../web/routes/route.ts';
 import type { Terminal } from '../terminal/terminal.ts';
+import { companionLines, missingHostLines } from './other-services.ts';
 
 /** About this many left-out routes are shown with their responses. */
 const examplesMax = 8;
@@ -82,13 +85,18 @@ export function summaryOf(
       ([name, machine]) => databaseLine(name, machine, trial, palette) ?? [],
     ),
     `${trouble ? doubt : good} ${entry}: ${machines[entry]!.run} ${trouble ?? `listens on port ${trial.port}`}`,
-    ...Object.entries(project?.workers ?? {}).map(([name, { run }]) => `${good} ${name}: ${run}`),
+    ...(project ? companionLines(project, trial, palette) : []),
     ...(trial.mocks ?? []).map((mock) => `${good} ${mockText(mock)}`),
     ...accountLines(knowledge?.signIn).map((line) => `${good} ${line}`),
     // Crashes that a mistake in the machines explains are no bugs.
     ...(knowledge
       ? routeLines({ ...knowledge, ...(trial.trouble?.cure && { bugs: new Map() }) }, coverage, palette, cut)
       : []),
+    ...missingHosts(trial.symptoms?.unreached ?? [], () => sourceText('.')).flatMap((missing) =>
+      missingHostLines(missing, Object.keys(machines)).map((line, at) =>
+        at === 0 ? `${doubt} ${line}` : line,
+      ),
+    ),
     ...absenceLines([trial.outside ?? {}]).map((line) => palette.faint(cut(`- ${line}`))),
     ...gaps.map((gap) => `${doubt} ${gap}`),
     ...(trouble && trial.health ? startUpLines([trial.health]) : []),
@@ -239,12 +247,13 @@ function routeLines(
 function databaseLine(
   name: string,
   { service, init = [] }: LearntService['machines'][string],
-  { tables }: TrialResult,
+  { tables, emptyDatabases = [] }: TrialResult,
   palette: Palette,
 ): string | undefined {
   if (service !== 'postgres') return service && `${palette.good('✓')} ${name}: Redis`;
   const [line, steps] = [`${name}: Postgres`, [init].flat().join(' and ')];
-  if (tables) return `${palette.good('✓')} ${line}, prepared by ${steps || 'the service itself'}`;
+  if (tables && !emptyDatabases.includes(name))
+    return `${palette.good('✓')} ${line}, prepared by ${steps || 'the service itself'}`;
   if (tables === undefined) return `${palette.faint('-')} ${line}${steps && `, with ${steps}`}`;
   return `${palette.doubt('?')} ${line} has no tables${steps && ` after ${steps}`}: put your migrations under "init"`;
 }

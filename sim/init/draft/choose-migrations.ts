@@ -1,13 +1,29 @@
-/** Finds out by experiment what prepares the database of a service. */
+/** Finds out by experiment what prepares the databases of a project. */
 import { problemLines } from '../../engine/scenario/problem.ts';
+import { type Database, databasesFor } from '../reading/environment.ts';
 import type { ServiceProject } from '../reading/project.ts';
-import type { StartResult, TriedDraft } from './tried.ts';
+import { type StartResult, subjectOf, type TriedDraft } from './tried.ts';
 
 const createsTablesAgain = (draft: TriedDraft | undefined): boolean =>
   JSON.stringify(draft?.trial?.health ?? {}).includes('already exists');
 
-const hasTables = ({ trial }: TriedDraft): boolean =>
-  Boolean(trial?.tables) && trial?.trouble?.cause.kind !== 'tables';
+/** Whether the `init` of a database may be what is wrong with a draft. */
+function isSuspect(draft: TriedDraft, { name }: Database): boolean {
+  const { project, problems, trial } = draft;
+  const isAmong = (some: readonly Database[]) => some.some((other) => other.name === name);
+  if (trial === undefined) {
+    const hasFailed = (step: string) =>
+      problems.some(({ file }) => file === step || `./${file}/`.startsWith(`${step}/`));
+    const failed = project.databases.filter(({ init }) => init.some(hasFailed));
+    return failed.length === 0 || isAmong(failed);
+  }
+  const { tables, emptyDatabases = [], trouble } = trial;
+  if (tables === undefined) return isAmong(databasesFor(subjectOf(draft).env, project.databases));
+  const lacksTable = trouble?.cause.kind === 'tables' && (trouble.cure === undefined || name in trouble.cure);
+  return tables === 0 || emptyDatabases.includes(name) || lacksTable;
+}
+
+type ChosenDraft<Result extends StartResult> = TriedDraft<Result> & { readonly notes: readonly string[] };
 
 /**
  * Returns the first draft with which the service starts and has tables, or else the one that says most about what is wrong.
@@ -16,10 +32,24 @@ const hasTables = ({ trial }: TriedDraft): boolean =>
 export async function chooseMigrations<Result extends StartResult>(
   project: ServiceProject,
   tryDraft: (project: ServiceProject) => Promise<TriedDraft<Result>>,
-): Promise<TriedDraft<Result> & { readonly notes: readonly string[] }> {
-  const first = await tryDraft(project);
-  const postgres = project.databases.find(({ init }) => init.length > 0);
-  if (postgres === undefined) return { ...first, notes: [] };
+): Promise<ChosenDraft<Result>> {
+  let chosen: ChosenDraft<Result> = { ...(await tryDraft(project)), notes: [] };
+  const open = new Set(project.databases.filter(({ init }) => init.length > 0));
+  for (;;) {
+    const postgres = [...open].find((database) => isSuspect(chosen, database));
+    if (postgres === undefined) return chosen;
+    open.delete(postgres);
+    const next = await chooseFor(postgres, chosen, tryDraft);
+    chosen = { ...next, notes: [...chosen.notes, ...next.notes] };
+  }
+}
+
+async function chooseFor<Result extends StartResult>(
+  postgres: Database,
+  first: TriedDraft<Result>,
+  tryDraft: (project: ServiceProject) => Promise<TriedDraft<Result>>,
+): Promise<ChosenDraft<Result>> {
+  const hasTables = (draft: TriedDraft) => !isSuspect(draft, postgres);
   let last = first;
   let loaded = first.trial && first;
   // A service that migrates itself needs an empty database.

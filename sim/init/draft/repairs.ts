@@ -4,15 +4,16 @@ import { guesses } from '../../web/guesses.ts';
 import { preparations } from '../reading/databases.ts';
 import {
   type Database,
+  databasesFor,
   plausibleValue,
   settingFor,
   settingOf,
   usualDatabases,
   usualPorts,
 } from '../reading/environment.ts';
-import type { ServiceProject } from '../reading/project.ts';
-import { migrationCommands } from '../reading/scripts.ts';
-import type { StartResult, TriedDraft } from './tried.ts';
+import { type DraftProgram, programsOf, type ServiceProject } from '../reading/project.ts';
+import { migrationsIn } from '../stack/schemas.ts';
+import { type StartResult, subjectOf, type TriedDraft } from './tried.ts';
 import { afterMigration, keepsData } from './trouble.ts';
 
 /** Many programs report only the first thing that is missing, so several repairs may be needed. */
@@ -26,7 +27,8 @@ export async function tryWithRepairs<Result extends StartResult>(
 ): Promise<TriedDraft<Result>> {
   let last = await tryDraft(project);
   let repairs = repairsOf(last);
-  for (let tried = 0; tried < repairsMax && repairs.length > 0 && Date.now() < deadlineMs; tried += 1) {
+  const triesMax = repairsMax * programsOf(project).length;
+  for (let tried = 0; tried < triesMax && repairs.length > 0 && Date.now() < deadlineMs; tried += 1) {
     const next = await tryDraft(repairs.shift()!);
     if (isProgress(last, next)) [last, repairs] = [next, repairsOf(next)];
   }
@@ -43,7 +45,7 @@ function isProgress(last: TriedDraft, next: TriedDraft): boolean {
       JSON.stringify(after.trouble) !== JSON.stringify(before.trouble)
     );
   return before?.port === undefined
-    ? complaintIn(next) !== complaintIn(last)
+    ? complaintIn(next) !== complaintIn(last) || subjectOf(next).name !== subjectOf(last).name
     : next.project.databases !== last.project.databases;
 }
 
@@ -54,24 +56,34 @@ function repairsOf(draft: TriedDraft): ServiceProject[] {
   const { project, trial: { port, trouble, health } = {} } = draft;
   if (port !== undefined && trouble === undefined) return [];
   const { cause, cure } = trouble ?? {};
-  const { program } = project;
-  if (cause?.kind === 'tables')
-    return (cause.store === 'sqlite' ? migrationCommands() : [])
-      .filter((command) => keepsData(command) && !program.run.includes(command))
-      .map((command) => ({ ...project, program: { ...program, run: afterMigration(command, program.run) } }));
-  const address = cause?.kind === 'address' && Object.values(cure ?? {}).find(({ env }) => env)?.env;
+  const program = subjectOf(draft);
+  if (cause?.kind === 'tables') {
+    const asker = programsOf(project).find(({ name }) => cure?.[name]) ?? program;
+    return (cause.store === 'sqlite' ? migrationsIn(asker.folder) : [])
+      .filter((command) => keepsData(command) && !asker.run.includes(command))
+      .map((command) => withProgram(project, { ...asker, run: afterMigration(command, asker.run) }));
+  }
+  const callers = programsOf(project).filter(({ name }) => cause?.kind === 'address' && cure?.[name]?.env);
   const isLocal = port === undefined && health?.listened.some(({ address }) => address === '127.0.0.1');
   return [
-    ...(address ? [withEnv(project, address)] : []),
-    ...(isLocal && !project.isLocal ? [{ ...project, isLocal }] : []),
+    ...callers.map((caller) => withEnv(project, caller, cure![caller.name]!.env!)),
+    ...(isLocal && !program.isLocal ? [withProgram(project, { ...program, isLocal })] : []),
     ...withVariables(draft),
   ];
 }
 
-const withEnv = (project: ServiceProject, changes: object): ServiceProject => ({
-  ...project,
-  program: { ...project.program, env: { ...project.program.env, ...changes } },
-});
+function withProgram(project: ServiceProject, changed: DraftProgram): ServiceProject {
+  const [program, ...companions] = programsOf(project).map((other) =>
+    other.name === changed.name ? changed : other,
+  );
+  return { ...project, program: program!, companions };
+}
+
+const withEnv = (project: ServiceProject, program: DraftProgram, changes: object): ServiceProject =>
+  withProgram(project, { ...program, env: { ...program.env, ...changes } });
+
+const databasesIn = (draft: TriedDraft): Database[] =>
+  databasesFor(subjectOf(draft).env, draft.project.databases);
 
 function complaintIn({ trial, problems }: TriedDraft): string {
   const { stdout = [], stderr = [], crash = [] } = trial?.health ?? {};
@@ -80,8 +92,8 @@ function complaintIn({ trial, problems }: TriedDraft): string {
 }
 
 function wantedDatabase(draft: TriedDraft): Database | undefined {
-  const [{ project, trial }, complaint] = [draft, complaintIn(draft)];
-  const having = (wanted: string) => project.databases.find(({ service }) => service === wanted);
+  const [{ trial }, complaint] = [draft, complaintIn(draft)];
+  const having = (wanted: string) => databasesIn(draft).find(({ service }) => service === wanted);
   const absent = (['redis', 'postgres'] as const).find(
     (service) =>
       !having(service) &&
@@ -98,8 +110,9 @@ function wantedDatabase(draft: TriedDraft): Database | undefined {
     : { ...postgres, [key]: name };
 }
 
-function withDatabase({ project, trial }: TriedDraft, database: Database): ServiceProject {
-  const { program, databases } = project;
+function withDatabase(draft: TriedDraft, database: Database): ServiceProject {
+  const [{ project, trial }, program] = [draft, subjectOf(draft)];
+  const { databases } = project;
   const env = { ...program.env };
   const isNew = databases.every(({ service }) => service !== database.service);
   for (const name of [...Object.keys(env), ...(isNew ? (trial?.unset ?? []) : [])]) {
@@ -107,14 +120,13 @@ function withDatabase({ project, trial }: TriedDraft, database: Database): Servi
     if (value) env[name] = value;
   }
   return {
-    ...project,
-    program: { ...program, env },
-    databases: [...databases.filter(({ service }) => service !== database.service), database],
+    ...withEnv(project, program, env),
+    databases: [...databases.filter(({ name }) => name !== database.name), database],
   };
 }
 
 function withVariables(draft: TriedDraft): ServiceProject[] {
-  const { program, databases, unset, variables } = draft.project;
+  const [{ unset, variables }, program, databases] = [draft.project, subjectOf(draft), databasesIn(draft)];
   const read = draft.trial?.unset ?? [];
   const mentioned = new Set(guesses.variableInMessage.matchesIn(complaintIn(draft)).map(([name]) => name));
   const named = [...mentioned].filter((name) => read.includes(name) || variables.includes(name));
@@ -133,5 +145,5 @@ function withVariables(draft: TriedDraft): ServiceProject[] {
     draft.trial?.port === undefined && read.includes('NODE_ENV') ? [['NODE_ENV', 'production'] as const] : [];
   return [withoutTls, ...[named, suspects].map(changesTo), mode]
     .filter(({ length }) => length > 0)
-    .map((changes) => withEnv(draft.project, Object.fromEntries(changes)));
+    .map((changes) => withEnv(draft.project, program, Object.fromEntries(changes)));
 }

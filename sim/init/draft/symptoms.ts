@@ -17,7 +17,12 @@ export interface Unreached {
 export interface Symptoms {
   readonly unreached: Unreached[];
   /** The latest statement that has named a missing table. Those with which a migration tool begins do not count. */
-  missingTable?: { readonly store: Access['store']; readonly message: string; readonly isOfRequest: boolean };
+  missingTable?: {
+    readonly entry: string;
+    readonly store: Access['store'];
+    readonly message: string;
+    readonly isOfRequest: boolean;
+  };
 }
 
 /** SQLite has one code for all mistakes in a statement. */
@@ -51,11 +56,22 @@ export function watchSymptoms(world: World, symptoms: Symptoms): void {
     },
   });
   accesses.subscribe((access) => {
-    const { store, error, task, writes } = access;
+    const { host, store, error, task, writes } = access;
     const isOfRequest = task.operation !== undefined;
     if (symptoms.missingTable?.isOfRequest) return;
-    if (lacksTable(access)) symptoms.missingTable = { store, message: error!.message, isOfRequest };
-    else if (store === symptoms.missingTable?.store && writes.length > 0 && error === undefined)
+    if (lacksTable(access))
+      symptoms.missingTable = {
+        entry: world.machine(host).entry,
+        store,
+        message: error!.message,
+        isOfRequest,
+      };
+    else if (
+      store === symptoms.missingTable?.store &&
+      world.machine(host).entry === symptoms.missingTable.entry &&
+      writes.length > 0 &&
+      error === undefined
+    )
       delete symptoms.missingTable;
   });
 }

@@ -2,12 +2,12 @@
 import type { Trouble } from '../../../reports/words/trouble.ts';
 import type { UnhealthyProgram, Unsupported } from '../../engine/run/outcome.ts';
 import type { Problem } from '../../engine/scenario/problem.ts';
-import type { ServiceProject } from '../reading/project.ts';
+import type { DraftProgram, ServiceProject } from '../reading/project.ts';
 import type { Symptoms } from './symptoms.ts';
 
 /** How far a service has got in starting. */
 export interface StartResult {
-  /** The entry of `machines` that was taken for the service. */
+  /** The entry of `machines` that was taken for the service, or else the companion that has not started. */
   readonly entry?: string;
   /** The port of the service; absent if it has not listened where other machines can reach it. */
   readonly port?: number;
@@ -19,6 +19,8 @@ export interface StartResult {
   readonly trouble?: Trouble | undefined;
   /** How many tables Postgres had once the service listened, without those in which tools record their migrations. */
   readonly tables?: number;
+  /** The machines of Postgres that had none. */
+  readonly emptyDatabases?: readonly string[];
   readonly unsupported?: Pick<Unsupported, 'capability' | 'instead' | 'package'>;
   /** Why the run ended early, if it was not because of something unsupported. */
   readonly failure?: string;
@@ -30,3 +32,7 @@ export interface TriedDraft<Result extends StartResult = StartResult> {
   readonly problems: readonly Problem[];
   readonly trial?: Result;
 }
+
+/** The program that a trial tells about. */
+export const subjectOf = ({ project, trial }: TriedDraft): DraftProgram =>
+  project.companions.find(({ name }) => name === trial?.entry) ?? project.program;

@@ -4,6 +4,7 @@ import { isCommand } from '../../engine/scenario/machines/command.ts';
 import { guesses } from '../../web/guesses.ts';
 import {
   type Database,
+  databasesFor,
   plausibleValue,
   pointedAt,
   serviceAt,
@@ -27,6 +28,7 @@ export type WrittenMachines = Readonly<
     string,
     Partial<Pick<Database, 'service' | 'user' | 'database'>> & {
       readonly run?: string;
+      readonly env?: object;
       readonly init?: unknown;
     }
   >
@@ -46,7 +48,7 @@ export function troubleOf(
   { entry, port, symptoms, health, unset = [], unsupported }: StartResult,
   { working, rejected, failures }: RouteFates,
   machines: WrittenMachines,
-  migrations: (store: string) => readonly string[],
+  migrations: (store: string, machine: string) => readonly string[],
 ): Trouble | undefined {
   const hasStarted = port !== undefined;
   if (entry === undefined || (hasStarted && failures.length + rejected < Math.max(1, majority * working)))
@@ -56,13 +58,18 @@ export function troubleOf(
     ([name, { service, user = 'postgres', database = 'postgres' }]) =>
       service ? [{ name, service, user, database, init: [] }] : [],
   );
+  const databasesOf = (program: string) => databasesFor(machines[program]?.env ?? {}, databases);
   const { missingTable, unreached = [] } = symptoms ?? {};
-  if (missingTable !== undefined && (missingTable.isOfRequest || !hasStarted)) {
-    const { store, message: detail } = missingTable;
-    const name = store === 'sqlite' ? entry : databases.find(({ service }) => service === store)!.name;
+  if (
+    missingTable !== undefined &&
+    (missingTable.isOfRequest || (!hasStarted && missingTable.entry === entry))
+  ) {
+    const { store, message: detail, entry: asker } = missingTable;
+    const name =
+      store === 'sqlite' ? asker : databasesOf(asker).find(({ service }) => service === store)!.name;
     const { run = '', init = [] } = machines[name]!;
     const steps = [init].flat();
-    const migration = migrations(store)
+    const migration = migrations(store, name)
       .filter((command) => store !== 'sqlite' || keepsData(command))
       .find((command) => !run.includes(command) && !steps.includes(command));
     const step = migration ?? 'npm run migrate';
@@ -89,12 +96,14 @@ export function troubleOf(
   );
   const address = addresses.find(serviceOf) ?? addresses.find(({ variable }) => variable) ?? addresses[0];
   if (address !== undefined && (serviceOf(address) || failures.length > rejected || !hasStarted))
-    return { extent, detail, ...connectionTrouble(address, databases) };
+    return { extent, detail, ...connectionTrouble(address, databasesOf(address.entry)) };
   if (detail === undefined) return undefined;
   const isAlike =
     repeats.length + 1 >= majority * (working + rejected + failures.length - repeats.length - 1);
   if (named.length === 0 && !isAlike) return undefined;
-  const env = Object.fromEntries(named.map((name) => [name, plausibleValue(name, undefined, databases)]));
+  const env = Object.fromEntries(
+    named.map((name) => [name, plausibleValue(name, undefined, databasesOf(entry))]),
+  );
   return named.length > 0
     ? { extent, detail, cause: { kind: 'variables', names: named }, cure: { [entry]: { env } } }
     : {

@@ -25,6 +25,8 @@ const pauseMs = 50;
 const quotaWaitsMs = [61_000, 901_000];
 /** How long a program may take to start, or to return a connection after its response. */
 const patienceMs = 60_000;
+/** How long another program gets to come back after a crash. */
+const comebackMs = 3_000;
 /** Code and templates that are loaded on demand do not count as stored data. */
 const programFile = /node_modules|\.([cm]?[jt]s|map|html|hbs|ejs|pug|edge|lua)$/;
 /** With `NODE_DEBUG=skerry`, each attempt is printed. */
@@ -190,6 +192,7 @@ export class RequestSender {
     absences.onFailure = ({ refusal, name }) => {
       lacks = refusal ?? { capability: name, instead: 'add a mock for it' };
     };
+    const others = this.#simulated.serverMachines.filter((other) => other !== machine && other.up);
     watcher.begin(bodyText(outgoing));
     const response = await this.#asClient((sender) => send({ ...sender, operation }, outgoing), jar).catch(
       () => undefined,
@@ -202,6 +205,8 @@ export class RequestSender {
     const hasEnded = !machine.up || machine.boots !== boots;
     const crash = watcher.crash ?? (hasEnded ? 'the process ends' : undefined);
     if (hasEnded) await this.#restart();
+    // A wrong guess may also crash a service behind this one, which the next attempt needs again.
+    if (others.some(({ up }) => !up)) await world.sleep(comebackMs);
     const isToBlame =
       crash !== undefined && !lacks && (response === undefined || this.#isSecond('crash', request));
     const bug =

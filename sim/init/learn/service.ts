@@ -9,6 +9,7 @@ import { type Loaded, loadScenario } from '../../sweep/load/load.ts';
 import type { RequestSettings } from '../../web/http/requests/notation.ts';
 import { titleOf } from '../../web/routes/route.ts';
 import { chooseMigrations } from '../draft/choose-migrations.ts';
+import { withoutFailedCompanion } from '../draft/companions.ts';
 import { obstacleTo, withEngines } from '../draft/engines.ts';
 import { tryWithMocks } from '../draft/mocks.ts';
 import { tryWithRepairs } from '../draft/repairs.ts';
@@ -16,8 +17,8 @@ import type { TriedDraft } from '../draft/tried.ts';
 import { type RouteFates, troubleOf } from '../draft/trouble.ts';
 import { preparations } from '../reading/databases.ts';
 import { usualDatabases } from '../reading/environment.ts';
-import { programName, readProject, type ServiceProject } from '../reading/project.ts';
-import { migrationCommands, type NodeCommand } from '../reading/scripts.ts';
+import { programsOf, type ServiceProject } from '../reading/project.ts';
+import { migrationsIn } from '../stack/schemas.ts';
 import { coverageOf, type RouteCoverage, testsWrite } from './coverage.ts';
 import { noKnowledge, type ServiceKnowledge } from './knowledge.ts';
 import type { Say } from './recording/command.ts';
@@ -80,13 +81,10 @@ type SharedJob = Pick<TrialJob, 'recorded' | 'deadlineMs' | 'channel'>;
 
 /**
  * @param file the scenario in the working directory, which need not exist
- * @param findStart is only called if the scenario needs machines. It returns an error only if a command is to be watched
+ * @param findProject is only called if the scenario needs machines
  * @throws UsageError the project or the scenario cannot be read, or the scenario cannot take learnt requests
  */
-export async function readService(
-  file: string,
-  findStart: () => NodeCommand | UsageError,
-): Promise<ServiceDraft> {
+export async function readService(file: string, findProject: () => ServiceProject): Promise<ServiceDraft> {
   const files = await ScenarioFiles.read(file);
   const {
     requests,
@@ -114,7 +112,7 @@ export async function readService(
     const loading = await loadScenario(file);
     if (!loading.ok) throw badScenarios(loading.problems);
   }
-  const project = files.hasMachines ? undefined : withEngines(readProject(findStart()), machinesIn(files));
+  const project = files.hasMachines ? undefined : withEngines(findProject(), machinesIn(files));
   return { files, project, written: written ?? {}, earlier: settingsOf(files.earlier) ?? {} };
 }
 
@@ -235,9 +233,11 @@ async function tryDrafts(
   };
   try {
     if (draft.project === undefined) return { ...(await attempt(undefined)), notes: [] };
-    const chosen = await chooseMigrations(draft.project, (prepared) =>
-      tryWithRepairs(prepared, job.deadlineMs, attempt),
-    );
+    const choose = (project: ServiceProject) =>
+      chooseMigrations(project, (prepared) => tryWithRepairs(prepared, job.deadlineMs, attempt));
+    let chosen = await choose(draft.project);
+    for (let rest = withoutFailedCompanion(chosen); rest !== undefined; rest = withoutFailedCompanion(chosen))
+      chosen = await choose(rest);
     await writeDraft({ ...draft, project: chosen.project });
     const { madeUp, databases } = chosen.project;
     if (madeUp && !databases.some(({ init }) => init.includes(draft.files.schemaFile)))
@@ -300,7 +300,8 @@ async function tryDraft(
   if (!loading.ok) return { problems: loading.problems };
   const given = {
     ...{ ...shared, set, file: files.file },
-    target: written.target ?? (draft.project && `http://${programName}`),
+    target: written.target ?? (draft.project ? `http://${draft.project.program.name}` : earlier.target),
+    drafted: draft.project ? programsOf(draft.project).map(({ name }) => name) : [],
     signIn: writtenSignIn(written, earlier),
     written: Object.values(flowsIn(written)).flat(),
     earlier: earlierSteps(files.written, earlier),
@@ -318,10 +319,21 @@ async function tryDraft(
       return result;
     },
   );
-  const trouble = troubleOf(trial, fatesOf(trial.knowledge ?? noKnowledge()), machinesIn(files), (store) =>
-    store === 'sqlite' ? migrationCommands() : preparations(undefined).flat(),
+  const trouble = troubleOf(
+    trial,
+    fatesOf(trial.knowledge ?? noKnowledge()),
+    machinesIn(files),
+    (store, machine) => migrationsFor(store, machine, draft),
   );
   return { problems: [], trial: { ...trial, trouble } };
+}
+
+/** The commands that may create the tables of a machine. With several databases, a search of the whole project would find another's. */
+function migrationsFor(store: string, machine: string, { project, files }: ServiceDraft): string[] {
+  const isMeant = ({ name }: { readonly name: string }) => name === machine;
+  if (store === 'sqlite') return migrationsIn((project && programsOf(project).find(isMeant)?.folder) ?? '.');
+  const isAlone = Object.values(machinesIn(files)).filter(({ service }) => service === store).length === 1;
+  return (isAlone ? preparations(undefined) : (project?.databases.find(isMeant)?.alternatives ?? [])).flat();
 }
 
 function fatesOf(knowledge: ServiceKnowledge): RouteFates {

@@ -20,6 +20,7 @@ import { variablesIn } from '../../web/http/template.ts';
 import { RouteFinder } from '../../web/routes/finder.ts';
 import { programAt } from '../../web/routes/programs.ts';
 import { titleOf } from '../../web/routes/route.ts';
+import { companionStartMs, failingCompanion } from '../draft/companions.ts';
 import { type DraftMock, needsMock, type OutsideCalls, watchOutsideCalls } from '../draft/mocks.ts';
 import { type Symptoms, watchSymptoms } from '../draft/symptoms.ts';
 import type { StartResult } from '../draft/tried.ts';
@@ -30,7 +31,13 @@ import { forget, rehearse } from './rehearsal.ts';
 import { hasWorked, Interrupted, obstacleIn, type Reaction, type ServiceProbe } from './requests/reaction.ts';
 import { ReadWatcher } from './requests/reads.ts';
 import { TrialSession } from './requests/session.ts';
-import { postgresColumns, spreadSequences, sqliteColumns, tableCount } from './requests/tables.ts';
+import {
+  type Column,
+  postgresColumns,
+  spreadSequences,
+  sqliteColumns,
+  tableCount,
+} from './requests/tables.ts';
 import { isRequestTo } from './scenario/workload.ts';
 import { RequestSender } from './sender.ts';
 import { SessionGate } from './sign-in/gate.ts';
@@ -40,6 +47,8 @@ import { SignInSearch } from './sign-in/sign-in.ts';
 export interface TrialPlan extends GivenRequests {
   /** The URL to which the owner's scenario sends its requests. */
   readonly target: string | undefined;
+  /** The programs that skerry has drafted. Nothing is learnt unless all of them start. */
+  readonly drafted: readonly string[];
   /** What earlier trials of the same draft have learnt. */
   readonly knowledge: ServiceKnowledge;
   readonly recorded: ServiceRecording | undefined;
@@ -56,6 +65,10 @@ export interface TrialPlan extends GivenRequests {
 
 export interface TrialResult extends StartResult {
   readonly outside?: OutsideCalls;
+  /** The port of each other drafted program that listens. */
+  readonly companionPorts?: Readonly<Record<string, number | undefined>>;
+  /** The machines that have received a request. */
+  readonly called?: readonly string[];
   /** The mocks that were added for it. */
   readonly mocks?: readonly DraftMock[];
   readonly knowledge?: ServiceKnowledge;
@@ -153,7 +166,7 @@ export class ServiceTrial {
 
   async #runOnce(stage: keyof typeof keysOf): Promise<TrialResult> {
     const { scenario, catalogue } = this.#loaded;
-    const { knowledge, target = '' } = this.#plan;
+    const { knowledge, drafted, target = '' } = this.#plan;
     const envOf = ({ entry }: Machine) => (scenario.machines[entry] as ProgramSpec).env;
     // A run may start again, so these variables belong to its last attempt.
     let current:
@@ -165,22 +178,33 @@ export class ServiceTrial {
           finder: RouteFinder;
         }
       | undefined;
-    let found: { port?: number; tables?: number; isThrottled?: boolean } = {};
+    let found: { -readonly [Key in keyof TrialResult]: TrialResult[Key] } = {};
     const body = async (world: TestWorld) => {
-      const { candidates, watcher, finder } = current!;
+      const { simulated, candidates, watcher, finder } = current!;
       const machine = await awaitListener(world, candidates);
       if (machine === undefined) return;
-      current!.machine = machine;
+      if (entriesOf(scenario.machines, 'program').length > 1) await world.sleep(companionStartMs);
+      const companions = simulated.serverMachines.filter(
+        (other) => other !== machine && drafted.includes(other.entry),
+      );
+      const failing = await failingCompanion(world, companions);
+      current!.machine = failing ?? machine;
+      if (failing !== undefined) return;
+      found.companionPorts = Object.fromEntries(companions.map((other) => [other.entry, portsOf(other)[0]]));
       const [env, ports] = [envOf(machine), portsOf(machine)];
       const named = [URL.canParse(target) && new URL(target).port, env.PORT].map(Number);
       const port = named.find((wanted) => ports.includes(wanted)) ?? ports[0]!;
       found.port = port;
       // From now on, passwords are hashed cheaply.
       machine.world.programs.setUp.isUnderWay = false;
-      const [postgres] = postgresPrimaries(scenario.machines);
-      const columns =
-        postgres === undefined ? [] : await postgresColumns((text) => world.query(postgres, text));
-      if (postgres !== undefined) found.tables = tableCount(columns);
+      const servers = postgresPrimaries(scenario.machines);
+      const columns: Column[] = [];
+      for (const service of servers) {
+        const ofServer = await postgresColumns((text) => world.query(service, text));
+        columns.push(...(servers.length > 1 ? ofServer.map((column) => ({ ...column, service })) : ofServer));
+        found.tables = tableCount(columns);
+        if (tableCount(ofServer) === 0) found.emptyDatabases = [...(found.emptyDatabases ?? []), service];
+      }
       for (const database of machine.world.programs.sqlite.all)
         columns.push(...(await sqliteColumns(database)));
       const mailboxes = entriesOf(scenario.machines, 'mock').map(([name]) => name);
@@ -191,7 +215,10 @@ export class ServiceTrial {
         mailboxes,
         providers: providersIn(scenario.machines),
         startMs: machine.world.programs.startUs / 1000,
-        spreadIds: async () => postgres && world.query(postgres, spreadSequences).catch(() => {}),
+        spreadIds: async () => {
+          for (const [at, service] of servers.entries())
+            await world.query(service, spreadSequences(at)).catch(() => {});
+        },
         save: () => sender.save(),
         undo: () => sender.undo(),
         send: async (request, jar) => {
@@ -256,12 +283,18 @@ export class ServiceTrial {
         ...found,
         unsupported: { capability: `a fix in skerry (${defect})`, instead: 'please report this' },
       };
+    // Before the first request, it may be a companion that needs what is not simulated.
+    const asker = current?.simulated.serverMachines.find(
+      ({ id }) => id === unsupported?.host && drafted.includes(id),
+    );
+    const subject = (found.port === undefined && asker) || current?.machine;
     return {
       ...found,
-      ...(current && {
-        entry: current.machine.entry,
-        health: healthOf(current.machine, violations),
-        unset: [...current.machine.unsetVariables.keys()],
+      ...(subject && {
+        entry: subject.entry,
+        health: healthOf(subject, violations),
+        unset: [...subject.unsetVariables.keys()],
+        called: [...subject.world.programs.accesses.receivers],
       }),
       ...(unsupported && { unsupported }),
       ...(violations[0] && { failure: violations[0].message }),

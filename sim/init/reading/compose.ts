@@ -24,7 +24,7 @@ interface WrittenContainer {
   readonly volumes?: readonly (string | { readonly source?: string; readonly target?: string })[];
 }
 
-const composeFiles = ['compose.yaml', 'compose.yml', 'docker-compose.yaml', 'docker-compose.yml'];
+export const composeFiles = ['compose.yaml', 'compose.yml', 'docker-compose.yaml', 'docker-compose.yml'];
 
 /** The working directory, and the root of its workspace. */
 const projectFolders = (): string[] =>
@@ -60,16 +60,13 @@ export function readContainers(known: EnvironmentVariables): Container[] {
   );
 }
 
-function containerOf(
+export function containerOf(
   name: string,
   written: WrittenContainer,
   folder: string,
   known: EnvironmentVariables,
 ): Container {
   const { image = '', build, environment, volumes } = written;
-  const entries = Array.isArray(environment)
-    ? environment.map((line) => String(line).split(/=(.*)/s, 2) as [string, string?])
-    : Object.entries(environment ?? {});
   const initScripts = (volumes ?? [])
     .map((volume) => (typeof volume === 'string' ? volume.split(':') : [volume.source, volume.target]))
     .flatMap(([source, target]) =>
@@ -77,10 +74,15 @@ function containerOf(
         ? relativePath('.', resolve(folder, source))
         : [],
     );
-  return { name, image: build === undefined ? image : '', env: interpolated(entries, known), initScripts };
+  return {
+    name,
+    image: build === undefined ? image : '',
+    env: interpolated(entriesIn(environment), known),
+    initScripts,
+  };
 }
 
-function readServices(file: string): Readonly<Record<string, WrittenContainer | null>> {
+export function readServices(file: string): Readonly<Record<string, WrittenContainer | null>> {
   try {
     return parse(readFileSync(file, 'utf8'), { merge: true, logLevel: 'error' })?.services ?? {};
   } catch (error) {
@@ -88,15 +90,24 @@ function readServices(file: string): Readonly<Record<string, WrittenContainer | 
   }
 }
 
-/** Replaces `$NAME`, `${NAME}` and `${NAME:-default}`. A variable without a value takes the known one. */
-function interpolated(
+/** Compose takes variables as a map, or as a list of assignments. */
+export const entriesIn = (written: WrittenContainer['environment']): [string, unknown?][] =>
+  Array.isArray(written)
+    ? written.map((line) => String(line).split(/=(.*)/s, 2) as [string, string?])
+    : Object.entries(written ?? {});
+
+/** Replaces `$NAME`, `${NAME}` and `${NAME:-default}`. */
+export const filledIn = (text: string, known: EnvironmentVariables): string =>
+  text.replace(
+    /\$\{(\w+)(?::?-([^}]*)|:?\?[^}]*)?\}|\$([A-Z_]\w*)/g,
+    (_, name, fallback, bare) => known[name ?? bare] || (fallback ?? ''),
+  );
+
+/** A variable without a value takes the known one. */
+export const interpolated = (
   entries: readonly (readonly [string, unknown?])[],
   known: EnvironmentVariables,
-): EnvironmentVariables {
-  const reference = /\$\{(\w+)(?::?-([^}]*)|:?\?[^}]*)?\}|\$([A-Z_]\w*)/g;
-  const filled = (text: string) =>
-    text.replace(reference, (_, name, fallback, bare) => known[name ?? bare] || (fallback ?? ''));
-  return Object.fromEntries(
-    entries.map(([name, value]) => [name, filled(String(value ?? known[name] ?? ''))]),
+): EnvironmentVariables =>
+  Object.fromEntries(
+    entries.map(([name, value]) => [name, filledIn(String(value ?? known[name] ?? ''), known)]),
   );
-}

@@ -16,7 +16,7 @@ import {
 
 const signs = {
   postgres: {
-    image: /postgres(?!t)|postgis|timescale/,
+    image: /postgres(?!t)|postgis|timescale|pgvector/,
     client:
       /^(pg|pg-promise|postgres|slonik|@prisma\/adapter-pg|@mikro-orm\/postgresql|drizzle-orm\/(node-postgres|postgres-js))$/,
   },
@@ -35,6 +35,12 @@ const mappers = [
   '@nestjs/typeorm',
   '@nestjs/sequelize',
 ];
+
+/** The database that an image runs, unless it is only a tool for one. */
+export const serviceOfImage = (image: string): Database['service'] | undefined =>
+  (['postgres', 'redis'] as const).find(
+    (service) => signs[service].image.test(image) && !/exporter|backup/.test(image),
+  );
 
 export function findDatabases(
   code: Code,

@@ -45,6 +45,18 @@ export const serviceAt = (name: string, value: string): Database['service'] | un
       ['url', 'host', 'port'].some((part) => settingOf(name, value) === `${service} ${part}`),
   );
 
+/** The databases that a program's variables lead to. Of a kind that they do not name, it may use any. */
+export function databasesFor<Named extends Pick<Database, 'name' | 'service'>>(
+  env: object,
+  databases: readonly Named[],
+): Named[] {
+  const hosts = Object.values(env).map((value) => /^(?:\w+:\/\/(?:.*@)?)?([\w-]*)/.exec(value)![1]);
+  const named = databases.filter(({ name }) => hosts.includes(name));
+  return databases.filter(
+    (database) => named.includes(database) || named.every(({ service }) => service !== database.service),
+  );
+}
+
 /** Another address in the same form: a URL, a port, or a host that may have a port and a database. No password is kept. */
 export function pointedAt({ name, service, user, database }: Database, address: string): string {
   const [, scheme, port, path] = /^(?:([\w+]+):\/\/(?:.*@)?)?[^:/?]*(:\d+)?(\/[^?]*)?/.exec(address)!;
@@ -85,6 +97,10 @@ const settingsOf = ({ name, service, user = '', database = '' }: Database): Envi
         'postgres dialect': 'postgres',
         'postgres client': 'pg',
       };
+
+/** Such values are never copied, since even a number or a word from the code may be the real one. A setting such as TOKEN_TTL is no secret. */
+export const confidential =
+  /SECRET|(KEY|TOKEN|PASS(W(OR)?D|PHRASE|CODE)?|PWD|PIN|SALT|CREDENTIAL)S?(?![A-Z])(?!.*(TTL|EXPIR|LENGTH|ROUNDS|PREFIX|ENABLED))/i;
 
 const isSecret = (name: string): boolean => guesses.secret.test(name) || guesses.passwordVariable.test(name);
 /** Long enough for libraries that insist on 32 characters. */

@@ -9,12 +9,24 @@ import { Code } from './code.ts';
 import { exampleVariables, readContainers } from './compose.ts';
 import { findDatabases } from './databases.ts';
 import { type Database, environmentOf } from './environment.ts';
-import { isFile, type NodeCommand } from './scripts.ts';
+import type { OmittedService } from './omitted.ts';
+import { type EnvironmentVariables, isFile, type NodeCommand } from './scripts.ts';
+
+/** A program with a machine of its own. */
+export interface DraftProgram extends NodeCommand {
+  readonly name: string;
+  /** The folder of its package. */
+  readonly folder: string;
+  /** Whether it listens only on localhost. */
+  readonly isLocal?: boolean;
+}
 
 export interface ServiceProject {
-  readonly program: NodeCommand;
-  /** The programs that run beside it, by the names of their machines. */
-  readonly workers?: Readonly<Record<string, NodeCommand>>;
+  /** The service to which clients send their requests. */
+  readonly program: DraftProgram;
+  /** The workers and the other services that run beside it. */
+  readonly companions: readonly DraftProgram[];
+  readonly omitted: readonly OmittedService[];
   /** Set if the program is only a stand-in: why the start command cannot be simulated. */
   readonly refusal?: UsageError | undefined;
   /** Set if it comes from watching a command, and not from the project's files. */
@@ -22,15 +34,18 @@ export interface ServiceProject {
   /** The variables whose values were private, and have been made up. */
   readonly madeUp?: readonly string[];
   readonly databases: readonly Database[];
-  /** Whether the program listens only on localhost. */
-  readonly isLocal?: boolean;
   /** The variables that the program reads, and for which no value was found. */
   readonly unset: readonly string[];
   /** Every word in its code and example files that looks like the name of an environment variable. */
   readonly variables: readonly string[];
 }
 
-/** The machine of the service. */
+export const programsOf = ({ program, companions }: ServiceProject): DraftProgram[] => [
+  program,
+  ...companions,
+];
+
+/** The machine of a project's only service. */
 export const programName = 'app';
 
 /** @throws UsageError one of its files is invalid */
@@ -45,15 +60,22 @@ export function readProject(start: NodeCommand | UsageError): ServiceProject {
   const databases = findDatabases(code, containers, given);
   const { env, unset } = environmentOf(given, code.source, databases);
   return {
-    program: { ...start, env },
+    program: { ...start, name: programName, folder: '.', env },
+    companions: [],
+    omitted: [],
     databases,
     unset,
-    variables: [...Object.keys(given), ...new Set(code.source.match(/\b[A-Z][A-Z\d_]{3,}\b/g))],
+    variables: variableNames(given, code),
   };
 }
 
+export const variableNames = (given: EnvironmentVariables, { source }: Code): string[] => [
+  ...Object.keys(given),
+  ...new Set(source.match(/\b[A-Z][A-Z\d_]{3,}\b/g)),
+];
+
 /** The program's code. Without an entry file, a framework such as Next.js finds the project's files itself, so all are read. */
-function codeOf({ entry }: NodeCommand): Code {
+export function codeOf({ entry }: NodeCommand): Code {
   if (entry !== undefined) return new Code(entry);
   const files = foldersBelow(process.cwd(), 6).flatMap((folder) =>
     readdirSync(folder)

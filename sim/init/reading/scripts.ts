@@ -168,7 +168,7 @@ const scriptsLike = (guess: Guess): string[] =>
     .map((name) => `npm run ${name}`);
 
 /** The commands that can be simulated. If several run the same programs, only the first is kept. */
-function runnable(commands: readonly string[]): string[] {
+export function runnable(commands: readonly string[]): string[] {
   const keys = commands
     .map(tryLaunches)
     .map((launches) => Array.isArray(launches) && launches.map(({ file, args }) => [file, args]).join());
@@ -184,7 +184,10 @@ function tryLaunches(command: string): NodeLaunch[] | CommandError {
   }
 }
 
-function readManifest(): {
+/** @throws UsageError package.json is invalid */
+export function readManifest(): {
+  readonly name?: string;
+  readonly workspaces?: unknown;
   readonly main?: string;
   readonly scripts?: EnvironmentVariables;
   readonly dependencies?: object;

@@ -3,17 +3,23 @@ import { readdirSync } from 'node:fs';
 import { textIn } from '../../programs/commands/files.ts';
 import { guesses } from '../../web/guesses.ts';
 
-const framework = /"(express|fastify|koa|hono|restify|@hapi\/hapi|@nestjs\/core)"\s*:/;
+export const webFrameworks = ['express', 'fastify', 'koa', 'hono', 'restify', '@hapi/hapi', '@nestjs/core'];
+const framework = new RegExp(`"(${webFrameworks.join('|')})"\\s*:`);
 
-/** The folders near the working directory whose packages depend on a web framework. */
-export function serviceFolders(): string[] {
+/** The folders in which a repository usually has its packages. */
+export function nearbyFolders(): string[] {
   const inside = (parent: string) =>
     readdirSync(parent, { withFileTypes: true })
       .filter((entry) => entry.isDirectory() && !/^(\.|node_modules$)/.test(entry.name))
       .map(({ name }) => (parent === '.' ? name : `${parent}/${name}`));
-  const folders = inside('.')
+  return inside('.')
     .flatMap((folder) => (guesses.packagesFolder.values.includes(folder) ? inside(folder) : [folder]))
     .sort();
+}
+
+/** The folders near the working directory whose packages depend on a web framework. */
+export function serviceFolders(): string[] {
+  const folders = nearbyFolders();
   const using = (pattern: RegExp) =>
     folders.filter((folder) => pattern.test(textIn(`${folder}/package.json`)));
   // Next to an API, a Next.js application is usually only its front end.

@@ -9,7 +9,7 @@ import { type Dialect, QueryError, ScriptError } from './dialect.ts';
 import { type DatabaseEngine, DatabaseError, type Image } from './engine.ts';
 import { writeAtomically } from './real/cache.ts';
 import { foldersOfProcess, temporaryFolder, writingFiles } from './real/temporary.ts';
-import { upFiles, upPart } from './sql-migrations.ts';
+import { partForDatabase, upFiles, upPart } from './sql-migrations.ts';
 import { Standalone } from './standalone.ts';
 
 export interface InitScript {
@@ -32,7 +32,7 @@ const imagesMax = 4;
  * @throws ModuleError a file is missing
  */
 export function readSteps(
-  { init }: DatabaseSpec,
+  { init, database }: DatabaseSpec,
   dialect: Dialect,
   from: string,
 ): (InitScript | InitProgram)[] {
@@ -43,10 +43,13 @@ export function readSteps(
     if (isProgram) return [{ run: step, args: [], env: {} }];
     return filesAt(resolve(from, step), dialect.scriptEnding).map((file) => ({
       file,
-      text: upPart(
-        readFileSync(file, 'utf8')
-          .replace(/^\uFEFF/, '')
-          .replaceAll('\r\n', '\n'),
+      text: partForDatabase(
+        upPart(
+          readFileSync(file, 'utf8')
+            .replace(/^\uFEFF/, '')
+            .replaceAll('\r\n', '\n'),
+        ),
+        database,
       ),
     }));
   });

@@ -49,3 +49,30 @@ export function upPart(script: string): string {
     })
     .join('\n');
 }
+
+const connect = /^[ \t]*\\c(?:onnect)?[ \t]+["']?([\w-]+).*/gm;
+
+/** The databases to which a script for psql switches with `\connect`. */
+export const connectedDatabases = (script: string): string[] =>
+  [...script.matchAll(connect)].map(([, name]) => name!);
+
+/**
+ * What a script for a whole server does in one database: the parts that connect to it, or else the part before the first `\connect`.
+ * The lines keep their numbers.
+ */
+export function partForDatabase(script: string, database: string | undefined): string {
+  const connected = connectedDatabases(script);
+  if (database === undefined || connected.length === 0) return script;
+  let isInside = !connected.includes(database);
+  return script
+    .split('\n')
+    .map((line) => {
+      const [next] = connectedDatabases(line);
+      if (next !== undefined) isInside = next === database;
+      // A script often creates the next database just before it connects to it.
+      return isInside && next === undefined
+        ? line.replace(/^\s*(create|grant\b.* on)\s+database\b[^;]*;/i, '')
+        : '';
+    })
+    .join('\n');
+}

@@ -13,7 +13,10 @@ const failing = { working: 0, rejected: 0, failures: ['500 no', '500 no'] };
 const troubleWith = (result: StartResult, fates: Partial<RouteFates> = {}) =>
   troubleOf({ entry: 'app', port: 80, ...result }, { ...failing, ...fates }, machines, () => ['npm run up']);
 const noTable = (store: 'sqlite' | 'postgres') => ({
-  symptoms: { unreached: [], missingTable: { store, message: 'no such table', isOfRequest: true } },
+  symptoms: {
+    unreached: [],
+    missingTable: { entry: 'app', store, message: 'no such table', isOfRequest: true },
+  },
 });
 const refusedAt = (name: string, value: string) => ({
   symptoms: { unreached: [{ port: 5433, entry: 'app', variable: [name, value] as const }] },
@@ -67,8 +70,22 @@ test('a draft is repaired until its routes work, and never so that it ceases to 
   const home = process.cwd();
   process.chdir(folder);
   onTestFinished(() => process.chdir(home));
-  const program = { run: './api.js', entry: undefined, args: [], env: { DB_URL: 'localhost:5433' } };
-  const draft: ServiceProject = { program, databases: [], unset: [], variables: [] };
+  const program = {
+    name: 'app',
+    folder: '.',
+    run: './api.js',
+    entry: undefined,
+    args: [],
+    env: { DB_URL: 'localhost:5433' },
+  };
+  const draft: ServiceProject = {
+    program,
+    companions: [],
+    omitted: [],
+    databases: [],
+    unset: [],
+    variables: [],
+  };
   const { project } = await tryWithRepairs<StartResult>(draft, Number.POSITIVE_INFINITY, async (tried) => {
     const { run, env } = tried.program;
     if (run.includes('run migrate')) return { project: tried, problems: [], trial: {} };

@@ -1,7 +1,4 @@
 /** Each row of the table of guesses is useful: the code that uses it does the right thing with its example, and does not without the row. */
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { dirname, join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { tryWithRepairs } from '../../../sim/init/draft/repairs.ts';
 import { holderOf } from '../../../sim/init/draft/symptoms.ts';
@@ -28,12 +25,15 @@ import {
   workerScript,
 } from '../../../sim/init/reading/scripts.ts';
 import { serviceFolders } from '../../../sim/init/reading/workspaces.ts';
+import { isNamedAfter } from '../../../sim/init/stack/addresses.ts';
+import { packageParts } from '../../../sim/init/stack/packages.ts';
 import type { Untyped } from '../../../sim/sandbox/modules/node-internals.ts';
 import { guesses, someList } from '../../../sim/web/guesses.ts';
 import { graphql } from '../../../sim/web/routes/graphql.ts';
 import { openApi } from '../../../sim/web/routes/openapi.ts';
 import type { RouteReader } from '../../../sim/web/routes/reader.ts';
 import { type ServiceRoute, titleOf } from '../../../sim/web/routes/route.ts';
+import { inProject } from '../projects.ts';
 import {
   type FakeHandler,
   type FakeHandlers,
@@ -48,23 +48,6 @@ const startMs = Date.UTC(2026, 0, 1);
 const db = { name: 'db', service: 'postgres', user: 'ann', database: 'shop', init: [] } as const;
 
 // Projects
-
-async function inProject(files: Readonly<Record<string, string>>, read: () => unknown): Promise<unknown> {
-  const [before, root] = [process.cwd(), mkdtempSync(join(tmpdir(), 'skerry-guesses-'))];
-  // The two folders above a project may be its workspace.
-  const folder = join(root, 'projects', 'shop');
-  try {
-    for (const [file, text] of Object.entries({ 'package.json': '{}', ...files })) {
-      mkdirSync(dirname(join(folder, file)), { recursive: true });
-      writeFileSync(join(folder, file), text);
-    }
-    process.chdir(folder);
-    return await read();
-  } finally {
-    process.chdir(before);
-    rmSync(root, { recursive: true });
-  }
-}
 
 const withScript = (read: () => unknown) => (name: string) =>
   inProject({ 'package.json': JSON.stringify({ scripts: { [name]: 'node task.js' } }), 'task.js': '' }, read);
@@ -81,10 +64,10 @@ const whenRead = (name: string) => environmentOf({}, `process.env.${name}`, []).
 
 /** Whether a program gets to start that fails with this message for as long as it lacks a variable. */
 async function startsWithout(name: string, message: string): Promise<boolean> {
-  const program = { run: './server.js', entry: undefined, args: [], env: {} };
+  const program = { name: 'app', folder: '.', run: './server.js', entry: undefined, args: [], env: {} };
   const failure: Untyped = { unset: [name], health: { stderr: [message], listened: [] } };
   const { trial } = await tryWithRepairs(
-    { program, databases: [], unset: [], variables: [] },
+    { program, companions: [], omitted: [], databases: [], unset: [], variables: [] },
     Infinity,
     async (project) => ({
       project,
@@ -270,6 +253,8 @@ const cases: Record<keyof typeof guesses, Case> = {
   exampleFile: [(file) => inProject({ [file]: 'MODE=fast' }, exampleVariables), { MODE: 'fast' }],
   notProgram: [(folder) => preparedBy(`${folder}/schema.sql`, 'src/db/schema.sql'), ['./src/db/schema.sql']],
   packagesFolder: [(folder) => inProject({ [`${folder}/api/package.json`]: '{ "dependencies": { "koa": "2" } }' }, serviceFolders), ['apps/api']],
+  taskContainer: [(name) => inProject({ [`${name}/package.json`]: '{}', [`${name}/server.js`]: "require('pg')" }, () => packageParts().length), 0],
+  serviceWord: [(word) => isNamedAfter('STOCK_URL', `stock-${word}`), true],
 
   databaseVariable: [drafted, 'db'],
   addressVariable: [(name) => holderOf({ DRIVER: 'postgres', [name]: 'postgres' }, { host: 'postgres' })?.[0], 'STORE_HOST'],

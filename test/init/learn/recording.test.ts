@@ -150,8 +150,8 @@ describe('the programs of a watched command', () => {
     process.chdir(join(folder, 'watched'));
     return () => process.chdir(home);
   });
-  const program = { run: './api.js', entry: undefined, args: [], env: {} };
-  const guess = { program, databases: [], unset: [], variables: ['REGION'] };
+  const program = { name: 'app', folder: '.', run: './api.js', entry: undefined, args: [], env: {} };
+  const guess = { program, companions: [], omitted: [], databases: [], unset: [], variables: ['REGION'] };
   const [connected, listened] = [[{ host: 'pg.internal', port: 5544 }], { address: '::', atMs: 9 }];
   const watched = (pid: number, line: string, facts: Partial<WatchedProcess> = {}): WatchedProcess => {
     const [file, ...args] = line.split(' ');
@@ -178,7 +178,7 @@ describe('the programs of a watched command', () => {
       watched(7, 'build.js --watch', { ancestors: [1] }),
     )!;
     expect(found.program).toMatchObject({ run: './api.js', args: ['--fast'] });
-    expect(Object.entries(found.workers!)).toMatchObject([['jobs', { run: './jobs.js' }]]);
+    expect(found.companions).toMatchObject([{ name: 'jobs', run: './jobs.js' }]);
     expect(found.databases).toMatchObject([{ init: ['node ./migrate.js'], alternatives: [['./s.sql']] }]);
   });
 

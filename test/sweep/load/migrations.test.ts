@@ -74,7 +74,11 @@ test.each([
   ],
   ['a service that never starts keeps the first guess', { a: {}, '': {} }, ['a']],
 ])('in skerry init, %s', async (_, trials: Record<string, object>, expected) => {
-  const project = { databases: [{ init: ['a'], alternatives: [['b']] }] } as unknown as ServiceProject;
+  const project = {
+    program: { env: {} },
+    companions: [],
+    databases: [{ init: ['a'], alternatives: [['b']] }],
+  } as unknown as ServiceProject;
   const chosen = await chooseMigrations(project, async (draft) => ({
     project: draft,
     problems: [],

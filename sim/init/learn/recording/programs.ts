@@ -9,6 +9,7 @@ import { textIn, workspaceAround } from '../../../programs/commands/files.ts';
 import { preloadsOf, typeScriptHooks } from '../../../programs/process/node-arguments.ts';
 import { guesses } from '../../../web/guesses.ts';
 import {
+  confidential,
   type Database,
   override,
   plausibleValue,
@@ -17,7 +18,8 @@ import {
   settingOf,
   usualDatabases,
 } from '../../reading/environment.ts';
-import { programName, type ServiceProject } from '../../reading/project.ts';
+import { machineName } from '../../reading/machine-names.ts';
+import { type DraftProgram, programName, type ServiceProject } from '../../reading/project.ts';
 import { asRelative, type NodeCommand, programOf } from '../../reading/scripts.ts';
 import type { WatchedProcess } from './preload.ts';
 import { sourceText } from './vocabulary.ts';
@@ -39,10 +41,6 @@ export interface WatchedStart {
 /** What Node, shells, package managers and watchers tell their children. */
 const ofTools =
   /^(p?npm_|(PNPM|YARN|BERRY|COREPACK|TURBO|TSX|TS_NODE|WATCH_REPORT|SKERRY|NODE_(OPTIONS|CHANNEL|UNIQUE|TLS|TEST|RUN|COMPILE|V8|NO|EXTRA|DEBUG))(_|$)|(INIT_CWD|NODE|PATH|HOME|USER|TERM|(OLD)?PWD|SHLVL|_|(FORCE_)?COLOR|EDITOR|TMPDIR)$)/;
-
-/** Such values are never copied, since even a number or a word from the code may be the real one. A setting such as TOKEN_TTL is no secret. */
-const confidential =
-  /SECRET|(KEY|TOKEN|PASS(W(OR)?D|PHRASE|CODE)?|PWD|PIN|SALT|CREDENTIAL)S?(?![A-Z])(?!.*(TTL|EXPIR|LENGTH|ROUNDS|PREFIX|ENABLED))/i;
 
 export const isOfProject = ({ argv: [file = ''] }: WatchedProcess): boolean =>
   file.startsWith(workspaceAround(process.cwd()) + sep) && !isInPackage(file);
@@ -175,22 +173,24 @@ export function projectOf(
       database.service === 'postgres' ? ways.filter(({ length }) => length > 0) : [];
     return { ...database, init, alternatives: rest };
   };
-  const workers: Record<string, NodeCommand> = {};
+  const companions: DraftProgram[] = [];
   for (const worker of others) {
     const stem = parse(worker.argv[0]!).name;
     const isTelling =
       /^[a-z][a-z-]*[a-z]$/.test(stem) && !['test', ...guesses.entryFile.values].includes(stem);
-    let name = isTelling ? stem : 'worker';
-    while ([programName, ...databases.map((other) => other.name), ...Object.keys(workers)].includes(name))
-      name = `other-${name}`;
-    workers[name] = programFor(worker);
+    const taken = [programName, ...[...databases, ...companions].map(({ name }) => name)];
+    companions.push({
+      ...programFor(worker),
+      name: machineName(isTelling ? stem : 'worker', taken),
+      folder: '.',
+    });
   }
   const [program, isLocal] = [programFor(server), /^(127\.|::1$)/.test(server.listened!.address)];
   const { unset, variables: names } = guess;
   return {
-    program,
-    workers,
-    isLocal,
+    program: { ...program, name: programName, folder: '.', isLocal },
+    companions,
+    omitted: [],
     unset,
     variables: names,
     databases: databases.map(prepared),

@@ -5,6 +5,8 @@ import { guesses } from '../../../web/guesses.ts';
 
 export interface Column {
   readonly store: 'postgres' | 'sqlite';
+  /** The machine of its Postgres, if there are several. */
+  readonly service?: string;
   readonly table: string;
   /** The table's name as written in SQL, with its schema if it needs one. */
   readonly relation: string;
@@ -78,5 +80,8 @@ async function withSamples(
 export const tableCount = (columns: readonly Column[]): number =>
   new Set(columns.map(({ table }) => table).filter((table) => !guesses.migrationsTable.test(table))).size;
 
-export const spreadSequences = `select setval(oid, nextval(oid) + 100 * row_number() over (order by relname))
+/** @param server counts the servers from 0, whose ids must differ as well */
+export const spreadSequences = (
+  server: number,
+): string => `select setval(oid, nextval(oid) + ${10_000 * server} + 100 * row_number() over (order by relname))
   from pg_class where relkind = 'S'`;

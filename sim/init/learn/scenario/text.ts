@@ -6,8 +6,8 @@ import { asWritten } from '../../../web/http/requests/local-steps.ts';
 import type { FullStep, RequestSettings } from '../../../web/http/requests/notation.ts';
 import { titleOf } from '../../../web/routes/route.ts';
 import type { Database } from '../../reading/environment.ts';
-import { programName, type ServiceProject } from '../../reading/project.ts';
-import { type NodeCommand, schemaLine } from '../../reading/scripts.ts';
+import { type DraftProgram, programsOf, type ServiceProject } from '../../reading/project.ts';
+import { schemaLine } from '../../reading/scripts.ts';
 import type { RouteCoverage } from '../coverage.ts';
 import type { LearntWorkload } from './workload.ts';
 import { basePathOf, prefixed } from './written.ts';
@@ -29,12 +29,11 @@ extends: ./${learntFile}
 
 `;
 
-export const machinesText = ({ program, workers = {}, isLocal, databases }: ServiceProject): string =>
+export const machinesText = (project: ServiceProject): string =>
   textOf(
     section('machines:', [
-      ...programLines(programName, program, isLocal),
-      ...Object.entries(workers).flatMap(([name, worker]) => programLines(name, worker)),
-      ...databases.flatMap(databaseLines),
+      ...programsOf(project).flatMap(programLines),
+      ...project.databases.flatMap(databaseLines),
     ]),
   );
 
@@ -86,7 +85,7 @@ export function workloadText(
 
 const textOf = (lines: readonly string[]): string => `${lines.join('\n')}\n`;
 
-function programLines(name: string, { run, args, env }: NodeCommand, isLocal = false): string[] {
+function programLines({ name, run, args, env, isLocal }: DraftProgram): string[] {
   const lines = [entry('run', run), ...(args.length > 0 ? [entry('args', args)] : [])];
   return section(`${name}:`, [
     ...lines,

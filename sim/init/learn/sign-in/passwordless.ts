@@ -180,7 +180,14 @@ export class PasswordlessSearch {
     if (table === undefined) return [];
     const used = variablesIn(claims).filter((name) => name.startsWith('user_'));
     const capture = Object.fromEntries(used.map((name) => [name, `$.${name.slice('user_'.length)}`]));
-    return [{ sql: insertion(table, this.#session.probe.columns, isAdmin), capture }];
+    const { columns } = this.#session.probe;
+    const service = columns.find((column) => column.table === table)?.service;
+    const sql = insertion(
+      table,
+      columns.filter((column) => column.service === service),
+      isAdmin,
+    );
+    return [{ sql, ...(service && { service }), capture }];
   }
 
   /** Returns the new row, whose columns are then variables. Undefined if the table refuses it. */

@@ -1,0 +1,52 @@
+/** What the summary says about the services that get no requests from clients, and about those that are missing. */
+import type { Palette } from '../../../reports/palette.ts';
+import type { MissingHost } from '../../init/draft/missing-hosts.ts';
+import type { TrialResult } from '../../init/learn/trial.ts';
+import { machineName } from '../../init/reading/machine-names.ts';
+import { programsOf, type ServiceProject } from '../../init/reading/project.ts';
+
+export function companionLines(project: ServiceProject, trial: TrialResult, palette: Palette): string[] {
+  const { entry = project.program.name, companionPorts: ports = {} } = trial;
+  const others = programsOf(project).filter(({ name }) => name !== entry);
+  const mark = trial.port === undefined ? palette.faint('-') : palette.good('✓');
+  const idle = others.map(({ name }) => name).filter((name) => ports[name] && !trial.called?.includes(name));
+  return [
+    ...others.map(
+      ({ name, run }) => `${mark} ${name}: ${run}${ports[name] ? ` listens on port ${ports[name]}` : ''}`,
+    ),
+    ...project.omitted.map(
+      ({ name, reason }) => `${palette.doubt('?')} ${name} is left out, because ${reason}`,
+    ),
+    ...(idle.length > 0
+      ? [
+          `${palette.doubt('?')} clients only call ${entry}, and no request has reached ${idle.join(', ')}`,
+          `  To test another service, name a scenario after it: ${palette.command(`skerry init ${idle[0]}.yaml`)}`,
+        ]
+      : []),
+  ];
+}
+
+/** @param machines the names that the scenario has */
+export function missingHostLines(
+  { caller, host, port, variable, isHttp }: MissingHost,
+  machines: readonly string[],
+): string[] {
+  const headline = `${caller} calls ${host}${port ? `:${port}` : ''}${variable ? ` (${variable})` : ''}, where no machine answers`;
+  const change = variable ? `Point ${variable}` : 'Read that address from a variable, and point it';
+  const mock = (name: string) =>
+    `    ${machineName(name)}: { host: ${name}${port ? `, port: ${port}` : ''}, faults: {} }`;
+  if (machines.includes(machineName(host)))
+    return [headline, `  ${change} at the machine ${machineName(host)}.`];
+  if (host === 'localhost') {
+    const name = machineName('other', machines);
+    return [
+      headline,
+      `  Each machine has its own localhost. ${change} at another machine, or at this mock under "machines":`,
+      mock(name),
+    ];
+  }
+  const advice = isHttp
+    ? 'Add its program under "machines", or this mock:'
+    : `Switch off what needs it, or if it speaks HTTP, add this mock${port ? '' : ' with its "port"'} under "machines":`;
+  return [headline, `  ${advice}`, mock(host)];
+}

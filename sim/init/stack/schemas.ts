@@ -1,0 +1,113 @@
+/** Finds out what creates the tables in one of the databases of a stack. */
+import { readdirSync } from 'node:fs';
+import { isCommand } from '../../engine/scenario/machines/command.ts';
+import { joinPath } from '../../platform/paths.ts';
+import { foldersBelow, isFile, isFolder, textIn } from '../../programs/commands/files.ts';
+import { connectedDatabases, partForDatabase } from '../../programs/databases/sql-migrations.ts';
+import { guesses } from '../../web/guesses.ts';
+import { preparations } from '../reading/databases.ts';
+import { asRelative, migrationCommands, readManifest, runnable } from '../reading/scripts.ts';
+import { isNamedAfter } from './addresses.ts';
+import { type DatabaseUse, firstLogin } from './connections.ts';
+import { shellLine } from './dockerfile.ts';
+import { fromFolder, type StackMember, within } from './member.ts';
+
+/**
+ * The values of `init` that may prepare a database, the likeliest first.
+ * @param uses those of this database
+ * @param strangers the members that use another Postgres
+ */
+export function preparationsFor(
+  uses: readonly DatabaseUse[],
+  tasks: readonly StackMember[],
+  strangers: readonly StackMember[],
+): string[][] {
+  const mounted = mountedScripts(uses[0]!);
+  const users = uses.map(({ member }) => member);
+  const folders = [...new Set(users.map(({ folder }) => folder))];
+  const isShared = (folder: string) => strangers.some((other) => other.folder === folder);
+  const isMounted = (step: string) =>
+    (uses[0]!.container?.initScripts ?? [])
+      .map(asRelative)
+      .some((path) => path.startsWith(step) || step.startsWith(path));
+  const isOfStranger = (step: string) => strangers.some(({ folder }) => step.startsWith(`./${folder}/`));
+  const waysIn = (folder: string) =>
+    within(folder, () => preparations(undefined)).map((steps) =>
+      steps.map((step) => fromFolder(folder, step)).filter((step) => !isMounted(step) && !isOfStranger(step)),
+    );
+  const ofPackages = folders.filter((folder) => !isShared(folder)).map(waysIn);
+  const certain = [
+    inOrder(tasks.filter((task) => users.includes(task))).map(commandOf),
+    [...new Set(ofPackages.flatMap(([first = []]) => first))],
+    ...ofPackages.flat(),
+  ];
+  const doubtful = [
+    ...(strangers.length > 0 ? users.flatMap(({ name }) => namedAfter(name)) : []),
+    ...[...folders.filter(isShared), '.'].flatMap(waysIn),
+  ];
+  const afterMounted = (ways: readonly string[][]) =>
+    ways.filter(({ length }) => length > 0).map((steps) => [...new Set([...mounted, ...steps])]);
+  const all = [...afterMounted(certain), mounted, ...afterMounted(doubtful)].filter(
+    ({ length }) => length > 0,
+  );
+  return [...new Map(all.map((steps) => [steps.join(), steps])).values()];
+}
+
+/** The migration commands of a package. They leave the working directory as it is, so that the program can follow. */
+export const migrationsIn = (folder: string): string[] =>
+  within(folder, migrationCommands).map((command) =>
+    folder === '.' ? command : shellLine(['sh', '-c', fromFolder(folder, command)]),
+  );
+
+/** Tasks that wait for other tasks come last, as a seed does. */
+function inOrder(tasks: readonly StackMember[]): StackMember[] {
+  const waits = ({ dependencies }: StackMember) =>
+    Number(tasks.some(({ name }) => dependencies.includes(name)));
+  return tasks.toSorted((left, right) => waits(left) - waits(right));
+}
+
+const commandOf = ({ program: { run, args } }: StackMember): string =>
+  args.length === 0 ? run : `${isCommand(run) ? run : shellLine(['node', run])} ${shellLine(args)}`;
+
+const sqlFilesAt = (path: string): string[] =>
+  (isFolder(path)
+    ? readdirSync(path)
+        .sort()
+        .map((name) => joinPath(path, name))
+    : [path]
+  )
+    .filter((file) => file.endsWith('.sql') && isFile(file))
+    .map(asRelative);
+
+/** A server runs its scripts in its first database, unless they connect to another. Each machine creates its database by itself. */
+function mountedScripts({ container, login: { database } }: DatabaseUse): string[] {
+  const isMeant = (file: string) => {
+    const text = textIn(file);
+    const onlyCreatesDatabases =
+      /create\s+database/i.test(text) && !/create\s+table/i.test(partForDatabase(text, database));
+    return (
+      connectedDatabases(text).includes(database!) ||
+      (database === firstLogin(container).database && !onlyCreatesDatabases)
+    );
+  };
+  return (container?.initScripts ?? []).flatMap((path) => {
+    const files = sqlFilesAt(path);
+    return files.length > 0 && files.every(isMeant) ? asRelative(path) : files.filter(isMeant);
+  });
+}
+
+/** The script, such as `migrate:orders`, and the SQL files that have the name of a service. */
+function namedAfter(name: string): string[][] {
+  const scripts = Object.keys(readManifest().scripts ?? {}).filter((script) => {
+    const rest = script.split(':').filter((part) => !isNamedAfter(part, name));
+    return isNamedAfter(script, name) && guesses.migrationScript.test(rest.join(':'));
+  });
+  const paths = foldersBelow('.', 3)
+    .filter((folder) => !guesses.notProgram.test(folder) && sqlFilesAt(folder).length > 0)
+    .map((folder) =>
+      isNamedAfter(folder, name)
+        ? [asRelative(folder)]
+        : sqlFilesAt(folder).filter((file) => isNamedAfter(file, name)),
+    );
+  return [runnable(scripts.map((script) => `npm run ${script}`)).slice(0, 1), ...paths];
+}

@@ -1,0 +1,92 @@
+/** The variables that a member of a stack gets from env files and from its own code. */
+import { readdirSync } from 'node:fs';
+import { basename } from 'node:path';
+import { parseEnv } from 'node:util';
+import { joinPath } from '../../platform/paths.ts';
+import { sha256 } from '../../platform/program-hash.ts';
+import { isFile, textIn } from '../../programs/commands/files.ts';
+import { guesses } from '../../web/guesses.ts';
+import type { Code } from '../reading/code.ts';
+import { interpolated } from '../reading/compose.ts';
+import { confidential, plausibleValue, settingOf } from '../reading/environment.ts';
+import type { EnvironmentVariables } from '../reading/scripts.ts';
+import { mentions, variablesWhere } from './member.ts';
+
+/** A host without a domain, perhaps with a scheme, a port, and a path that is too plain to be a token. */
+const localAddress = /^(\w+:\/\/)?([\w-]+|127\.0\.0\.1)(:\d+)?(\/([a-z-]{0,15}|v?\d))*$/;
+
+const databaseUrl =
+  /^((?:postgres(?:ql)?|rediss?):\/\/)(?:([\w-]*).*@)?([\w.-]*)((?::\d+)?(?:\/[\w-]*)?(?:\?schema=\w+)?)/;
+
+/** Of a remote server, it only matters whether two services share it. */
+const publicHost = (host: string): string =>
+  localAddress.test(host) ? host : `remote-${sha256(host).slice(0, 8)}`;
+
+/** What a scenario may repeat of a private value: services need their addresses to find each other. Secrets are made up. */
+function publicForm(name: string, value: string): string | undefined {
+  const setting = settingOf(name, value) ?? '';
+  const [, scheme, user, host, rest] = databaseUrl.exec(value) ?? [];
+  if (host !== undefined)
+    return `${scheme}${user && host === publicHost(host) ? `${user}@` : ''}${publicHost(host)}${rest}`;
+  if (setting.endsWith(' host')) return publicHost(value);
+  const isAddress =
+    localAddress.test(value) &&
+    (value.includes('://') || guesses.addressVariable.test(name.split('_').at(-1)!));
+  if (isAddress) return value;
+  if (confidential.test(name) && !name.endsWith('PORT')) return plausibleValue(name, undefined, []);
+  return (setting === '' ? /^(\d{0,5}|true|false)$/ : /^[\w-]*$/).test(value) ? value : undefined;
+}
+
+const writtenIn = (file: string) => parseEnv(textIn(file)) as EnvironmentVariables;
+
+/** All of an example, and the public part of any other env file. */
+export function variablesInFile(file: string): EnvironmentVariables {
+  const written = writtenIn(file);
+  const all = interpolated(Object.entries(written), written);
+  if ([basename(file), file.slice(file.lastIndexOf('.env'))].some(guesses.exampleFile.test)) return all;
+  return Object.fromEntries(
+    Object.entries(all).flatMap(([name, value]) => {
+      const form = publicForm(name, value);
+      return form === undefined ? [] : [[name, form]];
+    }),
+  );
+}
+
+/** The variables of a file that a program only gets by reading the file itself. */
+export function withheldIn(file: string): string[] {
+  const repeated = variablesInFile(file);
+  return Object.keys(writtenIn(file)).filter((name) => !(name in repeated));
+}
+
+/** From the example of a `.env` in a folder, and from `.env` itself. */
+export function variablesInFolder(folder: string): EnvironmentVariables {
+  const example = readdirSync(folder)
+    .sort()
+    .find((name) => guesses.exampleFile.test(name) && isFile(joinPath(folder, name)));
+  return Object.assign(
+    {},
+    ...[example ?? [], '.env'].flat().map((name) => variablesInFile(joinPath(folder, name))),
+  );
+}
+
+/** Those at the root are meant for all services, so each only gets what its code names, and never the one `PORT`. */
+export const surroundingVariables = (folder: string, code: Code): EnvironmentVariables => ({
+  ...variablesWhere(variablesInFolder('.'), (name) => name !== 'PORT' && mentions(code, name)),
+  ...(folder !== '.' && variablesInFolder(folder)),
+});
+
+/** What the code falls back on, as in `env.PORT ?? 3001`, `{ PORT = 3001 } = env`, `get('PORT', 3001)` and `PORT: z.number().default(3001)`. */
+export function defaultsIn({ source }: Pick<Code, 'source'>): EnvironmentVariables {
+  const ways = [
+    /\benv(?:\.|\[["'])([A-Z][A-Z\d_]*)(?:["'\])!]|, 10)*\s*(?:\|\||\?\?)/,
+    /[{,]\s*([A-Z][A-Z\d_]*)\s*=/,
+    /\(\s*["']([A-Z][A-Z\d_]*)["']\s*(?:,|\)\s*(?:\|\||\?\?))/,
+    /\b([A-Z][A-Z\d_]*):[^\n:]*\bdefault[(:]/,
+  ];
+  const literal = /\s*(?:["'`]([^"'`\s$]+)["'`]|(\d+))/;
+  return Object.fromEntries(
+    ways
+      .flatMap((way) => [...source.matchAll(new RegExp(way.source + literal.source, 'g'))])
+      .map(([, name, text, number]) => [name, text ?? number]),
+  );
+}
