@@ -163,6 +163,7 @@ export const guesses = {
   databaseVariable: text(/(?:^|_)(REDIS|POSTGRES(?:QL)?|PG|DATABASE|DB)_?(.*)$/, 'APP_DB_HOST'),
   addressVariable: text(/HOST|ADDR|SERVER|ENDPOINT|UR[LI]/i, 'STORE_HOST'),
   rateLimit: text(/(RATE_?LIMIT|THROTTL).*_(MAX|LIMIT|POINTS|REQUESTS)$/, 'RATE_LIMIT_MAX', '10000'),
+  aboutRateLimit: text(/RATE_?LIMIT|THROTTL|LIMITER|ATTEMPTS/, 'THROTTLE_TTL'),
   secret: text(/SECRET|(KEY|TOKEN|JWT)$/, 'SIGNING_KEY'),
   jwtSecret: text(/JWT.*(SECRET|KEY$)|JWT$/, 'JWT_SECRET'),
   signingSecret: text(/(TOKEN|\bAUTH|SIGN|SESSION|APP).*(SECRET|KEY$)|^SECRET/, 'ACCESS_TOKEN_SECRET'),

@@ -19,6 +19,7 @@ const exemptFiles = [
   'routes/frameworks/',
   'reading/databases.ts',
   'reading/workspaces.ts',
+  'reading/unsupported-stores.ts',
   'stack/signs.ts',
   'recording/vocabulary.ts',
 ];

@@ -23,6 +23,7 @@ import { defaultScenario } from '../../sweep/load/scenario-files.ts';
 import { isWrite } from '../../web/routes/route.ts';
 import { type ExitCode, exitCodes } from '../exit.ts';
 import type { Terminal } from '../terminal/terminal.ts';
+import { hasFailedMigration } from './advice.ts';
 import { summaryOf } from './summary.ts';
 
 /** Where lines cannot be rewritten, progress is shown this often. */
@@ -67,7 +68,7 @@ export async function initService(
   const learnt = await learnService(draft, options, listenerOn(terminal));
   if ('problems' in learnt) {
     print(`Fix the error below, in the project or in ${file}, and try again.`);
-    if (draft.project?.databases.some(({ init }) => init.length > 0))
+    if (hasFailedMigration(learnt.problems, draft.project?.databases.flatMap(({ init }) => init) ?? []))
       print('If the service creates its own tables, delete the "init" of its database.');
     throw badScenarios(learnt.problems);
   }

@@ -20,6 +20,7 @@ import { guesses } from '../../web/guesses.ts';
 import { asRequest, asWritten } from '../../web/http/requests/local-steps.ts';
 import { isWrite, titleOf } from '../../web/routes/route.ts';
 import type { Terminal } from '../terminal/terminal.ts';
+import { isEmptyUpdate, rateLimitAdvice } from './advice.ts';
 import { companionLines, missingHostLines } from './other-services.ts';
 
 /** About this many left-out routes are shown with their responses. */
@@ -39,8 +40,8 @@ export function summaryOf(
   const trouble = startFailureOf(trial);
   const hasFailed = coverage.leftOut.some(({ kind }) => kind === 'error');
   const unset =
-    (trouble || hasFailed) && !trial.trouble
-      ? (project?.unset ?? []).filter((name) => !(name in (machines[entry]!.env ?? {})))
+    hasFailed && !trouble && !trial.trouble
+      ? (project?.unset ?? []).filter((name) => trial.unset?.includes(name))
       : [];
   const worker =
     Object.values(machines).filter(({ run }) => run !== undefined).length === 1 && workerScript();
@@ -66,7 +67,7 @@ export function summaryOf(
       (lack) => `a request that works needs ${lack}; until then, skerry run stops there`,
     ),
     ...(trial.isThrottled
-      ? ['the service\'s rate limit will reject many requests: raise it under "env"']
+      ? [rateLimitAdvice([...Object.keys(machines[entry]!.env ?? {}), ...(trial.unset ?? [])])]
       : []),
   ];
 
@@ -174,12 +175,18 @@ function accountLines(signIn: SignIn | undefined): string[] {
 
 function routeLines(
   { routes: all, origins, obstacles, requests, bugs }: ServiceKnowledge,
-  { working, leftOut, unsent }: RouteCoverage,
+  { working: accepted, leftOut, unsent }: RouteCoverage,
   palette: Palette,
   cut: (line: string) => string,
 ): string[] {
   const doubt = palette.doubt('?');
-  const duplicates = all.filter((route) => route.sameAs !== undefined && !working.includes(route));
+  const duplicates = all.filter((route) => route.sameAs !== undefined && !accepted.includes(route));
+  // Without any database, all data is in memory, and only a run can tell what changes it.
+  const hasStore = [...requests.values()].some(({ changed }) => changed.length > 0);
+  const empty = accepted
+    .filter((route) => hasStore && isEmptyUpdate(route, [...requests.values()]))
+    .map(titleOf);
+  const working = accepted.filter((route) => !empty.includes(titleOf(route)));
   const routes = all.filter((route) => !duplicates.includes(route));
   if (routes.length === 0)
     return [
@@ -189,12 +196,9 @@ function routeLines(
   const features = [...requests.values()].flatMap(({ route, feature }) =>
     feature ? `${titleOf(route)} with ${featureName(feature)}` : [],
   );
-  // Without any database, all data is in memory, and only a run can tell what changes it.
   const isIdle = ({ route, id, changed }: LearntRequest) =>
-    isWrite(route) && id === titleOf(route) && changed.length === 0;
-  const idle = [...requests.values()].some(({ changed }) => changed.length > 0)
-    ? [...requests.values()].filter(isIdle)
-    : [];
+    isWrite(route) && id === titleOf(route) && changed.length === 0 && !empty.includes(id);
+  const idle = hasStore ? [...requests.values()].filter(isIdle) : [];
   const shown = Math.max(1, Math.floor(examplesMax / leftOut.length));
   const shares = `${working.length} of ${counted(routes.length, 'route')} and ${workingWrites} of ${counted(writes!, 'write')} work`;
   return [
@@ -210,6 +214,13 @@ function routeLines(
       ? [
           cut(
             `${doubt} ${idle.length} of these writes changed no database or file: ${idle.map(({ id }) => id).join(', ')}`,
+          ),
+        ]
+      : []),
+    ...(empty.length > 0
+      ? [
+          cut(
+            `${doubt} not counted, because only an empty body was accepted, which changed nothing: ${empty.join(', ')}`,
           ),
         ]
       : []),

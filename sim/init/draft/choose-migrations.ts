@@ -1,5 +1,5 @@
 /** Finds out by experiment what prepares the databases of a project. */
-import { problemLines } from '../../engine/scenario/problem.ts';
+import { type Problem, problemLines } from '../../engine/scenario/problem.ts';
 import { type Database, databasesFor } from '../reading/environment.ts';
 import type { ServiceProject } from '../reading/project.ts';
 import { type StartResult, subjectOf, type TriedDraft } from './tried.ts';
@@ -7,13 +7,16 @@ import { type StartResult, subjectOf, type TriedDraft } from './tried.ts';
 const createsTablesAgain = (draft: TriedDraft | undefined): boolean =>
   JSON.stringify(draft?.trial?.health ?? {}).includes('already exists');
 
+/** @param step a command, a file or a folder under `init` */
+export const isAboutStep = ({ file }: Problem, step: string): boolean =>
+  file === step || `./${file}/`.startsWith(`${step}/`);
+
 /** Whether the `init` of a database may be what is wrong with a draft. */
 function isSuspect(draft: TriedDraft, { name }: Database): boolean {
   const { project, problems, trial } = draft;
   const isAmong = (some: readonly Database[]) => some.some((other) => other.name === name);
   if (trial === undefined) {
-    const hasFailed = (step: string) =>
-      problems.some(({ file }) => file === step || `./${file}/`.startsWith(`${step}/`));
+    const hasFailed = (step: string) => problems.some((problem) => isAboutStep(problem, step));
     const failed = project.databases.filter(({ init }) => init.some(hasFailed));
     return failed.length === 0 || isAmong(failed);
   }

@@ -16,7 +16,7 @@ import { tryWithRepairs } from '../draft/repairs.ts';
 import type { TriedDraft } from '../draft/tried.ts';
 import { type RouteFates, troubleOf } from '../draft/trouble.ts';
 import { preparations } from '../reading/databases.ts';
-import { usualDatabases } from '../reading/environment.ts';
+import { missedAmong, usualDatabases } from '../reading/environment.ts';
 import { programsOf, type ServiceProject } from '../reading/project.ts';
 import { migrationsIn } from '../stack/schemas.ts';
 import { coverageOf, type RouteCoverage, testsWrite } from './coverage.ts';
@@ -25,6 +25,7 @@ import type { Say } from './recording/command.ts';
 import { isTracked, projectOf } from './recording/programs.ts';
 import { record } from './recording/record.ts';
 import type { ServiceRecording } from './recording/routes.ts';
+import { sourceText } from './recording/vocabulary.ts';
 import { ScenarioFiles } from './scenario/files.ts';
 import { machinesText, workloadText } from './scenario/text.ts';
 import { workloadOf } from './scenario/workload.ts';
@@ -309,7 +310,7 @@ async function tryDraft(
     passwords: passwordsInProject(),
   };
   let knowledge = noKnowledge();
-  const trial = await tryWithMocks(
+  const tried = await tryWithMocks(
     Object.keys(loading.loaded.scenario.machines),
     files.earlierMocks,
     async (mocks, knownHosts) => {
@@ -319,6 +320,10 @@ async function tryDraft(
       return result;
     },
   );
+  const { health } = tried;
+  const trial = health?.unset
+    ? { ...tried, health: { ...health, unset: missedAmong(health.unset, sourceText('.')) } }
+    : tried;
   const trouble = troubleOf(
     trial,
     fatesOf(trial.knowledge ?? noKnowledge()),

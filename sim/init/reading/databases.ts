@@ -16,7 +16,7 @@ import {
 
 const signs = {
   postgres: {
-    image: /postgres(?!t)|postgis|timescale|pgvector/,
+    image: /postgres(?!t)|postgis|timescale/,
     client:
       /^(pg|pg-promise|postgres|slonik|@prisma\/adapter-pg|@mikro-orm\/postgresql|drizzle-orm\/(node-postgres|postgres-js))$/,
   },
@@ -26,7 +26,7 @@ const signs = {
   },
 };
 /** Object-relational mappers and query builders, which load their client library by themselves. */
-const mappers = [
+export const mappers = [
   'knex',
   'sequelize',
   'sequelize-typescript',
@@ -39,7 +39,8 @@ const mappers = [
 /** The database that an image runs, unless it is only a tool for one. */
 export const serviceOfImage = (image: string): Database['service'] | undefined =>
   (['postgres', 'redis'] as const).find(
-    (service) => signs[service].image.test(image) && !/exporter|backup/.test(image),
+    (service) =>
+      signs[service].image.test(image.replace('pgvector', 'postgres')) && !/exporter|backup/.test(image),
   );
 
 export function findDatabases(

@@ -182,6 +182,15 @@ export function plausibleValue(
   return !rejected || guesses.placeholder.test(rejected) ? (usual ?? 'made-up') : rejected;
 }
 
+/** Of the variables that a program has not found, those that it has complained about, or that its code reads without a default. */
+export function missedAmong<Unset extends { readonly name: string; readonly isMentioned: boolean }>(
+  unset: readonly Unset[],
+  code: string,
+): Unset[] {
+  const reads = variablesRead(code);
+  return unset.filter(({ name, isMentioned }) => isMentioned || reads.get(name) === 'is needed');
+}
+
 function variablesRead(code: string): Map<string, 'is needed' | 'has a default'> {
   const single = /process\.env(?:\.|\[["'])([A-Z][A-Z\d_]*)["'\])]*\s*(\|\||\?|[=!]=)?/g;
   const listed = [...code.matchAll(/\{([^{}]*)\}\s*=\s*process\.env\b/g)].flatMap(([, names]) => [

@@ -11,6 +11,7 @@ import { findDatabases } from './databases.ts';
 import { type Database, environmentOf } from './environment.ts';
 import type { OmittedService } from './omitted.ts';
 import { type EnvironmentVariables, isFile, type NodeCommand } from './scripts.ts';
+import { storeRefusal, unsupportedStoreOf } from './unsupported-stores.ts';
 
 /** A program with a machine of its own. */
 export interface DraftProgram extends NodeCommand {
@@ -48,11 +49,13 @@ export const programsOf = ({ program, companions }: ServiceProject): DraftProgra
 /** The machine of a project's only service. */
 export const programName = 'app';
 
-/** @throws UsageError one of its files is invalid */
+/** @throws UsageError one of its files is invalid, or its database cannot be simulated */
 export function readProject(start: NodeCommand | UsageError): ServiceProject {
   if (start instanceof UsageError)
     return { ...readProject({ run: 'node -e 0', entry: undefined, args: [], env: {} }), refusal: start };
   const code = codeOf(start);
+  const store = unsupportedStoreOf(code);
+  if (store !== undefined) throw storeRefusal('the service', store);
   const examples = exampleVariables();
   const containers = readContainers(examples);
   const application = containers.find(({ image }) => image === '' || /^node(:|$)/.test(image));

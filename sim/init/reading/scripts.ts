@@ -149,7 +149,7 @@ export function migrationCommands(): string[] {
 }
 
 /** The packages of its workspace that the service depends on. One of them may have the schema. */
-const siblingFolders = (): string[] =>
+export const siblingFolders = (): string[] =>
   Object.keys(readManifest().dependencies ?? {})
     .flatMap((name) => installed(`${name}/package.json`) ?? [])
     .map((file) => realpathSync(file))
@@ -191,6 +191,7 @@ export function readManifest(): {
   readonly main?: string;
   readonly scripts?: EnvironmentVariables;
   readonly dependencies?: object;
+  readonly devDependencies?: object;
 } {
   try {
     return manifestIn('.');

@@ -22,7 +22,7 @@ export const isAt = ({ hosts, ports }: Addressee, host: string, port: number | u
   isLocalHost(host) ? ports.has(port ?? 80) : hosts.includes(host);
 
 /** The words of a name that tell services apart: `order` for `orders-service`. */
-export const stemsOf = (name: string): string[] =>
+const stemsOf = (name: string): string[] =>
   (guesses.serviceWord.removedFrom(wordsOf(name)) || wordsOf(name))
     .split(/ +/)
     .map((word) => word.replace(/s$/, ''));

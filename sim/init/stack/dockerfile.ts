@@ -6,7 +6,7 @@ import { filledIn } from '../reading/compose.ts';
 import type { EnvironmentVariables } from '../reading/scripts.ts';
 
 /** The places in the project from which an absolute path in a container may come, the likeliest first. */
-export type PathOrigins = (path: string) => string[];
+type PathOrigins = (path: string) => string[];
 
 export interface ContainerImage {
   /** The published image on which it is based. Empty if that is unknown. */

@@ -3,9 +3,10 @@ import { UsageError } from '../../platform/usage-error.ts';
 import { serviceOfImage } from '../reading/databases.ts';
 import { settingOf } from '../reading/environment.ts';
 import { startProgram } from '../reading/scripts.ts';
+import { storeRefusal, unsupportedStoreOf } from '../reading/unsupported-stores.ts';
 import { type ComposeService, readComposeServices } from './compose-services.ts';
 import { containerPart } from './containers.ts';
-import { mentions, type Outsider, packageOf, type StackMember, type StackPart } from './member.ts';
+import { mentions, type Outsider, packageOf, type StackMember, type StackPart, within } from './member.ts';
 import { packageParts } from './packages.ts';
 import { servesHttp } from './signs.ts';
 
@@ -19,7 +20,7 @@ export interface ServiceStack {
 
 /**
  * The stack in the working directory. Undefined if there is at most one Node service.
- * @throws UsageError the Compose file or a package.json is invalid
+ * @throws UsageError the Compose file or a package.json is invalid, or no service has a database that can be simulated
  */
 export function findStack(): ServiceStack | undefined {
   const containers = readComposeServices();
@@ -29,12 +30,27 @@ export function findStack(): ServiceStack | undefined {
     servicesAmong(ofCompose).length > 1 || hasServiceAtRoot() ? ofCompose : withPackages(ofCompose);
   const services = servicesAmong(parts);
   if (services.length < 2 || !services.some(({ code }) => servesHttp(code))) return undefined;
-  return {
+  return withoutUnsupported({
     services,
     tasks: parts.flatMap((part) => (part.role === 'task' ? part : [])),
     outsiders: parts.filter((part) => part.role === 'omitted'),
     servers,
-  };
+  });
+}
+
+function withoutUnsupported(stack: ServiceStack): ServiceStack {
+  const refused = stack.services.flatMap((member) => {
+    const store = within(member.folder, () => unsupportedStoreOf(member.code));
+    return store === undefined ? [] : { member, store };
+  });
+  const services = stack.services.filter((service) => !refused.some(({ member }) => member === service));
+  if (!services.some(({ code }) => servesHttp(code)))
+    throw storeRefusal(refused[0]!.member.name, refused[0]!.store);
+  const outsiders = refused.map(({ member, store }) => ({
+    ...member,
+    reason: `skerry cannot run ${store.name}. ${store.wayOut}`,
+  }));
+  return { ...stack, services, outsiders: [...outsiders, ...stack.outsiders] };
 }
 
 function hasServiceAtRoot(): boolean {

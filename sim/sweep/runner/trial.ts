@@ -10,6 +10,7 @@ import { hasRoutes } from '../../web/routes/table.ts';
 import type { ListedRoutes } from '../../web/routes/tested-routes.ts';
 import { claimsAllRoutes } from '../../web/routes/untested.ts';
 import type { Loaded } from '../load/load.ts';
+import { learntFileOf } from '../load/scenario-files.ts';
 import type { Job } from './job-data.ts';
 import { type OneRunOptions, runOne } from './one-run.ts';
 
@@ -43,7 +44,10 @@ export async function tryWorkload(loaded: Loaded, options: OneRunOptions): Promi
     const notes = startUpLines(outcome.unhealthy ?? [], reason.failure);
     const issue = { ...failure, notes, code: 'no-effect' } as const;
     const { path: _, ...details } = issue;
-    throw new ModuleError([loaded.locate?.(issue) ?? { file: loaded.file, ...details }]);
+    const located = loaded.locate?.(issue);
+    // The learnt file is not the user's to change.
+    const isOfUser = located !== undefined && !located.file.endsWith(learntFileOf(''));
+    throw new ModuleError([isOfUser ? located : { file: loaded.file, ...details }]);
   }
   return routes;
 }

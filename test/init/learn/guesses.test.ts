@@ -1,5 +1,6 @@
 /** Each row of the table of guesses is useful: the code that uses it does the right thing with its example, and does not without the row. */
 import { describe, expect, test } from 'vitest';
+import { rateLimitAdvice } from '../../../sim/cli/init/advice.ts';
 import { tryWithRepairs } from '../../../sim/init/draft/repairs.ts';
 import { holderOf } from '../../../sim/init/draft/symptoms.ts';
 import { keepsData } from '../../../sim/init/draft/trouble.ts';
@@ -259,6 +260,7 @@ const cases: Record<keyof typeof guesses, Case> = {
   databaseVariable: [drafted, 'db'],
   addressVariable: [(name) => holderOf({ DRIVER: 'postgres', [name]: 'postgres' }, { host: 'postgres' })?.[0], 'STORE_HOST'],
   rateLimit: [(name) => drafted(name, '5'), '10000'],
+  aboutRateLimit: [(name) => rateLimitAdvice([name]).includes(name), true],
   secret: [whenRead, expect.stringMatching(/.{32}/)],
   jwtSecret: [signingWith, 'own'],
   signingSecret: [signingWith, 'own'],

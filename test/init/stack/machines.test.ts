@@ -100,6 +100,12 @@ test.each([
   expect(await inProject(withCompose(services, { 'task.js': '' }), readStack)).toBeUndefined();
 });
 
+test('a service whose database cannot be simulated is left out, unless no other remains', async () => {
+  const code = server(`require('mongoose')`);
+  expect((await composed({}, { 'shop.js': code })).omitted).toEqual(['shop']);
+  await expect(composed({}, { 'shop.js': code, 'stock.js': code })).rejects.toThrow('MongoDB');
+});
+
 test('machines get valid names, and addresses follow them', async () => {
   const environment = { A: 'http://Stock_Service:81/v1', B_HOST: 'depot', MODE: 'depot' };
   const { programs } = await composed({

@@ -72,6 +72,12 @@ export async function sendUnrecorded(
   }
 }
 
+/** Accepting the answer of a rate limit would leave a client signed out. */
+export const refusalHint = (status: number): string =>
+  status === 429
+    ? "the service's rate limit does not let all clients sign in: raise it for tests, or lower workload.clients in your scenario"
+    : `if that is expected, write status: ${status}`;
+
 /** Sends the requests of `setup` or `login`. What they capture belongs to the identity. */
 export async function sendInOrder(
   user: User,
@@ -94,7 +100,7 @@ export async function sendInOrder(
       if (staysOnClient(request)) return { path, message: response.text };
       const message = `${asked} got ${response.answer.label} ${excerptOf(response)}`.trim();
       if (isServerFailure(response.answer.kind)) return { path, message };
-      return { path, message, hint: `if that is expected, write status: ${response.status}` };
+      return { path, message, hint: refusalHint(response.status) };
     }
     memory.notes.get(label)!.values = values;
     const failure = missingCapture(request, response, true);

@@ -1,0 +1,38 @@
+/** Advice that would mislead unless the facts bear it out. */
+import type { Problem } from '../../engine/scenario/problem.ts';
+import { isAboutStep } from '../../init/draft/choose-migrations.ts';
+import type { LearntRequest } from '../../init/learn/knowledge.ts';
+import { guesses } from '../../web/guesses.ts';
+import { type ServiceRoute, titleOf } from '../../web/routes/route.ts';
+
+/** @param variables those that the program has, or has looked for */
+export function rateLimitAdvice(variables: readonly string[]): string {
+  const names = variables.filter(guesses.aboutRateLimit.test);
+  const cure =
+    names.length > 0
+      ? `see whether ${names.join(' or ')} under "env" raises it`
+      : 'no variable seems to set it, so let your code read it from one';
+  return `the service's rate limit will reject many requests: ${cure}`;
+}
+
+/** Whether a step of `init` has run and failed, and not merely for want of a package. */
+export const hasFailedMigration = (problems: readonly Problem[], steps: readonly string[]): boolean =>
+  problems.some(
+    (problem) =>
+      problem.code === 'invalid-file' &&
+      steps.some((step) => isAboutStep(problem, step)) &&
+      !problem.notes?.some((line) => line.includes('Cannot find ')),
+  );
+
+/** Whether an update has only been accepted with nothing to update. */
+export function isEmptyUpdate(
+  route: ServiceRoute,
+  requests: readonly Pick<LearntRequest, 'route' | 'step' | 'changed'>[],
+): boolean {
+  const sent = requests.filter((request) => titleOf(request.route) === titleOf(route));
+  return (
+    ['PATCH', 'PUT'].includes(route.method) &&
+    sent.length > 0 &&
+    sent.every(({ step, changed }) => JSON.stringify(step.json) === '{}' && changed.length === 0)
+  );
+}
