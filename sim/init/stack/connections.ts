@@ -1,5 +1,5 @@
 /** Finds out to which databases a member of a stack connects, and by which variables. */
-import { guesses } from '../../web/guesses.ts';
+import { guesses, wordsOf } from '../../web/guesses.ts';
 import { findDatabases, serviceOfImage } from '../reading/databases.ts';
 import { type Database, settingOf, usualPorts } from '../reading/environment.ts';
 import { isAt, isLocalHost, isNamedAfter } from './addresses.ts';
@@ -48,12 +48,12 @@ export function usesOf(member: StackMember, containers: readonly ComposeService[
 
 /**
  * The variables of each connection. Those with the same prefix belong together, as `ORDERS_DB_HOST` and `ORDERS_DB_NAME` do, and those
- * without a prefix complete a connection that has no address.
+ * without a prefix complete a connection that has no address. A database for the project's own tests is not needed.
  */
 function connectionsAmong(variables: readonly Variable[], service: Database['service']): Variable[][] {
   const groups = new Map<string, Variable[]>();
   for (const [name, value] of variables) {
-    if (!settingOf(name, value)?.startsWith(service)) continue;
+    if (!settingOf(name, value)?.startsWith(service) || guesses.notProgram.test(wordsOf(name))) continue;
     const prefix = prefixOf([name, value]);
     groups.set(prefix, [...(groups.get(prefix) ?? []), [name, value]]);
   }

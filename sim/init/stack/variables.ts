@@ -31,7 +31,7 @@ function publicForm(name: string, value: string): string | undefined {
   if (setting.endsWith(' host')) return publicHost(value);
   const isAddress =
     localAddress.test(value) &&
-    (value.includes('://') || guesses.addressVariable.test(name.split('_').at(-1)!));
+    (value.includes('://') || name.endsWith('HOST') || (value.includes(':') && !confidential.test(name)));
   if (isAddress) return value;
   if (confidential.test(name) && !name.endsWith('PORT')) return plausibleValue(name, undefined, []);
   return (setting === '' ? /^(\d{0,5}|true|false)$/ : /^[\w-]*$/).test(value) ? value : undefined;

@@ -131,7 +131,7 @@ test('private values stay in their env file, which the command reads', async () 
     { shop: node('shop', { env_file: 'shop.env' }) },
     {
       'shop.env':
-        'STOCK=http://stock:3000\nJWT_SECRET=hush\nHOOK=https://a.com/hush\nDATABASE_URL=postgres://hush:hush@hush.com/a?password=hush',
+        'STOCK=http://stock:3000\nJWT_SECRET=hush\nSECRET_OF_SERVER=hush\nHOOK=https://a.com/hush\nDATABASE_URL=postgres://hush:hush@hush.com/a?password=hush',
       'shop.js': server('const { HOOK, DATABASE_URL } = process.env'),
     },
   );
@@ -196,6 +196,11 @@ describe('databases', () => {
       'shop-db': ['./sql/1.sql'],
       'stock-db': ['./sql/2.sql'],
     });
+  });
+
+  test("one for the project's own tests gets no machine", async () => {
+    const files = { 'shop.js': `${withPostgres} process.env.TEST_DB_URL ?? 'postgres://pg/other'` };
+    expect((await composed(onOneServer, files)).inits).toEqual({ pg: [] });
   });
 
   test('each database runs its own part of a script', () => {
