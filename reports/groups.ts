@@ -19,8 +19,8 @@ export interface FailureGroup {
   readonly cure?: string;
   readonly check: string;
   readonly severity: Severity;
-  /** Only `new` fails a command. */
-  readonly state: 'new' | 'warning' | 'accepted';
+  /** Only `new` fails a command. `open` is an end state that its owner has yet to judge. */
+  readonly state: 'new' | 'open' | 'warning' | 'accepted';
   /** Why the baseline accepts it. */
   readonly reason?: string;
   /** If the baseline probably accepts it under an older name: that name, and the command that updates the entry. */
@@ -125,7 +125,13 @@ export function groupOf(result: Result, finding: ReportedFinding): FailureGroup 
     ...(cure !== undefined && { cure }),
     check: violation.check,
     severity: cause!.severity,
-    state: accepted ? 'accepted' : isNew(result.scenario, finding) ? 'new' : 'warning',
+    state: accepted
+      ? 'accepted'
+      : finding.isOpen
+        ? 'open'
+        : isNew(result.scenario, finding)
+          ? 'new'
+          : 'warning',
     ...(accepted && { reason: accepted.reason }),
     ...(renamed && { renamed: { from: renamed.entry.finding, command: renamed.command } }),
     lines: conflictingLines(finding).map(packageRelativeText),

@@ -75,6 +75,8 @@ export interface ReportedFinding extends Finding {
   /** How many of those seeds were not shrunk, and so only resemble it. Default: 0. */
   readonly unexamined?: number;
   readonly accepted?: BaselineEntry;
+  /** Set for an end state that its owner has yet to judge. It makes a sweep inconclusive, but does not fail it. */
+  readonly isOpen?: true;
   /** The entry that probably stands for it under an older name, and the command that updates that entry. */
   readonly renamed?: { readonly entry: BaselineEntry; readonly command: string };
   /** The code around the lines that its statements name, by `file:line`. */
@@ -100,6 +102,8 @@ export interface BaselineEntry {
   readonly routes?: readonly string[];
   readonly data?: readonly string[];
   readonly details?: readonly string[];
+  /** For an end state: the values in its unusual rows. Only the columns that both the entry and a finding have are compared. */
+  readonly values?: Readonly<Record<string, string>>;
   readonly faults?: Cause['faults'];
   /** Where a route may stand for different code: for the label of each request, a hash of what it sends. Either identifies it. */
   readonly requests?: Readonly<Record<string, string>>;
@@ -112,9 +116,12 @@ export interface BaselineEntry {
   readonly name?: string;
 }
 
-/** Whether a finding is neither accepted nor a mere warning. */
-export const isNew = ({ warnings }: Scenario, { cause, accepted }: ReportedFinding): boolean =>
-  cause !== undefined && accepted === undefined && (cause.severity !== 'warning' || warnings === 'fail');
+/** Whether a finding fails its sweep: it is neither accepted, nor open, nor a mere warning. */
+export const isNew = ({ warnings }: Scenario, { cause, accepted, isOpen }: ReportedFinding): boolean =>
+  cause !== undefined &&
+  accepted === undefined &&
+  !isOpen &&
+  (cause.severity !== 'warning' || warnings === 'fail');
 
 /** All scenarios of one command. */
 export interface Report {

@@ -166,7 +166,12 @@ const layers: readonly Layer[] = [
 
   {
     name: 'data of sim/web',
-    at: ['sim/web/evidence.ts', 'sim/web/serial-support.ts', 'sim/web/routes/tested-routes.ts'],
+    at: [
+      'sim/web/end-states.ts',
+      'sim/web/evidence.ts',
+      'sim/web/serial-support.ts',
+      'sim/web/routes/tested-routes.ts',
+    ],
     mayImport: [],
     mayImportTypes: ['sim/check', 'protocols/host.ts'],
     isPortable: true,
@@ -291,6 +296,7 @@ const layers: readonly Layer[] = [
       'sim/check/with-texts.ts',
       'sim/engine/explain/notes.ts',
       'sim/engine/search/undelivered.ts',
+      'sim/web/end-states.ts',
       'sim/web/races/results.ts',
       'sim/engine/source-location.ts',
       'sim/engine/run/observing/exposed.ts',

@@ -49,7 +49,7 @@ export interface JsonFinding
       Finding,
       'settings' | 'excludedBy' | 'reliance' | 'decisions' | 'counterexample' | 'repeatedAs'
     >,
-    Pick<ReportedFinding, 'cause' | 'seeds' | 'unexamined' | 'accepted' | 'sources' | 'guide'> {
+    Pick<ReportedFinding, 'cause' | 'seeds' | 'unexamined' | 'accepted' | 'isOpen' | 'sources' | 'guide'> {
   readonly scenario: string;
   readonly seed: string;
   readonly violations: readonly Violation[];
@@ -76,7 +76,7 @@ type Unreported = 'record' | 'observed' | 'methodResults' | 'violations' | 'reas
 
 interface JsonResult
   extends Omit<Outcome, Unreported>,
-    Pick<RaceResults, 'raceCoverage' | 'schedules' | 'notCompared' | 'excused'> {
+    Pick<RaceResults, 'raceCoverage' | 'schedules' | 'notCompared' | 'excused' | 'endStates'> {
   readonly scenario: string;
   /** False for the seeds that made the scenario miss its `expect`. */
   readonly expected: boolean;
@@ -169,7 +169,7 @@ function jsonResult(scenario: string, outcome: Outcome, expected: boolean): Json
     violations: outcome.violations.map((violation) => pick(violation, 'check', 'message', 'atUs', 'cause')),
     reasons: outcome.reasons.map(withMessage),
     ...pick(outcome, 'operations', 'exercised'),
-    ...pick(outcome.methodResults ?? {}, 'raceCoverage', 'schedules', 'notCompared', 'excused'),
+    ...pick(outcome.methodResults ?? {}, 'raceCoverage', 'schedules', 'notCompared', 'excused', 'endStates'),
     ...pick(outcome, 'idleFault', 'absences', 'availability', 'messages', 'syncs', 'figures', 'exposed'),
     ...pick(
       outcome,
@@ -192,7 +192,18 @@ export function jsonFinding(scenario: string, finding: ReportedFinding): JsonFin
   return {
     scenario,
     ...pick(outcome, 'seed', 'violations'),
-    ...pick(finding, 'replay', 'cause', 'seeds', 'unexamined', 'accepted', 'repeatedAs', 'sources', 'guide'),
+    ...pick(
+      finding,
+      'replay',
+      'cause',
+      'seeds',
+      'unexamined',
+      'accepted',
+      'isOpen',
+      'repeatedAs',
+      'sources',
+      'guide',
+    ),
     ...(shrunk !== undefined && { shrunk: jsonShrunk(shrunk) }),
     ...pick(finding, 'settings', 'excludedBy', 'reliance', 'counterexample', 'decisions'),
     ...(run?.outcome.record !== undefined && { run: jsonRun(run, run.outcome.record) }),

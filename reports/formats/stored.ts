@@ -30,13 +30,14 @@ export function storedSweeps(
     raceCoverage,
     schedules,
     notCompared,
+    endStates,
     ...outcome
   } of results) {
     const facts: Outcome = {
       ...outcome,
       violations: violations.map((violation) => ({ ...violation, about: {} })),
       ...((raceCoverage ?? schedules ?? notCompared) !== undefined && {
-        methodResults: { raceCoverage, schedules, notCompared },
+        methodResults: { raceCoverage, schedules, notCompared, endStates },
       }),
     };
     stored.get(scenario)?.outcomes.push(keep(facts));

@@ -5,6 +5,7 @@ import type { CheckReport } from '../commands/check.ts';
 import type { JsonFinding, JsonSweep } from '../formats/json.ts';
 import type { FailureGroup } from '../groups.ts';
 import type { Status } from '../result.ts';
+import type { EndStateSummary } from '../words/end-states.ts';
 import type { RouteSummary } from '../words/routes.ts';
 import type { TimedAction } from './cluster/actions.ts';
 import type { PageSetup } from './cluster/setup.ts';
@@ -47,6 +48,7 @@ export interface PageSweep extends JsonSweep {
   readonly status: Status;
   /** What the comparison with serial runs has left out, a line for each reason. */
   readonly notCompared: readonly string[];
+  readonly endStates: readonly EndStateSummary[];
   /** What a pass has covered, and what it has not. */
   readonly covered: readonly string[];
   /** Empty unless it has tested a service with `model: self`. */

@@ -2,6 +2,7 @@
 import { type ConflictMark, listingsOf, type RequestRow, type RequestTable } from '../requests/table.ts';
 import { packageRelativeText, shortLocationText } from '../words/locations.ts';
 import { capitalized } from '../words/sentences.ts';
+import { EndStates } from './end-states.tsx';
 import { seconds } from './text.tsx';
 
 type Props = { readonly table: RequestTable };
@@ -11,6 +12,12 @@ export function RequestsView({ table }: Props) {
     <>
       <Advice table={table} />
       <Sides table={table} />
+      {table.endStates && (
+        <section aria-label="The end state">
+          <h2>The end state</h2>
+          <EndStates grid={table.endStates} />
+        </section>
+      )}
       <section aria-label="The run">
         <h2>The requests</h2>
         <p class="faint">

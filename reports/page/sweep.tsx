@@ -5,6 +5,7 @@ import { spoken } from '../style.ts';
 import { occurrenceText, standingText } from '../terminal/findings.ts';
 import { metricName, metricValue } from '../words/metrics.ts';
 import type { PageOutcome, PageSweep } from './data.ts';
+import { EndStates } from './end-states.tsx';
 import { writeRoute } from './route.ts';
 import { RouteTable, Unexecuted } from './routes.tsx';
 import { CommandLine } from './text.tsx';
@@ -84,6 +85,13 @@ function Sweep({ sweep }: { readonly sweep: PageSweep }) {
       ))}
       {advice.map((text) => (
         <p key={text}>{text}</p>
+      ))}
+      {sweep.endStates.map((summary) => (
+        <section key={summary.title} aria-label={summary.title}>
+          <h3>{summary.title}</h3>
+          <EndStates grid={summary} />
+          <p class="faint">{summary.about}.</p>
+        </section>
       ))}
       {table.length > 0 && <RouteTable routes={table} />}
       {sweep.unexecuted && <Unexecuted files={sweep.unexecuted} />}

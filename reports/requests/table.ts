@@ -9,10 +9,12 @@ import type {
   Violation,
 } from '../../sim/engine/index.ts';
 import { locationText } from '../../sim/engine/source-location.ts';
+import { stepFaultEvent } from '../../sim/web/end-states.ts';
 import type { Crash, DifferingPart, Pattern, SerialEvidence } from '../../sim/web/index.ts';
 import { cut } from '../printable.ts';
 import type { ReportedFinding, SourceExcerpt } from '../result.ts';
 import { answerText, invocationText, stepText } from '../words/counterexample.ts';
+import { type EndStateGrid, gridOf } from '../words/end-states.ts';
 import { packageRelative, packageRelativeText } from '../words/locations.ts';
 import { crashFix, duplicateFix, remedies } from '../words/patterns.ts';
 import { repetitionText } from '../words/slice.ts';
@@ -45,6 +47,8 @@ export interface RequestTable {
   }[];
   /** The rows, keys, files and calls that differ: before the requests, after the closest order, and after this run. */
   readonly changes: readonly Readonly<Record<'place' | 'before' | 'serial' | 'observed', string>>[];
+  /** For an end state: that state below the usual one. */
+  readonly endStates?: EndStateGrid;
   readonly advice?: {
     readonly pattern: string;
     readonly about: string;
@@ -100,6 +104,9 @@ const notes: Readonly<Record<StatementRole, string>> = {
   committed: 'makes this change permanent',
   failed: 'fails to make this change',
   'cached read': 'reads data that its replica then keeps',
+  struck: 'meets the fault here',
+  repeated: 'makes this change again',
+  retried: 'keeps trying this',
   load: 'loads the entry',
   'repeated load': 'loads it, too',
   'takes the lock': 'takes a lock',
@@ -158,6 +165,7 @@ export function requestTable({ counterexample, sources = {}, guide }: Explainabl
   const last = steps.at(-1);
   const { evidence }: Partial<Violation> = last?.type === 'violation' ? last.violation : {};
   const serial = evidence?.type === 'serial' ? evidence : undefined;
+  const ending = evidence?.type === 'end-state' ? evidence : undefined;
   const statements = steps.flatMap((step) => statementOf(step) ?? []);
   if (statements.length === 0 && serial === undefined && pattern === undefined) return undefined;
 
@@ -172,8 +180,12 @@ export function requestTable({ counterexample, sources = {}, guide }: Explainabl
   const involved = told.filter((step) => step.type === 'operation').filter(({ isInvolved }) => isInvolved);
   const ownerOf = (step: CounterexampleStep): string | undefined => {
     const statement = statementOf(step);
+    // Work that is followed to its end uses many connections, so each program gets one column.
     if (statement !== undefined)
-      return statement.task.operation ?? `${statement.client} ${placeText(statement)}`;
+      return (
+        statement.task.operation ??
+        (ending ? statement.client : `${statement.client} ${placeText(statement)}`)
+      );
     if (step.type !== 'operation' || step.isFinalRead) return undefined;
     const { call, id = `#${call}` } = step.operation;
     const hasColumn =
@@ -230,7 +242,10 @@ export function requestTable({ counterexample, sources = {}, guide }: Explainabl
         : {
             atUs,
             kind: step.type === 'event' && ['expiry', 'push'].includes(step.event.type) ? 'store' : 'other',
-            isFailure: step.type === 'event' && ['kill', 'fault', 'halt'].includes(step.event.type),
+            isFailure:
+              step.type === 'event' &&
+              (['kill', 'fault', 'halt'].includes(step.event.type) ||
+                (step.event.type === 'log' && step.event.name === stepFaultEvent)),
             text:
               withShortTokens(stepText(step, false)) +
               (step.type === 'operation' && step.alike ? ` (and ${step.alike} more like it)` : ''),
@@ -331,6 +346,7 @@ export function requestTable({ counterexample, sources = {}, guide }: Explainabl
     serial: serial === undefined ? [] : serialRows(serial, told, nameOf),
     differences: (serial?.differences ?? []).map(differenceOf),
     changes: (serial?.changes ?? []).map(changeOf),
+    ...(ending && { endStates: gridOf([ending.usual, ending.state]) }),
     ...(pattern && {
       advice: {
         pattern,

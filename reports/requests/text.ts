@@ -2,6 +2,7 @@
 import { moment } from '../numbers.ts';
 import { indented, type Style, wrapped } from '../style.ts';
 import { packageRelativeText, shortLocationText } from '../words/locations.ts';
+import { gridLines } from './end-states.ts';
 import { listingsOf, type RequestRow, type RequestTable } from './table.ts';
 
 /** The width for files and pipes. */
@@ -16,6 +17,8 @@ export function requestLines(table: RequestTable, style: Style): string[] {
     sideLines(table, style),
     comparison(table, style),
     dataLines(table, style),
+    // A sweep ends with the whole table.
+    table.endStates && style.isExplained ? gridLines(table.endStates, style) : [],
     markLines(table, style),
     adviceLines(table, style),
   ];

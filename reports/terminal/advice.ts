@@ -17,6 +17,8 @@ const proofAdvice: Partial<Record<SweepReason['type'], string>> = {
   'never-succeeded': `Check that the request has the path, body and credentials that the system expects. ${waiver}`,
   'never-worked':
     'Check the login and the bodies of the requests, or add a read that shows what they write. If a response means that a write has worked, say so with its status, as in status: 200.',
+  'open-end-states':
+    'Look at the rows with a question mark. Fix those that are wrong, and accept the others. From then on, any new one fails.',
   'ended-at-finding':
     'Fix the accepted bug, or leave out the operations or faults that lead to it, so that runs get further.',
   interrupted: 'Give the sweep more time with --budget.',

@@ -12,7 +12,7 @@ const severityTexts: Readonly<Record<Severity, string>> = {
 };
 
 export const standingText = ({ state, severity }: FailureGroup): string =>
-  state === 'accepted' ? state : severityTexts[severity];
+  state === 'accepted' || state === 'open' ? state : severityTexts[severity];
 
 /** Where and how often a bug has occurred. */
 export function occurrenceText(
@@ -50,7 +50,12 @@ export function findingLines(report: Report, { palette, columns }: Style): strin
   const rows = groups.flatMap((group) => {
     const { state, title, headline, cure, reason, renamed, example } = group;
     const [sign, paint] = (
-      { new: ['✗', palette.bad], warning: ['!', palette.doubt], accepted: ['-', palette.faint] } as const
+      {
+        new: ['✗', palette.bad],
+        open: ['?', palette.doubt],
+        warning: ['!', palette.doubt],
+        accepted: ['-', palette.faint],
+      } as const
     )[state];
     const isShownAbove = state === 'new' && !report.isMerged;
     return [

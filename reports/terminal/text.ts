@@ -6,6 +6,7 @@ import { neverDelivered } from '../../sim/engine/search/undelivered.ts';
 import { locationText } from '../../sim/engine/source-location.ts';
 import { raceCoveragesOf } from '../../sim/web/races/results.ts';
 import { compact, counted, duration, formatSeeds, grouped, moment, virtual } from '../numbers.ts';
+import { endStateParagraphs } from '../requests/end-states.ts';
 import {
   countViolations,
   isNew,
@@ -75,6 +76,7 @@ export function resultText(result: Result, style: Style): string {
     ...(coverage === undefined || (coverage.operations.length === 0 && result.sweep.routes)
       ? []
       : coverageLines(coverage, style)),
+    ...(style.isBrief && statusOf(result) === 'passed' ? [] : endStateParagraphs(result, style)),
   );
 }
 

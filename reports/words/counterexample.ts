@@ -1,6 +1,8 @@
 /** The steps of a counterexample in words. */
+
 import { isFileCall } from '../../sim/engine/explain/notes.ts';
 import type { CounterexampleStep, Operation, TraceEventOf } from '../../sim/engine/index.ts';
+import { stepFaultEvent, stepFaultText } from '../../sim/web/end-states.ts';
 import { counted, span } from '../numbers.ts';
 import { faultBegan, faultEnded, listed } from './faults.ts';
 import { bytesText, fieldsText, lossTexts, messageText } from './messages.ts';
@@ -51,6 +53,7 @@ function eventText(step: Extract<CounterexampleStep, { type: 'event' }>): string
     case 'push':
       return pushText(event, copies);
     case 'log':
+      if (event.name === stepFaultEvent) return logText(event);
       return `${hosts.join(', ')}: ${logText(event)}`;
     case 'fact': {
       const { type: name, ...fields } = event.fact;
@@ -63,6 +66,7 @@ function eventText(step: Extract<CounterexampleStep, { type: 'event' }>): string
 function logText(event: TraceEventOf<'log'>): string {
   const { name, fields } = event;
   const { method, url, body, status, path, dest, line } = fields;
+  if (name === stepFaultEvent) return `fault: ${stepFaultText(fields as never)}`;
   // Other programs may use the same names for events with other fields.
   if (name === 'http/request' && url !== undefined) {
     return `${method} ${url}${typeof body === 'string' ? ` ${bytesText(body)}` : ''} → ${status}`;

@@ -92,6 +92,29 @@ export const remedies: Readonly<Record<Pattern, Remedy>> = {
       'A client, a worker or a webhook repeats a request, and the second attempt does not account for the first.',
     fix: 'Store an idempotency key, or the id of the event, under a unique constraint, in the same transaction as the effect, and answer retries with the stored result. If your code retries a call, send the same idempotency key with each attempt.',
   },
+  'repeated effect': {
+    about:
+      'A step is tried again because its outcome is unknown, although the first attempt has taken effect.',
+    fix: 'Send the same idempotency key with each attempt, such as the id of the order. The receiver stores it under a unique constraint, in the same statement or transaction as the effect.',
+  },
+  'lost work': {
+    about:
+      'The client is told of a success, but after the fault nothing remembers the rest of the work, or nothing takes it up again.',
+    fix: 'Commit the job together with the data (an outbox), mark it as done only after its effect, and retry it until then. If a lease makes the retry wait longer than skerry did, give the request that time, as in background: 2h.',
+  },
+  'unfinished work': {
+    about: 'The work stops between two steps, and no transaction can span both.',
+    fix: 'Commit the intent with the first step (an outbox, or a status). Let a worker find what is unfinished, and retry either the remaining steps or their compensation until that succeeds. If such a worker runs rarely, give the request its interval, as in background: 2h.',
+  },
+  'endless work': {
+    about: 'A step is tried again and again, and the next attempt is no likelier to end the work.',
+    fix: 'Treat "already done" as a success, and do not let one job block the others. Give up on a job that cannot succeed: compensate it, or move it to a dead-letter queue.',
+  },
+  compensation: {
+    about:
+      'The system has reacted to the fault, but the result is neither that of the whole work nor that of none.',
+    fix: 'If the state is wrong, also compensate the steps whose outcome is unknown, and retry the compensation until it succeeds. It must also stop a request that is still on its way. If the state is right, accept it.',
+  },
   'start-up race': {
     about:
       'Replicas that start at the same time both find a migration or a seed still to be done, and both do it.',

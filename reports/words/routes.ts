@@ -95,6 +95,9 @@ export function routeSummaries({ sweep: { routes, outcomes } }: Result): RouteSu
   const coverages = raceCoveragesOf(outcomes);
   const pairs = coverages.flatMap(({ collided }) => collided);
   const routesOf = (f: string) => rows.filter(({ requests }) => requests.includes(f)).map(nameOf);
+  const followed = outcomes
+    .flatMap(({ methodResults }) => methodResults?.endStates ?? [])
+    .map(({ request }) => request);
   const hasSucceeded = (f: string) => outcomes.some(({ exercised }) => exercised?.kinds[f]?.succeeded);
   return rows.map((row) => {
     const { isWrite, standing, requests, reason } = row;
@@ -113,7 +116,12 @@ export function routeSummaries({ sweep: { routes, outcomes } }: Result): RouteSu
       result: isRequested ? ofRequests : standingTexts[standing] + (reason ? `: ${reason}` : ''),
       hasWorked: isRequested && working.length > 0,
       rivals: [...new Set(rivals)],
-      faults: faultTexts(faults),
+      faults: [
+        ...faultTexts(faults),
+        ...(requests.some((f) => followed.includes(f))
+          ? ['followed until at rest, with each step broken']
+          : []),
+      ],
     };
   });
 }

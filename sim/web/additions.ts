@@ -3,6 +3,7 @@
  * file, so they can pass such data on, but cannot look into it.
  */
 
+import type { EndStateEvidence } from './end-states.ts';
 import type {
   Conflict,
   Crash,
@@ -25,7 +26,7 @@ import type { SerialSupport } from './serial-support.ts';
 
 declare module '../check/evidence.ts' {
   interface EvidenceBySource {
-    readonly web: SerialEvidence | HangEvidence | LeakEvidence | DeploymentEvidence;
+    readonly web: SerialEvidence | EndStateEvidence | HangEvidence | LeakEvidence | DeploymentEvidence;
   }
   interface ErrorEvidence {
     /** Set if it has ended an ordinary program that is no member of a cluster. */
@@ -39,6 +40,8 @@ declare module '../check/cause.ts' {
   }
   interface BugIdentity {
     readonly routes?: readonly Route[];
+    /** For an end state: the values in its unusual rows, by `table.column`. Columns may come and go without making it another state. */
+    readonly values?: Readonly<Record<string, string>>;
   }
 }
 
@@ -84,6 +87,8 @@ declare module '../engine/search/sweep-result.ts' {
   interface SweepFacts {
     /** The routes that write, and that the scenario should request, but does not. */
     readonly untestedRoutes?: readonly string[];
+    /** How many end states their owner has yet to judge. */
+    readonly openEndStates?: number;
   }
   interface SweepReasonsBySource {
     readonly web: WebReason;
@@ -96,7 +101,10 @@ declare module '../engine/search/sweep-result.ts' {
 
 declare module '../engine/explain/candidates.ts' {
   interface StatementRolesBySource {
-    readonly web: Conflict['role'] | 'keeps the connection';
+    readonly web:
+      | Conflict['role']
+      | NonNullable<EndStateEvidence['steps'][number]['role']>
+      | 'keeps the connection';
   }
 }
 

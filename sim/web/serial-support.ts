@@ -36,8 +36,8 @@ export interface AcceptedDesign {
   readonly staleUs?: number | undefined;
   /** A write is finished after its answer. */
   readonly isBackground?: boolean | undefined;
-  /** A write that ends in an error may have been done in part. */
-  readonly mayBePartial?: boolean | undefined;
+  /** The longest time for which its work may pause after a fault, in microseconds. */
+  readonly backgroundUs?: number | undefined;
 }
 
 export interface ListedRequest extends AcceptedDesign {

@@ -83,7 +83,8 @@ export function* batchesOf(
     };
   };
 
-  for (const seeds of branches ? growing(plan.seeds) : [plan.seeds]) if (seeds.length > 0) yield batch(seeds);
+  const due = dueSeeds(searched, plan, outcomes);
+  for (const seeds of branches ? growing(due) : [due]) if (seeds.length > 0) yield batch(seeds);
   const forEvidence = [...(plan.forEvidence ?? [])];
   const areTolerated = () =>
     outcomes.every((outcome) => outcome.verdict !== 'failed' || isTolerated(scenario, plan, outcome));
@@ -127,5 +128,10 @@ export function dueSeeds(
   { seeds, whole }: Pick<SeedPlan, 'seeds' | 'whole'>,
   outcomes: readonly Outcome[],
 ): readonly string[] {
-  return (whole && methodOf(searched).plan?.due(whole, outcomes)) ?? seeds;
+  const { plan, ownSeeds = [] } = methodOf(searched);
+  if (whole === undefined) return seeds;
+  if (plan !== undefined) return plan.due(whole, outcomes);
+  return (whole.shard?.index ?? 1) === 1 && ownSeeds.length > 0
+    ? [...new Set([...ownSeeds, ...seeds])]
+    : seeds;
 }

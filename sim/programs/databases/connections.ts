@@ -82,7 +82,7 @@ export function acceptClient(wiring: Wiring, socket: StreamSocket, number: numbe
     received: (bytes) =>
       inOrder(() => {
         wiring.served();
-        observer?.fromClient(bytes);
+        if (observer?.admits(bytes) === false) return;
         namingRequest(bytes, client, () => connection?.write(bytes));
         settled();
       }),

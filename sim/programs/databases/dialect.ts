@@ -94,6 +94,10 @@ export interface Effect {
   readonly origin: AccessOrigin;
   /** Its names do not begin with the machine yet. */
   readonly footprint: StatementFootprint;
+  /** As in `RemoteAccess`. */
+  readonly summary: string;
+  /** The keys that it has changed. Only for Redis. */
+  changedKeys?: readonly string[];
   /** Whether it has changed rows. Only for servers whose statements overlap. */
   hasChanged?: boolean;
   /** Set if it commits a transaction: whether that has changed something. */

@@ -266,7 +266,10 @@ class DatabaseMachine implements DatabaseServer {
       durationUs: (activity) => (this.#isTracking ? 0 : Math.round(this.#durationUs(host, activity))),
       dial,
       stopped,
-      noted: this.#world.observers.isTraced ? (note) => this.#notes.add(note) : undefined,
+      noted:
+        this.#world.observers.isTraced || this.#world.programs.accesses.notesScripts
+          ? (note) => this.#notes.add(note)
+          : undefined,
     };
   }
 

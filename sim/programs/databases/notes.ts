@@ -1,4 +1,4 @@
-/** Puts into the trace what a server does beyond what its replies show. Only recorded runs have this. */
+/** Collects what a server does beyond what its replies show, in recorded runs and those with `Accesses.notesScripts`. */
 import type { World } from '../../engine/world/world.ts';
 import type { ServerNote } from './engine.ts';
 

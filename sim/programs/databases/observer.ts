@@ -40,6 +40,7 @@ export class ConnectionObserver implements StatementListener {
   readonly #done: { readonly access: Access; readonly offset: number }[] = [];
   /** When the running statement began. Undefined once it has been reported as waiting, which shows the overlap by itself. */
   #startUs: number | undefined;
+  #isCutOff = false;
 
   constructor(server: ObservedServer, socket: StreamSocket, client: string, number: number) {
     this.isDetailed = server.world.observers.isTraced;
@@ -59,6 +60,21 @@ export class ConnectionObserver implements StatementListener {
   unanswered(): SentStatement | undefined {
     for (const bytes of this.#origins.missing()) this.fromClient(bytes);
     return this.session.running ?? (this.socket.isSending ? this.last : undefined);
+  }
+
+  /** Like `fromClient`, but a driver may reset the connection first. Returns false if the server must then not get the bytes. */
+  admits(bytes: Uint8Array): boolean {
+    const { host, world } = this.#server;
+    const { listener } = world.programs.attempts;
+    const isFirst = listener !== undefined && this.session.running === undefined;
+    this.fromClient(bytes);
+    const summary = isFirst && this.#decoder.session.running?.effect.summary;
+    const disconnect = () => {
+      this.#isCutOff = true;
+      this.socket.resultAt().disconnect!();
+    };
+    if (summary) listener!.attempted({ host: this.client, server: host.id, summary }, { disconnect });
+    return !this.#isCutOff;
   }
 
   fromClient(bytes: Uint8Array): void {
@@ -83,7 +99,8 @@ export class ConnectionObserver implements StatementListener {
 
   report(statement: Statement, effect: Effect, offset?: number): void {
     const { host, world } = this.#server;
-    const { origin, footprint, isCommit, error } = effect;
+    const { origin, footprint, summary, isCommit, error } = effect;
+    const changed = effect.changedKeys ?? (effect.hasChanged ? footprint.writes : []);
     const named = (name: string) => `${host.id}/${name}`;
     const access: Access = {
       task: world.programs.accesses.taskOf(origin.task, this.client),
@@ -96,6 +113,12 @@ export class ConnectionObserver implements StatementListener {
       committedUs: undefined,
       isCommit,
       error,
+      remote: {
+        server: host.id,
+        summary,
+        changed: changed.map(named),
+        callers: world.programs.accesses.notesCallers ? origin.callers : undefined,
+      },
     };
     if (this.isDetailed) this.#trace(statement, effect, access);
     if (offset === undefined) return;

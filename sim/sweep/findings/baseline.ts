@@ -19,7 +19,7 @@ import { masked, unmasked } from '../../programs/secrets/secrets.ts';
 import { fileProblem, ModuleError, near } from '../../sandbox/modules/module-error.ts';
 import { writeWhole } from '../../sandbox/modules/whole-file.ts';
 import { type FindingSubject, fileNamed } from './subject.ts';
-import { isSameBug, likenessOf, traitsOf } from './traits.ts';
+import { haveSameRoutes, isSameBug, likenessOf, traitsOf } from './traits.ts';
 
 const texts = z.array(text(1000));
 
@@ -32,6 +32,7 @@ const baselineFile = map({
         routes: texts.optional(),
         data: texts.optional(),
         details: texts.optional(),
+        values: z.record(z.string(), z.string()).optional(),
         faults: z.array(nameOf('fault', faultClasses)).optional(),
         requests: z.record(z.string(), text(100)).optional(),
         source: map({ file: text(1000), code: z.string() }).optional(),
@@ -45,6 +46,9 @@ const baselineFile = map({
 });
 
 export const baselineName = 'skerry-baseline.yaml';
+
+/** A longer list gets a line for each item, so that it can be read in a review. */
+const flowLengthMax = 70;
 
 const emptyText = `# Findings that do not fail skerry run. Delete an entry when its bug is fixed.
 accepted:
@@ -111,6 +115,14 @@ export class Baseline {
         this.#appliesTo(entry, subject)
       );
     });
+  }
+
+  /** Whether any end state of the same route has been accepted. */
+  hasEndStatesLike(subject: FindingSubject, cause: Cause): boolean {
+    const seen = traitsOf(cause, subject.scenario, dirname(this.path));
+    return this.entries.some(
+      (entry) => entry.kind === seen.kind && haveSameRoutes(entry, seen) && this.#appliesTo(entry, subject),
+    );
   }
 
   /**
@@ -208,7 +220,9 @@ export class Baseline {
       for (const [key, value] of Object.entries(masked(entry)))
         document.setIn(
           [...path, key],
-          typeof value === 'string' ? value : document.createNode(value, { flow: true }),
+          typeof value === 'string'
+            ? value
+            : document.createNode(value, { flow: JSON.stringify(value).length <= flowLengthMax }),
         );
     }
     await writeWhole(this.path, document.toString({ lineWidth: 0 }));

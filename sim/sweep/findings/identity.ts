@@ -16,7 +16,8 @@ import type { Baseline } from './baseline.ts';
 import type { Failure } from './failure-file.ts';
 import type { FindingSubject } from './subject.ts';
 
-export type Identified = Finding & Pick<ReportedFinding, 'cause' | 'seeds' | 'accepted' | 'unexamined'>;
+export type Identified = Finding &
+  Pick<ReportedFinding, 'cause' | 'seeds' | 'accepted' | 'isOpen' | 'unexamined'>;
 
 export const firstCauseOf = ({ violations }: Outcome): Cause => causeOf(violations[0]!);
 
@@ -30,7 +31,7 @@ export function identify(
   subject: FindingSubject,
   { outcome, shrunk }: Pick<Finding, 'outcome' | 'shrunk'>,
   baseline?: Baseline,
-): Pick<ReportedFinding, 'cause' | 'accepted'> {
+): Pick<ReportedFinding, 'cause' | 'accepted' | 'isOpen'> {
   const [violation] = (shrunk?.outcome ?? outcome).violations;
   if (violation === undefined) return {};
   const { regression, nemesis, expect } = subject.scenario;
@@ -41,8 +42,17 @@ export function identify(
     baseline?.find(subject, causeOf(violation), isSmall && !shrunk?.isCutShort);
   if (accepted)
     return { cause: { ...symptom, ...(accepted.faults && { faults: accepted.faults }) }, accepted };
-  return { cause: isSmall ? causeOf(violation) : symptom };
+  return {
+    cause: isSmall ? causeOf(violation) : symptom,
+    ...(isOpen(subject, symptom, baseline) && { isOpen: true }),
+  };
 }
+
+/** An end state that does not fail by itself is for its owner to judge. Once they have accepted some, any other one fails. */
+const isOpen = (subject: FindingSubject, cause: Cause, baseline: Baseline | undefined): boolean =>
+  cause.kind === 'other end state' &&
+  subject.scenario.regression === undefined &&
+  !baseline?.hasEndStatesLike(subject, cause);
 
 const mayBeTolerated = (
   subject: FindingSubject,
@@ -50,6 +60,7 @@ const mayBeTolerated = (
   baseline: Baseline | undefined,
 ): boolean =>
   isWarning(subject.scenario, violation) ||
+  isOpen(subject, causeOf(violation), baseline) ||
   (subject.scenario.expect.verdict === 'passed' &&
     baseline?.find(subject, causeOf(violation), false) !== undefined);
 

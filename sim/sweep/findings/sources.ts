@@ -37,6 +37,7 @@ const crashLinesOf = ({ evidence }: Violation): readonly SourceLocation[] =>
 function guideTo(pattern: Pattern, { steps }: Counterexample): string {
   const type = steps.find((step) => step.type === 'violation')?.violation.evidence?.type;
   const slug = pattern.replaceAll(' ', '-');
+  if (type === 'end-state') return `${shippedPath('docs/guides/sagas.md')}#${slug}`;
   if (type === 'serial' || ['deadlock', 'pool deadlock', 'start-up race'].includes(pattern))
     return shippedPath(`docs/races/${slug}.md`);
   return `${shippedPath(type === 'deployment' ? 'docs/races/dropped-requests.md' : 'docs/guides/fixes.md')}#${slug}`;

@@ -13,7 +13,7 @@ import { hashOf } from './failure-file.ts';
 
 export type Traits = Pick<
   BaselineEntry,
-  'finding' | 'kind' | 'routes' | 'data' | 'details' | 'requests' | 'source'
+  'finding' | 'kind' | 'routes' | 'data' | 'details' | 'values' | 'requests' | 'source'
 >;
 
 const sourceLengthMax = 200;
@@ -21,7 +21,7 @@ const sourceLengthMax = 200;
 /** @param folder that of the baseline */
 export function traitsOf({ name, identity }: Cause, scenario: Scenario, folder: string): Traits {
   if (identity === undefined) return { finding: name };
-  const { kind, routes = [], data = [], details = [], thrownAt } = identity;
+  const { kind, routes = [], data = [], details = [], values, thrownAt } = identity;
   const labels = routes.flatMap(({ label }) => label ?? []);
   return {
     finding: name,
@@ -29,6 +29,7 @@ export function traitsOf({ name, identity }: Cause, scenario: Scenario, folder: 
     ...(routes.length > 0 && { routes: [...new Set(routes.map((route) => route.name))] }),
     ...(data.length > 0 && { data }),
     ...(details.length > 0 && { details }),
+    ...(values && { values }),
     ...(labels.length > 0 && {
       requests: Object.fromEntries(labels.map((label) => [label, hashOfRequest(label, scenario)])),
     }),
@@ -80,13 +81,15 @@ const areSame = (left: readonly string[] = [], right: readonly string[] = []): b
   isDeepStrictEqual(left, right);
 
 const isOfSameKind = (entry: Traits, seen: Traits): boolean =>
-  entry.kind === seen.kind && areSame(entry.details, seen.details);
+  entry.kind === seen.kind &&
+  areSame(entry.details, seen.details) &&
+  Object.entries(entry.values ?? {}).every(([column, value]) => (seen.values?.[column] ?? value) === value);
 
 /** Without the host, the query and the names of variables. */
 const patternOf = (route: string): string =>
   route.replace(/https?:\/\/[^/]*|\?.*/g, '').replace(/\{[^}]*\}/g, '*');
 
-const haveSameRoutes = (entry: Traits, seen: Traits): boolean =>
+export const haveSameRoutes = (entry: Traits, seen: Traits): boolean =>
   areSame(entry.routes?.map(patternOf), seen.routes?.map(patternOf));
 
 /** A request may have another label or other contents. Its old label does not count if the request is now listed under a new one. */

@@ -115,9 +115,13 @@ export function withRenames(
   });
 }
 
-/** Whether a sweep would have failed without its baseline, and does not with it. */
-export const areAllAccepted = (scenario: Scenario, findings: readonly ReportedFinding[]): boolean =>
-  findings.some(({ accepted }) => accepted) && !findings.some((finding) => isNew(scenario, finding));
+/** What its findings mean for the verdict of a sweep. Those that are accepted or open do not fail it. */
+export const standingOf = (scenario: Scenario, findings: readonly ReportedFinding[]) => ({
+  areTolerated:
+    findings.some(({ accepted, isOpen }) => accepted ?? isOpen) &&
+    !findings.some((finding) => isNew(scenario, finding)),
+  openEndStates: findings.filter(({ isOpen }) => isOpen).length,
+});
 
 export function withSeedsOf(finding: ReportedFinding, other: Identified): ReportedFinding {
   const unexamined = (finding.unexamined ?? 0) + (other.unexamined ?? 0);

@@ -18,6 +18,7 @@ import type { PageSetup } from '../../../reports/page/cluster/setup.ts';
 import type { PageData, PageHistory, PageRun, PageSweep } from '../../../reports/page/data.ts';
 import { fitted, slimmed } from '../../../reports/page/excerpt.ts';
 import type { CourseEntry, Lesson } from '../../../reports/page/lesson/lesson.ts';
+import { endStateSummaries } from '../../../reports/words/end-states.ts';
 import { engineLimits } from '../../../reports/words/engines.ts';
 import { routeSummaries } from '../../../reports/words/routes.ts';
 import { catalogue as builtIn } from '../../../scenarios/catalogue.ts';
@@ -82,6 +83,7 @@ export async function sweepPage(results: readonly LoadedResult[]): Promise<strin
         })),
       findings,
       table: routeSummaries(result),
+      endStates: endStateSummaries(result),
       ...(files?.length && { unexecuted: unexecutedIn(files) }),
       covered:
         statusOf(result) === 'passed'

@@ -28,7 +28,7 @@ import { untestedRoutes } from '../../web/routes/untested.ts';
 import type { Baseline } from '../findings/baseline.ts';
 import { identify, isSameFinding } from '../findings/identity.ts';
 import { staleEntries } from '../findings/stale.ts';
-import { areAllAccepted, withRenames, withSeedsOf } from '../findings/triage.ts';
+import { standingOf, withRenames, withSeedsOf } from '../findings/triage.ts';
 import { readReport } from './report-file.ts';
 import { SpillFile } from './spill-file.ts';
 
@@ -167,14 +167,14 @@ class MergedSweep {
       ...sweeps.map((sweep) => (sweep.stopped === undefined ? 0 : sweep.seedsAsked)),
     );
     const findings = distinctFindings(
-      inOrder(this.#findings).map((finding) => ({
+      inOrder(this.#findings).map(({ isOpen: _, ...finding }) => ({
         ...finding,
         ...identify({ file, scenario }, finding, baseline),
       })),
     ).sort(byImportance);
     const tested = routes && testedRoutes(scenario, routes.listed, outcomes);
     const facts = {
-      areTolerated: areAllAccepted(scenario, findings),
+      ...standingOf(scenario, findings),
       isInterrupted: hasTimings(scenario)
         ? stopped !== undefined
         : stopped === 'interrupt' && outcomes.length < seedsAsked,

@@ -19,7 +19,7 @@ import type { ListedRoutes } from '../../web/routes/tested-routes.ts';
 import { untestedRoutes } from '../../web/routes/untested.ts';
 import { firstUntolerated, isUnexpected, looksTolerated } from '../findings/identity.ts';
 import { staleEntries } from '../findings/stale.ts';
-import { areAllAccepted, type TriageOptions, triage } from '../findings/triage.ts';
+import { standingOf, type TriageOptions, triage } from '../findings/triage.ts';
 import { expectsFailure, type Loaded } from '../load/load.ts';
 import { abortedOutcome } from './aborted.ts';
 import { Allocation } from './allocation.ts';
@@ -312,7 +312,7 @@ async function examined(
   const routes = listed && testedRoutes(loaded.scenario, listed, sweep.outcomes);
   const facts = {
     isPart: figures.origin?.asked[0]?.shard !== undefined,
-    areTolerated: areAllAccepted(loaded.scenario, findings),
+    ...standingOf(loaded.scenario, findings),
     isInterrupted:
       figures.stopped === 'interrupt' || (figures.stopped === 'budget' && hasTimings(loaded.scenario)),
     stale: isOverridden(loaded) ? undefined : staleEntries(loaded, sweep.outcomes, findings, plan.baseline),

@@ -1,20 +1,23 @@
-/** Explains the violations that are about requests: races, hangs, leaks and crashes. */
+/** Explains the violations that are about requests: races, end states, hangs, leaks and crashes. */
 
 import type { Counterexample } from '../../engine/explain/counterexample.ts';
 import type { Explainer } from '../../engine/explain/plugin.ts';
 import { crashSteps } from './crash.ts';
+import { endStateSteps } from './end-state.ts';
 import { hangSteps } from './hang.ts';
 import { patternOf } from './patterns.ts';
 import { raceSteps } from './race.ts';
 
 export const requestExplainer: Explainer = {
-  tellsStoryOf: ({ evidence }) => ['serial', 'hang', 'leak'].includes(evidence?.type ?? ''),
+  tellsStoryOf: ({ evidence }) => ['serial', 'end-state', 'hang', 'leak'].includes(evidence?.type ?? ''),
   isAboutFinalState: ({ evidence }) => evidence?.type === 'serial' && evidence.finalRead !== undefined,
   stepsOf(violation, usual, scene) {
     const { evidence } = violation;
     switch (evidence?.type) {
       case 'serial':
         return raceSteps(violation, evidence, scene.record.trace, usual);
+      case 'end-state':
+        return endStateSteps(evidence, scene.record.trace, usual);
       case 'hang':
       case 'leak':
         return hangSteps(evidence, scene.record, usual, violation.atUs);

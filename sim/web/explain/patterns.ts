@@ -4,6 +4,7 @@ import type { Violation } from '../../check/index.ts';
 import type { CounterexampleStep, StatementRole } from '../../engine/explain/candidates.ts';
 import type { TraceEventOf } from '../../engine/world/events.ts';
 import { intersect } from '../../engine/world/programs/footprints.ts';
+import type { EndVerdict } from '../end-states.ts';
 import type { DeploymentMistake, SerialEvidence } from '../evidence.ts';
 
 export type Pattern =
@@ -19,6 +20,11 @@ export type Pattern =
   | 'dual write'
   | 'invisible commit'
   | 'unsafe retry'
+  | 'repeated effect'
+  | 'lost work'
+  | 'unfinished work'
+  | 'endless work'
+  | 'compensation'
   | 'start-up race'
   | 'endless refusal'
   | 'stale replica'
@@ -49,12 +55,21 @@ const ofWaits = {
   program: 'missing response',
 } as const;
 
+const ofEndStates: Partial<Record<EndVerdict, Pattern>> = {
+  repeated: 'repeated effect',
+  lost: 'lost work',
+  partial: 'unfinished work',
+  restless: 'endless work',
+  open: 'compensation',
+};
+
 /** Undefined if the violation is not about requests, or fits no pattern. */
 export function patternOf(
   { evidence, cause }: Violation,
   steps: readonly CounterexampleStep[],
 ): Pattern | undefined {
   if (evidence?.type === 'deployment') return evidence.mistake;
+  if (evidence?.type === 'end-state') return ofEndStates[evidence.state.verdict];
   if (evidence?.type === 'leak') return 'connection leak';
   if (evidence?.type === 'hang')
     return evidence.waitsFor === 'lock' && evidence.holders[0]?.isAbandoned

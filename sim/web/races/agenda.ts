@@ -12,6 +12,7 @@ import { schedulesOf } from './kinds/fault.ts';
 import { kinds } from './kinds/index.ts';
 import type { AgendaItem, Proposal } from './kinds/kind.ts';
 import { subjectOf } from './kinds/kind.ts';
+import { recovery } from './kinds/recovery.ts';
 import { allowedIn } from './kinds/schedules.ts';
 import { type Concern, Lab } from './lab/lab.ts';
 import { forever } from './lab/retention.ts';
@@ -91,6 +92,7 @@ export async function agendaOf(given: TestedSystem): Promise<Agenda> {
       const survey = new RequestSurvey(profiler, moves);
       await survey.introduce(isFocused);
       if (isFocused) await survey.focus();
+      if (system.lacksModel) return;
       await survey.deepen();
       await survey.findOccupants(burstSizes.large);
     }
@@ -112,12 +114,14 @@ export async function agendaOf(given: TestedSystem): Promise<Agenda> {
   const survey = { profiler, moves, meetings, allowed: allowedIn(given.scenario, lab) };
   const parts = targeted
     ? [meetings.flatMap((meeting) => targetedItems(meeting, profiler))]
-    : partsOf(
-        kinds
-          .flatMap((kind) => kind.propose(survey))
-          .filter(({ item: { subject } }) => involvesSelected([...subject.round, ...subject.probes]))
-          .sort((left, right) => left.rank - right.rank),
-      );
+    : system.lacksModel
+      ? [recovery.propose(survey).map(({ item }) => item)]
+      : partsOf(
+          kinds
+            .flatMap((kind) => kind.propose(survey))
+            .filter(({ item: { subject } }) => involvesSelected([...subject.round, ...subject.probes]))
+            .sort((left, right) => left.rank - right.rank),
+        );
 
   const situations = [...profiles.values()].flatMap((profile) => profile.situations);
   const footprint = situations.flatMap(({ call }) => call.footprint);

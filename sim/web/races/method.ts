@@ -7,10 +7,12 @@ import type { SearchMethod } from '../../engine/search/method.ts';
 import { runExperiments, withOneAtATime } from './run.ts';
 import { AgendaPlan, hasAgenda, isExperiment, isJudgedSerially, isPartOfAgenda } from './sweep.ts';
 import { unprovenByExperiments } from './unproven.ts';
+import { hasRecoverySeed, isRecoverySeed, recoverySeed } from './without-model.ts';
 
-/** Undefined unless the scenario has `model: self`. */
+/** Undefined unless the scenario has `model: self`, or invariants and faults in its place. */
 export function raceMethodOf(scenario: Scenario): SearchMethod | undefined {
-  if (!isComparedSerially(scenario.workload) && !isJudgedSerially(scenario)) return undefined;
+  const lacksModel = hasRecoverySeed(scenario);
+  if (!isComparedSerially(scenario.workload) && !isJudgedSerially(scenario) && !lacksModel) return undefined;
   return {
     async run({ seed, catalogue, pump, options, runWorld }) {
       const outcome = await (runExperiments(scenario, seed, catalogue, pump, options) ?? runWorld());
@@ -18,11 +20,12 @@ export function raceMethodOf(scenario: Scenario): SearchMethod | undefined {
         ? outcome
         : withOneAtATime(outcome, scenario, catalogue, pump, options);
     },
-    isShare: (seed) => isPartOfAgenda(scenario, seed),
+    isShare: (seed) => isPartOfAgenda(scenario, seed) || isRecoverySeed(scenario, seed),
     isMinimal: isExperiment(scenario),
     scriptFor: ({ methodResults, violations: [first] }) =>
       first && methodResults?.scripts?.[causeOf(first).name],
     unproven: (outcomes) => unprovenByExperiments(scenario, outcomes),
+    ...(lacksModel && scenario.expect.verdict === 'passed' && { ownSeeds: [recoverySeed] }),
     ...(hasAgenda(scenario) && { plan: new AgendaPlan(scenario) }),
   };
 }

@@ -3,6 +3,7 @@
 import type { Outcome } from '../../engine/run/outcome.ts';
 import type { Interruption } from '../../engine/scenario/interruption.ts';
 import type { Scenario } from '../../engine/scenario/scenario.ts';
+import type { EndStateTable } from '../end-states.ts';
 import type { PremiseStep } from './premise-notation.ts';
 
 /** What the experiments of `model: self` add to an outcome. */
@@ -12,6 +13,8 @@ export interface RaceResults {
   /** For each reason in `notCompared`: how often a comparison has needed it. */
   readonly excused?: Readonly<Partial<Record<Omission['reason'], number>>>;
   readonly undecidedSuspects?: readonly UndecidedSuspect[];
+  /** One for each request whose work was followed until it came to rest. */
+  readonly endStates?: readonly EndStateTable[];
   /** What was tried, if the seed is a part of an agenda. */
   readonly raceCoverage?: RaceCoverage;
   /** How many schedules were tried, if the seed stands for the other timings of a script. */
@@ -123,7 +126,6 @@ export interface HiddenExperiments {
 export type ExcuseName =
   | 'ignored'
   | 'stale'
-  | 'partial'
   | 'varying'
   | 'id'
   | 'replica'
@@ -151,10 +153,23 @@ export type ExcuseName =
   | 'unread'
   | 'healed';
 
+/**
+ * What end states leave out (`recovery/lens.ts`): the data of a `library`, `expiring` keys, a job's notes on its `attempts`, and harmless
+ * `copies`. The others are runs that are lacking:
+ * - `unbroken`: the work does not succeed or does not end even without a fault, so no step was broken.
+ * - `unpaired`: a second piece of the same work is refused.
+ * - `second-faults`: the recoveries have more steps than were broken.
+ * - `missed`: a step did not occur again in the run that was to break it.
+ * - `other-state`: a regression test has reached an end state that only a sweep can have judged.
+ */
+export type RecoveryGap =
+  | ('library' | 'expiring' | 'attempts' | 'copies')
+  | ('unbroken' | 'unpaired' | 'second-faults' | 'missed' | 'other-state');
+
 /** Something that a pass says nothing about. */
 export interface Omission {
   /**
-   * A row of the table in `judge/excuses.ts`, or one of these gaps:
+   * A row of the table in `judge/excuses.ts`, a `RecoveryGap`, or one of these gaps:
    * - `unrelated`: a read has not gone to each replica after a write that does not seem to concern it.
    * - `unrecorded`: operations do not contain this part. The path is its name.
    * - `abandoned`: another check has ended one of a pair, so its other schedules were not tried.
@@ -164,6 +179,7 @@ export interface Omission {
    */
   readonly reason:
     | ExcuseName
+    | RecoveryGap
     | 'unrelated'
     | 'unrecorded'
     | 'abandoned'

@@ -18,13 +18,13 @@ import { type Experiment, replicaOf, sequenceOf } from './experiment.ts';
 import { ControlRuns } from './judge/control-runs.ts';
 import { excusesOf, kindOf } from './kinds/index.ts';
 import type { AgendaItem, SearchContext } from './kinds/kind.ts';
-import { Notes } from './kinds/kind.ts';
 import { allowedFor, allowedLike } from './kinds/schedules.ts';
 import type { LaunchWorld } from './lab/bench.ts';
 import { WorldEnded } from './lab/bench.ts';
 import { Lab } from './lab/lab.ts';
 import { forever } from './lab/retention.ts';
 import { duplicateOf, Moves } from './moves.ts';
+import { Notes } from './notes.ts';
 import { countsOf, notComparedIn, onlyKinds, totalOf, totalTally, undecided } from './outcomes.ts';
 import { needsPremise, sendInTurn } from './premise.ts';
 import { experimentsOf, problemWith, replayExperiments } from './replay.ts';
@@ -38,6 +38,7 @@ import { Routine } from './survey/routine.ts';
 import { RequestSurvey } from './survey/survey.ts';
 import { hasAgenda, isExperiment, isJudgedSerially, isPartOfAgenda } from './sweep.ts';
 import { steadyScenario, type TestedSystem } from './system.ts';
+import { isRecoverySeed, withSelfModel } from './without-model.ts';
 
 type Options = RunControls & RunHooks;
 
@@ -49,16 +50,17 @@ export function runExperiments(
   pump: Pump,
   options: Options,
 ): Promise<Outcome> | undefined {
-  if (!isJudgedSerially(scenario) || options.driver !== undefined || options.isTrial) return undefined;
-  if (hasAgenda(scenario) && !isPartOfAgenda(scenario, seed.text)) return undefined;
-  if (!hasAgenda(scenario) && !isExperiment(scenario)) {
+  if (options.driver !== undefined || options.isTrial) return undefined;
+  const isPart = isPartOfAgenda(scenario, seed.text) || isRecoverySeed(scenario, seed.text);
+  if (!isPart && (hasAgenda(scenario) || !isJudgedSerially(scenario))) return undefined;
+  if (!isPart && !isExperiment(scenario)) {
     const text =
       'a script cannot be compared under timed or random faults; remove them, and give one of its requests an interrupt';
     return runScenario(scenario, seed, catalogue, pump, options).then((outcome) => undecided(outcome, text));
   }
   const startMs = pump.nowMs();
   const run = new RaceRun(scenario, seed, catalogue, pump, options);
-  const running = hasAgenda(scenario)
+  const running = isPart
     ? options.onTour
       ? run.tour()
       : run.part()
@@ -108,11 +110,21 @@ const anyWorkload: TestedSystem['support'] = {
 export function testedSystem(
   scenario: Scenario,
   catalogue: Catalogue,
-  means: Pick<TestedSystem, 'launch' | 'openBench' | 'announce' | 'onPlayed' | 'targeted'>,
+  means: Pick<TestedSystem, 'launch' | 'openBench' | 'announce' | 'onPlayed' | 'targeted'> &
+    Partial<Pick<TestedSystem, 'established' | 'lacksModel'>>,
 ): TestedSystem {
   const support = workloadOf(scenario.workload, catalogue).serial ?? anyWorkload;
   const { consistency = support.consistency, ignore = [] } = scenario.workload;
-  return { scenario, support, consistency, ignore, stagingOf: kindOf, excusesOf, ...means };
+  return {
+    scenario,
+    support,
+    consistency,
+    ignore,
+    stagingOf: kindOf,
+    excusesOf,
+    established: new Notes(),
+    ...means,
+  };
 }
 
 class RaceRun {
@@ -123,14 +135,17 @@ class RaceRun {
   readonly #pump: Pump;
   readonly #options: Options;
   readonly #system: TestedSystem;
+  readonly #established = new Notes();
+  readonly #lacksModel: boolean;
 
   constructor(scenario: Scenario, seed: Seed, catalogue: Catalogue, pump: Pump, options: Options) {
-    this.#scenario = scenario;
+    this.#lacksModel = isRecoverySeed(scenario, seed.text);
+    this.#scenario = this.#lacksModel ? withSelfModel(scenario) : scenario;
     this.#seed = seed.base;
     this.#catalogue = catalogue;
     this.#pump = pump;
     this.#options = options;
-    this.#system = this.#systemOf(scenario);
+    this.#system = this.#systemOf(this.#scenario);
   }
 
   #launcher(options: Options): LaunchWorld {
@@ -147,6 +162,8 @@ class RaceRun {
       launch: this.#launcher(guardHooksOf(this.#options)),
       openBench: this.#options.openBench,
       announce,
+      established: this.#established,
+      lacksModel: this.#lacksModel,
       targeted: this.#options.targeted,
       onPlayed: (round) => this.#options.onTour?.(round[0]?.f),
     });
@@ -228,7 +245,10 @@ class RaceRun {
       ...sampled.map((place): Omission => ({ reason: 'sampled', path: [place] })),
     ];
     return this.#concluded(
-      withResults(onlyKinds(total, isSelected), { raceCoverage }),
+      // Without a model, it is up to the random runs to show that all requests work.
+      this.#lacksModel
+        ? onlyKinds(total, () => false)
+        : withResults(onlyKinds(total, isSelected), { raceCoverage }),
       search,
       omissions,
       parts[index]![0],
@@ -292,6 +312,7 @@ class RaceRun {
       ignore: added = [],
       recoveryUs = steady.recoveryUs,
       isStrict,
+      skipsInvariants,
     }: ReplayChanges = {},
   ): Scenario {
     const { requests } = this.#system.support;
@@ -315,8 +336,10 @@ class RaceRun {
       script: scriptListing(experiment),
     };
     const { warnings, about } = this.#scenario;
+    const { invariants, ...unchecked } = steady;
     const whole = {
-      ...steady,
+      ...unchecked,
+      ...(invariants && !skipsInvariants && { invariants }),
       about,
       recoveryUs,
       ...(warnings && { warnings }),
@@ -339,8 +362,10 @@ class RaceRun {
     first: AgendaItem | undefined,
     steady: Scenario,
   ): Promise<Outcome> {
-    const { findings, undecidedSuspects } = search;
-    const notCompared = notComparedIn(this.#system, [...omissions, ...search.omissions]);
+    const { findings, undecidedSuspects, endStates } = search;
+    const notCompared = this.#lacksModel
+      ? search.omissions
+      : notComparedIn(this.#system, [...omissions, ...search.omissions]);
     // A seed has many worlds. Its record is that of its worst finding, or else of its first experiment.
     const shown = () => findings[0]?.scenario ?? this.#scenarioFor(first?.subject ?? sequenceOf([]), steady);
     if (this.#options.untilUs !== undefined) return this.replay(shown(), this.#options);
@@ -349,6 +374,7 @@ class RaceRun {
       ...withResults(total, {
         notCompared,
         excused: countsOf(search.omissions),
+        ...(endStates.length > 0 && hasAgenda(this.#scenario) && { endStates }),
         ...(undecidedSuspects.length > 0 && { undecidedSuspects }),
       }),
       ...(record && { record }),

@@ -6,18 +6,20 @@ import { bySeverity } from '../../check/index.ts';
 import type { Outcome } from '../../engine/run/outcome.ts';
 import { isClient } from '../../engine/scenario/hosts.ts';
 import type { Scenario } from '../../engine/scenario/scenario.ts';
+import type { EndState, EndStateTable } from '../end-states.ts';
 import { serialEquivalenceCheck } from '../evidence.ts';
 import type { Agenda } from './agenda.ts';
 import type { Experiment } from './experiment.ts';
 import { isDisturbed, isFaulty } from './experiment.ts';
 import { kindOf } from './kinds/index.ts';
 import type { AgendaItem, SearchContext, Suspect, TriedItem } from './kinds/kind.ts';
-import { assumingMemory, Notes } from './kinds/kind.ts';
+import { assumingMemory } from './kinds/kind.ts';
 import { endsItem } from './kinds/schedule-search.ts';
 import { allowedLike } from './kinds/schedules.ts';
 import { quietUs } from './lab/bench.ts';
 import type { Concern } from './lab/lab.ts';
 import { duplicateOf, Moves, valuesOf } from './moves.ts';
+import { Notes } from './notes.ts';
 import type { HiddenExperiments, Omission, UndecidedSuspect } from './results.ts';
 
 /** The most suspects of one bug that are replayed before it counts as unconfirmed. */
@@ -32,6 +34,7 @@ export interface ReplayChanges {
   readonly recoveryUs?: number;
   /** Whether it takes all data to be read, and fails at a warning. */
   readonly isStrict?: boolean;
+  readonly skipsInvariants?: boolean;
 }
 
 interface Replayed {
@@ -96,6 +99,14 @@ export class AgendaSearch {
     ];
   }
 
+  /** The tables of end states, without the states that a fresh start has not reached. */
+  get endStates(): EndStateTable[] {
+    const isShown = ({ finding }: EndState) => finding === undefined || this.#findings.has(finding);
+    return [...this.tried.values()]
+      .flatMap(({ endStates }) => endStates)
+      .map((table) => ({ ...table, states: table.states.filter(isShown) }));
+  }
+
   get #suspects(): Suspect[] {
     return [...this.tried.values()].flatMap(({ suspects }) => suspects);
   }
@@ -146,7 +157,11 @@ export class AgendaSearch {
     // Suspects that turn out to be false, or mere warnings, must not hide the schedules after them.
     for (const [item, tried] of this.tried) {
       if (!tried.isCutShort || this.#stoppedBy(tried)) continue;
-      await this.#context.lab.during(() => this.#try(item, { ...this.#context, isExhaustive: true }));
+      await this.#context.lab.during(async () => {
+        const context = { ...this.#context, isExhaustive: true };
+        for (const next of (await this.#try(item, context)).next)
+          if (!this.tried.has(next)) await this.#try(next, context);
+      });
       this.#pending.splice(0, tried.suspects.length);
       for (const { cause } of this.#pending) this.#replays.delete(cause.name);
       await this.#confirmAll();
@@ -207,9 +222,10 @@ export class AgendaSearch {
       .find(({ cause }) => cause!.severity !== 'warning');
   }
 
-  /** An accepted crash must not stand for other crashes of the same request. */
-  #bugNameOf({ check, cause, experiment }: Concern): string {
-    return `${(this.#context.isExhaustive && cause) || check} after ${experiment.round.at(-1)?.f ?? 'the set-up'}`;
+  /** An accepted crash must not stand for other crashes of the same request, nor one invariant for another. */
+  #bugNameOf({ check, cause, invariants, experiment }: Concern): string {
+    const what = invariants?.map((name) => `invariant "${name}"`).join(' and ') ?? check;
+    return `${(this.#context.isExhaustive && cause) || what} after ${experiment.round.at(-1)?.f ?? 'the set-up'}`;
   }
 
   #mayReplay(name: string): boolean {
@@ -227,11 +243,13 @@ export class AgendaSearch {
     mayFade,
     routine,
     closesService,
+    skipsInvariants,
   }: Suspect): Promise<void> {
     const { scenario } = this.#context.system;
     // A fix may move some work to the background, so a failure file leaves time for that if it can.
     const changes = {
       ignore: routine,
+      skipsInvariants,
       recoveryUs: Math.max(experiment.settleUs, mayFade ? quietUs : scenario.recoveryUs),
     };
     await this.#confirm(name, async () => {

@@ -5,12 +5,17 @@ import type { Scenario } from '../../engine/scenario/scenario.ts';
 import type { Experiment, Round } from './experiment.ts';
 import type { Bench, BenchedSystem, BenchOptions } from './lab/bench.ts';
 import { EngineBench } from './lab/engine-bench.ts';
+import type { Notes } from './notes.ts';
 import type { Observed } from './observation.ts';
 import type { ExcuseName } from './results.ts';
 
 export interface TestedSystem extends BenchedSystem {
   /** The `excuses` of an experiment's kind. */
   excusesOf(experiment: Experiment): readonly ExcuseName[];
+  /** Set if the user's scenario has invariants in place of `model: self`. Its work is then only followed, and nothing is compared. */
+  readonly lacksModel?: boolean;
+  /** What fresh starts have shown. Unlike the notes of a search, these may also be used to confirm a suspect. */
+  readonly established: Notes;
   /** Takes the place of the bench that would launch a world. */
   readonly openBench?: ((system: TestedSystem, seed: string, options: BenchOptions) => Bench) | undefined;
   /** Says what is being tried, for a line of progress. */

@@ -17,6 +17,8 @@ export type WebReason =
   | { readonly type: 'never-changed'; readonly idleFields: Readonly<Record<string, readonly string[]>> }
   /** The programs have routes that write, and that the scenario neither requests nor leaves out on purpose. */
   | { readonly type: 'untested-routes'; readonly routes: readonly string[] }
+  /** Work can end in states that neither pass nor fail by themselves, and that nobody has accepted. */
+  | { readonly type: 'open-end-states'; readonly count: number }
   /** An accepted finding has kept experiments from being tried. */
   | { readonly type: 'hidden-by-finding'; readonly hidden: readonly HiddenExperiments[] }
   /** An experiment has gone wrong, and a fresh start could neither confirm nor refute that. */
@@ -38,18 +40,19 @@ export function unprovenByExperiments(scenario: Scenario, outcomes: readonly Out
 }
 
 /**
- * Routes without requests, suspects without a verdict, and experiments that a finding has hidden. In a sweep that has not failed, that
+ * End states without a verdict, routes without requests, suspects without a verdict, and experiments that a finding has hidden. In a sweep that has not failed, that
  * finding is an accepted one.
  */
 export function untestedIn(
   outcomes: readonly Outcome[],
-  { untestedRoutes: routes = [] }: SweepFacts,
+  { untestedRoutes: routes = [], openEndStates: count = 0 }: SweepFacts,
 ): SweepReason[] {
   const hidden = distinctBy(raceCoveragesOf(outcomes).flatMap((coverage) => coverage.hidden ?? []));
   const undecided = distinctBy(
     outcomes.flatMap(({ methodResults }) => methodResults?.undecidedSuspects ?? []),
   );
   return [
+    ...(count === 0 ? [] : [{ type: 'open-end-states' as const, count }]),
     ...(routes.length === 0 ? [] : [{ type: 'untested-routes' as const, routes }]),
     ...(hidden.length === 0 ? [] : [{ type: 'hidden-by-finding' as const, hidden }]),
     ...undecided.map((suspect) => ({ type: 'undecided-suspect' as const, ...suspect })),

@@ -102,13 +102,13 @@ export class DataInvariants {
     return this.#pending().length > 0 && nowUs < this.#settledByUs ? nowUs + settleStepUs : undefined;
   }
 
-  /** Whether no invariant is violated at the moment. This has no part in the verdict of the run. */
-  holdNow(): boolean {
-    return this.#all.every((watched) => {
+  /** The names of the invariants that are violated at the moment. This has no part in the verdict of the run. */
+  violatedNow(): string[] {
+    return this.#all.flatMap((watched) => {
       const copy = { ...watched };
       if (watched.spec.when !== 'always') this.#evaluate(copy);
       watched.evaluate = copy.evaluate;
-      return copy.violation === undefined;
+      return copy.violation === undefined ? [] : watched.name;
     });
   }
 

@@ -155,6 +155,8 @@ export interface NotedSocket {
   readonly isForgotten: boolean;
   /** Control over what this end writes from a position in its stream on; by default, over what it writes next. */
   resultAt(offset?: number): PendingResult;
+  /** Control over an attempt to connect that has just begun, and over the first bytes that the other end sends. */
+  readonly greeting: Required<PendingResult> & { refuse(): void };
   /** Calls back just before the program at the other end gets the bytes of this end up to a position. Positions must not decrease. */
   whenPeerReads(end: number, callback: () => void): void;
 }
@@ -203,8 +205,21 @@ export interface Access extends StatementFootprint {
   readonly isCommit?: boolean | undefined;
   /** For a call that a mock has carried out again: when it carried out the same call without responding. */
   readonly repeatsUs?: number | undefined;
+  /** Absent for files and SQLite. */
+  readonly remote?: RemoteAccess | undefined;
   /** Why it failed. For Postgres, `code` is the SQLSTATE, and `isSql` is true. */
   readonly error?: { readonly code: string; readonly message: string; readonly isSql?: boolean } | undefined;
+}
+
+/** What the machine that has carried out a statement or a call knows about it. */
+export interface RemoteAccess {
+  readonly server: HostId;
+  /** The text of the SQL, the name and first key of a Redis command, or the method and path of a call. */
+  readonly summary: string;
+  /** What it has changed, even if that is not committed yet. For a script, these are the keys that it has really written. */
+  readonly changed: readonly string[];
+  /** Only while `Accesses.notesCallers` is set. */
+  readonly callers?: AccessOrigin['callers'];
 }
 
 /** The result of an access, on its way to the program. */
@@ -223,6 +238,10 @@ export class Accesses {
   isFollowing = true;
   /** Whether the run judges single requests. Unlike `isFollowing`, this does not depend on whether it is traced. */
   judgesRequests = false;
+  /** Whether servers tell what scripts write although the run is not recorded. Must be set before they start. */
+  notesScripts = false;
+  /** Whether origins have their `callers` although the run is not recorded. That is slow, and does not change the run. */
+  notesCallers = false;
   /** In the order in which they were carried out. */
   readonly log: Access[] = [];
   /** For each operation: the machine that has answered its client, and whether it did so at the instant of its arrival. */

@@ -8,6 +8,8 @@ export class Disturbances {
   untilUs: () => number = () => 0;
   /** Asked for each call that a mock could disturb in some way. Returns whether a script wants that. */
   isScripted: ((mock: string, fault: string) => boolean) | undefined;
+  /** The machines whose start a driver has disturbed. Their programs may give up with an error, and the driver starts them again. */
+  readonly disturbedStarts = new Set<string>();
   readonly #nowUs: () => number;
 
   constructor(nowUs: () => number) {
@@ -20,9 +22,14 @@ export class Disturbances {
 
   /** Notes a disturbance that begins now. Returns how many milliseconds it may last, which can be less than `wantedMs`. */
   begin(wantedMs: number, kind: DisturbanceKind = 'mock'): number {
+    const forUs = Math.max(0, Math.min(wantedMs * 1000, this.untilUs() - this.#nowUs()));
+    this.note(forUs, kind);
+    return forUs / 1000;
+  }
+
+  /** Like `begin`, for a driver that decides by itself how long a disturbance lasts. */
+  note(forUs: number, kind: DisturbanceKind): void {
     const fromUs = this.#nowUs();
-    const toUs = Math.max(fromUs, Math.min(fromUs + wantedMs * 1000, this.untilUs()));
-    this.periods.push({ fromUs, toUs, kind });
-    return (toUs - fromUs) / 1000;
+    this.periods.push({ fromUs, toUs: fromUs + forUs, kind });
   }
 }

@@ -5,6 +5,7 @@ import type { HostEventFields, StatementFacts } from '../events.ts';
 import type { Observers } from '../observers.ts';
 import { Absences } from './absences.ts';
 import { Accesses } from './accesses.ts';
+import { Attempts } from './attempts.ts';
 import { Coins } from './coins.ts';
 import type { DatabaseServer } from './database-server.ts';
 import { Disturbances } from './disturbances.ts';
@@ -36,6 +37,7 @@ export class SharedRunState {
   /** Are called when a process gets SIGTERM. */
   readonly stopListeners: ((stop: OrderlyStop) => void)[] = [];
   readonly accesses = new Accesses();
+  readonly attempts = new Attempts();
   readonly coins = new Coins();
   readonly absences = new Absences();
   readonly exported = new ExportedFunctions();
@@ -72,6 +74,11 @@ export class SharedRunState {
   /** Adds what a machine has carried out to the trace. No fault can wait for it, so it changes no run. */
   traceStatement(host: string, facts: StatementFacts): void {
     this.#world.observers.record('statement', this.#world.indexOf(host), () => facts);
+  }
+
+  /** Likewise for what a driver does to a program. It shows as an entry of that machine's log. */
+  traceDisturbance(host: string, name: string, fields: HostEventFields<'log'>['fields']): void {
+    this.#world.observers.record('log', this.#world.indexOf(host), () => ({ name, fields }));
   }
 
   /** Likewise for what a database does by itself. */

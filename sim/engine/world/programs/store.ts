@@ -7,6 +7,8 @@ export interface Change {
   readonly place: string;
   /** Only for SQL: the columns and values of the primary key. Absent if the table has none. */
   readonly key?: Readonly<Record<string, unknown>>;
+  /** Only for Postgres: the schema of the table, unless that is `public`. */
+  readonly schema?: string;
   /** Plain JSON data. Absent if it did not exist. */
   readonly before?: unknown;
   /** Plain JSON data. Absent if it no longer exists. */
@@ -59,7 +61,7 @@ export interface RowVersion {
 
 /** Pairs the versions of one table by their key, and drops those that cancel out. The result does not depend on their order. */
 export function rowChanges(
-  table: Pick<Change, 'store' | 'place'>,
+  table: Pick<Change, 'store' | 'place' | 'schema'>,
   keyColumns: readonly string[],
   versions: readonly RowVersion[],
 ): Change[] {

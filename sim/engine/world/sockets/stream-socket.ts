@@ -69,6 +69,8 @@ export class TcpSocket extends Tcp implements StreamSocket {
   #end: 'none' | 'due' | 'sent' = 'none';
   /** The state of the other end's FIN. */
   #peerEnd: 'none' | 'arrived' | 'read' = 'none';
+  /** Set if a driver wants the attempt to connect to fail. */
+  #failsAt: 'handshake' | 'first bytes' | undefined = undefined;
   #error: SocketErrorCode | undefined = undefined;
   /** Whether the program has the socket, and has not closed it or learnt of its failure. */
   #isHeld: boolean;
@@ -127,9 +129,31 @@ export class TcpSocket extends Tcp implements StreamSocket {
     return {
       hold: () => this.peer!.#holdFrom(offset),
       disconnect: () => {
-        if (!this.isGone) this.sever();
+        if (this.peer === undefined) this.greeting.refuse();
+        else if (this.peer.#holds.length > 0) this.peer.#loseUnread();
+        else if (!this.isGone) this.sever();
       },
     };
+  }
+
+  get greeting(): StreamSocket['greeting'] {
+    return {
+      hold: () => this.#holdFrom(0),
+      disconnect: () => {
+        this.#failsAt = 'first bytes';
+      },
+      refuse: () => {
+        this.#failsAt = 'handshake';
+      },
+    };
+  }
+
+  /** Resets the connection as if all that the program has not read had never arrived. */
+  #loseUnread(): void {
+    this.#unread.take(this.#unread.length);
+    [this.#holds, this.#peerEnd] = [[], 'none'];
+    if (this.isGone) this.failed('reset');
+    else this.sever();
   }
 
   whenPeerReads(end: number, callback: () => void): void {
@@ -239,7 +263,7 @@ export class TcpSocket extends Tcp implements StreamSocket {
   }
 
   protected knock(): ConnectAnswer {
-    return this.#plan.knock!();
+    return this.#failsAt === 'handshake' ? 'refuse' : this.#plan.knock!();
   }
 
   protected opened(): void {
@@ -313,7 +337,8 @@ export class TcpSocket extends Tcp implements StreamSocket {
   }
 
   protected receive({ body }: Packet): void {
-    if (body === null) this.#peerEnd = 'arrived';
+    if (this.#failsAt === 'first bytes') this.#loseUnread();
+    else if (body === null) this.#peerEnd = 'arrived';
     else for (const chunk of body as Uint8Array[]) this.#unread.add(chunk);
     this.#wakeIfReady();
   }

@@ -80,6 +80,7 @@ export const installation = `
       'tables', array(
         select json_build_object('id', root::int8, 'rows', json_agg(json_build_array(count, data)),
           'name', (select relname from pg_class where oid = root),
+          'schema', (select nullif(relnamespace::regnamespace::text, 'public') from pg_class where oid = root),
           'key', array(select attname from pg_constraint join pg_attribute on attrelid = root and attnum = any(conkey)
             where conrelid = root and contype = 'p' order by attnum))
         from (select coalesce(pg_partition_root(relation)::oid, relation) as root, * from ${prefix}_net) as net

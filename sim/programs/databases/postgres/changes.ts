@@ -20,6 +20,8 @@ interface Log {
     readonly id: number;
     /** Null if the table has been dropped. */
     readonly name: string | null;
+    /** Null for `public`. */
+    readonly schema: string | null;
     readonly key: readonly string[];
     /** A negative count says how often the row was removed. */
     readonly rows: readonly (readonly [count: number, json: string])[];
@@ -134,7 +136,7 @@ class TrackedDatabase {
   }
 
   changes(): Change[] {
-    return this.log().tables.flatMap(({ name, key, rows }) => {
+    return this.log().tables.flatMap(({ name, schema, key, rows }) => {
       if (name === null) return [];
       const versions = rows.flatMap(([count, json]) =>
         Array<RowVersion>(Math.abs(count)).fill({
@@ -142,7 +144,11 @@ class TrackedDatabase {
           row: parseRow(json),
         }),
       );
-      return rowChanges({ store: 'postgres', place: `${this.#server.id}/${name}` }, key, versions);
+      return rowChanges(
+        { store: 'postgres', place: `${this.#server.id}/${name}`, ...(schema && { schema }) },
+        key,
+        versions,
+      );
     });
   }
 

@@ -139,7 +139,7 @@ export class PostgresDecoder implements Decoder {
 
   #pendingOf(type: Pending['type'], sent: Sent): Pending {
     const origin = this.#listener.originOf(type === 'query' || type === 'execute' ? sent.sql : undefined);
-    return { type, sent, effect: { origin, footprint: footprintOf(sent.sql) } };
+    return { type, sent, effect: { origin, footprint: footprintOf(sent.sql), summary: sent.sql } };
   }
 
   #expect(type: Pending['type'], sent: Sent): void {

@@ -23,12 +23,13 @@ const routine = /^(auth|client|command|hello|info|ping|replconf)$/;
 /** Clients try these whatever the server's version, and ignore a refusal. */
 const offer = /^client (setinfo|maint_notifications)$/i;
 const subscription = /^[ps]?(un)?subscribe$/;
+const mayRunScripts = /^(eval|evalsha|fcall|exec)$/;
 const publication = /^s?publish$/i;
 
 interface Pending extends RedisCommand {
   readonly isOffer: boolean;
   readonly text: string;
-  /** As the client has sent them. Empty unless they are shown. */
+  /** As the client has sent them. Empty unless they are shown, or may run scripts. */
   readonly words: readonly Buffer[];
   readonly effect: Effect;
   isWaiting?: boolean;
@@ -63,12 +64,17 @@ export class RedisDecoder implements Decoder {
       const name = String(value[0]).toLowerCase();
       const args = value.slice(1).map(String);
       const isShown = this.#listener.isDetailed && name !== 'auth' && name !== 'hello';
-      const words = isShown ? value.filter((word) => Buffer.isBuffer(word)) : [];
+      const words = isShown || mayRunScripts.test(name) ? value.filter((word) => Buffer.isBuffer(word)) : [];
       this.#isStream ||= /^(p?sync|monitor)$/.test(name);
       this.#hasSubscribed ||= subscription.test(name);
-      const text = commandText(name, words.slice(1));
+      const text = commandText(name, isShown ? words.slice(1) : []);
       const isOffer = offer.test(`${name} ${args[0]}`);
-      const effect = { origin: this.#listener.originOf(name), footprint: footprintOf({ name, args }) };
+      const footprint = footprintOf({ name, args });
+      const effect = {
+        origin: this.#listener.originOf(name),
+        footprint,
+        summary: summaryOf(name, footprint),
+      };
       this.#pending.push({ name, args, isOffer, text, words, effect });
     }
   }
@@ -101,7 +107,16 @@ export class RedisDecoder implements Decoder {
     if (name === 'exec') effect.isCommit = changes.length > 0;
     const result = listener.isDetailed ? shownText(shown(reply)) : '';
     const offset = isRoutine ? undefined : this.#replies.offset;
-    const details = listener.isDetailed ? this.#detailsOf(command, carriedOut, changes.length > 0) : {};
+    const ofScripts = listener.scriptWritesOf(command.words);
+    effect.changedKeys = [
+      ...changes.flatMap(([done]) =>
+        ofScripts && mayRunScripts.test(done.name) ? [] : done.effect.footprint.writes,
+      ),
+      ...(ofScripts ?? []).flatMap(keysWrittenBy),
+    ];
+    const details = listener.isDetailed
+      ? this.#detailsOf(command, carriedOut, changes.length > 0, ofScripts)
+      : {};
     listener.report({ stage: 'done', text, result, ...(isError && { isError }), ...details }, effect, offset);
     for (const [change] of changes) listener.committed(change.effect);
   }
@@ -110,18 +125,18 @@ export class RedisDecoder implements Decoder {
     { name, words, effect }: Pending,
     carriedOut: readonly (readonly [Pending, Value])[],
     mayHaveChanged: boolean,
+    ofScripts: Buffer[][] | undefined,
   ): Partial<Statement> {
-    const ofScripts = this.#listener.scriptWritesOf(words);
     const succeeded = carriedOut.flatMap(([done, result]) =>
       result instanceof QueryError ? [] : [done.words],
     );
     const published = [...succeeded, ...(ofScripts ?? [])]
       .filter(([first]) => publication.test(String(first)))
       .map(([, channel, message]) => ({ channel: shown(channel ?? null), text: shown(message ?? null) }));
-    const scriptWrites = (ofScripts ?? []).map(([first, ...rest]) => {
-      const { writes } = footprintOf({ name: String(first).toLowerCase(), args: rest.map(String) });
-      return { text: commandText(String(first), rest), keys: writes };
-    });
+    const scriptWrites = (ofScripts ?? []).map((write) => ({
+      text: commandText(String(write[0]), write.slice(1)),
+      keys: keysWrittenBy(write),
+    }));
     const isWrite = effect.footprint.writes.length > 0 && carriedOut.length > 0;
     return {
       ...(isWrite && (!mayHaveChanged || ofScripts?.length === 0) && { isIneffective: true }),
@@ -151,6 +166,16 @@ export class RedisDecoder implements Decoder {
     first.isWaiting = true;
     this.#listener.report({ stage: 'wait', text: first.text }, first.effect);
   }
+}
+
+const keysWrittenBy = ([name, ...args]: readonly Buffer[]): readonly string[] =>
+  footprintOf({ name: String(name).toLowerCase(), args: args.map(String) }).writes;
+
+/** A client sends the text of a script at first and its hash later, so the number of keys has to tell scripts apart. */
+function summaryOf(name: string, { reads, writes }: Effect['footprint']): string {
+  const keys = writes.length > 0 ? writes : reads;
+  const more = keys.length > 1 ? ` (+${keys.length - 1})` : '';
+  return `${name.replace('evalsha', 'eval').toUpperCase()} ${keys[0] ?? ''}${more}`.trim();
 }
 
 const commandText = (name: string, args: readonly Value[]): string =>

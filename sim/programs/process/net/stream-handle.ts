@@ -131,7 +131,10 @@ export abstract class StreamHandle extends LoopHandle {
     const status = attempt(() => this.attach(connect()));
     if (status === 0) this.#connected = this.whenConnected(type, request);
     const { tasks } = this.system.loop;
-    if (status === 0 && tasks.areFollowed) this.#asker = tasks.current;
+    if (status !== 0 || !tasks.areFollowed) return status;
+    this.#asker = tasks.current;
+    const { id, run } = this.system.host;
+    run.attempts.noteConnection({ host: id, socket: this.socket! });
     return status;
   }
 

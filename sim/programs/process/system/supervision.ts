@@ -123,6 +123,7 @@ export class Supervision implements Ending {
   /** A step that prepares the start may fail if its command goes on without it. A server may not. */
   get #mayCrash(): boolean {
     const { mayCrash = false, nextAfterFailure } = this.#options;
+    if (this.#host.run.disturbances.disturbedStarts.has(this.#host.id)) return true;
     return mayCrash || (nextAfterFailure !== undefined && !this.#host.hasListened);
   }
 

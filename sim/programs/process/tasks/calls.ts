@@ -18,12 +18,35 @@ export function socketBelow({ _handle: handle }: Untyped): StreamSocket | undefi
 
 /** Says whose request a socket carries from now on. */
 export function announceCall(socket: Socket, call: OutgoingCall | undefined): void {
-  const announce = () => {
+  onceConnected(socket, (below) => {
+    below.notes.call = call;
+  });
+}
+
+/** Gives a driver the chance to hold back or prevent the request that a program is about to write to a socket. */
+export function announceAttempt(
+  { id, run, sockets }: ProcessHost,
+  socket: Socket,
+  { method, path }: Pick<http.ClientRequest, 'method' | 'path'>,
+): void {
+  if (run.attempts.listener === undefined) return;
+  onceConnected(socket, (below) => {
+    const attempt = {
+      host: id,
+      server: sockets.nameOf(below.remote.address) ?? '',
+      summary: `${method} ${path}`,
+    };
+    if (!below.isBroken) run.attempts.listener?.attempted(attempt, below.resultAt());
+  });
+}
+
+function onceConnected(socket: Socket, use: (below: StreamSocket) => void): void {
+  const useIfOpen = () => {
     const below = socketBelow(socket);
-    if (below !== undefined) below.notes.call = call;
+    if (below !== undefined) use(below);
   };
-  if (socket.connecting) socket.once('connect', announce);
-  else announce();
+  if (socket.connecting) socket.once('connect', useIfOpen);
+  else useIfOpen();
 }
 
 /** What the sender has announced about the request that has just arrived on a socket. */

@@ -16,8 +16,11 @@ export function reportAccess({ id, run }: ProcessHost, done: CarriedOut, pending
   const { origin, host, store, reads, writes, error, repeatsUs, text, result } = done;
   const { accesses, nowUs } = run;
   const task = accesses.taskOf(origin.task, host);
-  // Of the work in the background, only changes to other machines are worth showing.
-  if (run.isTraced && (task !== accesses.background || (done.hasChanged && host !== id))) {
+  // Of the work in the background, only changes to other machines and their failures are worth showing.
+  if (
+    run.isTraced &&
+    (task !== accesses.background || ((done.hasChanged || error !== undefined) && host !== id))
+  ) {
     const outcome = { ...(result !== undefined && { result }), ...(error && { isError: true as const }) };
     run.traceStatement(id, {
       client: host,
@@ -30,5 +33,10 @@ export function reportAccess({ id, run }: ProcessHost, done: CarriedOut, pending
     });
   }
   const committedUs = done.hasChanged ? nowUs : undefined;
-  accesses.add({ task, host, store, reads, writes, atUs: nowUs, committedUs, error, repeatsUs }, pending);
+  const remote =
+    store === 'call' ? { server: id, summary: text, changed: done.hasChanged ? writes : [] } : undefined;
+  accesses.add(
+    { task, host, store, reads, writes, atUs: nowUs, committedUs, error, repeatsUs, remote },
+    pending,
+  );
 }

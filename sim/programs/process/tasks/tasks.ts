@@ -72,7 +72,12 @@ export class Tasks {
   /** The current origin. In recorded runs, it has the lines that have led here, unless it has some already. */
   here(): AccessOrigin {
     const { current } = this;
-    return this.#run.isTraced ? { callers: callersHere(), ...current } : current;
+    if (this.#run.accesses.notesCallers && this.#state !== 'active') this.#activate();
+    return this.#notesCallers ? { callers: callersHere(), ...current } : current;
+  }
+
+  get #notesCallers(): boolean {
+    return this.#run.isTraced || this.#run.accesses.notesCallers;
   }
 
   /** Sets the origin for the rest of the current callback, and for all that this starts. */
@@ -114,7 +119,7 @@ export class Tasks {
     this.#state = 'active';
     // Using the storage enables it.
     origins.run(this.background, () => {});
-    if (this.#run.isTraced) causesHook.enable();
+    if (this.#notesCallers) causesHook.enable();
     afterSlice(() => {
       this.#state = 'suspended';
       origins.disable();

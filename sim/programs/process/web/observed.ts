@@ -6,7 +6,7 @@ import type { OutgoingCall } from '../../../engine/world/programs/accesses.ts';
 import { nodeInternals, type Untyped } from '../../../sandbox/modules/node-internals.ts';
 import type { SocketProcess } from '../net/system.ts';
 import { Unanswered } from '../net/unanswered.ts';
-import { announceCall, callFrom, followRequest } from '../tasks/calls.ts';
+import { announceAttempt, announceCall, callFrom, followRequest } from '../tasks/calls.ts';
 
 interface Served {
   readonly request: http.IncomingMessage;
@@ -88,7 +88,10 @@ export function observeRequests(system: SocketProcess): (request: Answered) => v
     // An agent restores the async context of a request that has waited for a socket.
     const { onSocket } = prototype;
     prototype.onSocket = function (this: Untyped, ...args) {
-      if (args[0]) announceCall(args[0], callFrom(system));
+      if (args[0]) {
+        announceCall(args[0], callFrom(system));
+        announceAttempt(system.host, args[0], this);
+      }
       return Reflect.apply(onSocket, this, args);
     };
     Object.defineProperty(prototype, 'end', { value: end, writable: true, configurable: true });
@@ -110,7 +113,10 @@ export function observeRequests(system: SocketProcess): (request: Answered) => v
       );
       unanswered.send(sent as unknown as http.ClientRequest);
     });
-    subscribe('undici:client:sendHeaders', ({ request, socket }) => announceCall(socket, calls.get(request)));
+    subscribe('undici:client:sendHeaders', ({ request, socket }) => {
+      announceCall(socket, calls.get(request));
+      announceAttempt(system.host, socket, request);
+    });
     for (const event of ['headers', 'error']) {
       subscribe(`undici:request:${event}`, ({ request }) => waiting.get(request)?.emit('close'));
     }

@@ -85,11 +85,13 @@ function designIssues({ accepted = {}, isRead, path }: RequestTemplate, spec: Wo
   const declared = {
     stale: accepted.staleUs !== undefined,
     background: accepted.isBackground,
-    partial: accepted.mayBePartial,
   };
   return Object.entries(declared).flatMap(([key, isDeclared]): Issue[] => {
     if (!isDeclared) return [];
-    if (!isComparedSerially(spec)) return [{ ...needsSelfModel(key), path: [...path, key] }];
+    // Work is also followed for the sake of invariants.
+    const isAboutRest =
+      key === 'background' && accepted.backgroundUs !== undefined && spec.model === undefined;
+    if (!isComparedSerially(spec) && !isAboutRest) return [{ ...needsSelfModel(key), path: [...path, key] }];
     if (isRead === (key === 'stale')) return [];
     const [wanted, actual] = isRead ? ['write', 'read'] : ['read', 'write'];
     const message = `${key} applies to a ${wanted}, but this request is a ${actual}`;

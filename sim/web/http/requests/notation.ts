@@ -76,18 +76,12 @@ const stepKeys = {
       'With `model: self`, for a read: how long after a write it may still return stale data, for example from a cache with a TTL.',
     ),
   background: z
-    .boolean()
+    .union([z.boolean(), duration.transform(whenValid(formatDuration))])
     .optional()
     .describe(
       'With `model: self`, for a write: the work finishes in the background after the response is sent, within the ' +
-        '`recovery` time. Until then, reads that could see the write are not compared.',
-    ),
-  partial: z
-    .boolean()
-    .optional()
-    .describe(
-      'With `model: self`, for a write: allows it to be partly applied if a fault makes it fail. The data that it ' +
-        'changed is then excluded from the comparison.',
+        '`recovery` time. Until then, reads that could see the write are not compared. A duration also says how long the work may pause ' +
+        'after a fault, such as the lease of a job. Default for that: 20m.',
     ),
 };
 
@@ -236,8 +230,7 @@ interface StepOptions {
   readonly status?: number;
   readonly read?: boolean;
   readonly stale?: string;
-  readonly background?: boolean;
-  readonly partial?: boolean;
+  readonly background?: boolean | string;
 }
 
 export interface FullStep extends StepOptions {

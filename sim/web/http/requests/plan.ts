@@ -139,9 +139,16 @@ function templateOf(
   };
 }
 
-function acceptedIn({ stale = '', background, partial }: FullStep): AcceptedDesign {
-  const reading = parseDuration(stale);
-  return { staleUs: reading.ok ? reading.value : undefined, isBackground: background, mayBePartial: partial };
+function acceptedIn({ stale, background }: FullStep): AcceptedDesign {
+  const usIn = (written: unknown) => {
+    const reading = parseDuration(String(written));
+    return reading.ok ? reading.value : undefined;
+  };
+  return {
+    staleUs: usIn(stale),
+    isBackground: typeof background === 'string' || background,
+    backgroundUs: usIn(background),
+  };
 }
 
 /** Whether every request is an operation of the model `kv` on a key. */

@@ -131,17 +131,22 @@ class Mock {
   #receive(mail: Mail, socket: Socket): string | undefined {
     const host = this.#host;
     const path = mail.to.join(', ');
+    const below = socketBelow(socket)!;
+    const [sender, text] = [host.sockets.nameOf(below.remote.address)!, `mail to ${path}: ${mail.subject}`];
+    const { disconnect } = below.resultAt();
+    const wasOpen = !below.isBroken;
+    host.run.attempts.listener?.attempted({ host: sender, server: host.id, summary: text }, { disconnect });
+    if (wasOpen && below.isBroken) return undefined;
     const hasChanged = !this.#strikes('error');
     const isSilent = hasChanged && this.#strikes('timeout');
     const reply = isSilent ? undefined : hasChanged ? '250 OK' : '451 Try again later';
     if (hasChanged) this.#records.add({ method: 'SMTP', path, body: mail });
     if (isSilent || !hasChanged) host.run.disturbances.begin(0);
-    const below = socketBelow(socket)!;
     const access = {
       origin: below.peerNotes.writes.at(-1)?.origin ?? { task: host.run.accesses.background },
-      host: host.sockets.nameOf(below.remote.address)!,
+      host: sender,
       store: 'call' as const,
-      text: `mail to ${path}: ${mail.subject}`,
+      text,
       result: reply ?? 'no response',
       repeatsUs: hasChanged ? this.#noteAttempt(mail, isSilent) : undefined,
     };

@@ -163,7 +163,7 @@ export function mayHeal(difference: DataDifference, evidence: ComparisonEvidence
   );
 }
 
-const expiresSoon = ({ lifetimeMs = Number.POSITIVE_INFINITY }: Change): boolean =>
+export const expiresSoon = ({ lifetimeMs = Number.POSITIVE_INFINITY }: Change): boolean =>
   1000 * lifetimeMs <= healingUsMax;
 
 /** Whether a key holds a number that is too high by at most one for each write, as that of a rate limit may be. */

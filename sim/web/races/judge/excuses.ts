@@ -91,14 +91,6 @@ export const excuseTable: readonly (Excuse | Exclusion)[] = [
     basis: 'declaration',
     appliedIn: 'lab/bench.ts',
   },
-  {
-    name: 'partial',
-    basis: 'declaration',
-    covers: (_, { seen }) =>
-      callsOf(seen).some(
-        (call) => call.mayBePartial && call.fault && (call.wasRepeated || !hasSucceeded(call)),
-      ),
-  },
   // The control is a repetition of the same serial order: a value that differs between such runs is noise. In a burst,
   // that holds for all copies if it does for one.
   {

@@ -158,9 +158,11 @@ export class FreshReferences implements SerialReferences {
   /** A single experiment comes without a survey, so this sends each of its probes by itself. */
   async #routineOf({ state, probes }: Experiment): Promise<Routine> {
     const alone: Observed[] = [];
+    // The reads that warm a pool would leave nothing to see of a change that only the first read makes.
+    const writes = state.filter((round) => round.length < 2 || !round.every(this.#system.support.isRead));
     for (const move of distinctBy(probes.filter(this.#system.support.isRead), ({ f }) => f)) {
       const beginning = alone.length === 0 ? 'cold' : 'restored';
-      alone.push(await this.#lab.observe(sequenceOf([...state, [move]]), { order: [0] }, beginning));
+      alone.push(await this.#lab.observe(sequenceOf([...writes, [move]]), { order: [0] }, beginning));
     }
     return Routine.forLeftovers(alone);
   }

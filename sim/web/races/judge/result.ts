@@ -122,7 +122,7 @@ export function ignoreEntriesFor(change: Change, columns: readonly string[]): st
 }
 
 /** What was there before and after a change, without the fields that the scenario ignores. */
-function sidesOf({ place, store, before, after }: Change, ignore: readonly string[]): unknown[] {
+export function sidesOf({ place, store, before, after }: Change, ignore: readonly string[]): unknown[] {
   const name = place.slice(place.indexOf('/') + 1);
   // A short path that ignores a field of responses must not hide a whole table of the same name.
   const paths = ignore.filter((path) => path !== name && !path.startsWith('$'));

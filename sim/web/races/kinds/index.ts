@@ -8,6 +8,7 @@ import { collision } from './collision.ts';
 import { endlessRefusal } from './endless-refusal.ts';
 import { fault } from './fault.ts';
 import type { ExperimentKind } from './kind.ts';
+import { recovery } from './recovery.ts';
 import { replicas } from './replicas.ts';
 import { sequence } from './sequence.ts';
 import { stampede } from './stampede.ts';
@@ -18,6 +19,7 @@ import { worker } from './worker.ts';
 export const kinds: readonly ExperimentKind[] = [
   sequence,
   collision,
+  recovery,
   fault,
   replicas,
   startUp,

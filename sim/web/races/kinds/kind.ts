@@ -2,6 +2,7 @@
 
 import type { z } from 'zod';
 import type { Cause, Violation } from '../../../check/index.ts';
+import type { EndStateTable } from '../../end-states.ts';
 import type { Experiment, Round } from '../experiment.ts';
 import { sequenceOf, unscheduled } from '../experiment.ts';
 import type { SerialReferences, SharedMeans } from '../judge/references.ts';
@@ -9,6 +10,7 @@ import type { Staging } from '../lab/bench.ts';
 import type { Concern, Lab } from '../lab/lab.ts';
 import { unlessAbandoned } from '../lab/lab.ts';
 import type { Moves } from '../moves.ts';
+import type { Notes } from '../notes.ts';
 import type { Observed } from '../observation.ts';
 import { behaviourOf } from '../observation.ts';
 import type { CoverageShare, ExcuseName, Omission } from '../results.ts';
@@ -79,16 +81,6 @@ export interface Proposal {
 /** What the parts of an experiment cost, in accesses. */
 export const workOf = { experiment: 6, freshStart: 60, request: 2 };
 
-/** Keeps what a kind has learnt in one item for the next ones. */
-export class Notes {
-  readonly #byType = new Map<unknown, unknown>();
-
-  of<T>(Type: new () => T): T {
-    if (!this.#byType.has(Type)) this.#byType.set(Type, new Type());
-    return this.#byType.get(Type) as T;
-  }
-}
-
 export interface JudgingContext {
   readonly system: TestedSystem;
   readonly lab: Lab;
@@ -118,6 +110,8 @@ export interface Suspect {
   readonly routine: readonly string[];
   /** Set if the bug closes the service, so that further schedules of these requests would only find it again. */
   readonly closesService?: boolean;
+  /** Set if it is confirmed without the invariants of the scenario, so that their violation does not take its place. */
+  readonly skipsInvariants?: boolean;
 }
 
 export interface ExperimentJudgement {
@@ -147,6 +141,8 @@ export class TriedItem {
   readonly next: AgendaItem[] = [];
   /** The number of its experiments, without their serial runs. */
   experiments = 0;
+  /** The tables of end states that it has filled. */
+  readonly endStates: EndStateTable[] = [];
   /** Whether schedules were left out because of the suspects so far. */
   isCutShort = false;
   /** What has ended the world, and with it the item. */

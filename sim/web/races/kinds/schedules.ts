@@ -201,7 +201,7 @@ export const simultaneous = (round: Round, footprint: Footprint): Round[] => [
   round,
 ];
 
-/** The faults that may strike the program or mock on a machine. */
+/** The faults that may strike the program, database or mock on a machine. */
 export type AllowedFaults = (host: string) => readonly Interruption['by'][];
 
 /** @param lab knows the entry of each machine once it has started a world */
@@ -227,7 +227,7 @@ function faultsOn(
 ): Interruption['by'][] {
   const spec = machines[entry];
   if (spec?.kind === 'mock') return callFaults.filter((by) => (spec.faults?.[by]?.[0] ?? 0) > 0);
-  if (spec?.kind !== 'program') return [];
+  if (spec?.kind !== 'program' && spec?.kind !== 'service') return [];
   const hits = (targets: unknown) =>
     Array.isArray(targets) ? targets.includes(host) : targets !== 'one-client';
   const timed = faults

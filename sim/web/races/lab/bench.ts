@@ -133,7 +133,10 @@ export abstract class Bench {
   abstract readonly run: Run;
   abstract readonly interruptions: Interruptions;
   /** The check that a whole run of the last experiment is likely to violate, if any. */
-  abstract readonly concern: 'requests-answered' | 'invariants' | undefined;
+  abstract readonly concern:
+    | { readonly check: 'requests-answered' }
+    | { readonly check: 'invariants'; readonly invariants: readonly string[] }
+    | undefined;
   /** How many connections are still held by requests that have been answered. */
   abstract readonly keptConnections: number;
 
@@ -154,6 +157,8 @@ export abstract class Bench {
   abstract send(move: ClientMove, patience?: number): Promise<Call>;
   /** Gives all clients the credentials of the saved state. */
   abstract restoreCredentials(): void;
+  /** What has changed in the stores since they were saved. */
+  abstract changes(): Promise<Change[]>;
   abstract close(): Promise<Outcome>;
 
   /** Whether a program owes an answer to a client that is still there. */
@@ -164,8 +169,6 @@ export abstract class Bench {
   protected abstract save(): Promise<void>;
   /** Returns the stores and the credentials to what was saved last, or first. False if that is impossible. */
   protected abstract restore(to: 'saved' | 'first'): boolean;
-  /** What has changed in the stores since they were saved. */
-  protected abstract changes(): Promise<Change[]>;
   /** Returns a function that gives all clients the credentials which they have now. */
   protected abstract keepCredentials(): () => void;
   /** Logs a client in again, or resolves with false if the scenario has no login. No undo may follow, since it would delete the session. */

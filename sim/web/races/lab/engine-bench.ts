@@ -69,6 +69,7 @@ export class EngineBench extends Bench {
     this.#outcome = system.launch(system.scenario, seed, driver, (run) => {
       this.run = run;
       run.world.programs.coins.areLoaded = true;
+      run.world.programs.accesses.notesScripts = true;
       if (options.holdBoot) {
         options.holdBoot(run);
         run.world.at(0, build);
@@ -192,12 +193,10 @@ export class EngineBench extends Bench {
     world.at(world.nowUs + this.slowness * slownessUs.request, () => machine.resume());
   }
 
-  get concern(): 'requests-answered' | 'invariants' | undefined {
-    return this.hasOpenRequests
-      ? 'requests-answered'
-      : this.run.invariants.holdNow()
-        ? undefined
-        : 'invariants';
+  get concern(): Bench['concern'] {
+    if (this.hasOpenRequests) return { check: 'requests-answered' };
+    const invariants = this.run.invariants.violatedNow();
+    return invariants.length > 0 ? { check: 'invariants', invariants } : undefined;
   }
 
   get keptConnections(): number {
@@ -276,7 +275,7 @@ export class EngineBench extends Bench {
     );
   }
 
-  protected async changes(): Promise<Change[]> {
+  async changes(): Promise<Change[]> {
     const stored = await this.#insist(() => this.#stores.changes());
     // What a protocol has on its disk is its own business.
     const disks = ['shared', ...programsIn(this.run).map(({ id }) => id)];

@@ -32,6 +32,8 @@ export interface Concern {
   readonly experiment: Experiment;
   /** The name of the violation's cause, if it has ended the world. */
   readonly cause?: string | undefined;
+  /** The names of the invariants that did not hold in the end. */
+  readonly invariants?: readonly string[];
 }
 
 /** A violation has ended the world during an experiment. It is among the `concerns`. */
@@ -163,26 +165,31 @@ export class Lab {
   }
 
   /** Plays an experiment as it is scheduled, or else one request at a time. */
-  async observe(
+  observe(experiment: Experiment, inTurn?: InTurn, beginning?: Beginning): Promise<Observed> {
+    const played = () =>
+      inTurn?.changesReplica ? this.#onReplica(inTurn.repetition ?? 0, experiment) : experiment;
+    return this.observeWith((bench) => bench.observe(played(), inTurn), experiment, inTurn, beginning);
+  }
+
+  /** Like `observe`, for a caller that knows more about how to play an experiment than its data says. */
+  async observeWith<Seen extends Observed>(
+    play: (bench: Bench) => Promise<Seen>,
     experiment: Experiment,
     inTurn?: InTurn,
     beginning: Beginning = 'restored',
-  ): Promise<Observed> {
+  ): Promise<Seen> {
     const { serialOf = sentInTurn } = this.#system.stagingOf(experiment);
     const suspected = inTurn ? serialOf(experiment, inTurn.order) : experiment;
     try {
       const bench = await this.#prepare(experiment, inTurn?.repetition ?? 0, beginning);
       const kept = bench.keptConnections;
-      const played = inTurn?.changesReplica
-        ? this.#onReplica(inTurn.repetition ?? 0, experiment)
-        : experiment;
-      const seen = await bench.guarded(() => bench.observe(played, inTurn));
+      const seen = await bench.guarded(() => play(bench));
       for (const { operation, servedBy } of [...callsOf(seen), ...seen.probes])
         if (servedBy !== undefined) this.#servers.set(operation.f, this.entries.get(servedBy));
       this.unusedIgnores = this.unusedIgnores.filter((entry) => !isIgnoreUsed(entry, seen));
       this.#system.onObserved?.(seen);
-      const check = bench.keptConnections > kept ? 'connections-returned' : bench.concern;
-      if (check !== undefined) this.concerns.push({ check, experiment: suspected });
+      const concern = bench.keptConnections > kept ? { check: 'connections-returned' } : bench.concern;
+      if (concern !== undefined) this.concerns.push({ ...concern, experiment: suspected });
       // A world that leaks connections is discarded before its pool runs dry. One is tolerated, since a program may keep it on purpose.
       const hasLeaked = bench.keptConnections > Math.max(1, kept);
       if (hasLeaked || callsOf(seen).some(({ fault }) => fault?.by === 'power-loss')) await this.#close();

@@ -9,6 +9,7 @@ import {
   intersect,
   isSql,
   kindOfData,
+  publishes,
   readBy,
   writtenBy,
 } from '../../../engine/world/programs/footprints.ts';
@@ -121,6 +122,17 @@ export class Profiler {
   /** What is written by requests that a program gets from others than the clients, unless it also gets them while it is idle. */
   writtenByWebhooks({ background }: Pick<Observed, 'background'>): string[] {
     return writtenBy(background.filter(({ task }) => !this.#idleTasks.has(guessRoute(task))));
+  }
+
+  /** Whether a request goes on after its response, has another program change something, or changes data that a worker watches. */
+  startsWork({ call: { footprint }, background, changed }: Situation): boolean {
+    const { machines } = this.system.scenario;
+    const callsProgram = writtenBy(footprint.filter(({ store }) => store === 'call')).some(
+      (host) => machines[this.lab.entries.get(host)!]?.kind === 'program',
+    );
+    const isWatched = intersect(changed, this.#polled) && footprint.filter(publishes).length > 1;
+    const goesOn = changedBy(background).some((place) => !this.ambient.includes(place));
+    return entriesOf(machines, 'protocol').length === 0 && (goesOn || callsProgram || isWatched);
   }
 
   /** An observation of each read that has a profile. */

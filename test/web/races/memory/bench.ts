@@ -52,7 +52,7 @@ export class MemoryBench extends Bench {
     };
     [this.#seed, this.#world, this.#isHeld] = [seed, world, options.holdBoot !== undefined];
     // The race finder only uses the few parts of a run that the world in memory has, too.
-    this.run = { world, scenario } as never;
+    this.run = { world, scenario, faults } as never;
     this.interruptions = new Interruptions(world as never, faults as never);
     this.#clients = new MemoryClients(world, this.interruptions, system);
     options.holdBoot?.(this.run);
@@ -147,7 +147,7 @@ export class MemoryBench extends Bench {
     return true;
   }
 
-  protected async changes(): Promise<Change[]> {
+  async changes(): Promise<Change[]> {
     return this.#world.stores.changes();
   }
 

@@ -1,0 +1,142 @@
+/** Tables of end states, as the terminal and the page both show them. */
+
+import { distinctBy, groupBy } from '../../sim/check/collections.ts';
+import type { EndState, EndStateTable, EndVerdict, ShownEffect } from '../../sim/web/end-states.ts';
+import { hiddenValue, passes, stepFaultsText } from '../../sim/web/end-states.ts';
+import { counted, duration } from '../numbers.ts';
+import type { ReportedFinding, Result } from '../result.ts';
+
+export interface EndStateGrid {
+  /** What the client was told, and then each place. */
+  readonly columns: readonly string[];
+  readonly rows: readonly EndStateRow[];
+}
+
+export interface EndStateRow {
+  /** `unjudged`: the scenario has no model. */
+  readonly standing: 'good' | 'open' | 'bad' | 'unjudged';
+  readonly verdict: string;
+  /** For each column, a line for each kind of row or call. */
+  readonly cells: readonly { readonly lines: readonly string[]; readonly isUnusual: boolean }[];
+  /** The simplest faults that lead there. */
+  readonly cause: string;
+  /** The command that accepts it, if it is for the owner to judge. */
+  readonly command?: string;
+}
+
+export interface EndStateSummary extends EndStateGrid {
+  readonly title: string;
+  /** What was tried. */
+  readonly about: string;
+}
+
+export const standingSigns: Readonly<Record<EndStateRow['standing'], string>> = {
+  good: '✓',
+  open: '?',
+  bad: '✗',
+  unjudged: '-',
+};
+
+const verdictTexts: Readonly<Record<EndVerdict, string>> = {
+  complete: 'done',
+  undone: 'nothing done',
+  open: 'other',
+  partial: 'partial write',
+  restless: 'never at rest',
+  lost: 'lost work',
+  repeated: 'repeated effect',
+};
+
+/** If no field differs between the states, this many say what a row is. */
+const fieldsMax = 2;
+
+export function endStateSummaries({ sweep: { outcomes }, findings, scenario }: Result): EndStateSummary[] {
+  const tables = outcomes
+    .flatMap(({ methodResults }) => methodResults?.endStates ?? [])
+    .filter(({ states }) => states.length > 0);
+  const lacksModel = scenario.workload.model === undefined;
+  return [...groupBy(tables, ({ request, states }) => JSON.stringify([request, states[0]])).values()].map(
+    (alike) => {
+      const states = distinctBy(
+        alike.flatMap((table) => table.states),
+        ({ finding, told, effects }) => finding ?? [told, effects],
+      );
+      const { columns, rows } = gridOf(states);
+      return {
+        title: `End states of ${alike[0]!.route}`,
+        about:
+          aboutText(alike[0]!) +
+          (lacksModel ? '. Only the invariants judge them; to have each one judged, add model: self' : ''),
+        columns,
+        rows: rows.map((row, at) => withStanding(row, states[at]!, findings)),
+      };
+    },
+  );
+}
+
+function aboutText({ runs: { once, twice, paired }, restUs }: EndStateTable): string {
+  const runs = [
+    `${counted(once, 'run')} with one fault`,
+    twice > 0 && `${twice} with another during the recovery`,
+    paired > 0 && `${paired} with two requests`,
+  ];
+  return `${runs.filter(Boolean).join(', ')}; at rest after ${duration(restUs / 1000)} of silence`;
+}
+
+function withStanding(row: EndStateRow, state: EndState, findings: readonly ReportedFinding[]): EndStateRow {
+  if (passes(state.verdict)) return row;
+  if (state.finding === undefined) return { ...row, standing: 'unjudged' };
+  const { accepted, isOpen, file } = findings.find(({ cause }) => cause?.name === state.finding) ?? {};
+  if (accepted) return { ...row, standing: 'good', verdict: 'accepted' };
+  if (state.verdict !== 'open') return row;
+  return {
+    ...row,
+    ...(isOpen ? { standing: 'open', verdict: 'yours to judge' } : { verdict: 'new' }),
+    ...(file && { command: `skerry keep ${file} --accept "reason"` }),
+  };
+}
+
+/** @param states the first one is the usual state */
+export function gridOf(states: readonly EndState[]): EndStateGrid {
+  const byPlace = groupBy(
+    states.flatMap(({ effects }) => effects),
+    ({ place }) => place,
+  );
+  const linesOf = ({ told, effects }: EndState) => [
+    told,
+    ...[...byPlace].map(([place, all]) => {
+      const here = effects
+        .filter((effect) => effect.place === place)
+        .map((effect) => effectText(effect, all));
+      return here.length > 0
+        ? here.sort()
+        : [all.every(({ change }) => change === 'added') ? 'none' : 'unchanged'];
+    }),
+  ];
+  const usual = linesOf(states[0]!);
+  const rows = states.map(
+    (state): EndStateRow => ({
+      standing: passes(state.verdict) ? 'good' : 'bad',
+      verdict: verdictTexts[state.verdict],
+      cells: linesOf(state).map((lines, at) => ({ lines, isUnusual: `${lines}` !== `${usual[at]}` })),
+      cause: state.faults.length === 0 ? 'without a fault' : `if ${stepFaultsText(state.faults)}`,
+    }),
+  );
+  return { columns: ['the client gets', ...byPlace.keys()], rows };
+}
+
+/** `2 × amount 10`. It has the fields that tell the effects in one place apart. A letter says which rows belong together. */
+function effectText(
+  { noun, change, fields, count, owner }: ShownEffect,
+  all: readonly ShownEffect[],
+): string {
+  const alike = all.filter((other) => other.change === change);
+  const known = Object.entries(fields).filter(([, value]) => value !== 'null');
+  const differing = known.filter(([name, value]) => alike.some((other) => other.fields[name] !== value));
+  const plain = known.filter(([, value]) => !value.includes(hiddenValue));
+  const shown = differing.length > 0 ? differing : plain.slice(-fieldsMax);
+  const values = shown.map(([name, value]) => `${name} ${value === hiddenValue ? 'set' : value}`).join(', ');
+  const amount = `${count} ${count === 1 ? noun : noun === 'entry' ? 'entries' : `${noun}s`}${change === 'changed' ? ' changed' : ''}`;
+  const text = values === '' ? amount : `${count > 1 ? `${count} × ` : ''}${values}`;
+  return `${owner ? `${String.fromCharCode(64 + Math.min(owner, 26))}: ` : ''}${text}${change === 'removed' ? ' removed' : ''}`;
+}

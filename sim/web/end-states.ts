@@ -1,0 +1,128 @@
+/** The states in which work comes to rest after faults, as plain JSON data for reports, failure files and baselines. */
+import type { Operation } from '../check/history.ts';
+
+export const stepFaultKinds = [
+  'caller-crash',
+  'callee-crash',
+  'reset',
+  'delay',
+  'loss',
+  'error',
+  'timeout',
+] as const;
+export const stepFaultMoments = ['before', 'after', 'idle'] as const;
+
+/** A fault that strikes one step of some work. */
+export interface StepFault {
+  /** `error` and `timeout` are faults of a mock. */
+  readonly by: (typeof stepFaultKinds)[number];
+  /** Before the step is carried out, or after it. `idle` is before the work begins: a program restarts, or an open connection is reset. */
+  readonly when: (typeof stepFaultMoments)[number];
+  /** The entry of the program that takes the step. */
+  readonly caller: string;
+  /** The entry of the machine that carries it out. */
+  readonly callee: string;
+  /** The statement or call without its values, `connect`, or `respond`. */
+  readonly step: string;
+  /** Which of those steps it strikes, counted from 1 since the fault before. After a step, only those count that change something. */
+  readonly nth: number;
+  /** Set if the steps that change nothing count instead. */
+  readonly isRead?: boolean | undefined;
+}
+
+/**
+ * From the best to the worst:
+ * - `complete`: as without the fault. `undone`: as if nothing had happened.
+ * - `open`: only the owner of the system can tell.
+ * - `partial`: a part of the work is done, and nothing has tried to repair that.
+ * - `restless`: the work never ends.
+ * - `lost`: the client was told of a success whose effect is missing.
+ * - `repeated`: an effect has happened more often than without the fault.
+ */
+export const endVerdicts = ['complete', 'undone', 'open', 'partial', 'restless', 'lost', 'repeated'] as const;
+export type EndVerdict = (typeof endVerdicts)[number];
+
+export const passes = (verdict: EndVerdict): boolean => verdict === 'complete' || verdict === 'undone';
+
+/** Equal rows, keys or calls in one place. */
+export interface ShownEffect {
+  /** `db/orders`, `cache/cart:#`, or `payments POST /charges`. */
+  readonly place: string;
+  readonly noun: 'row' | 'entry' | 'call';
+  readonly change: 'added' | 'changed' | 'removed';
+  /** The text of each field: `paid`, or `+10` for a number that has grown. Ids and times are `hiddenValue`. */
+  readonly fields: Readonly<Record<string, string>>;
+  readonly count: number;
+  /** If the work has begun with several new rows, such as orders: the number of the one that it refers to, from 1. */
+  readonly owner?: number | undefined;
+}
+
+export const hiddenValue = '#';
+
+export interface EndState {
+  /** For each request: `success`, `no success`, or an unusual answer with a successful status. */
+  readonly told: readonly string[];
+  readonly effects: readonly ShownEffect[];
+  readonly verdict: EndVerdict;
+  /** The simplest faults that lead there. */
+  readonly faults: readonly StepFault[];
+  /** The name of its finding. Absent if it passes, or if the scenario has no model by which to judge it. */
+  readonly finding?: string | undefined;
+}
+
+export interface EndStateTable {
+  /** The name of the request in the scenario. */
+  readonly request: string;
+  /** Such as `POST /orders`. */
+  readonly route: string;
+  /** The first one is that without a fault. */
+  readonly states: readonly EndState[];
+  /** How many runs have had one fault, a second one during the recovery, and two pieces of work. */
+  readonly runs: { readonly once: number; readonly twice: number; readonly paired: number };
+  /** For how many microseconds nothing had to happen, at least. */
+  readonly restUs: number;
+}
+
+/** The evidence of an end state that does not pass. */
+export interface EndStateEvidence {
+  readonly type: 'end-state';
+  readonly usual: EndState;
+  readonly state: EndState;
+  readonly operations: readonly Operation[];
+  /** When the steps of the work were carried out, and by whom. Of a step that keeps coming back, only the first few. */
+  readonly steps: readonly {
+    readonly atUs: number;
+    readonly host: string;
+    readonly role?: 'struck' | 'repeated' | 'retried' | undefined;
+  }[];
+}
+
+/** The `kind` of an end state in a baseline, whatever its verdict is. */
+export const endStateKind = 'end state';
+
+/** The name of the log event with which a fault shows in a trace. Its fields are the `StepFault`. */
+export const stepFaultEvent = 'step-fault';
+
+/** `orders crashes after PUT /charges/#`. */
+export function stepFaultText({ by, when, caller, callee, step: name, nth }: StepFault): string {
+  if (when === 'idle')
+    return by === 'reset' ? `an idle connection from ${caller} to ${callee} is reset` : `${caller} starts`;
+  if (name === 'respond') return `${caller} crashes right after its response`;
+  if (name === 'connect') {
+    const fate = by === 'delay' ? 'stalls' : when === 'before' ? 'is refused' : 'is reset';
+    return `a new connection from ${caller} to ${callee} ${fate}`;
+  }
+  const step = `"${name.replace(/….*/, '…')}"${nth > 1 ? ` (no. ${nth})` : ''}`;
+  return {
+    'caller-crash': `${caller} crashes ${when} ${step}`,
+    'callee-crash': `${callee} goes down ${when} ${step}`,
+    reset: `the connection to ${callee} is reset ${when} ${step}`,
+    delay: when === 'before' ? `${step} reaches ${callee} late` : `${callee} replies late to ${step}`,
+    loss: `the reply from ${callee} to ${step} is lost`,
+    error: `${callee} fails ${step}`,
+    timeout: `${callee} carries out ${step}, but times out`,
+  }[by];
+}
+
+export const stepFaultsText = (faults: readonly StepFault[]): string =>
+  faults.map(stepFaultText).join(', and then ');

@@ -1,0 +1,52 @@
+/** The steps that explain an end state: the requests, the faults, and the changes and calls of the work. */
+
+import { distinctBy } from '../../check/collections.ts';
+import type { Candidate } from '../../engine/explain/candidates.ts';
+import { eventStep, isAboutFault, operationStep } from '../../engine/explain/candidates.ts';
+import type { TraceEvent } from '../../engine/world/events.ts';
+import type { EndStateEvidence } from '../end-states.ts';
+import { stepFaultEvent } from '../end-states.ts';
+
+/** Of more statements, only the marked ones and those nearest to a fault are shown. */
+const statementsMax = 24;
+const errorsMax = 2;
+
+/** The faults that a search for end states has injected. */
+export const stepFaultsIn = (trace: readonly TraceEvent[]): Candidate[] =>
+  trace.flatMap((event) => (event.type === 'log' && event.name === stepFaultEvent ? eventStep(event) : []));
+
+/** @param usual the steps that were chosen as for any violation. Their faults stay. */
+export function endStateSteps(
+  { operations, steps }: EndStateEvidence,
+  trace: readonly TraceEvent[],
+  usual: readonly Candidate[],
+): Candidate[] {
+  const faults = stepFaultsIn(trace);
+  const byMoment = new Map(steps.map((step) => [`${step.atUs} ${step.host}`, step]));
+  const statements = trace.flatMap((event) => {
+    const step =
+      event.type === 'statement' && event.stage === 'done' && byMoment.get(`${event.atUs} ${event.client}`);
+    return step ? { event, role: step.role } : [];
+  });
+  const middle = statements.findIndex(({ event }) => event.seq > (faults[0]?.seq ?? 0));
+  const first = Math.min(
+    Math.max(0, (middle < 0 ? statements.length : middle) - statementsMax / 2),
+    Math.max(0, statements.length - statementsMax),
+  );
+  const printed = trace
+    .filter((event) => event.type === 'log')
+    .filter(
+      ({ name, atUs }) => name === 'stderr' && atUs >= (faults[0]?.step.atUs ?? operations[0]!.callUs!),
+    );
+  return [
+    ...usual.filter(isAboutFault),
+    ...faults,
+    ...statements.flatMap(({ event, role }, at) =>
+      role || (at >= first && at < first + statementsMax) ? eventStep(event, role) : [],
+    ),
+    ...distinctBy(printed, ({ host }) => host)
+      .slice(0, errorsMax)
+      .map((event) => eventStep(event)),
+    ...operations.map((operation) => operationStep(operation, trace.length)),
+  ];
+}

@@ -1,0 +1,259 @@
+/** Breaks each step of some work, then the steps of each recovery, and then does so with two pieces of work. It collects the distinct end states. */
+
+import { distinctBy, groupBy } from '../../../check/collections.ts';
+import type { EndState, StepFault } from '../../end-states.ts';
+import { endVerdicts, stepFaultsText } from '../../end-states.ts';
+import { routeText } from '../../evidence.ts';
+import { unlessAbandoned } from '../lab/lab.ts';
+import { hasSucceeded, routeOf } from '../observation.ts';
+import type { Permissions } from '../recovery/choices.ts';
+import { addedSteps, faultsFor, idleFaultsFor } from '../recovery/choices.ts';
+import type { Ending } from '../recovery/findings.ts';
+import { causeOf, endStateOf } from '../recovery/findings.ts';
+import type { Step } from '../recovery/steps.ts';
+import { isActivity, isInBackground, nameKeyOf } from '../recovery/steps.ts';
+import type { Study } from '../recovery/study.ts';
+import type { FollowedWork, Recovery } from '../recovery/work.ts';
+import { lullUs } from '../recovery/work.ts';
+import type { RecoveryGap } from '../results.ts';
+import type { SearchContext, TriedItem } from './kind.ts';
+
+/** The most runs with a fault during a recovery. */
+const secondFaultsMax = 80;
+/** A report shows the work for this long after its last step. */
+const afterwordUs = 1_000_000;
+
+interface Row {
+  readonly ending: Ending;
+  readonly experiment: Recovery;
+}
+
+/** A run whose faults have all struck, and what they have caused. */
+interface Course {
+  readonly faults: readonly StepFault[];
+  /** The faults for the steps that it has added. */
+  readonly next: readonly StepFault[];
+  /** Is equal for runs that have added the same steps, and have ended alike. */
+  readonly path: string;
+  /** Whether it has taken more changes or calls than usual. */
+  readonly hasRecovered: boolean;
+}
+
+export interface RecoveryTask {
+  readonly name: string;
+  /** The same work twice. */
+  readonly both: Recovery;
+  /** Whether an ending that does not pass is a finding. */
+  isWanted(ending: Ending): boolean;
+}
+
+export class RecoverySearch {
+  readonly #task: RecoveryTask;
+  readonly #study: Study;
+  readonly #context: SearchContext;
+  readonly #permissions: Permissions;
+  readonly #tried: TriedItem;
+  readonly #rows = new Map<string, Row>();
+  readonly #runs = { once: 0, twice: 0, paired: 0 };
+  /** The faults after which the same work could no longer be done. */
+  readonly #damaging: (readonly StepFault[])[] = [];
+
+  constructor(task: RecoveryTask, study: Study, context: SearchContext, tried: TriedItem) {
+    [this.#task, this.#study, this.#context, this.#tried] = [task, study, context, tried];
+    this.#permissions = { allowed: context.allowed, machines: context.system.scenario.machines };
+  }
+
+  async run(): Promise<void> {
+    const { plain, usual } = this.#study;
+    if (!hasSucceeded(usual.calls[0]!)) return this.#omit('unbroken');
+    this.#note(plain, usual);
+    // Without an end, there is no state to compare others with.
+    if (usual.recurring.length > 0) this.#omit('unbroken');
+    else {
+      const courses = distinctBy(await this.#breakWork(), ({ path }) => path);
+      await this.#breakRecoveries(courses);
+      await this.#breakPairs(courses);
+    }
+    this.#conclude();
+  }
+
+  async #breakWork(): Promise<Course[]> {
+    const { plain, usual } = this.#study;
+    const polls = usual.steps.filter(
+      (step) => !this.#study.isWork(step) && !step.changes && step.atUs < usual.calmUs + lullUs / 2,
+    );
+    const faults = [
+      ...faultsFor(this.#stepsOf(usual), usual.steps, this.#permissions),
+      ...faultsFor(distinctBy(polls, nameKeyOf), usual.steps, this.#permissions),
+      ...idleFaultsFor(usual, this.#permissions),
+    ];
+    // Faults of connections and of the idle system come last, since the others explain an end state better.
+    const plans = distinctBy(faults)
+      .map((fault) => [fault])
+      .sort(([left], [right]) => Number(left!.step === 'connect') - Number(right!.step === 'connect'));
+    const courses: Course[] = [];
+    for (const plan of plans) {
+      const work = await this.#try({ ...plain, faults: plan }, 'once');
+      if (work === undefined) continue;
+      // A start is no fault by itself. It only leads to the attempts to connect.
+      if (plan.at(-1)!.step === 'start') {
+        const attempts = work.steps.filter(
+          ({ kind, atUs }) => kind === 'connection' && atUs < work.calls[0]!.operation.callUs!,
+        );
+        plans.push(...faultsFor(attempts, work.steps, this.#permissions).map((fault) => [...plan, fault]));
+      } else courses.push(this.#courseOf(plan, work));
+    }
+    return courses;
+  }
+
+  /** Each second fault is tried after one first fault before any is tried after another. */
+  async #breakRecoveries(courses: readonly Course[]): Promise<void> {
+    const plans = courses.flatMap(({ faults, next }) => next.map((fault) => [...faults, fault]));
+    const groups = [...groupBy(plans, (plan) => JSON.stringify(plan.at(-1))).values()];
+    const inTurns = groups.flatMap((group) => [...group.entries()]).sort(([left], [right]) => left - right);
+    if (plans.length > secondFaultsMax)
+      this.#omit('second-faults', ` (${plans.length - secondFaultsMax} of ${plans.length})`);
+    for (const [, faults] of inTurns.slice(0, secondFaultsMax))
+      await this.#try({ ...this.#study.plain, faults }, 'twice');
+  }
+
+  /** A second piece may share a batch with the first, arrive in the middle of its recovery, or find the system damaged for good. */
+  async #breakPairs(courses: readonly Course[]): Promise<void> {
+    const { both } = this.#task;
+    const recovered = courses.filter(({ hasRecovered }) => hasRecovered);
+    if (
+      recovered.length + this.#damaging.length === 0 &&
+      !this.#stepsOf(this.#study.usual).some(isInBackground)
+    )
+      return;
+    const usual = await unlessAbandoned(this.#study.pairUp(both, this.#context.lab));
+    if (usual === undefined) return this.#omit('unpaired');
+    this.#context.lab.noteLastingEffects();
+    const jobs = this.#stepsOf(usual).filter((step) => step.changes && isInBackground(step));
+    const ofBatch = faultsFor(jobs, usual.steps, this.#permissions).filter(
+      ({ by, when }) => by === 'error' || by === (when === 'after' ? 'caller-crash' : 'reset'),
+    );
+    const experiments: Recovery[] = [
+      ...this.#damaging.map((faults) => ({ ...both, faults, second: 'afterwards' as const })),
+      ...ofBatch.map((fault) => ({ ...both, faults: [fault] })),
+      ...recovered.map(({ faults }) => ({ ...both, faults, second: 'during-the-fault' as const })),
+    ];
+    for (const experiment of experiments) await this.#try(experiment, 'paired');
+  }
+
+  /** The steps of the work, without the connections that pools renew after it. */
+  #stepsOf(work: FollowedWork): Step[] {
+    const endUs = work.calmUs + this.#study.activeUsOf(work) + lullUs / 7;
+    return this.#study.workIn(work).filter(({ atUs }) => atUs <= endUs);
+  }
+
+  #courseOf(faults: readonly StepFault[], work: FollowedWork): Course {
+    const later = work.steps.slice(work.strikes.at(-1)!.steps);
+    const steps = this.#stepsOf(work);
+    const added = addedSteps(steps, this.#stepsOf(this.#study.usual), later);
+    const signatures = distinctBy(added.map(({ signature }) => signature)).sort();
+    return {
+      faults,
+      next: work.recurring.length > 0 ? [] : faultsFor(added, later, this.#permissions),
+      // Which of several connections has broken does not show in the steps.
+      path: JSON.stringify([
+        signatures,
+        keyOf(this.#study.endingOf(work)!),
+        faults[0]!.when === 'idle' && faults[0],
+      ]),
+      hasRecovered: added.some(isActivity),
+    };
+  }
+
+  /** Resolves with undefined if another check has ended the run, or if a fault has not found its step. */
+  async #try(experiment: Recovery, round: 'once' | 'twice' | 'paired'): Promise<FollowedWork | undefined> {
+    const [{ lab, system }, { faults }] = [this.#context, experiment];
+    system.announce(`following ${this.#task.name} if ${stepFaultsText(faults)}`);
+    const wasFresh = lab.isFresh;
+    let work = await unlessAbandoned(this.#study.follow(experiment, lab));
+    // The steps were chosen in a new world, whose pools and caches were empty.
+    if (work?.strikes.length === 0 && !wasFresh)
+      work = await unlessAbandoned(this.#study.follow(experiment, lab, true));
+    this.#tried.experiments += 1;
+    if (work === undefined) {
+      this.#omit('abandoned');
+      return undefined;
+    }
+    const struck = faults.slice(0, work.strikes.length);
+    this.#note({ ...experiment, faults: struck }, work);
+    if (
+      !lab.isFresh &&
+      (work.recurring.length > 0 || !(await unlessAbandoned(this.#study.worksAsUsual(lab))))
+    ) {
+      lab.noteLastingEffects();
+      if (round !== 'paired' && work.recurring.length === 0) this.#damaging.push(struck);
+    }
+    if (struck.length < faults.length) {
+      this.#omit('missed');
+      return undefined;
+    }
+    this.#runs[round] += 1;
+    return work;
+  }
+
+  #note(experiment: Recovery, work: FollowedWork): void {
+    const ending = this.#study.endingOf(work);
+    if (ending === undefined) return;
+    const known = this.#rows.get(keyOf(ending));
+    if (known !== undefined && rankOf(known) >= rankOf({ ending })) return;
+    const loops = this.#study
+      .workIn(work)
+      .filter(({ signature }) => signature === work.recurring[0]?.signature);
+    const activeUs =
+      loops.length > 0
+        ? Math.max(0, (loops[3] ?? loops.at(-1)!).atUs - work.calmUs)
+        : this.#study.activeUsOf(work);
+    this.#rows.set(keyOf(ending), {
+      ending,
+      experiment: { ...experiment, shownUs: Math.ceil(activeUs) + afterwordUs },
+    });
+  }
+
+  #conclude(): void {
+    const [tried, { lens, usual, restUs }] = [this.#tried, this.#study];
+    const rows = [...this.#rows.values()];
+    const findingOf = ({ ending }: Row) => (this.#task.isWanted(ending) ? causeOf(ending) : undefined);
+    const routine = lens.omissions.flatMap(({ reason, path }) => (reason === 'routine' ? path : []));
+    for (const row of rows.toSorted((left, right) => rankOf(right) - rankOf(left))) {
+      const cause = findingOf(row);
+      if (cause === undefined) continue;
+      const experiment: Recovery = {
+        ...row.experiment,
+        found: { verdict: row.ending.verdict, name: cause.name },
+      };
+      tried.suspects.push({ experiment, cause, mayFade: true, routine, skipsInvariants: true });
+    }
+    const states = rows
+      .toSorted((left, right) => rankOf(left) - rankOf(right))
+      .map((row): EndState => {
+        const finding = findingOf(row)?.name;
+        return {
+          ...endStateOf(row.ending.state, row.ending.verdict, row.experiment.faults),
+          ...(finding && { finding }),
+        };
+      });
+    const call = usual.calls[0]!;
+    const { once, twice, paired } = this.#runs;
+    tried.endStates.push({
+      request: call.operation.f,
+      route: routeText(routeOf(call)),
+      states,
+      runs: this.#runs,
+      restUs,
+    });
+    tried.coverage.push({ faults: once + twice + paired });
+    tried.omissions.push(...lens.omissions);
+  }
+
+  #omit(reason: RecoveryGap | 'abandoned', detail = ''): void {
+    this.#tried.omissions.push({ reason, path: [this.#task.name + detail] });
+  }
+}
+
+const keyOf = (ending: Ending): string => causeOf(ending)?.name ?? `${ending.verdict} ${ending.state.told}`;
+const rankOf = ({ ending }: Pick<Row, 'ending'>): number => endVerdicts.indexOf(ending.verdict);

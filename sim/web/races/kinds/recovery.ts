@@ -1,0 +1,233 @@
+/**
+ * A *recovery* follows work through other services, workers, retries and compensations until it comes to rest, and breaks some of its steps
+ * on the way. The state in which it ends is compared with the one that it reaches without a fault. `../recovery/` has the parts.
+ */
+
+import { z } from 'zod';
+import { distinctBy } from '../../../check/collections.ts';
+import type { Interruption } from '../../../engine/scenario/interruption.ts';
+import { map, nameOf, text, whole } from '../../../engine/scenario/notation/values.ts';
+import type { StepFault } from '../../end-states.ts';
+import { endVerdicts, passes, stepFaultKinds, stepFaultMoments } from '../../end-states.ts';
+import { serialEquivalenceCheck } from '../../evidence.ts';
+import type { ClientMove } from '../experiment.ts';
+import { Abandoned, unlessAbandoned } from '../lab/lab.ts';
+import { clientMove, microseconds } from '../move-notation.ts';
+import { duplicateOf, Moves } from '../moves.ts';
+import type { Ending } from '../recovery/findings.ts';
+import { causeOf, violationOf } from '../recovery/findings.ts';
+import { awaitTime } from '../recovery/rest.ts';
+import { restUsOf, studyOf } from '../recovery/study.ts';
+import type { FollowedWork, Recovery } from '../recovery/work.ts';
+import { followWork, lullUs, secondMoments } from '../recovery/work.ts';
+import type { Meeting } from '../survey/pairs.ts';
+import type { Profiler } from '../survey/profiles.ts';
+import { courseOf } from '../survey/profiles.ts';
+import { Routine } from '../survey/routine.ts';
+import type {
+  AgendaItem,
+  ExperimentJudgement,
+  ExperimentKind,
+  JudgingContext,
+  Proposal,
+  SearchContext,
+  SurveyResult,
+} from './kind.ts';
+import { judgementOf, nothingWrong, subjectOf, TriedItem, workOf } from './kind.ts';
+import { RecoverySearch } from './recovery-search.ts';
+
+const stepFault = map({
+  by: nameOf('fault', stepFaultKinds).describe(
+    'What goes wrong. `loss` is a lost reply, and `error` and `timeout` are faults of a mock.',
+  ),
+  when: nameOf('moment', stepFaultMoments).describe(
+    'Before the step is carried out, after it, or before the work begins.',
+  ),
+  caller: text(100).describe('The program that takes the step.'),
+  callee: text(100).describe('The machine that carries it out.'),
+  step: text(200).describe('The statement or call without its values, `connect`, `respond` or `start`.'),
+  nth: whole(1, 100_000).describe('Which of those steps it strikes, counted since the fault before.'),
+  isRead: z
+    .boolean()
+    .optional()
+    .describe('Whether the steps that change nothing count, instead of those that do.'),
+});
+
+/** About as many runs as this are needed for one request. */
+const usualRuns = 100;
+
+export const recovery: ExperimentKind<Recovery, FollowedWork> = {
+  name: 'recovery',
+  about:
+    'Faults strike the steps of one request or two, and of the work that follows. The state in which that comes to rest is judged.',
+  fields: {
+    faults: z.array(stepFault).describe('the faults, each of which waits for the one before it.'),
+    second: nameOf('moment', secondMoments).optional().describe('when the second request is sent.'),
+    reads: z.array(clientMove).optional().describe('the reads that show what programs keep in their memory.'),
+    shownUs: microseconds
+      .optional()
+      .describe('for how many microseconds after the faults a report shows the work.'),
+    found: map({
+      verdict: nameOf('verdict', endVerdicts).describe('What was wrong with it.'),
+      name: text(1000).describe('The name of its finding.'),
+    })
+      .optional()
+      .describe('the end state that a regression test looks for.'),
+  },
+  roundSize: [0, 2],
+  readsEverything: false,
+  exceedsScripts: true,
+  propose,
+  play(experiment, bench) {
+    const { round, shownUs = lullUs } = experiment;
+    // A recovery may itself begin after nearly a whole time of rest.
+    const patienceUs = 2 * restUsOf(bench.system, round[0]);
+    return followWork(experiment, bench, { wait: (work) => awaitTime(work, shownUs, patienceUs) });
+  },
+  serialOf: (experiment) => experiment,
+  itemsLike,
+  judge,
+};
+
+/** The meetings of single requests whose work outlives them, or passes through other programs. */
+export const worksIn = ({ meetings, profiler }: Pick<SurveyResult, 'meetings' | 'profiler'>): Meeting[] =>
+  meetings.filter(
+    ({ round, situations }) =>
+      round.length === 1 && profiler.system.targeted === undefined && profiler.startsWork(situations[0]!),
+  );
+
+function propose(survey: SurveyResult): Proposal[] {
+  const { profiler, allowed } = survey;
+  const kinds = [...profiler.lab.entries.keys()].flatMap(allowed);
+  if (kinds.every((by) => by === 'late' || by === 'twice')) return [];
+  return distinctBy(worksIn(survey), ({ round, situations }) => [
+    survey.moves.signatureOf(round[0]!),
+    courseOf(situations[0]!),
+  ]).map((meeting) => ({
+    item: recoveryOf(meeting, profiler),
+    rank: meeting.rank,
+    work: usualRuns * workOf.freshStart,
+  }));
+}
+
+/** The item that follows the work of a single request. */
+export function recoveryOf(meeting: Meeting, profiler: Profiler): AgendaItem {
+  const { state, round, probes } = subjectOf(meeting, profiler).subject;
+  // The stores show the same as any read that looks at them.
+  const reads = probes.filter(
+    ({ f }) =>
+      profiler.profiles.get(f)?.situations[0]?.call.footprint.every(({ store }) => store === 'call') &&
+      profiler.profiles.get(round[0]!.f)!.shownBy.includes(f),
+  );
+  const experiment: Recovery = {
+    kind: 'recovery',
+    state,
+    round,
+    probes: [],
+    settleUs: 0,
+    faults: [],
+    ...(reads.length > 0 && { reads }),
+  };
+  return recoveryItem(experiment, ({ verdict }, { system }) => !system.lacksModel || verdict === 'restless');
+}
+
+function recoveryItem(
+  experiment: Recovery,
+  isWanted: (ending: Ending, context: SearchContext) => boolean,
+): AgendaItem {
+  const [move] = experiment.round as [ClientMove];
+  const name = move.f;
+  async function search(context: SearchContext): Promise<TriedItem> {
+    const { system, lab, others } = context;
+    const tried = new TriedItem();
+    system.announce(`following ${name} until it is at rest`);
+    const study = await unlessAbandoned(studyOf(experiment, system, lab, others));
+    if (study === undefined) return tried.abandoned(name, lab);
+    const moves = new Moves(system.support.requests, system.scenario.workload.clients);
+    const second = moves.requestOf(move)
+      ? moves.placed([...experiment.state.flat(), move], move)
+      : duplicateOf(move);
+    const task = {
+      name,
+      both: { ...study.plain, round: [move, second] },
+      isWanted: (ending: Ending) => isWanted(ending, context),
+    };
+    await new RecoverySearch(task, study, context, tried).run();
+    // Hours have passed in this world.
+    lab.noteLastingEffects();
+    return tried;
+  }
+  return { name, subject: experiment, search };
+}
+
+const permissionsFor: Readonly<Record<StepFault['by'], readonly Interruption['by'][]>> = {
+  'caller-crash': ['kill'],
+  'callee-crash': ['kill'],
+  reset: ['disconnect'],
+  delay: ['delay'],
+  loss: ['disconnect', 'delay'],
+  error: ['error'],
+  timeout: ['timeout'],
+};
+
+/** The same kinds of faults on the same machines, at all steps. A regression test only looks for its own kind of end state there. */
+function itemsLike(experiment: Recovery): AgendaItem[] {
+  const { faults, found, round } = experiment;
+  if (round.length === 0) return [];
+  const item = recoveryItem(
+    experiment,
+    (ending, { isThorough }) => found !== undefined && (isThorough === true || isFound(ending, experiment)),
+  );
+  const victimOf = ({ by, caller, callee }: StepFault) =>
+    ['callee-crash', 'error', 'timeout'].includes(by) ? callee : caller;
+  const search = (context: SearchContext) => {
+    const allowed = (host: string) =>
+      faults.flatMap((fault) =>
+        fault.step !== 'start' && victimOf(fault) === context.lab.entries.get(host)
+          ? permissionsFor[fault.by]
+          : [],
+      );
+    return item.search({ ...context, allowed });
+  };
+  return [{ ...item, search }];
+}
+
+const isFound = (ending: Ending, { found }: Recovery): boolean =>
+  ending.verdict === 'open' ? causeOf(ending)!.name === found?.name : ending.verdict === found?.verdict;
+
+/** @param shown has only been followed for a fixed time. Unless its state is known to last, another run follows the work until it is at rest */
+async function judge(
+  experiment: Recovery,
+  shown: FollowedWork,
+  { system, lab }: JudgingContext,
+): Promise<ExperimentJudgement> {
+  const { round, faults, found } = experiment;
+  if (round.length === 0 || (system.scenario.regression ?? serialEquivalenceCheck) !== serialEquivalenceCheck)
+    return nothingWrong;
+  const study = await studyOf(experiment, system, lab, { read: [], routine: new Routine() });
+  if (round.length > 1 && (await study.pairUp(experiment, lab)) === undefined) throw new Abandoned();
+  const isAtRest =
+    study.isFinal(shown) && causeNameOf(study.endingOf(shown)) === found?.name && found !== undefined;
+  const work = isAtRest ? shown : await study.follow(experiment, lab, true);
+  const ending = study.endingOf(work);
+  const { omissions } = study.lens;
+  if (ending === undefined || passes(ending.verdict)) return { suspects: [], omissions };
+  // A fix may well lead to a state that only the owner can judge. A sweep of the whole scenario asks for that.
+  if (ending.verdict === 'open' && found !== undefined && !isFound(ending, experiment))
+    return {
+      suspects: [],
+      omissions: [...omissions, { reason: 'other-state', path: [causeNameOf(ending)!] }],
+    };
+  const steps = shown.steps.filter(
+    (step) => study.isWork(step) || shown.strikes.some(({ atUs }) => atUs === step.atUs),
+  );
+  const violation = violationOf(
+    ending,
+    faults.slice(0, work.strikes.length),
+    { ...shown, steps },
+    study.restUs,
+  );
+  return { ...judgementOf(experiment, violation), omissions };
+}
+
+const causeNameOf = (ending: Ending | undefined): string | undefined => ending && causeOf(ending)?.name;

@@ -1,0 +1,151 @@
+/**
+ * Chooses the faults for the steps of a run: first for each step of the work, and then for those that a fault has added or repeated (after
+ * Gunawi et al., *FATE and DESTINI*, NSDI 2011, §5, and Meiklejohn et al., *Service-Level Fault Injection Testing*, SoCC 2021, §4).
+ */
+
+import { distinctBy, groupBy } from '../../../check/collections.ts';
+import type { Interruption } from '../../../engine/scenario/interruption.ts';
+import type { Machines } from '../../../engine/scenario/machines/spec.ts';
+import type { StepFault } from '../../end-states.ts';
+import type { Step } from './steps.ts';
+import { isInBackground, isVisible, nameKeyOf } from './steps.ts';
+import type { FollowedWork } from './work.ts';
+
+/** Of the steps with one name, as in a loop, only this many are broken. */
+const alikeMax = 3;
+
+export interface Permissions {
+  /** The faults that may strike a machine. */
+  allowed(host: string): readonly Interruption['by'][];
+  readonly machines: Machines;
+}
+
+type Way = readonly [by: StepFault['by'], when: StepFault['when']];
+
+/** @param before the step of the work that has come before it */
+function waysFor(step: Step, before: Step | undefined, { allowed, machines }: Permissions): Way[] {
+  const { kind, host, server, changes } = step;
+  const onCaller = (by: Interruption['by']) => allowed(host).includes(by);
+  const onCallee = (by: Interruption['by']) => allowed(server).includes(by);
+  const [mayReset, mayDelay] = (['disconnect', 'delay'] as const).map((by) => onCaller(by) || onCallee(by));
+  const isDatabase = machines[step.callee]?.kind === 'service';
+  const only = (isFit: boolean | undefined, ...ways: Way[]) => (isFit ? ways : []);
+  if (kind === 'connection')
+    return [
+      ...only(mayReset, ['reset', 'before']),
+      ...only(mayReset && isDatabase, ['reset', 'after']),
+      ...only(mayDelay && isDatabase, ['delay', 'after']),
+    ];
+  // All crashes within one transaction leave the same.
+  const crashes = only(onCaller('kill') && (kind === 'response' || isVisible(step)), [
+    'caller-crash',
+    'after',
+  ]);
+  if (kind === 'response' || kind === 'local') return crashes;
+  const isLasting = kind === 'call' || isVisible(step);
+  return [
+    ...only(mayDelay && isLasting, ['delay', 'after']),
+    ...crashes,
+    // The step with which a worker takes a job may look like any other poll.
+    ...only(
+      onCaller('kill') &&
+        changes &&
+        isInBackground(step) &&
+        before?.host !== host &&
+        before?.server !== host &&
+        step.access!.task.name === 'background',
+      ['caller-crash', 'before'],
+    ),
+    ...only(mayReset, ['reset', 'after']),
+    ...only(mayReset && isLasting && changes, ['reset', 'before']),
+    ...only(mayReset && mayDelay && isLasting && changes, ['loss', 'after']),
+    ...only(mayDelay && kind === 'call' && changes, ['delay', 'before']),
+    ...only(onCallee('kill') && isLasting, ['callee-crash', 'before']),
+    ...only(onCallee('kill') && isLasting && changes, ['callee-crash', 'after']),
+    ...(['error', 'timeout'] as const).flatMap((by) => only(onCallee(by), [by, 'before'])),
+  ];
+}
+
+/**
+ * The faults for some steps of a run.
+ * @param steps all steps since the last fault, since they decide the number of each
+ */
+export function faultsFor(
+  chosen: readonly Step[],
+  steps: readonly Step[],
+  permissions: Permissions,
+): StepFault[] {
+  const byName = groupBy(steps, nameKeyOf);
+  const faults = chosen.flatMap((step, at) => {
+    const { caller, callee, access, changes } = step;
+    const isRead = access !== undefined && !changes;
+    const nth = isRead
+      ? 1
+      : byName
+          .get(nameKeyOf(step))!
+          .filter((other) => other.changes === changes)
+          .indexOf(step) + 1;
+    const ways =
+      nth > alikeMax && step.kind !== 'connection'
+        ? []
+        : waysFor(step, chosen.slice(0, at).findLast(isVisible), permissions);
+    return ways.map(
+      ([by, when]): StepFault => ({
+        by,
+        when,
+        caller,
+        callee,
+        step: step.step,
+        nth,
+        ...(isRead && when === 'after' && { isRead }),
+      }),
+    );
+  });
+  return distinctBy(faults);
+}
+
+/** The faults that come before any work: each open connection is reset, and each program starts again so that its attempts to connect can fail. */
+export function idleFaultsFor({ connections, steps }: FollowedWork, { allowed }: Permissions): StepFault[] {
+  const mayReset = ({ host, server }: Step) =>
+    [host, server].some((end) => allowed(end).includes('disconnect'));
+  const resets = [...groupBy(connections.filter(mayReset), nameKeyOf).values()].flatMap((alike) =>
+    alike.map(
+      ({ caller, callee, step }, at): StepFault => ({
+        by: 'reset',
+        when: 'idle',
+        caller,
+        callee,
+        step,
+        nth: at + 1,
+      }),
+    ),
+  );
+  const starters = [...connections, ...steps].filter(
+    (step) => step.kind === 'connection' && (mayReset(step) || allowed(step.host).includes('delay')),
+  );
+  const starts = distinctBy(starters.map(({ caller }) => caller)).map(
+    (caller): StepFault => ({
+      by: 'caller-crash',
+      when: 'idle',
+      caller,
+      callee: caller,
+      step: 'start',
+      nth: 1,
+    }),
+  );
+  return [...resets, ...starts];
+}
+
+/** The steps after the last fault of a run that occur more often than without it: the first of each kind, and each attempt to connect. */
+export function addedSteps(work: readonly Step[], usual: readonly Step[], later: readonly Step[]): Step[] {
+  const [now, before] = [work, usual].map((steps) => groupBy(steps, ({ signature }) => signature));
+  const surplusOf = (signature: string) =>
+    (now!.get(signature)?.length ?? 0) - (before!.get(signature)?.length ?? 0);
+  const added = [...groupBy(later, ({ signature }) => signature)].flatMap(([signature, alike]) =>
+    alike.slice(
+      0,
+      Math.max(0, Math.min(surplusOf(signature), alike[0]!.kind === 'connection' ? alikeMax : 1)),
+    ),
+  );
+  return later.filter((step) => added.includes(step));
+}

@@ -1,0 +1,140 @@
+/** Takes the changes in stores apart into *effects*: one for each row, call, key, and element of a collection. */
+
+import type { Change } from '../../../engine/world/programs/changes.ts';
+import { isSql } from '../../../engine/world/programs/footprints.ts';
+import type { ShownEffect } from '../../end-states.ts';
+import { isFields } from '../judge/noise.ts';
+import { answerIn, parsed, sidesOf } from '../judge/result.ts';
+import { isTime } from '../judge/times.ts';
+import type { Call } from '../observation.ts';
+import { routeTextOf } from '../observation.ts';
+import { generalPlace, withoutIds } from './steps.ts';
+
+export type Scalar = string | number | boolean | null;
+
+export interface Field {
+  /** The path to it, with dots. */
+  readonly name: string;
+  /** `key`: it says which row was changed. `growth`: its value is what was added to a number. */
+  readonly role: 'key' | 'value' | 'growth';
+  readonly value: Scalar;
+}
+
+export interface Effect extends Pick<ShownEffect, 'place' | 'noun' | 'change' | 'owner'> {
+  readonly fields: readonly Field[];
+  /** The change that it is a part of. Absent for what a read has shown. */
+  readonly source?: Change | undefined;
+}
+
+/** Is equal for effects that differ at most in their owners. */
+export const effectKeyOf = ({ place, change, fields }: Effect): string =>
+  JSON.stringify([place, change, fields.map(({ name, role, value }) => [name, role, value])]);
+
+export const fieldOf = ({ fields }: Effect, { name, role }: Field): Field | undefined =>
+  fields.find((other) => other.name === name && other.role === role);
+
+/** The items that remain if each of `others` takes away one with its key. */
+export function without<T>(items: readonly T[], others: readonly T[], keyOf: (item: T) => string): T[] {
+  const counts = new Map<string, number>();
+  for (const key of others.map(keyOf)) counts.set(key, (counts.get(key) ?? 0) + 1);
+  return items.filter((item) => {
+    const key = keyOf(item);
+    return counts.set(key, (counts.get(key) ?? 0) - 1).get(key)! < 0;
+  });
+}
+
+export function effectsOfChange(source: Change, ignore: readonly string[]): Effect[] {
+  const { store, key = {} } = source;
+  const place = generalPlace(source.place, store);
+  const [before, after] = sidesOf(source, ignore);
+  if (store === 'call') {
+    const { method, path = '', body } = Object(after);
+    const route =
+      method === undefined
+        ? ''
+        : method === 'SMTP'
+          ? ' mail'
+          : ` ${method} ${withoutIds(path.split('?')[0])}`;
+    return [{ place: place + route, noun: 'call', change: 'added', fields: fieldsIn(body), source }];
+  }
+  if (!isSql(source)) {
+    // The text of a file is left out unless it is JSON, since it is mostly a log.
+    const [old, now] = [before, after].map((side) => {
+      const { value, text } = Object(side);
+      return (
+        side &&
+        (store === 'redis' ? value : typeof parsed(Object(source.after).text, false) === 'object' ? text : {})
+      );
+    });
+    return effectsWithin(place, old, now).map((effect) => ({ ...effect, source }));
+  }
+  const keys = fieldsIn(key).map((field): Field => ({ ...field, role: 'key' }));
+  const row = { place, noun: 'row', source } as const;
+  if (before === undefined) return [{ ...row, change: 'added', fields: fieldsIn(after) }];
+  if (after === undefined)
+    return [{ ...row, change: 'removed', fields: keys.length > 0 ? keys : fieldsIn(before) }];
+  const fields = changedFields(fieldsIn(before), fieldsIn(after));
+  return fields.length === 0 ? [] : [{ ...row, change: 'changed', fields: [...keys, ...fields] }];
+}
+
+/** What a read shows that it does not show without the work. */
+export function effectsOfRead(usual: Call, call: Call, ignore: readonly string[]): Effect[] {
+  return effectsWithin(routeTextOf(call), outputOf(usual, ignore), outputOf(call, ignore));
+}
+
+export const outputOf = (call: Call, ignore: readonly string[]): unknown =>
+  answerIn(call, { consistency: 'relaxed', ignore });
+
+/** Each element of a list, or of a map whose names are ids, is an effect of its own. All other fields together are one. */
+function effectsWithin(place: string, before: unknown, after: unknown): Effect[] {
+  const [old, now] = [partsOf(before), partsOf(after)];
+  const entry =
+    (change: Effect['change']) =>
+    (fields: readonly Field[]): Effect => ({ place, noun: 'entry', change, fields });
+  const elements = [
+    ...without(now.elements, old.elements, JSON.stringify).map(entry('added')),
+    ...without(old.elements, now.elements, JSON.stringify).map(entry('removed')),
+  ];
+  const change = before === undefined ? 'added' : after === undefined ? 'removed' : 'changed';
+  const fields = change === 'removed' ? [] : changedFields(old.fields, now.fields);
+  const isTelling = fields.length > 0 || (change !== 'changed' && elements.length === 0);
+  return isTelling ? [entry(change)(fields), ...elements] : elements;
+}
+
+function partsOf(data: unknown, path = ''): { fields: Field[]; elements: Field[][] } {
+  if (Array.isArray(data)) return { fields: [], elements: data.map((element) => fieldsIn(element, path)) };
+  if (!isFields(data)) return { fields: fieldsIn(data, path), elements: [] };
+  const parts = Object.entries(data).map(([name, part]) =>
+    withoutIds(name) === name
+      ? partsOf(part, pathTo(name, path))
+      : { fields: [], elements: [[...fieldsIn(name, pathTo('name', path)), ...fieldsIn(part, path)]] },
+  );
+  return {
+    fields: parts.flatMap(({ fields }) => fields),
+    elements: parts.flatMap(({ elements }) => elements),
+  };
+}
+
+const pathTo = (name: string, path: string): string => (path === '' ? name : `${path}.${name}`);
+
+/** Redis stores numbers as text, so a text that is a short number counts as one. */
+export function fieldsIn(data: unknown, path = ''): Field[] {
+  if (data === undefined) return [];
+  if (typeof data === 'object' && data !== null)
+    return Object.entries(data).flatMap(([name, part]) =>
+      fieldsIn(part, pathTo(name.length > 15 ? withoutIds(name) : name, path)),
+    );
+  const isNumber = typeof data === 'string' && /^-?(0|[1-9]\d{0,14})(\.\d+)?$/.test(data);
+  return [{ name: path || 'value', role: 'value', value: isNumber ? Number(data) : (data as Scalar) }];
+}
+
+function changedFields(before: readonly Field[], after: readonly Field[]): Field[] {
+  const gone = without(before, after, ({ name }) => name).map((field) => ({ ...field, value: null }));
+  return [...after, ...gone].flatMap((field): Field[] => {
+    const [old, now] = [before.find(({ name }) => name === field.name)?.value, field.value];
+    if (old === now) return [];
+    return typeof old === 'number' && typeof now === 'number' && !isTime(now)
+      ? [{ ...field, role: 'growth', value: Number((now - old).toPrecision(12)) }]
+      : [field];
+  });
+}

@@ -1,0 +1,249 @@
+/** Names an end state, and puts it into words. The name only says how it differs from the usual state, so that unrelated columns may change. */
+
+import { distinctBy, groupBy, maxBy } from '../../../check/collections.ts';
+import type { Cause, Violation } from '../../../check/index.ts';
+import { shownByOperations } from '../../../check/index.ts';
+import { hashText } from '../../../engine/kernel/choices.ts';
+import type { EndState, EndStateEvidence, EndVerdict, ShownEffect, StepFault } from '../../end-states.ts';
+import { endStateKind, hiddenValue, passes, stepFaultsText } from '../../end-states.ts';
+import type { Route, WebBugKind } from '../../evidence.ts';
+import { routeText, serialEquivalenceCheck } from '../../evidence.ts';
+import { roughly } from '../judge/violation.ts';
+import type { Effect, Field } from './effects.ts';
+import { effectKeyOf, fieldOf, without } from './effects.ts';
+import type { State } from './lens.ts';
+import type { Step } from './steps.ts';
+import { changedIn, generalPlace, isActivity } from './steps.ts';
+import type { Judged } from './verdicts.ts';
+import type { FollowedWork } from './work.ts';
+
+/** How some work has ended. */
+export interface Ending extends Judged {
+  readonly route: Route;
+  readonly state: State;
+  readonly usual: State;
+  /** As in `Progress`. */
+  readonly recurring: readonly Step[];
+}
+
+const bugKinds: Partial<Record<EndVerdict, WebBugKind>> = {
+  open: 'other end state',
+  partial: 'partial write',
+  restless: 'endless work',
+  lost: 'lost work',
+  repeated: 'repeated effect',
+};
+
+const lengthsMax = { value: 40, line: 300 };
+
+/** Cuts a long text, but keeps it distinct. */
+const shortened = (text: string, most: number): string =>
+  text.length <= most ? text : `${text.slice(0, most - 5)}…${(hashText(text) >>> 16).toString(16)}`;
+
+const valueTextOf = ({ role, value }: Field): string =>
+  shortened(
+    `${role === 'growth' && Number(value) > 0 ? '+' : ''}${value}`.replace(/\s+/g, ' '),
+    lengthsMax.value,
+  );
+
+const fieldTextOf = (field: Field): string =>
+  field.value === hiddenValue ? `${field.name} set` : `${field.name} ${valueTextOf(field)}`;
+
+const recurringText = ({ caller, step }: Step): string =>
+  `${caller} keeps sending "${step.replace(/….*/, '…')}"`;
+
+/** The step that says most about a loop: one that fails, or else a call. */
+const loopStepIn = (recurring: readonly Step[]): Step | undefined =>
+  maxBy(
+    recurring.toSorted((left, right) => (left.signature < right.signature ? -1 : 1)),
+    ({ access, kind }) => 2 * Number(access?.error !== undefined) + Number(kind === 'call'),
+  );
+
+/** A line for each way in which a state differs from the usual one, and the values of the effects that have no usual counterpart. */
+function differencesOf({ state, usual }: Ending): { lines: string[]; values: Record<string, string> } {
+  const missing = without(usual.effects, state.effects, effectKeyOf);
+  const values: Record<string, string> = {};
+  const surplus = without(state.effects, usual.effects, effectKeyOf).sort((left, right) =>
+    effectKeyOf(left) < effectKeyOf(right) ? -1 : 1,
+  );
+  const ofSurplus = [...groupBy(surplus, effectKeyOf)].flatMap(([key, alike]) => {
+    const effect = alike[0]!;
+    const { place, noun, change, fields } = effect;
+    if (usual.effects.some((other) => effectKeyOf(other) === key))
+      return `${place} has the same ${noun} again`;
+    const times = alike.length > 1 ? ', more than once' : '';
+    const differing = (other: Effect) => [
+      ...fields.filter((field) => field.value !== fieldOf(other, field)?.value).map(fieldTextOf),
+      ...other.fields.flatMap((field) =>
+        fieldOf(effect, field) ? [] : `no ${change === 'changed' ? 'new ' : ''}${field.name}`,
+      ),
+    ];
+    const twin = maxBy(
+      missing.filter((other) => other.place === place && other.change === change),
+      (other) => -differing(other).length,
+    );
+    if (twin !== undefined) {
+      missing.splice(
+        0,
+        missing.length,
+        ...without(
+          missing,
+          alike.map(() => twin),
+          effectKeyOf,
+        ),
+      );
+      return `${place} has ${differing(twin).sort().join(', ')}${times}`;
+    }
+    for (const field of fields) {
+      const name = `${place}.${field.name}`;
+      values[name] = shortened([values[name] ?? [], valueTextOf(field)].flat().join(', '), lengthsMax.line);
+    }
+    return `${place} has ${{ added: 'an extra', changed: 'a changed', removed: 'lost a' }[change]} ${noun}${times}`;
+  });
+  const ofMissing = [...groupBy(missing, ({ place }) => place)].map(([place, gone]) => {
+    const all = usual.effects.filter((effect) => effect.place === place);
+    if (gone.length === all.length)
+      return `${place} ${gone[0]!.noun === 'call' ? 'is not called' : 'lacks its change'}`;
+    const marks = gone.flatMap(
+      ({ fields }) =>
+        fields.find((field) => all.some((other) => fieldOf(other, field)?.value !== field.value)) ?? [],
+    );
+    return `${place} lacks ${gone.length} of its ${all.length} changes${marks.length > 0 ? ` (${marks.map(fieldTextOf).sort().join(', ')})` : ''}`;
+  });
+  return { lines: [...[...ofSurplus, ...ofMissing].sort(), ...ownerLinesOf(state, usual)], values };
+}
+
+/** Which of several owners have the unusual effects, and which the usual ones. */
+function ownerLinesOf({ effects }: State, usual: State): string[] {
+  const keys = new Set(usual.effects.map(effectKeyOf));
+  const linesOf = (all: readonly Effect[]) =>
+    [
+      ...groupBy(
+        all.filter(({ owner }) => owner),
+        ({ owner }) => owner,
+      ).values(),
+    ].map((group) => {
+      const places = group.map(
+        (effect) => `${keys.has(effectKeyOf(effect)) ? '' : 'unusual '}${effect.place}`,
+      );
+      return `together: ${places.sort().join(', ')}`;
+    });
+  return distinctBy(without(linesOf(effects), linesOf(usual.effects), String)).sort();
+}
+
+/** Undefined if the ending passes. */
+export function causeOf(ending: Ending): Cause | undefined {
+  const { verdict, route, state, recurring } = ending;
+  if (passes(verdict)) return undefined;
+  const loop = loopStepIn(recurring);
+  const { lines, values } = loop ? { lines: [recurringText(loop)], values: {} } : differencesOf(ending);
+  const details = [...(loop ? [] : [`the client gets ${state.told.join(', and then ')}`]), ...lines].map(
+    (line) => shortened(line, lengthsMax.line),
+  );
+  const extras = Object.values(values)
+    .filter((value) => value !== hiddenValue)
+    .join(', ');
+  const whole = `${details.join('; ')}${extras && ` (${extras})`}`;
+  return {
+    name: `end state of ${routeText(route)}: ${shortened(whole, lengthsMax.line)}`,
+    identity: {
+      kind: endStateKind,
+      routes: [route],
+      details,
+      ...(Object.keys(values).length > 0 && { values }),
+    },
+    kind: bugKinds[verdict],
+    severity: verdict === 'open' || verdict === 'restless' ? 'error' : 'data',
+  };
+}
+
+export function endStateOf(
+  { told, effects }: State,
+  verdict: EndVerdict,
+  faults: readonly StepFault[],
+): EndState {
+  const groups = groupBy(effects, (effect) => `${effectKeyOf(effect)} ${effect.owner}`);
+  const shown = [...groups.values()].map((alike): ShownEffect => {
+    const { place, noun, change, owner, fields } = alike[0]!;
+    const texts = Object.fromEntries(fields.map((field) => [field.name, valueTextOf(field)]));
+    return { place, noun, change, fields: texts, count: alike.length, ...(owner && { owner }) };
+  });
+  return { told, effects: shown, verdict, faults };
+}
+
+/** @param shown the run that a report shows, with only the steps that belong to the work */
+export function violationOf(
+  ending: Ending,
+  faults: readonly StepFault[],
+  shown: FollowedWork,
+  restUs: number,
+): Violation {
+  const operations = shown.calls.map(({ operation }) => operation);
+  const evidence: EndStateEvidence = {
+    type: 'end-state',
+    usual: endStateOf(ending.usual, 'complete', []),
+    state: endStateOf(ending.state, ending.verdict, faults),
+    operations,
+    steps: tellingSteps(ending, shown),
+  };
+  const occasion = faults.length === 0 ? 'even without a fault' : `if ${stepFaultsText(faults)}`;
+  return {
+    check: serialEquivalenceCheck,
+    message: messageOf(ending, occasion, roughly(restUs)),
+    about: shownByOperations(operations).about,
+    evidence,
+    cause: causeOf(ending),
+  };
+}
+
+function messageOf(ending: Ending, occasion: string, rest: string): string {
+  const { verdict, telling, recurring, state } = ending;
+  const request = `${state.told.length > 1 ? 'one of two ' : ''}${routeText(ending.route)}`;
+  const differences = differencesOf(ending).lines.slice(0, 4).join(', and ');
+  switch (verdict) {
+    case 'restless': {
+      const loop = loopStepIn(recurring)!;
+      const error = loop.access?.error;
+      return `the work of ${request} never comes to rest; ${occasion}, ${recurringText(loop)}${error ? `, and gets ${error.code}: ${error.message}` : ''}`;
+    }
+    case 'repeated':
+      return `${request} takes effect more than once in ${distinctBy(telling.map(({ place }) => place)).join(' and ')}; ${occasion}, ${differences}`;
+    case 'lost':
+      return `${request} succeeds, but its work is not done; ${occasion}, ${differences}, and nothing more happens for ${rest}`;
+    case 'partial':
+      return `${request} is neither finished nor undone; ${occasion}, ${differences}, and nothing tries to repair that for ${rest}`;
+    default:
+      return `${request} can end in a state that has not been accepted; ${occasion}, ${differences || `the client gets ${state.told.join(' and ')}, and nothing changes`}`;
+  }
+}
+
+/** Of the steps with one signature, a report shows this many. */
+const alikeMax = 3;
+
+function tellingSteps(
+  { verdict, telling, recurring }: Ending,
+  { steps, strikes }: FollowedWork,
+): EndStateEvidence['steps'] {
+  const places =
+    verdict === 'repeated'
+      ? telling.flatMap(({ source }) => (source ? generalPlace(source.place, source.store) : []))
+      : [];
+  const isStruck = (step: Step) => strikes.some(({ atUs }) => atUs === step.atUs);
+  const groups = groupBy(
+    steps.filter((step) => step.access && (isActivity(step) || isStruck(step))),
+    ({ caller, step }) => `${caller} ${step}`,
+  );
+  const roleOf = (step: Step, at: number) => {
+    if (at > 0 && step.signature === loopStepIn(recurring)?.signature) return 'retried';
+    if (at > 0 && changedIn(step.access!).some((place) => places.includes(place))) return 'repeated';
+    return isStruck(step) ? 'struck' : undefined;
+  };
+  return [...groups.values()].flatMap((alike) =>
+    alike.flatMap((step, at) => {
+      const role = roleOf(step, at);
+      const isEarly =
+        alike.slice(0, at).filter(({ signature }) => signature === step.signature).length < alikeMax;
+      return isEarly || isStruck(step) ? { atUs: step.atUs, host: step.host, ...(role && { role }) } : [];
+    }),
+  );
+}

@@ -1,0 +1,251 @@
+/**
+ * Turns what some work has left into its *state*: the answers and effects that matter. Everything that an end state leaves out is left out
+ * here, and listed in `omissions`.
+ */
+
+import { distinctBy, groupBy } from '../../../check/collections.ts';
+import type { Change } from '../../../engine/world/programs/changes.ts';
+import { isSql } from '../../../engine/world/programs/footprints.ts';
+import { hiddenValue } from '../../end-states.ts';
+import { expiresSoon } from '../judge/bookkeeping.ts';
+import type { OtherRequests } from '../judge/difference.ts';
+import { changedPart, ignoreEntriesFor, isIgnored } from '../judge/result.ts';
+import type { Call } from '../observation.ts';
+import { hasSucceeded, statusOf } from '../observation.ts';
+import type { Omission } from '../results.ts';
+import type { Effect, Field } from './effects.ts';
+import { effectKeyOf, effectsOfChange, effectsOfRead, fieldOf, fieldsIn, outputOf } from './effects.ts';
+import type { IdleSystem } from './idle.ts';
+import { libraryOf } from './idle.ts';
+import { Masks } from './masks.ts';
+import { withOwners } from './owners.ts';
+import { changedIn, generalPlace, isInBackground, withoutIds } from './steps.ts';
+import type { Progress } from './work.ts';
+
+export const [success, noSuccess] = ['success', 'no success'];
+
+export interface State {
+  /** As in `EndState`. */
+  readonly told: readonly string[];
+  readonly effects: readonly Effect[];
+}
+
+export interface LensBasis {
+  readonly idle: IdleSystem;
+  /** One piece of work without a fault. */
+  readonly usual: Progress;
+  /** What the reads show without any work. */
+  readonly reads: readonly Call[];
+  readonly others: OtherRequests;
+  readonly ignore: readonly string[];
+  readonly entries: ReadonlyMap<string, string>;
+}
+
+export class Lens {
+  readonly masks: Masks;
+  readonly #omissions = new Map<string, Omission>();
+  readonly #basis: LensBasis;
+  readonly #ambient: ReadonlySet<string>;
+  /** Whether the job changes nothing but the data of a library, which is then the only sign that it was done. */
+  readonly #showsLibraries: boolean;
+
+  constructor(basis: LensBasis) {
+    const { idle, usual, ignore, entries } = basis;
+    this.#basis = basis;
+    this.masks = new Masks(entries);
+    this.#ambient = new Set(idle.changes.flatMap((change) => effectsOfChange(change, ignore)).map(outlineOf));
+    const ofJob = usual.steps.filter(isInBackground).flatMap(({ access }) => changedIn(access!));
+    this.#showsLibraries =
+      usual.probes.length === 0 &&
+      usual.changes.every(
+        (change) =>
+          this.#libraryOf(change, usual) || !ofJob.includes(generalPlace(change.place, change.store)),
+      );
+  }
+
+  /** What the states so far have left out. */
+  get omissions(): Omission[] {
+    return [...this.#omissions.values()];
+  }
+
+  stateOf(progress: Progress): State {
+    const { usual } = this.#basis;
+    const usualEffects = this.#effectsIn(usual).map((effect) => this.masks.apply(effect));
+    const raw = this.#effectsIn(progress);
+    const masked = raw.map((effect) => this.#withoutRetryNotes(this.#masked(effect), usualEffects, progress));
+    const order = distinctBy(usual.steps.flatMap(({ access }) => (access ? changedIn(access) : [])));
+    const rankOf = ({ source }: Effect) =>
+      (source && order.indexOf(generalPlace(source.place, source.store)) + 1) || order.length + 1;
+    const effects = this.#withoutCopies(withOwners(raw, masked, order), raw);
+    return {
+      told: progress.calls.map((call) => this.#toldBy(call)),
+      effects: effects.sort((left, right) => rankOf(left) - rankOf(right)),
+    };
+  }
+
+  /** The effects and answers with all their values, from which `masks` can learn. */
+  valuesIn(progress: Progress): Effect[] {
+    return [
+      ...this.#effectsIn(progress),
+      ...progress.calls.filter(hasSucceeded).map((call) => this.#answerIn(call)),
+    ];
+  }
+
+  /** What the libraries have stored, without any ids, numbers or times. It shows whether they still have something to do. */
+  bookkeepingIn(progress: Progress): string[] {
+    const changes = progress.changes.filter(
+      (change) => this.#libraryOf(change, progress) && !expiresSoon(change),
+    );
+    const effects = changes.flatMap((change) => this.#ofLibrary(change)).map(outlineOf);
+    return distinctBy(effects.filter((outline) => !this.#ambient.has(outline))).sort();
+  }
+
+  #effectsIn(progress: Progress): Effect[] {
+    const { ignore, reads } = this.#basis;
+    const stored = progress.changes.flatMap((change) => {
+      if (isIgnored(change.place, ignore) || this.#isRoutine(change)) return [];
+      const library = this.#libraryOf(change, progress);
+      if (library !== undefined) this.#omit('library', library);
+      else if (expiresSoon(change)) this.#omit('expiring', generalPlace(change.place, change.store));
+      else return effectsOfChange(change, ignore);
+      return this.#showsLibraries && !expiresSoon(change) ? this.#ofLibrary(change) : [];
+    });
+    const isAmbient = (effect: Effect) => this.#ambient.has(outlineOf(effect));
+    for (const { place } of stored.filter(isAmbient)) this.#omit('ambient', place);
+    return [
+      ...stored.filter((effect) => !isAmbient(effect)),
+      ...progress.probes.flatMap((call, at) => effectsOfRead(reads[at]!, call, ignore)),
+    ];
+  }
+
+  #libraryOf(change: Change, { changes }: Progress): string | undefined {
+    return libraryOf(change, this.#basis.idle, [...this.#basis.usual.changes, ...changes]);
+  }
+
+  /** Which keys a library has made or removed, and the single words in its rows, such as the state of a job. */
+  #ofLibrary(source: Change): Effect[] {
+    const { place, store, before, after } = source;
+    if (isSql(source)) {
+      const isWord = ({ name, value }: Field) =>
+        !name.includes('.') && typeof value === 'string' && /^[a-z_]{1,15}$/i.test(value);
+      return effectsOfChange(source, []).map((effect) => ({
+        ...effect,
+        fields: effect.fields.filter(isWord),
+      }));
+    }
+    const change = before === undefined ? 'added' : after === undefined ? 'removed' : 'changed';
+    return [{ place: generalPlace(place, store), noun: 'entry', change, fields: [], source }];
+  }
+
+  /** Whether reads make the same change. */
+  #isRoutine(change: Change): boolean {
+    const { routine, read } = this.#basis.others;
+    const isStatistics =
+      routine.mayBeStatistics(change, read) && routine.onlyCounts(change, Number.POSITIVE_INFINITY);
+    if (change.store === 'call' || !(routine.includes(change) || isStatistics)) return false;
+    const columns =
+      change.before && change.after ? Object.keys(Object(changedPart(change.before, change.after))) : [];
+    for (const entry of ignoreEntriesFor(change, columns)) this.#omit('routine', entry);
+    return true;
+  }
+
+  #masked(effect: Effect): Effect {
+    const masked = this.masks.apply(effect);
+    for (const [at, { name, value }] of masked.fields.entries())
+      if (value !== effect.fields[at]!.value) this.#omit('varying', effect.place, name);
+    return masked;
+  }
+
+  /**
+   * A new row in a table that a worker polls is a job, and may record its attempts: in a count that is usually 0 or 1, and in the text of an
+   * error. Such fields get their usual values.
+   */
+  #withoutRetryNotes(effect: Effect, usualEffects: readonly Effect[], { steps }: Progress): Effect {
+    const { place, change, noun } = effect;
+    const usual = usualEffects.find((other) => other.place === place && other.change === change);
+    if (usual === undefined || change !== 'added' || noun !== 'row' || !this.#basis.idle.polled.has(place))
+      return effect;
+    const writes = steps.filter((step) => step.changes && changedIn(step.access!).includes(place)).length;
+    const fields = effect.fields.map((field) => {
+      const [{ value }, normal] = [field, fieldOf(usual, field)];
+      const isCount =
+        (normal?.value === 0 || normal?.value === 1) &&
+        Number.isInteger(value) &&
+        Number(value) > normal.value &&
+        Number(value) < writes;
+      const isMessage = normal?.value === null && typeof value === 'string' && value.includes(' ');
+      if (
+        !(isCount || isMessage) ||
+        usualEffects.some((other) => other.place === place && fieldOf(other, field)?.value === value)
+      )
+        return field;
+      this.#omit('attempts', place, field.name);
+      return normal!;
+    });
+    return { ...effect, fields };
+  }
+
+  /**
+   * HTTP declares that a second PUT or DELETE has no further effect. A second copy of a message in a stream that a worker polls has none
+   * by itself, either: what counts is what the worker makes of it.
+   */
+  #withoutCopies(effects: readonly Effect[], raw: readonly Effect[]): Effect[] {
+    const identityOf = (at: number) => {
+      const { noun, place, source, fields } = raw[at]!;
+      if (noun === 'call' && ['PUT', 'DELETE'].includes(Object(source!.after).method))
+        return JSON.stringify(source);
+      const isMessage = noun === 'entry' && this.#basis.idle.polled.has(place);
+      return isMessage
+        ? effectKeyOf({ ...raw[at]!, fields: fields.filter(({ name }) => name !== 'id') })
+        : at;
+    };
+    return [...groupBy(effects.keys(), identityOf).values()].map(([first, copy]) => {
+      if (copy !== undefined) this.#omit('copies', effects[copy]!.place);
+      return effects[first!]!;
+    });
+  }
+
+  #answerIn(call: Call): Effect {
+    return {
+      place: call.operation.f,
+      noun: 'entry',
+      change: 'added',
+      fields: fieldsIn(outputOf(call, this.#basis.ignore)),
+    };
+  }
+
+  /** A successful status is no promise if the words or flags of the answer are unusual, as in `200 { "status": "failed" }`. */
+  #toldBy(call: Call): string {
+    if (!hasSucceeded(call)) return noSuccess;
+    const usualCall = this.#basis.usual.calls[0]!;
+    const [answer, usual] = [call, usualCall].map((each) => this.masks.apply(this.#answerIn(each))) as [
+      Effect,
+      Effect,
+    ];
+    const unusual = answer.fields.filter(
+      (field) =>
+        typeof field.value !== 'number' &&
+        withoutIds(`${field.value}`) !== withoutIds(`${fieldOf(usual, field)?.value ?? null}`) &&
+        field.value !== hiddenValue,
+    );
+    if (unusual.length === 0 && statusOf(call) === statusOf(usualCall)) return success;
+    return [
+      statusOf(call),
+      ...unusual.slice(0, 1).map(({ name, value }) => `${name}: ${withoutIds(`${value}`)}`),
+    ].join(' with ');
+  }
+
+  #omit(reason: Omission['reason'], ...path: string[]): void {
+    this.#omissions.set(`${reason} ${path}`, { reason, path });
+  }
+}
+
+/** An effect without its ids, numbers and times. */
+export const outlineOf = (effect: Effect): string =>
+  effectKeyOf({
+    ...effect,
+    fields: effect.fields.map((field) => ({
+      ...field,
+      value: withoutIds(`${field.value}`).replace(/#[#:.+]*/g, hiddenValue),
+    })),
+  });

@@ -1,0 +1,74 @@
+/** Hides the values that say nothing about an end state: times, UUIDs, names of replicas, and whatever differs between two equal runs. */
+
+import { groupBy } from '../../../check/collections.ts';
+import { hiddenValue } from '../../end-states.ts';
+import { isTime } from '../judge/times.ts';
+import type { Effect, Field, Scalar } from './effects.ts';
+import { withoutIds } from './steps.ts';
+
+const uuidsAndDates = /[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}|\d{4}-\d\d-\d\d([T ][\d:.]+Z?)?/gi;
+
+const columnOf = ({ place }: Effect, { name, role }: Field): string => JSON.stringify([place, name, role]);
+
+export class Masks {
+  /** For each column that two runs have had: how much of its values has differed. */
+  readonly #varying = new Map<string, 'nothing' | 'ids' | 'all'>();
+  readonly #entries: ReadonlyMap<string, string>;
+
+  /** @param entries the entry of each machine, such as `api` for `api2` */
+  constructor(entries: ReadonlyMap<string, string>) {
+    this.#entries = entries;
+  }
+
+  /** Whether it is known for all values of some effects if they vary. */
+  knows(effects: readonly Effect[]): boolean {
+    return [...this.#columnsIn(effects).keys()].every((column) => this.#varying.has(column));
+  }
+
+  /** Learns from two runs that should have the same values. What is known about a column stays, so that no state changes its name. */
+  learn(effects: readonly Effect[], others: readonly Effect[]): void {
+    const theirs = this.#columnsIn(others);
+    for (const [column, values] of this.#columnsIn(effects)) {
+      if (this.#varying.has(column)) continue;
+      const agree = (view: (text: string) => string) => {
+        const [left, right] = [values, theirs.get(column) ?? values].map((all) =>
+          [...new Set(all.map(view))].sort().join('\n'),
+        );
+        return left === right;
+      };
+      this.#varying.set(column, agree((text) => text) ? 'nothing' : agree(withoutIds) ? 'ids' : 'all');
+    }
+  }
+
+  apply(effect: Effect): Effect {
+    const masked = (field: Field): Scalar => {
+      const [value, varying = 'nothing'] = [
+        this.#general(field.value),
+        this.#varying.get(columnOf(effect, field)),
+      ];
+      if (value === null || varying === 'nothing') return value;
+      return varying === 'ids' && typeof value === 'string' ? withoutIds(value) : hiddenValue;
+    };
+    return { ...effect, fields: effect.fields.map((field) => ({ ...field, value: masked(field) })) };
+  }
+
+  #columnsIn(effects: readonly Effect[]): Map<string, string[]> {
+    const cells = effects
+      .flatMap((effect) =>
+        effect.fields.map((field) => ({
+          column: columnOf(effect, field),
+          value: this.#general(field.value),
+        })),
+      )
+      .filter(({ value }) => value !== null && value !== hiddenValue);
+    const columns = [...groupBy(cells, ({ column }) => column)];
+    return new Map(columns.map(([column, all]) => [column, all.map(({ value }) => String(value))]));
+  }
+
+  #general(value: Scalar): Scalar {
+    if (isTime(value)) return hiddenValue;
+    if (typeof value !== 'string') return value;
+    const text = value.replace(uuidsAndDates, hiddenValue);
+    return [...this.#entries].reduce((rest, [id, entry]) => rest.replaceAll(id, entry), text);
+  }
+}

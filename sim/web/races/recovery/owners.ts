@@ -1,0 +1,58 @@
+/**
+ * Keeps rows together although their ids are hidden. If some work has made two orders, it matters which of them a charge is for. The rows of
+ * the first table that the work adds to are the *owners* of all effects that contain their ids.
+ */
+
+import { groupBy } from '../../../check/collections.ts';
+import type { Effect } from './effects.ts';
+import { effectKeyOf } from './effects.ts';
+
+/**
+ * Numbers the owners, if there are several. The numbers depend only on what each one owns, and not on its id.
+ * @param raw the effects with their ids
+ * @param masked the same effects without them
+ * @param order the places in the order in which the work usually changes them
+ */
+export function withOwners(
+  raw: readonly Effect[],
+  masked: readonly Effect[],
+  order: readonly string[],
+): Effect[] {
+  const keyOf = ({ source, change }: Effect) =>
+    (change === 'added' && Object.entries(source?.key ?? {})) || [];
+  const keyed = raw.filter((effect) => keyOf(effect).length === 1);
+  const table = order.find((place) => keyed.some((effect) => effect.place === place));
+  const roots = keyed.filter(({ place }) => place === table);
+  if (roots.length < 2) return [...masked];
+  const [keyName] = keyOf(roots[0]!)[0]!;
+  const ids = roots.map((root) => String(keyOf(root)[0]![1]));
+  const rootOf = (effect: Effect, at: number) => {
+    if (roots.includes(effect)) return roots.indexOf(effect);
+    // Sequences run in step, so a row's own number says nothing.
+    const references = effect.fields.filter(
+      ({ name, role, value }, place) =>
+        role === 'value' &&
+        value !== masked[at]!.fields[place]!.value &&
+        !(name === keyName && effect.noun === 'row' && typeof value === 'number'),
+    );
+    const { place = '', after } = effect.source ?? {};
+    const address = effect.noun === 'row' ? [] : `${place}/${Object(after).path}`.split(/[/:?=&]/);
+    const words = [...references.map(({ value }) => String(value)), ...address];
+    return words.map((word) => ids.indexOf(word)).find((root) => root >= 0);
+  };
+  const owned = masked.map((effect, at) => ({ ...effect, owner: rootOf(raw[at]!, at) }));
+  const keys = groupKeysOf(owned);
+  const sorted = [...keys.keys()].sort((left, right) => (keys.get(left)! < keys.get(right)! ? -1 : 1));
+  return owned.map(({ owner, ...effect }) =>
+    owner === undefined ? effect : { ...effect, owner: sorted.indexOf(owner) + 1 },
+  );
+}
+
+/** For each owner, a text that is equal for owners with the same effects. */
+export function groupKeysOf(effects: readonly Effect[]): Map<number, string> {
+  const groups = groupBy(
+    effects.filter(({ owner }) => owner !== undefined),
+    ({ owner }) => owner!,
+  );
+  return new Map([...groups].map(([owner, group]) => [owner, group.map(effectKeyOf).sort().join()]));
+}

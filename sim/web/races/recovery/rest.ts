@@ -1,0 +1,85 @@
+/**
+ * The definition of rest. A system is *at rest* when its faults are over, and it has made no change, no call and no failing statement for
+ * `restUs`, except for those that it also makes without any work. Rest cannot be detected any sooner, because a lease may be a time in a row.
+ */
+
+import { addTo } from '../../../check/collections.ts';
+import type { Step } from './steps.ts';
+import { isActivity } from './steps.ts';
+import type { Progress, RunningWork } from './work.ts';
+import { lullUs, sleepUntil } from './work.ts';
+
+/** Longer than a quarter of an hour, after which several queues take a job again. */
+export const restUsDefault = 1_200_000_000;
+
+/**
+ * How often a step must occur for work to be endless: over more than `restUs`, in a loop that hardly pauses, and if that step has never
+ * ended in an earlier run.
+ */
+const repetitionsMin = { slow: 10, fast: 20_000, known: 50 };
+
+export interface RestRule {
+  /** False for the steps that the system also takes without any work. */
+  isWork(step: Step): boolean;
+  /** The signatures of the steps that have never ended in earlier runs. */
+  readonly endless: ReadonlySet<string>;
+  readonly restUs: number;
+  /** How long a silence must last in a state. 0 if an earlier run has shown that nothing follows it. */
+  silenceUsIn(progress: Progress): number;
+}
+
+/** Waits until a system is at rest, or has shown that it never will be. */
+export async function awaitRest({ bench, saboteur, look }: RunningWork, rule: RestRule): Promise<Progress> {
+  const { world } = bench.run;
+  const bySignature = new Map<string, Step[]>();
+  let [activeUs, known] = [world.nowUs, 0];
+  let silence: { readonly fromUs: number; readonly forUs: number } | undefined;
+  for (;;) {
+    for (const step of saboteur.steps.slice(known)) {
+      if (!isActivity(step) || !rule.isWork(step)) continue;
+      activeUs = Math.max(activeUs, step.atUs);
+      if (step.atUs > saboteur.endUs) addTo(bySignature, step.signature, step);
+    }
+    [activeUs, known] = [Math.max(activeUs, saboteur.endUs), saboteur.steps.length];
+    const recurring = recurringIn([...bySignature.values()], rule);
+    if (recurring.length > 0) return { ...(await look()), recurring };
+    if (silence?.fromUs !== activeUs && world.nowUs >= activeUs + lullUs) {
+      const progress = await look();
+      silence = { fromUs: activeUs, forUs: rule.silenceUsIn(progress) };
+      if (silence.forUs === 0) return progress;
+    }
+    const dueUs = activeUs + (silence?.fromUs === activeUs ? silence.forUs : lullUs);
+    if (world.nowUs >= dueUs) return look();
+    await bench.sleep(Math.min(lullUs, dueUs - world.nowUs));
+  }
+}
+
+/** The last of each kind of step that keeps coming back. Empty as long as the work may still end. */
+function recurringIn(groups: readonly (readonly Step[])[], { endless, restUs }: RestRule): Step[] {
+  const isEndless = (steps: readonly Step[]) => {
+    const [first, last] = [steps[0]!, steps.at(-1)!];
+    const pace = last.atUs - first.atUs > restUs ? 'slow' : endless.has(first.signature) ? 'known' : 'fast';
+    return steps.length >= repetitionsMin[pace];
+  };
+  const loop = groups.find(isEndless);
+  const sinceUs = loop?.at(-3)?.atUs ?? Number.POSITIVE_INFINITY;
+  return groups.flatMap((steps) => (steps.length > 2 && steps.at(-1)!.atUs >= sinceUs ? steps.at(-1)! : []));
+}
+
+/**
+ * Waits for the faults of an experiment, and then for a fixed time. That needs no knowledge of the idle system.
+ * @param patienceUs the longest wait for a fault to strike, and for the invariants to hold
+ */
+export async function awaitTime(
+  { bench, saboteur, look }: RunningWork,
+  forUs: number,
+  patienceUs: number,
+): Promise<Progress> {
+  const { world } = bench.run;
+  const sentUs = world.nowUs;
+  const isPatient = () => world.nowUs < Math.max(sentUs, saboteur.endUs) + patienceUs;
+  while (!saboteur.hasStruckAll && isPatient()) await bench.sleep(1_000_000);
+  await sleepUntil(() => Math.max(sentUs, saboteur.endUs) + forUs, bench);
+  while (isPatient() && bench.concern?.check === 'invariants') await bench.sleep(lullUs);
+  return look();
+}

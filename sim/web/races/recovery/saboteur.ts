@@ -1,0 +1,263 @@
+/** Watches the steps of some work, and breaks those that an experiment names, one after the other. */
+
+import { getOrCreate } from '../../../check/collections.ts';
+import type { Run } from '../../../engine/run/build.ts';
+import { interruptionLabel } from '../../../engine/run/drivers/interruptions.ts';
+import type { Access, PendingResult } from '../../../engine/world/programs/accesses.ts';
+import type { Attempt, OpenedConnection } from '../../../engine/world/programs/attempts.ts';
+import type { StepFault } from '../../end-states.ts';
+import { stepFaultEvent } from '../../end-states.ts';
+import type { Bench } from '../lab/bench.ts';
+import { programsIn } from '../lab/bench.ts';
+import type { Step, StepName } from './steps.ts';
+import { nameKeyOf, stepNameOf, stepOf } from './steps.ts';
+
+/**
+ * How long each fault lasts. A callee stays away for longer than a few quick retries take. A delay outlasts the usual timeouts and leases
+ * of 30 seconds. A connection whose reply is lost is reset after a minute, as a proxy would do.
+ */
+const lengthsUs: Readonly<Record<StepFault['by'], number>> = {
+  'caller-crash': 1_000_000,
+  'callee-crash': 10_000_000,
+  reset: 0,
+  delay: 35_000_000,
+  loss: 65_000_000,
+  error: 0,
+  timeout: 4_000_000,
+};
+/** A program counts as starting for this much longer than the whole system has needed. */
+const startSlackUs = 1_000_000;
+
+type Ends = Pick<Step, 'host' | 'server'>;
+
+export interface Strike {
+  readonly atUs: number;
+  /** How many steps were taken before it, including one after which it has struck. */
+  readonly steps: number;
+}
+
+export class Saboteur {
+  readonly steps: Step[] = [];
+  readonly strikes: Strike[] = [];
+  /** When the faults so far are over. */
+  endUs = 0;
+  /** When the programs that have crashed so far have started again. */
+  restartedUs = 0;
+  /** The operations whose steps are no part of the work. */
+  isBystander: (access: Access) => boolean = () => false;
+  onStep: (step: Step) => void = () => {};
+  /** Is called just after the first fault has struck. */
+  onStrike: () => void = () => {};
+  readonly stop: () => void;
+  readonly #bench: Bench;
+  readonly #world: Run['world'];
+  readonly #entries: Bench['entries'];
+  readonly #faults: readonly StepFault[];
+  readonly #names = new Map<string, string>();
+  /** How many steps have fitted the next fault. */
+  #count = 0;
+  /** Until when each database refuses connections. */
+  readonly #outagesUs = new Map<string, number>();
+  /** Until when each program that has crashed counts as starting. */
+  readonly #startsUs = new Map<string, number>();
+  #ofMock: StepFault | undefined;
+
+  constructor(bench: Bench, faults: readonly StepFault[]) {
+    [this.#bench, this.#world, this.#entries, this.#faults] = [bench, bench.run.world, bench.entries, faults];
+    const { accesses, attempts, disturbances } = this.#world.programs;
+    const { isScripted } = disturbances;
+    const unsubscribe = accesses.subscribe((access, result) => this.#accessed(access, result));
+    attempts.listener = {
+      attempted: (attempt, request) => this.#attempted(attempt, request),
+      connecting: (connection) => this.#connecting(connection),
+    };
+    disturbances.isScripted = (mock, by) => {
+      if (this.#ofMock?.callee !== mock || this.#ofMock.by !== by) return false;
+      this.#ofMock = undefined;
+      return true;
+    };
+    this.stop = () => {
+      unsubscribe();
+      [attempts.listener, disturbances.isScripted] = [undefined, isScripted];
+    };
+  }
+
+  get hasStruckAll(): boolean {
+    return this.strikes.length === this.#faults.length;
+  }
+
+  /** The connections that programs have open to other machines, as steps. */
+  get connections(): (Step & OpenedConnection)[] {
+    return this.#world.programs.attempts.connections.flatMap((connection) => {
+      const step = this.#stepOfConnection(connection);
+      return step === undefined ? [] : { ...connection, ...step };
+    });
+  }
+
+  /** Injects the first fault if that is meant for the idle system. */
+  strikeIdle(): void {
+    const [fault] = this.#faults;
+    if (fault?.when !== 'idle') return;
+    if (fault.by === 'reset') {
+      const connection = this.connections.filter((each) => nameKeyOf(each) === nameKeyOf(fault))[
+        fault.nth - 1
+      ];
+      if (connection !== undefined) this.#strike(connection, connection.socket.resultAt());
+      return;
+    }
+    const host = programsIn(this.#bench.run).find(({ entry }) => entry === fault.caller)?.id;
+    if (host !== undefined) this.#strike({ host, server: host }, {});
+  }
+
+  /** To be called when a client has got its response from a machine. */
+  responded(host: string): void {
+    const step = this.#plainStep('response', { host, server: host }, 'respond');
+    this.#note(step);
+    if (this.#isDue(step, 'after')) this.#strike(step, { hold: () => () => {} });
+  }
+
+  #accessed(access: Access, result: PendingResult): void {
+    const { host, remote, writes, isCommit } = access;
+    if (this.isBystander(access) || (remote === undefined && writes.length === 0 && !isCommit)) return;
+    const summary = remote?.summary ?? (isCommit ? 'COMMIT' : `write ${writes[0]!.replace(/^[^/]*\//, '')}`);
+    const step = stepOf(access, this.#nameOf({ host, server: remote?.server ?? host }, summary));
+    this.#note(step);
+    if (step.changes === !this.#next?.isRead && this.#isDue(step, 'after')) this.#strike(step, result);
+  }
+
+  #attempted(attempt: Attempt, request: PendingResult): void {
+    if (this.#next?.when === 'before' && this.#isDue(this.#nameOf(attempt, attempt.summary), 'before'))
+      this.#strike(attempt, request);
+  }
+
+  #connecting(connection: OpenedConnection): void {
+    const step = this.#stepOfConnection(connection);
+    const { greeting } = connection.socket;
+    if (step === undefined || !this.#world.machine(step.server).up) return;
+    if (step.atUs < (this.#outagesUs.get(step.server) ?? 0)) {
+      greeting.refuse();
+      return;
+    }
+    this.#note(step);
+    if (this.#isDue(step, 'before')) this.#strike(step, { disconnect: greeting.refuse });
+    else if (this.#isDue(step, 'after')) this.#strike(step, greeting);
+  }
+
+  #stepOfConnection({ host, socket }: OpenedConnection): Step | undefined {
+    const server = this.#world.machines[socket.to]!.id;
+    return server !== host && this.#isProgram(host)
+      ? this.#plainStep('connection', { host, server }, 'connect')
+      : undefined;
+  }
+
+  #plainStep(kind: Step['kind'], ends: Ends, summary: string): Step {
+    const name = this.#nameOf(ends, summary);
+    return { ...name, ...ends, kind, atUs: this.#world.nowUs, changes: false, signature: nameKeyOf(name) };
+  }
+
+  #nameOf({ host, server }: Ends, summary: string): StepName {
+    return {
+      caller: this.#entries.get(host) ?? host,
+      callee: this.#entries.get(server) ?? server,
+      step: getOrCreate(this.#names, summary, () => stepNameOf(summary)),
+    };
+  }
+
+  #note(step: Step): void {
+    this.steps.push(step);
+    this.onStep(step);
+  }
+
+  #isProgram(host: string): boolean {
+    return this.#bench.run.scenario.machines[this.#entries.get(host)!]?.kind === 'program';
+  }
+
+  get #next(): StepFault | undefined {
+    return this.#faults[this.strikes.length];
+  }
+
+  /** Counts a step, and returns whether the next fault is meant for it. */
+  #isDue(name: StepName, when: StepFault['when']): boolean {
+    const fault = this.#next;
+    if (fault?.when !== when || nameKeyOf(fault) !== nameKeyOf(name)) return false;
+    this.#count += 1;
+    return this.#count === fault.nth;
+  }
+
+  /** @param message the request or its reply, whichever is on its way */
+  #strike({ host, server }: Ends, message: PendingResult): void {
+    const [world, fault] = [this.#world, this.#next!];
+    const endUs = world.nowUs + lengthsUs[fault.by];
+    if (this.strikes.push({ atUs: world.nowUs, steps: this.steps.length }) === 1)
+      world.at(world.nowUs, this.onStrike);
+    [this.#count, this.endUs] = [0, Math.max(this.endUs, endUs)];
+    world.programs.traceDisturbance(host, stepFaultEvent, { ...fault });
+    this.#forgiveStarts(endUs);
+    if (fault.by === 'error' || fault.by === 'timeout') this.#ofMock = fault;
+    else if (fault.by === 'caller-crash') this.#crashCaller(host, fault, message);
+    else if (fault.by === 'delay' || fault.by === 'loss') {
+      world.programs.disturbances.note(lengthsUs[fault.by], 'delay');
+      const letGo = message.hold?.();
+      world.at(endUs, () => {
+        if (fault.by === 'loss') message.disconnect?.();
+        letGo?.();
+      });
+    } else {
+      world.programs.disturbances.note(lengthsUs[fault.by], 'disconnect');
+      message.disconnect?.();
+      if (fault.by === 'callee-crash') world.at(world.nowUs, () => this.#takeDown(server));
+    }
+  }
+
+  #crashCaller(host: string, { when }: StepFault, message: PendingResult): void {
+    const kill = () => this.#kill(host, lengthsUs['caller-crash']);
+    const letGo = when === 'after' ? message.hold?.() : undefined;
+    // The program must neither learn of the reset, nor go on after a synchronous call.
+    if (letGo === undefined) kill();
+    else
+      this.#world.at(this.#world.nowUs, () => {
+        kill();
+        letGo();
+      });
+    if (when === 'before') message.disconnect?.();
+  }
+
+  /** A database keeps running, so that it keeps its data. It only loses its connections, and refuses new ones. */
+  #takeDown(server: string): void {
+    if (this.#isProgram(server)) {
+      this.#kill(server, lengthsUs['callee-crash']);
+      return;
+    }
+    this.#outagesUs.set(server, this.#world.nowUs + lengthsUs['callee-crash']);
+    for (const { socket } of this.connections.filter((each) => each.server === server))
+      socket.resultAt().disconnect!();
+  }
+
+  #kill(host: string, forUs: number): void {
+    this.#bench.run.faults.start(
+      { kind: 'kill', targets: [host], storage: 'keep' },
+      { label: interruptionLabel, forUs },
+    );
+    const startedUs = this.#world.nowUs + forUs + this.#bench.startUs + startSlackUs;
+    this.#startsUs.set(host, startedUs);
+    this.restartedUs = Math.max(this.restartedUs, startedUs);
+    this.endUs = Math.max(this.endUs, startedUs);
+  }
+
+  /** A program may well give up if a fault strikes while it starts. It is then started again, as a supervisor would. */
+  #forgiveStarts(endUs: number): void {
+    const world = this.#world;
+    const { disturbedStarts } = world.programs.disturbances;
+    const dueUs = endUs + this.#bench.startUs + startSlackUs;
+    for (const [host] of [...this.#startsUs].filter(([, startedUs]) => world.nowUs < startedUs)) {
+      disturbedStarts.add(host);
+      this.restartedUs = Math.max(this.restartedUs, dueUs + this.#bench.startUs + startSlackUs);
+      this.endUs = Math.max(this.endUs, this.restartedUs);
+      world.at(dueUs, () => {
+        disturbedStarts.delete(host);
+        const isKilled = world.nowUs < this.#startsUs.get(host)! - this.#bench.startUs - startSlackUs;
+        if (!world.machine(host).up && !isKilled) world.restart(world.machine(host));
+      });
+    }
+  }
+}

@@ -1,0 +1,329 @@
+/** A *study* knows what some work does without a fault, from fresh starts. With that, it follows the work after faults and judges its end. */
+
+import { distinctBy, getOrCreate } from '../../../check/collections.ts';
+import type { Change } from '../../../engine/world/programs/changes.ts';
+import type { ClientMove } from '../experiment.ts';
+import type { OtherRequests } from '../judge/difference.ts';
+import { isIgnored } from '../judge/result.ts';
+import type { InTurn } from '../lab/bench.ts';
+import type { Lab } from '../lab/lab.ts';
+import { valuesOf } from '../moves.ts';
+import { hasSucceeded, routeOf } from '../observation.ts';
+import type { TestedSystem } from '../system.ts';
+import type { Effect } from './effects.ts';
+import { effectKeyOf, without } from './effects.ts';
+import type { Ending } from './findings.ts';
+import type { IdleSystem } from './idle.ts';
+import { leaseUsOn, watchIdle } from './idle.ts';
+import type { State } from './lens.ts';
+import { Lens, noSuccess, outlineOf, success } from './lens.ts';
+import { Masks } from './masks.ts';
+import { awaitRest, restUsDefault } from './rest.ts';
+import type { Step } from './steps.ts';
+import { changedIn, isActivity, isInBackground, isVisible, nameKeyOf } from './steps.ts';
+import type { References } from './verdicts.ts';
+import { effectsKeyOf, isSumOfTwo, judgeState } from './verdicts.ts';
+import type { FollowedWork, Following, Progress, Recovery } from './work.ts';
+import { followWork } from './work.ts';
+
+/** How many moments of the usual course are looked at. */
+const stagesMax = 100;
+/** A run in another world, with other ids, times and random numbers. */
+const elsewhere: InTurn = { order: [0], repetition: 1, flipsCoins: true };
+
+/** For how long nothing must happen after a request. */
+export const restUsOf = ({ support }: Pick<TestedSystem, 'support'>, move: ClientMove | undefined): number =>
+  support.requests.find(({ name }) => name === move?.f)?.backgroundUs ?? restUsDefault;
+
+class Studies extends Map<string, Study> {}
+/** By the time for which the system was watched. */
+class IdleSystems extends Map<number, IdleSystem> {}
+
+/** The study of an experiment's first piece of work. It is only made once for a seed. */
+export async function studyOf(
+  experiment: Recovery,
+  system: TestedSystem,
+  lab: Lab,
+  others: OtherRequests,
+): Promise<Study> {
+  const { state, round, probes, settleUs, reads } = experiment;
+  const [studies, idles] = [system.established.of(Studies), system.established.of(IdleSystems)];
+  const [move, restUs] = [round[0]!, restUsOf(system, round[0]!)];
+  const key = JSON.stringify([state, move.f, move.client, Object.entries(valuesOf(move)).sort()]);
+  if (!studies.has(key)) {
+    if (!idles.has(restUs)) idles.set(restUs, await watchIdle(lab, restUs));
+    const plain: Recovery = { kind: 'recovery', state, round: [move], probes, settleUs, reads, faults: [] };
+    const study = new Study(plain, idles.get(restUs)!, restUs, system.ignore);
+    await study.prepare(lab, others);
+    studies.set(key, study);
+  }
+  return studies.get(key)!;
+}
+
+/** What two pieces of work do without a fault. */
+interface Pair {
+  readonly usual: FollowedWork;
+  readonly complete: References['complete'];
+  /** Hides the values in which the two pieces differ. */
+  readonly masks: Masks;
+}
+
+export class Study {
+  /** One piece of work without a fault. */
+  readonly plain: Recovery;
+  readonly idle: IdleSystem;
+  readonly restUs: number;
+  /** These three are set by `prepare`. */
+  usual!: FollowedWork;
+  lens!: Lens;
+  #references!: References;
+  readonly #ignore: readonly string[];
+  readonly #idleSignatures: Set<string>;
+  readonly #endless = new Set<string>();
+  /** The keys of the states after which nothing has happened for a whole `restUs`. */
+  readonly #final = new Set<string>();
+  /** The effects at each moment of the usual course. */
+  #stages: Effect[] = [];
+  /** The states that single pieces have left so far. */
+  readonly #singles = new Map<string, State>();
+  #pair: Pair | undefined;
+
+  constructor(plain: Recovery, idle: IdleSystem, restUs: number, ignore: readonly string[]) {
+    [this.plain, this.idle, this.restUs, this.#ignore] = [plain, idle, restUs, ignore];
+    this.#idleSignatures = new Set(idle.steps.map(({ signature }) => signature));
+  }
+
+  async prepare(lab: Lab, others: OtherRequests): Promise<void> {
+    const { plain, idle, restUs } = this;
+    const isBare = plain.state.length === 0 && !plain.reads?.length;
+    const nothing: Progress = isBare
+      ? { calls: [], changes: [], probes: [], steps: [], recurring: [] }
+      : await this.#play({ ...plain, round: [] }, lab, () => restUs, { isCold: true });
+    // What the requests of the state keep going is no part of this work.
+    for (const { signature } of nothing.recurring) this.#idleSignatures.add(signature);
+    const stages: Promise<readonly Change[]>[] = [];
+    const onStep: Following['onStep'] = (step, bench) => {
+      if (isVisible(step) && this.isWork(step) && stages.length < stagesMax)
+        stages.push(
+          bench
+            .sleep(0)
+            .then(() => bench.changes())
+            .catch(() => []),
+        );
+    };
+    const usual = await this.#play(plain, lab, () => restUs, { isCold: true, onStep });
+    this.usual = usual;
+    this.lens = new Lens({
+      idle,
+      usual,
+      reads: nothing.probes,
+      others,
+      ignore: this.#ignore,
+      entries: lab.entries,
+    });
+    await this.#learnValues(plain, usual, lab);
+    for (const changes of await Promise.all(stages)) {
+      const stage = { ...usual, changes, probes: [] };
+      this.#stages.push(...this.lens.stateOf(stage).effects);
+    }
+    const [complete, { effects }] = [this.lens.stateOf(usual), this.lens.stateOf(nothing)];
+    this.#stages.push(...complete.effects);
+    this.#references = {
+      complete: [complete],
+      nothing: effects,
+      isOnTheWay: (effect) => this.#isOnTheWay(effect),
+      isSynchronous: this.workIn(usual).every(
+        (step) => !step.changes || step.atUs <= usual.calls[0]!.operation.returnUs!,
+      ),
+    };
+    for (const state of [complete, { ...complete, told: [noSuccess] }, { told: [noSuccess], effects }])
+      this.#noteSingle(state);
+    this.#noteEnd(usual);
+  }
+
+  /** Learns what two pieces of work do. Resolves with undefined if the second one does not succeed. */
+  async pairUp({ round }: Recovery, lab: Lab): Promise<FollowedWork | undefined> {
+    if (this.#pair === undefined) {
+      const both = { ...this.plain, round };
+      const usual = await this.follow(both, lab, true);
+      const apart = await this.follow({ ...both, second: 'afterwards' }, lab, true);
+      const masks = new Masks(lab.entries);
+      const [first, ...others] = [apart, usual]
+        .filter(({ calls }) => calls.every(hasSucceeded))
+        .map((work) => this.lens.stateOf(work));
+      if (first === undefined || usual.recurring.length + apart.recurring.length > 0) return undefined;
+      masks.learn(this.#references.complete[0].effects, first.effects);
+      this.#pair = { usual, complete: [first, ...others], masks };
+    }
+    return this.#pair.usual;
+  }
+
+  /** Whether a step belongs to the work, rather than to the idle system or to what the scenario ignores. */
+  isWork = (step: Step): boolean => {
+    if (step.access === undefined) return true;
+    const places = step.access.remote?.changed ?? step.access.writes;
+    return (
+      !this.#idleSignatures.has(step.signature) &&
+      (places.length === 0 || !places.every((place) => isIgnored(place, this.#ignore)))
+    );
+  };
+
+  workIn({ steps }: Progress): Step[] {
+    return steps.filter(this.isWork);
+  }
+
+  /** Follows an experiment until it is at rest. Only the first run that reaches a state waits to see that nothing follows. */
+  async follow(experiment: Recovery, lab: Lab, isCold = false): Promise<FollowedWork> {
+    const silenceUsIn = (progress: Progress) => {
+      if (this.isFinal(progress)) return 0;
+      const places = experiment.faults.length > 0 ? progress.changes.map(({ place }) => place) : [];
+      return this.restUs + leaseUsOn(places, this.idle);
+    };
+    const work = await this.#play(experiment, lab, silenceUsIn, { isCold });
+    if (!this.lens.masks.knows(this.lens.valuesIn(work))) await this.#learnValues(experiment, work, lab);
+    this.#noteEnd(work);
+    return work;
+  }
+
+  /** Whether the work can still be done as usual in the present world, which earlier faults may have damaged. */
+  async worksAsUsual(lab: Lab): Promise<boolean> {
+    const { concerns } = lab;
+    const known = concerns.length;
+    const work = await this.#playLike(this.plain, this.usual, lab).finally(() => concerns.splice(known));
+    return this.#keyOf(work) === this.#keyOf(this.usual);
+  }
+
+  /** Whether a state has been seen to last. */
+  isFinal(progress: Progress): boolean {
+    return this.#final.has(this.#keyOf(progress));
+  }
+
+  /** Undefined if two pieces of work have each ended as a single one can. Those need `pairUp` first. */
+  endingOf(work: Progress): Ending | undefined {
+    const { calls, recurring } = work;
+    const pair = calls.length > 1 ? this.#pair! : undefined;
+    const state = this.lens.stateOf(work);
+    const references = pair
+      ? {
+          ...this.#references,
+          complete: pair.complete,
+          isOnTheWay: (effect: Effect) => this.#isOnTheWay(effect, pair.masks),
+        }
+      : this.#references;
+    const common = { route: routeOf(calls[0]!), state, usual: references.complete[0], recurring };
+    if (recurring.length > 0) return { ...common, verdict: 'restless', telling: [] };
+    const judged = judgeState(state, references, this.#hasReacted(work));
+    if (pair === undefined) this.#noteSingle(state);
+    else if (judged.verdict === 'complete' || this.#isExplained(state, pair)) return undefined;
+    // The wording of a success does not matter if all of the work is done.
+    const told =
+      judged.verdict === 'complete'
+        ? state.told.map((answer) => (answer === noSuccess ? answer : success))
+        : state.told;
+    return { ...common, ...judged, state: { ...state, told } };
+  }
+
+  #isExplained(state: State, { masks, complete }: Pair): boolean {
+    const general = ({ told, effects }: State): State => ({
+      told,
+      effects: effects.map((effect) => masks.apply(effect)),
+    });
+    const single = general(this.#references.complete[0]).effects;
+    const shared = complete.flatMap((both) =>
+      without([...single, ...single], general(both).effects, effectKeyOf),
+    );
+    const singles = [...this.#singles.values()];
+    const repeats = (some: State, references: References) =>
+      judgeState(some, references, false).verdict === 'repeated';
+    // The masks also hide how much two pieces have added to one number.
+    if (
+      repeats(state, { ...this.#references, complete }) &&
+      !singles.some((each) => repeats(each, this.#references))
+    )
+      return false;
+    return isSumOfTwo(general(state), singles.map(general), new Set(shared.map(effectKeyOf)));
+  }
+
+  /** What varies in a row that the work only has for a while may have been learnt since, so the masks are applied again. */
+  #isOnTheWay(effect: Effect, masks = this.lens.masks): boolean {
+    const keyOf = (some: Effect) => effectKeyOf(masks.apply(this.lens.masks.apply(some)));
+    return this.#stages.some((stage) => stage.place === effect.place && keyOf(stage) === keyOf(effect));
+  }
+
+  #hasReacted(work: Progress): boolean {
+    const usual = new Set(this.usual.steps.filter(({ changes }) => changes).map(nameKeyOf));
+    const places = this.#stages.map(({ place }) => place);
+    return this.workIn(work).some(
+      (step) =>
+        step.changes &&
+        !usual.has(nameKeyOf(step)) &&
+        changedIn(step.access!).some((place) => places.includes(place)),
+    );
+  }
+
+  #noteSingle(state: State): void {
+    getOrCreate(this.#singles, `${state.told} ${effectsKeyOf(state.effects)}`, () => state);
+  }
+
+  #noteEnd(work: Progress): void {
+    for (const { signature } of work.recurring) this.#endless.add(signature);
+    if (work.recurring.length === 0) this.#final.add(this.#keyOf(work));
+  }
+
+  /** What decides whether anything follows a state. A usual step that is missing may be an acknowledgement that no data shows. */
+  #keyOf(progress: Progress): string {
+    const taken = new Set(progress.steps.filter(({ changes }) => changes).map(nameKeyOf));
+    const missing = this.workIn(this.usual).filter(
+      (step) => step.changes && isInBackground(step) && !taken.has(nameKeyOf(step)),
+    );
+    return JSON.stringify([
+      effectsKeyOf(this.lens.stateOf(progress).effects),
+      this.lens.bookkeepingIn(progress),
+      distinctBy(missing.map(nameKeyOf)),
+    ]);
+  }
+
+  /** Plays an experiment once more in another world, to see which of its values vary. */
+  async #learnValues(experiment: Recovery, work: FollowedWork, lab: Lab): Promise<void> {
+    const again = await this.#playLike(experiment, work, lab, elsewhere);
+    this.lens.masks.learn(this.lens.valuesIn(work), this.lens.valuesIn(again));
+  }
+
+  /** Follows an experiment until it looks as an earlier run does, or has been silent for longer than that run ever was. */
+  #playLike(experiment: Recovery, model: FollowedWork, lab: Lab, inTurn?: InTurn): Promise<FollowedWork> {
+    const outlinesIn = (progress: Progress) =>
+      this.lens
+        .valuesIn({ ...progress, calls: [] })
+        .map(outlineOf)
+        .sort()
+        .join();
+    const silenceUsIn = (progress: Progress) =>
+      outlinesIn(progress) === outlinesIn(model) ? 0 : 2 * this.activeUsOf(model);
+    return this.#play(experiment, lab, silenceUsIn, { isCold: inTurn !== undefined, inTurn });
+  }
+
+  /** For how long some work has gone on after its faults. */
+  activeUsOf(work: FollowedWork): number {
+    return Math.max(0, (this.workIn(work).findLast(isActivity)?.atUs ?? 0) - work.calmUs);
+  }
+
+  #play(
+    experiment: Recovery,
+    lab: Lab,
+    silenceUsIn: (progress: Progress) => number,
+    {
+      isCold,
+      inTurn,
+      onStep,
+    }: { isCold?: boolean; inTurn?: InTurn | undefined; onStep?: Following['onStep'] },
+  ): Promise<FollowedWork> {
+    const rule = { isWork: this.isWork, endless: this.#endless, restUs: this.restUs, silenceUsIn };
+    const following: Following = { wait: (work) => awaitRest(work, rule), onStep };
+    return lab.observeWith(
+      (bench) => followWork(experiment, bench, following, inTurn),
+      experiment,
+      inTurn,
+      isCold ? 'cold' : 'restored',
+    );
+  }
+}

@@ -1,0 +1,119 @@
+/** Judges an end state by what the same work does without a fault. Everything here is a function of plain data. */
+
+import { groupBy } from '../../../check/collections.ts';
+import type { EndVerdict } from '../../end-states.ts';
+import type { Effect } from './effects.ts';
+import { effectKeyOf, fieldOf, without } from './effects.ts';
+import type { State } from './lens.ts';
+import { noSuccess, success } from './lens.ts';
+
+export interface References {
+  /** The states that the work leaves without a fault. Two pieces may leave several, depending on when the second is sent. */
+  readonly complete: readonly [State, ...State[]];
+  /** The effects that the passing of time has without the work. */
+  readonly nothing: readonly Effect[];
+  /** Whether the work has an effect at some moment of its usual course, if only for a while. */
+  isOnTheWay(effect: Effect): boolean;
+  /** Whether the work is usually finished before its response. A success then promises all of its effects. */
+  readonly isSynchronous: boolean;
+}
+
+export interface Judged {
+  readonly verdict: EndVerdict;
+  /** The effects that are repeated or missing. */
+  readonly telling: readonly Effect[];
+}
+
+const ownedKeyOf = (effect: Effect): string => `${effectKeyOf(effect)} ${effect.owner}`;
+
+/** Is equal for the same effects in any order. */
+export const effectsKeyOf = (effects: readonly Effect[]): string => effects.map(ownedKeyOf).sort().join();
+
+/** @param hasReacted whether a program has changed the application's data in a way that it does not without the fault */
+export function judgeState({ told, effects }: State, references: References, hasReacted: boolean): Judged {
+  const { complete, nothing, isOnTheWay, isSynchronous } = references;
+  const equals = (others: readonly Effect[]) => effectsKeyOf(others) === effectsKeyOf(effects);
+  if (complete.some((state) => equals(state.effects))) return { verdict: 'complete', telling: [] };
+  const usual = complete[0].effects;
+  const missing = without(usual, effects, effectKeyOf);
+  const isPromised = told.includes(success);
+  if (equals(nothing) && told.every((answer) => answer === noSuccess))
+    return { verdict: 'undone', telling: [] };
+  const repeated = repeatedIn(effects, usual, told.length);
+  if (repeated.length > 0) return { verdict: 'repeated', telling: repeated };
+  const isUnfinished =
+    missing.length + effects.length > 0 && without(effects, nothing, effectKeyOf).every(isOnTheWay);
+  const absent = without(usual, effects, ({ place }) => place);
+  if (isPromised && isUnfinished) return { verdict: 'lost', telling: missing };
+  if (isSynchronous && absent.length > 0 && told.every((answer) => answer === success))
+    return { verdict: 'lost', telling: absent };
+  return { verdict: isUnfinished && !hasReacted && !equals(nothing) ? 'partial' : 'open', telling: missing };
+}
+
+/** One of each effect that has happened more often than usual. A call that is usually not made at all, such as a refund, may be made once. */
+function repeatedIn(effects: readonly Effect[], usual: readonly Effect[], pieces: number): Effect[] {
+  const mostPerOwner = (alike: readonly Effect[]) =>
+    Math.max(0, ...[...groupBy(alike, ({ owner }) => owner).values()].map(({ length }) => length));
+  return [...groupBy(effects, effectKeyOf)].flatMap(([key, alike]) => {
+    const [effect, normal] = [alike[0]!, usual.filter((other) => effectKeyOf(other) === key)];
+    const isRepeated =
+      normal.length > 0
+        ? alike.length > normal.length || mostPerOwner(alike) > mostPerOwner(normal)
+        : (effect.noun === 'call' && alike.length > pieces) ||
+          usual.some((other) => isMultiple(effect, other, pieces));
+    return isRepeated ? effect : [];
+  });
+}
+
+/** Whether an effect only differs from the usual one in numbers that further pieces of work would have added. */
+function isMultiple(effect: Effect, usual: Effect, pieces: number): boolean {
+  if (
+    effect.place !== usual.place ||
+    effect.change !== usual.change ||
+    effect.fields.length !== usual.fields.length
+  )
+    return false;
+  // A version that has grown twice while the stock beside it has shrunk once is no repetition.
+  const factors = effect.fields
+    .filter((field) => field.role === 'growth' || field.value !== fieldOf(usual, field)?.value)
+    .map((field) =>
+      field.role === 'key'
+        ? Number.NaN
+        : Number(((pieces * Number(field.value)) / Number(fieldOf(usual, field)?.value)).toFixed(6)),
+    );
+  return new Set(factors).size === 1 && Number.isInteger(factors[0]) && factors[0]! > pieces;
+}
+
+/**
+ * Whether the state of two pieces of work is just two states of single pieces side by side, and so needs no verdict of its own.
+ * @param shared the keys of the effects that two pieces only have once, such as a change of the same row
+ */
+export function isSumOfTwo(
+  { told, effects }: State,
+  singles: readonly State[],
+  shared: ReadonlySet<string>,
+): boolean {
+  const keyOf = (all: readonly Effect[]) =>
+    all
+      .map(effectKeyOf)
+      .filter((key, at, keys) => !shared.has(key) || keys.indexOf(key) === at)
+      .sort()
+      .join();
+  const groups = [
+    ...groupBy(
+      effects.filter(({ owner }) => owner),
+      ({ owner }) => owner,
+    ).values(),
+  ];
+  const holds = (single: State, group: readonly Effect[]) =>
+    without(group, single.effects, effectKeyOf).length === 0;
+  const [firsts, seconds] = told.map((answer) => singles.filter((single) => single.told[0] === answer));
+  const key = keyOf(effects);
+  return firsts!.some((first) =>
+    seconds!.some(
+      (second) =>
+        keyOf([...first.effects, ...second.effects]) === key &&
+        groups.every((group) => holds(first, group) || holds(second, group)),
+    ),
+  );
+}

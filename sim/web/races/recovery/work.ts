@@ -1,0 +1,122 @@
+/** Sends one piece of work or two, breaks some of its steps, and follows it for as long as the caller wants. */
+
+import { answerOf } from '../../../check/index.ts';
+import type { EndVerdict, StepFault } from '../../end-states.ts';
+import type { ClientMove, Experiment } from '../experiment.ts';
+import type { Bench, InTurn } from '../lab/bench.ts';
+import type { Call, Observed } from '../observation.ts';
+import type { Strike } from './saboteur.ts';
+import { Saboteur } from './saboteur.ts';
+import type { Step } from './steps.ts';
+
+export const secondMoments = ['at-once', 'during-the-fault', 'afterwards'] as const;
+
+/** Each move of its round is a piece of work. */
+export interface Recovery extends Experiment {
+  readonly kind: 'recovery';
+  /** Each waits for the one before it. */
+  readonly faults: readonly StepFault[];
+  /** When the second move is sent. Default: at once, which is as soon as the first has been answered. */
+  readonly second?: (typeof secondMoments)[number] | undefined;
+  /** The reads that show what programs keep in their memory. */
+  readonly reads?: readonly ClientMove[] | undefined;
+  /** For how long after its faults a report shows the work. */
+  readonly shownUs?: number | undefined;
+  /** What was wrong when the experiment was saved. */
+  readonly found?: { readonly verdict: EndVerdict; readonly name: string } | undefined;
+}
+
+/** What some work has done so far. */
+export interface Progress extends Pick<Observed, 'changes' | 'probes'> {
+  readonly calls: readonly Call[];
+  readonly steps: readonly Step[];
+  /** The steps that keep coming back, if the work does not come to rest. */
+  readonly recurring: readonly Step[];
+}
+
+export interface FollowedWork extends Progress, Omit<Observed, 'calls'> {
+  readonly strikes: readonly Strike[];
+  /** When its faults were over, and all requests had been sent. */
+  readonly calmUs: number;
+  /** The connections that were open before it began. */
+  readonly connections: readonly Step[];
+}
+
+/** Work whose requests have been answered. */
+export interface RunningWork {
+  readonly bench: Bench;
+  readonly saboteur: Saboteur;
+  /** Reads the stores, and sends the reads. */
+  look(): Promise<Progress>;
+}
+
+export interface Following {
+  /** Resolves with the last look at the work. */
+  wait(work: RunningWork): Promise<Progress>;
+  onStep?(step: Step, bench: Bench): void;
+}
+
+/** Longer than the usual timeouts, backoffs and checks for stalled jobs, which take up to 30 seconds. */
+export const lullUs = 35_000_000;
+
+export async function followWork(
+  experiment: Recovery,
+  bench: Bench,
+  { wait, onStep }: Following,
+  inTurn?: InTurn,
+): Promise<FollowedWork> {
+  const saboteur = new Saboteur(bench, experiment.faults);
+  const { connections, steps, strikes } = saboteur;
+  saboteur.onStep = (step) => onStep?.(step, bench);
+  let [progress, sentUs] = [undefined as Progress | undefined, 0];
+  const seen = await bench.record({ probes: [] }, inTurn, async () => {
+    bench.slowness = inTurn?.repetition ?? 0;
+    const calls = await sendPieces(experiment, bench, saboteur);
+    sentUs = bench.run.world.nowUs;
+    saboteur.isBystander = ({ task: { operation: id } }) =>
+      id !== undefined && calls.every(({ operation }) => operation.id !== id);
+    const look = async (): Promise<Progress> => {
+      const changes = await bench.changes();
+      return { calls, changes, steps, probes: await sendReads(experiment, bench), recurring: [] };
+    };
+    progress = await wait({ bench, saboteur, look });
+    return calls;
+  });
+  saboteur.stop();
+  const named = connections.map(({ socket: _, ...step }) => step);
+  return { ...seen, ...progress!, strikes, connections: named, calmUs: Math.max(sentUs, saboteur.endUs) };
+}
+
+async function sendPieces({ round, second }: Recovery, bench: Bench, saboteur: Saboteur): Promise<Call[]> {
+  const struck = new Promise<void>((resolve) => {
+    saboteur.onStrike = resolve;
+  });
+  const calls: Call[] = [];
+  saboteur.strikeIdle();
+  for (const move of round) {
+    if (calls.length > 0 && (second ?? 'at-once') !== 'at-once')
+      await Promise.race([struck, bench.sleep(2 * lullUs)]);
+    if (calls.length > 0 && second === 'afterwards') await sleepUntil(() => saboteur.endUs + lullUs, bench);
+    await bench.sleep(1);
+    await sleepUntil(() => saboteur.restartedUs, bench);
+    bench.restoreCredentials();
+    const call = await bench.send(move);
+    if (call.servedBy !== undefined) saboteur.responded(call.servedBy);
+    calls.push(call);
+  }
+  return calls;
+}
+
+/** @param dueUs may move on meanwhile */
+export async function sleepUntil(dueUs: () => number, bench: Bench): Promise<void> {
+  const { world } = bench.run;
+  while (world.nowUs < dueUs()) await bench.sleep(dueUs() - world.nowUs);
+}
+
+/** A session may have run out while the work was followed. Its client then logs in again. */
+async function sendReads({ reads = [] }: Recovery, bench: Bench): Promise<Call[]> {
+  const calls = await bench.probe(reads);
+  for (const [at, { operation }] of calls.entries())
+    if (answerOf(operation) === 'rejected') calls[at] = (await bench.retry(reads[at]!, [1], 0)).call;
+  return calls;
+}
