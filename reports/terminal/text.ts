@@ -22,6 +22,7 @@ import { absenceLines } from '../words/absences.ts';
 import { gapText, isLong } from '../words/availability.ts';
 import { coveredLines, idleLines } from '../words/covered.ts';
 import { causeLines, differenceText } from '../words/difference.ts';
+import { areAlikeEndStates } from '../words/end-states.ts';
 import { engineLimits } from '../words/engines.ts';
 import { cureOf, leaseHint, leaseLines } from '../words/leases.ts';
 import { gradingText } from '../words/maelstrom.ts';
@@ -165,7 +166,9 @@ function failed(result: Result, style: Style): string {
     // Say "one of" if the seed exceeds the count, as it may in a range or a shard that does not start at 1.
     const all = result.seedsAsked === 1 ? '' : Number(seed) <= result.seedsAsked ? ` ${of}` : ` (one ${of})`;
     const head = `${index === 0 ? '' : '\n'}${sign} ${name(result, style)}  ${palette.strong(`seed ${seed}`)}${all}`;
-    return lines(head, findingText(result, finding, style));
+    // One mistake leads to several end states, and the table below shows how they differ.
+    const isAlike = shown.slice(0, index).some((earlier) => areAlikeEndStates(earlier, finding));
+    return lines(head, findingText(result, isAlike ? { ...finding, counterexample: undefined } : finding, style));
   });
   return lines(
     ...blocks,
@@ -207,7 +210,7 @@ function inconclusive(result: Result, style: Style): string {
     ...result.sweep.reasons.map((reason) => indented(`inconclusive: ${reasonText(reason)}`, style, doubt)),
     ...undelivered(result, style),
     ...unhealthyLines(
-      result.sweep.outcomes.find(({ unhealthy }) => unhealthy),
+      result.sweep.reasons.every(({ type }) => type === 'open-end-states') ? undefined : result.sweep.outcomes.find(({ unhealthy }) => unhealthy),
       style,
     ),
     cutShort(result, style),

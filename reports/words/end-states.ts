@@ -2,7 +2,7 @@
 
 import { distinctBy, groupBy } from '../../sim/check/collections.ts';
 import type { EndState, EndStateTable, EndVerdict, ShownEffect } from '../../sim/web/end-states.ts';
-import { hiddenValue, passes, stepFaultsText } from '../../sim/web/end-states.ts';
+import { endStateKind, hiddenValue, passes, stepFaultsText } from '../../sim/web/end-states.ts';
 import { counted, duration } from '../numbers.ts';
 import type { ReportedFinding, Result } from '../result.ts';
 
@@ -73,6 +73,11 @@ export function endStateSummaries({ sweep: { outcomes }, findings, scenario }: R
     },
   );
 }
+
+/** Whether two findings are end states of the same route with the same verdict. */
+export const areAlikeEndStates = ({ cause: left }: ReportedFinding, { cause: right }: ReportedFinding): boolean =>
+  [left, right].every((cause) => cause?.identity?.kind === endStateKind) &&
+  JSON.stringify([left!.kind, left!.identity!.routes]) === JSON.stringify([right!.kind, right!.identity!.routes]);
 
 function aboutText({ runs: { once, twice, paired }, restUs }: EndStateTable): string {
   const runs = [

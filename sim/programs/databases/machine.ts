@@ -27,6 +27,9 @@ import { keptAmong, servedAmong } from './open-connections.ts';
 import { DatabaseSession } from './session.ts';
 import type { TrackedServer } from './tracked.ts';
 
+/** Redis wakes up ten times a second. During a long wait it only does so this often, as it would with `hz 2`. */
+const dozeUs = 500_000;
+
 /** Everything that is the same in all runs. */
 export interface DatabasePlan {
   /** The specification of the database. For a replica, it includes what the replica inherits from its primary. */
@@ -325,10 +328,13 @@ class DatabaseMachine implements DatabaseServer {
   #setAlarm(): void {
     if (this.#running === undefined) return;
     const { host, server } = this.#running;
-    const atUs = server.deadlineUs;
+    const { deadlineUs } = server;
+    const nowUs = this.#monotonicUs();
+    const dozes = this.#world.programs.isWaitingLong && this.#plan.spec.service === 'redis' && deadlineUs > nowUs + dozeUs / 10;
+    const atUs = dozes ? Math.max(deadlineUs, nowUs + dozeUs) : deadlineUs;
     if (atUs >= (this.#alarm?.atUs ?? Number.POSITIVE_INFINITY)) return;
     this.#alarm?.timer.cancel();
-    const timer = host.clock.after(Math.max(1, atUs - this.#monotonicUs()) / 1000, () => {
+    const timer = host.clock.after(Math.max(1, atUs - nowUs) / 1000, () => {
       this.#alarm = undefined;
       this.#drive(() => server.advance());
     });

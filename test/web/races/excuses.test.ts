@@ -301,28 +301,6 @@ const examples: Record<ExcuseName, Examples> = {
     excuses: [['a cache that is stale for as long as declared', cachingFor(900), 'passed']],
     reports: [['a cache that is stale for longer', cachingFor(60_000), 'data']],
   },
-  partial: {
-    excuses: [
-      [
-        'a crash in a write that may be partial',
-        seen([killed({ mayBePartial: true })], counted(1)),
-        transfer,
-        'passed',
-      ],
-    ],
-    reports: [
-      ['a crash between two writes', seen([killed()], counted(1)), transfer, 'data'],
-      [
-        'a lost increment in writes that may be partial',
-        seen(
-          times(2, () => ({ ...ok, mayBePartial: true })),
-          counted(1),
-        ),
-        counter,
-        'data',
-      ],
-    ],
-  },
   varying: {
     excuses: [
       ['a time that differs in each serial run', touching(1, 7), touching, 'passed'],

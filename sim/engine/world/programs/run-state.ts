@@ -38,6 +38,8 @@ export class SharedRunState {
   readonly stopListeners: ((stop: OrderlyStop) => void)[] = [];
   readonly accesses = new Accesses();
   readonly attempts = new Attempts();
+  /** Set while a driver lets a long time pass. Databases may then do their housekeeping less often, since that is most of the cost. */
+  isWaitingLong = false;
   readonly coins = new Coins();
   readonly absences = new Absences();
   readonly exported = new ExportedFunctions();

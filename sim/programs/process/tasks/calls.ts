@@ -90,7 +90,8 @@ export function followRequest(
     // After `process.exit()`, a framework may still try to answer.
     const isSent = host.run.isTraced && host.isRunning;
     const line = isSent ? callersHere()().find(({ quoted }) => !quoted) : undefined;
-    if (line !== undefined) accesses.responseLines[operation] = line;
+    // A service further in may still answer a call that its caller has given up.
+    if (line !== undefined && (sender === undefined || !accesses.answers.has(operation))) accesses.responseLines[operation] = line;
 
     accesses.taskAnsweredUs.set(task, host.run.nowUs);
   });

@@ -2,8 +2,9 @@
 
 import { distinctBy, groupBy } from '../../../check/collections.ts';
 import type { EndState, StepFault } from '../../end-states.ts';
-import { endVerdicts, stepFaultsText } from '../../end-states.ts';
+import { endVerdicts, passes, stepFaultsText } from '../../end-states.ts';
 import { routeText } from '../../evidence.ts';
+import type { ClientMove } from '../experiment.ts';
 import { unlessAbandoned } from '../lab/lab.ts';
 import { hasSucceeded, routeOf } from '../observation.ts';
 import type { Permissions } from '../recovery/choices.ts';
@@ -15,11 +16,15 @@ import { isActivity, isInBackground, nameKeyOf } from '../recovery/steps.ts';
 import type { Study } from '../recovery/study.ts';
 import type { FollowedWork, Recovery } from '../recovery/work.ts';
 import { lullUs } from '../recovery/work.ts';
-import type { RecoveryGap } from '../results.ts';
+import type { Omission, RecoveryGap } from '../results.ts';
 import type { SearchContext, TriedItem } from './kind.ts';
 
 /** The most runs with a fault during a recovery. */
-const secondFaultsMax = 80;
+const secondFaultsMax = 60;
+/** A state may depend on when a worker polls, so a fresh start tries to reach it by sending the work after each of these delays. */
+const phasesUs = [0, 2_700_000, 33_300_000];
+/** How many different runs with one state are repeated in that way. */
+const reproductionsMax = 3;
 /** A report shows the work for this long after its last step. */
 const afterwordUs = 1_000_000;
 
@@ -54,6 +59,8 @@ export class RecoverySearch {
   readonly #permissions: Permissions;
   readonly #tried: TriedItem;
   readonly #rows = new Map<string, Row>();
+  /** The states that had to be reached again from a fresh start, once for each attempt. */
+  readonly #doubted: Ending[] = [];
   readonly #runs = { once: 0, twice: 0, paired: 0 };
   /** The faults after which the same work could no longer be done. */
   readonly #damaging: (readonly StepFault[])[] = [];
@@ -87,10 +94,9 @@ export class RecoverySearch {
       ...faultsFor(distinctBy(polls, nameKeyOf), usual.steps, this.#permissions),
       ...idleFaultsFor(usual, this.#permissions),
     ];
-    // Faults of connections and of the idle system come last, since the others explain an end state better.
-    const plans = distinctBy(faults)
-      .map((fault) => [fault])
-      .sort(([left], [right]) => Number(left!.step === 'connect') - Number(right!.step === 'connect'));
+    // The first fault that leads to a state explains it, and one between two services does so best.
+    const latenessOf = ({ step, callee }: StepFault) => (step === 'connect' || step === 'start' ? 2 : Number(this.#isDatabase(callee)));
+    const plans = distinctBy(faults).sort((left, right) => latenessOf(left) - latenessOf(right)).map((fault) => [fault]);
     const courses: Course[] = [];
     for (const plan of plans) {
       const work = await this.#try({ ...plain, faults: plan }, 'once');
@@ -180,14 +186,15 @@ export class RecoverySearch {
       return undefined;
     }
     const struck = faults.slice(0, work.strikes.length);
-    this.#note({ ...experiment, faults: struck }, work);
-    if (
-      !lab.isFresh &&
-      (work.recurring.length > 0 || !(await unlessAbandoned(this.#study.worksAsUsual(lab))))
-    ) {
+    const { by, callee } = faults.at(-1)!;
+    // A broken connection to a database may stop a worker for good, whereas a program that has crashed begins anew.
+    const mayDamage = round === 'once' || (by !== 'caller-crash' && this.#isDatabase(callee));
+    if (work.recurring.length > 0) lab.noteLastingEffects();
+    else if (mayDamage && !lab.isFresh && !(await unlessAbandoned(this.#study.worksAsUsual(lab)))) {
       lab.noteLastingEffects();
-      if (round !== 'paired' && work.recurring.length === 0) this.#damaging.push(struck);
+      if (round !== 'paired') this.#damaging.push(struck);
     }
+    await this.#noteIfReproducible({ ...experiment, faults: struck }, work, wasFresh);
     if (struck.length < faults.length) {
       this.#omit('missed');
       return undefined;
@@ -196,11 +203,36 @@ export class RecoverySearch {
     return work;
   }
 
+  #isDatabase(entry: string): boolean {
+    return this.#permissions.machines[entry]?.kind === 'service';
+  }
+
+  /** A new state that does not pass may be due to an earlier run in the same world, so it must be reached from a fresh start, too. */
+  async #noteIfReproducible(experiment: Recovery, work: FollowedWork, wasFresh: boolean): Promise<void> {
+    const { lab } = this.#context;
+    const ending = this.#study.endingOf(work);
+    if (wasFresh || ending === undefined || passes(ending.verdict) || !this.#isNews(ending)) return this.#note(experiment, work);
+    this.#doubted.push(ending);
+    if (this.#doubted.filter((other) => keyOf(other) === keyOf(ending)).length > reproductionsMax) return;
+    const [first, ...others] = experiment.round as [ClientMove];
+    for (const delayUs of phasesUs) {
+      const shifted = { ...experiment, round: [{ ...first, ...(delayUs > 0 && { delayUs }) }, ...others] };
+      const fresh = await unlessAbandoned(this.#study.follow(shifted, lab, true));
+      lab.noteLastingEffects();
+      if (fresh !== undefined) this.#note({ ...shifted, faults: shifted.faults.slice(0, fresh.strikes.length) }, fresh);
+      if (!this.#isNews(ending)) return;
+    }
+  }
+
+  /** Whether the table lacks a state, or has it with a milder verdict. */
+  #isNews(ending: Ending): boolean {
+    const known = this.#rows.get(keyOf(ending));
+    return known === undefined || rankOf(known) < rankOf({ ending });
+  }
+
   #note(experiment: Recovery, work: FollowedWork): void {
     const ending = this.#study.endingOf(work);
-    if (ending === undefined) return;
-    const known = this.#rows.get(keyOf(ending));
-    if (known !== undefined && rankOf(known) >= rankOf({ ending })) return;
+    if (ending === undefined || !this.#isNews(ending)) return;
     const loops = this.#study
       .workIn(work)
       .filter(({ signature }) => signature === work.recurring[0]?.signature);
@@ -247,7 +279,8 @@ export class RecoverySearch {
       restUs,
     });
     tried.coverage.push({ faults: once + twice + paired });
-    tried.omissions.push(...lens.omissions);
+    const unconfirmed = this.#doubted.filter((ending) => this.#isNews(ending));
+    tried.omissions.push(...lens.omissions, ...unconfirmed.map((ending): Omission => ({ reason: 'unconfirmed', path: [causeOf(ending)!.name] })));
   }
 
   #omit(reason: RecoveryGap | 'abandoned', detail = ''): void {
@@ -255,5 +288,5 @@ export class RecoverySearch {
   }
 }
 
-const keyOf = (ending: Ending): string => causeOf(ending)?.name ?? `${ending.verdict} ${ending.state.told}`;
+const keyOf = (ending: Ending): string => JSON.stringify(causeOf(ending)?.identity ?? [ending.verdict, ending.state.told]);
 const rankOf = ({ ending }: Pick<Row, 'ending'>): number => endVerdicts.indexOf(ending.verdict);

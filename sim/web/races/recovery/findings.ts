@@ -145,7 +145,7 @@ export function causeOf(ending: Ending): Cause | undefined {
     .join(', ');
   const whole = `${details.join('; ')}${extras && ` (${extras})`}`;
   return {
-    name: `end state of ${routeText(route)}: ${shortened(whole, lengthsMax.line)}`,
+    name: `${verdict === 'open' ? 'end state of' : `${bugKinds[verdict]} in`} ${routeText(route)}: ${shortened(whole, lengthsMax.line)}`,
     identity: {
       kind: endStateKind,
       routes: [route],

@@ -3,6 +3,7 @@
 import { distinctBy, getOrCreate } from '../../../check/collections.ts';
 import type { Change } from '../../../engine/world/programs/changes.ts';
 import type { ClientMove } from '../experiment.ts';
+import { unscheduled } from '../experiment.ts';
 import type { OtherRequests } from '../judge/difference.ts';
 import { isIgnored } from '../judge/result.ts';
 import type { InTurn } from '../lab/bench.ts';
@@ -20,7 +21,7 @@ import { Lens, noSuccess, outlineOf, success } from './lens.ts';
 import { Masks } from './masks.ts';
 import { awaitRest, restUsDefault } from './rest.ts';
 import type { Step } from './steps.ts';
-import { changedIn, isActivity, isInBackground, isVisible, nameKeyOf } from './steps.ts';
+import { changedIn, isActivity, isVisible, nameKeyOf } from './steps.ts';
 import type { References } from './verdicts.ts';
 import { effectsKeyOf, isSumOfTwo, judgeState } from './verdicts.ts';
 import type { FollowedWork, Following, Progress, Recovery } from './work.ts';
@@ -48,8 +49,10 @@ export async function studyOf(
 ): Promise<Study> {
   const { state, round, probes, settleUs, reads } = experiment;
   const [studies, idles] = [system.established.of(Studies), system.established.of(IdleSystems)];
-  const [move, restUs] = [round[0]!, restUsOf(system, round[0]!)];
-  const key = JSON.stringify([state, move.f, move.client, Object.entries(valuesOf(move)).sort()]);
+  const [move, restUs] = [unscheduled(round[0]!), restUsOf(system, round[0]!)];
+  // A confirmation has the same move, with a note of the cookies that its client has chosen.
+  const { cookiesFrom: _, ...values } = valuesOf(move);
+  const key = JSON.stringify([state, move.client, move.f, Object.entries(values).sort()]);
   if (!studies.has(key)) {
     if (!idles.has(restUs)) idles.set(restUs, await watchIdle(lab, restUs));
     const plain: Recovery = { kind: 'recovery', state, round: [move], probes, settleUs, reads, faults: [] };
@@ -144,7 +147,7 @@ export class Study {
   /** Learns what two pieces of work do. Resolves with undefined if the second one does not succeed. */
   async pairUp({ round }: Recovery, lab: Lab): Promise<FollowedWork | undefined> {
     if (this.#pair === undefined) {
-      const both = { ...this.plain, round };
+      const both = { ...this.plain, round: round.map(unscheduled) };
       const usual = await this.follow(both, lab, true);
       const apart = await this.follow({ ...both, second: 'afterwards' }, lab, true);
       const masks = new Masks(lab.entries);
@@ -270,11 +273,11 @@ export class Study {
     if (work.recurring.length === 0) this.#final.add(this.#keyOf(work));
   }
 
-  /** What decides whether anything follows a state. A usual step that is missing may be an acknowledgement that no data shows. */
+  /** What decides whether anything follows a state. A usual command that is missing may be an acknowledgement, which the data of a stream does not show. */
   #keyOf(progress: Progress): string {
     const taken = new Set(progress.steps.filter(({ changes }) => changes).map(nameKeyOf));
     const missing = this.workIn(this.usual).filter(
-      (step) => step.changes && isInBackground(step) && !taken.has(nameKeyOf(step)),
+      (step) => step.changes && step.access!.store === 'redis' && !taken.has(nameKeyOf(step)),
     );
     return JSON.stringify([
       effectsKeyOf(this.lens.stateOf(progress).effects),

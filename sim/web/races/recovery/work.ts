@@ -59,12 +59,16 @@ export interface Following {
 /** Longer than the usual timeouts, backoffs and checks for stalled jobs, which take up to 30 seconds. */
 export const lullUs = 35_000_000;
 
+/** A client waits this many times as long as usual, since what a service answers in the end may be a promise that it does not keep. */
+const patience = 60;
+
 export async function followWork(
   experiment: Recovery,
   bench: Bench,
   { wait, onStep }: Following,
   inTurn?: InTurn,
 ): Promise<FollowedWork> {
+  await bench.sleep(experiment.round[0]?.delayUs ?? 0);
   const saboteur = new Saboteur(bench, experiment.faults);
   const { connections, steps, strikes } = saboteur;
   saboteur.onStep = (step) => onStep?.(step, bench);
@@ -79,7 +83,10 @@ export async function followWork(
       const changes = await bench.changes();
       return { calls, changes, steps, probes: await sendReads(experiment, bench), recurring: [] };
     };
+    const { programs } = bench.run.world;
+    programs.isWaitingLong = true;
     progress = await wait({ bench, saboteur, look });
+    programs.isWaitingLong = false;
     return calls;
   });
   saboteur.stop();
@@ -100,7 +107,7 @@ async function sendPieces({ round, second }: Recovery, bench: Bench, saboteur: S
     await bench.sleep(1);
     await sleepUntil(() => saboteur.restartedUs, bench);
     bench.restoreCredentials();
-    const call = await bench.send(move);
+    const call = await bench.send(move, patience);
     if (call.servedBy !== undefined) saboteur.responded(call.servedBy);
     calls.push(call);
   }
