@@ -75,17 +75,21 @@ export function endStateSummaries({ sweep: { outcomes }, findings, scenario }: R
 }
 
 /** Whether two findings are end states of the same route with the same verdict. */
-export const areAlikeEndStates = ({ cause: left }: ReportedFinding, { cause: right }: ReportedFinding): boolean =>
+export const areAlikeEndStates = (
+  { cause: left }: ReportedFinding,
+  { cause: right }: ReportedFinding,
+): boolean =>
   [left, right].every((cause) => cause?.identity?.kind === endStateKind) &&
-  JSON.stringify([left!.kind, left!.identity!.routes]) === JSON.stringify([right!.kind, right!.identity!.routes]);
+  JSON.stringify([left!.kind, left!.identity!.routes]) ===
+    JSON.stringify([right!.kind, right!.identity!.routes]);
 
-function aboutText({ runs: { once, twice, paired }, restUs }: EndStateTable): string {
+function aboutText({ runs: { once, twice, paired }, restUs, isCutShort }: EndStateTable): string {
   const runs = [
     `${counted(once, 'run')} with one fault`,
     twice > 0 && `${twice} with another during the recovery`,
     paired > 0 && `${paired} with two requests`,
   ];
-  return `${runs.filter(Boolean).join(', ')}; at rest after ${duration(restUs / 1000)} of silence`;
+  return `${runs.filter(Boolean).join(', ')}; at rest after ${duration(restUs / 1000)} of silence${isCutShort ? '. For all end states, leave out --bail' : ''}`;
 }
 
 function withStanding(row: EndStateRow, state: EndState, findings: readonly ReportedFinding[]): EndStateRow {

@@ -81,6 +81,8 @@ export interface EndStateTable {
   readonly runs: { readonly once: number; readonly twice: number; readonly paired: number };
   /** For how many microseconds nothing had to happen, at least. */
   readonly restUs: number;
+  /** Set if the search has ended at a failure, so that there may be further states. */
+  readonly isCutShort?: true;
 }
 
 /** The evidence of an end state that does not pass. */

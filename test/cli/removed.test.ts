@@ -14,6 +14,8 @@ const withWorkload = (key: string) =>
 const scenarios: Readonly<Record<string, string>> = {
   'balancer.every': withBalancer('every: 1s'),
   'balancer.failures': withBalancer('failures: 1'),
+  'request.partial':
+    "machines: { api: ./api.js }\nworkload: { model: self, requests: { pay: { request: 'POST http://api/', partial: true } } }",
   'restart.rounds': 'protocol: raft\nfaults: [{ at: 1s, restart: { targets: all, rounds: 2 } }]',
   'upgrade.args': 'machines: { api: { run: ./api.js, upgrade: { args: [new] } } }',
   'workload.openapi': withWorkload('openapi: ./openapi.yaml'),

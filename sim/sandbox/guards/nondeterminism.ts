@@ -57,6 +57,7 @@ export function whereIn(frames: readonly SourceLocation[]): SourceLocation | und
 /** Removes the simulator from the stack of an error, so that it starts in the program or in Node, like that of a real one. Paths become relative. */
 export function tidyStack(error: unknown): void {
   if (!(error instanceof Error) || error.stack === undefined) return;
+  if (Object.getOwnPropertyDescriptor(error, 'stack')?.writable === false) return;
   error.stack = error.stack
     .split('\n')
     .filter((line) => !framesOf(line).some(isOwnFrame))

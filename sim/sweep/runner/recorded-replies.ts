@@ -14,7 +14,9 @@ export async function withReplies(
   finding: Finding,
   options: OneRunOptions,
 ): Promise<Servers | undefined> {
-  if (loaded.services === undefined) return undefined;
+  // The verdict on an end state rests on several long runs, whose replies would fill megabytes.
+  if (loaded.services === undefined || finding.outcome.violations[0]?.evidence?.type === 'end-state')
+    return loaded.services;
   // A seed of many experiments is never replayed. The script of its finding stands alone.
   const runs = finding.outcome.methodResults?.scripts
     ? []

@@ -290,8 +290,7 @@ class RaceRun {
   #searchIn(context: Omit<SearchContext, 'notes' | 'controls' | 'isExhaustive'>): AgendaSearch {
     const { isExhaustive = false, stopsAtDamage = false, remember = (_, __, run) => run() } = this.#options;
     return new AgendaSearch(
-      { ...context, notes: new Notes(), controls: new ControlRuns(context.lab), isExhaustive },
-      stopsAtDamage,
+      { ...context, notes: new Notes(), controls: new ControlRuns(context.lab), isExhaustive, stopsAtDamage },
       async (experiment, changes) => {
         const scenario = this.#scenarioFor(experiment, context.system.scenario, changes);
         const outcome = await remember(scenario, this.#seed, () =>

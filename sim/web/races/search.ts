@@ -51,7 +51,6 @@ const isWarning = ({ outcome }: Replayed): boolean => outcome.violations[0]?.cau
 export class AgendaSearch {
   readonly tried = new Map<AgendaItem, TriedItem>();
   readonly #context: SearchContext;
-  readonly #stopsAtDamage: boolean;
   readonly #replay: Replay;
   /** The suspects that have not been replayed yet. */
   readonly #pending: Suspect[] = [];
@@ -66,10 +65,8 @@ export class AgendaSearch {
   /** The suspects whose replay has come to no verdict, by their names. */
   readonly #undecided = new Map<string, UndecidedSuspect>();
 
-  /** @param stopsAtDamage whether it ends at the first confirmed bug that damages data */
-  constructor(context: SearchContext, stopsAtDamage: boolean, replay: Replay) {
+  constructor(context: SearchContext, replay: Replay) {
     this.#context = context;
-    this.#stopsAtDamage = stopsAtDamage;
     this.#replay = replay;
   }
 
@@ -149,11 +146,11 @@ export class AgendaSearch {
       await this.#context.lab.during(async () => {
         while (queue.length > 0) {
           queue.unshift(...(await this.#try(queue.shift()!, this.#context)).next);
-          if (this.#stopsAtDamage && this.#hasUrgentSuspect) break;
+          if (this.#context.stopsAtDamage && this.#hasUrgentSuspect) break;
         }
       });
       await this.#confirmAll();
-    } while (queue.length > 0 && !(this.#stopsAtDamage && this.#hasFoundDamage));
+    } while (queue.length > 0 && !(this.#context.stopsAtDamage && this.#hasFoundDamage));
     // Suspects that turn out to be false, or mere warnings, must not hide the schedules after them.
     for (const [item, tried] of this.tried) {
       if (!tried.isCutShort || this.#stoppedBy(tried)) continue;

@@ -126,3 +126,10 @@ test('an entry that has only a title is read, and can be updated', () => {
   const moved = finding({}, { title: title.replace('seat', 'place') });
   expect(baseline.renamed(moved, [moved.cause])).toEqual(baseline.entries);
 });
+
+test('an end state may gain and lose columns, but not change their values', async () => {
+  const refund = (values: Record<string, string>) => finding({ ...booking, kind: 'end state', values });
+  const { standingOf } = await accepting(refund({ 'db/refunds.amount': '10', 'db/refunds.note': 'x' }));
+  expect(standingOf(refund({ 'db/refunds.amount': '10', 'db/refunds.currency': 'EUR' }))).toBe('accepted');
+  expect(standingOf(refund({ 'db/refunds.amount': '0', 'db/refunds.note': 'x' }))).toBe('new');
+});

@@ -105,7 +105,7 @@ test('a request with two writes is torn by a crash between them', async () => {
 
 test.each([
   [{ request: 'POST /later', stale: '1s' }, 'stale'],
-  [{ request: 'GET /price', partial: true }, 'partial'],
+  [{ request: 'GET /price', background: '1h' }, 'background'],
 ])('%j is rejected, because it would have no effect', async (request, key) => {
   await expect(sweepOf(scenarioOf({ requests: { request } }))).rejects.toMatchObject({
     problems: [{ code: 'no-effect', message: expect.stringContaining(key) }],

@@ -25,9 +25,9 @@ const transfers =
       },
     },
   });
-const transferring = (declared = {}, nemesis: object = kills) => ({
+const transferring = (nemesis: object = kills) => ({
   hasServers: true,
-  requests: { move: { request: 'POST /', ...declared }, show: 'GET /' },
+  requests: { move: 'POST /', show: 'GET /' },
   nemesis,
 });
 
@@ -42,7 +42,7 @@ describePairs({
   },
   'a lost connection between two writes': {
     service: transfers,
-    setting: transferring({}, { faults: ['packet'] }),
+    setting: transferring({ faults: ['packet'] }),
     kind: 'fault',
     finding: /after a lost connection in the middle of POST \//,
   },
@@ -81,8 +81,8 @@ describePairs({
       },
     }),
     setting: { requests: { pay: 'POST /' }, mocks: { bank: { timeout: '10%' } } },
-    kind: 'fault',
-    finding: /after bank did not answer a call for POST \/, bank got 2 calls; one at a time, it gets 1/,
+    kind: 'recovery',
+    finding: /^repeated effect: .* but times out, bank has the same call again/,
   },
   'a retry with the same idempotency key': {
     service: (bug) => () => ({
@@ -105,7 +105,7 @@ describePairs({
     kind: 'fault',
     finding: /had to be sent again, db\/bookings had/,
   },
-  'a partial write whose client hangs up without any fault': {
+  'a write whose client hangs up without any fault': {
     service: (bug) => () => {
       const locked = mutex();
       function* grant(): Steps<Reply> {
@@ -116,7 +116,7 @@ describePairs({
       }
       return { handlers: { add: () => (bug ? grant() : locked(grant())) } };
     },
-    setting: { requests: { add: { request: 'POST /bonus', partial: true, retries: 1 } } },
+    setting: { requests: { add: { request: 'POST /bonus', retries: 1 } } },
     kind: 'collision',
     finding: /both got 200/,
     requests: /^add add$/,
@@ -124,14 +124,8 @@ describePairs({
 });
 
 describe('a request with two writes', () => {
-  test('may be torn if it is declared partial', async () => {
-    const { verdict, notCompared } = await sweepOf(transfers(true), transferring({ partial: true }));
-    expect(verdict).toBe('passed');
-    expect(notCompared).toContainEqual({ reason: 'partial', path: ['move'] });
-  });
-
   test('is not killed by a nemesis that may only pause', async () => {
-    const { verdict, outcomes } = await sweepOf(transfers(true), transferring({}, { faults: ['pause'] }));
+    const { verdict, outcomes } = await sweepOf(transfers(true), transferring({ faults: ['pause'] }));
     expect([verdict, outcomes[0]!.faults.kill]).toEqual(['passed', undefined]);
   });
 });

@@ -172,7 +172,7 @@ describe('a crash that a fresh start does not confirm', () => {
 test('a suspect whose replay comes to no verdict makes the sweep inconclusive', async () => {
   const reasons = [{ type: 'check', check: 'serial-equivalence', text: 'a store is locked' }];
   const replayed = { outcome: { verdict: 'inconclusive', violations: [], reasons } };
-  const search = new AgendaSearch(contextFor(serviceOf(losing)), false, async () => replayed as never);
+  const search = new AgendaSearch(contextFor(serviceOf(losing)), async () => replayed as never);
   await search.workThrough([item]);
   const { undecidedSuspects } = search;
   expect(untestedIn([{ methodResults: { undecidedSuspects } } as never], {})).toMatchObject([

@@ -93,6 +93,8 @@ export interface SearchContext extends SharedMeans {
   readonly allowed: AllowedFaults;
   /** Whether to try all schedules, whatever the earlier ones have shown. */
   readonly isExhaustive: boolean;
+  /** Whether the sweep ends at the first confirmed bug that damages data. */
+  readonly stopsAtDamage?: boolean;
   /** Whether two requests also get the schedules with several switches, whatever they do. */
   readonly isThorough?: boolean;
 }

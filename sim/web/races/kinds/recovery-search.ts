@@ -1,14 +1,14 @@
 /** Breaks each step of some work, then the steps of each recovery, and then does so with two pieces of work. It collects the distinct end states. */
 
-import { distinctBy, groupBy } from '../../../check/collections.ts';
-import type { EndState, StepFault } from '../../end-states.ts';
+import { distinctBy } from '../../../check/collections.ts';
+import type { EndState, EndStateTable, StepFault } from '../../end-states.ts';
 import { endVerdicts, passes, stepFaultsText } from '../../end-states.ts';
 import { routeText } from '../../evidence.ts';
 import type { ClientMove } from '../experiment.ts';
 import { unlessAbandoned } from '../lab/lab.ts';
 import { hasSucceeded, routeOf } from '../observation.ts';
 import type { Permissions } from '../recovery/choices.ts';
-import { addedSteps, faultsFor, idleFaultsFor } from '../recovery/choices.ts';
+import { addedSteps, faultsFor, idleFaultsFor, mostVaried } from '../recovery/choices.ts';
 import type { Ending } from '../recovery/findings.ts';
 import { causeOf, endStateOf } from '../recovery/findings.ts';
 import type { Step } from '../recovery/steps.ts';
@@ -19,8 +19,8 @@ import { lullUs } from '../recovery/work.ts';
 import type { Omission, RecoveryGap } from '../results.ts';
 import type { SearchContext, TriedItem } from './kind.ts';
 
-/** The most runs with a fault during a recovery. */
-const secondFaultsMax = 60;
+/** Recoveries get as many runs as the work itself, and at least this many. */
+const secondFaultsMin = 40;
 /** A state may depend on when a worker polls, so a fresh start tries to reach it by sending the work after each of these delays. */
 const phasesUs = [0, 2_700_000, 33_300_000];
 /** How many different runs with one state are repeated in that way. */
@@ -64,6 +64,7 @@ export class RecoverySearch {
   readonly #runs = { once: 0, twice: 0, paired: 0 };
   /** The faults after which the same work could no longer be done. */
   readonly #damaging: (readonly StepFault[])[] = [];
+  #isCutShort = false;
 
   constructor(task: RecoveryTask, study: Study, context: SearchContext, tried: TriedItem) {
     [this.#task, this.#study, this.#context, this.#tried] = [task, study, context, tried];
@@ -79,7 +80,7 @@ export class RecoverySearch {
     else {
       const courses = distinctBy(await this.#breakWork(), ({ path }) => path);
       await this.#breakRecoveries(courses);
-      await this.#breakPairs(courses);
+      if (!this.#endsIn('paired')) await this.#breakPairs(courses);
     }
     this.#conclude();
   }
@@ -95,8 +96,11 @@ export class RecoverySearch {
       ...idleFaultsFor(usual, this.#permissions),
     ];
     // The first fault that leads to a state explains it, and one between two services does so best.
-    const latenessOf = ({ step, callee }: StepFault) => (step === 'connect' || step === 'start' ? 2 : Number(this.#isDatabase(callee)));
-    const plans = distinctBy(faults).sort((left, right) => latenessOf(left) - latenessOf(right)).map((fault) => [fault]);
+    const latenessOf = ({ step, callee }: StepFault) =>
+      step === 'connect' || step === 'start' ? 2 : Number(this.#isDatabase(callee));
+    const plans = distinctBy(faults)
+      .sort((left, right) => latenessOf(left) - latenessOf(right))
+      .map((fault) => [fault]);
     const courses: Course[] = [];
     for (const plan of plans) {
       const work = await this.#try({ ...plain, faults: plan }, 'once');
@@ -112,15 +116,12 @@ export class RecoverySearch {
     return courses;
   }
 
-  /** Each second fault is tried after one first fault before any is tried after another. */
   async #breakRecoveries(courses: readonly Course[]): Promise<void> {
     const plans = courses.flatMap(({ faults, next }) => next.map((fault) => [...faults, fault]));
-    const groups = [...groupBy(plans, (plan) => JSON.stringify(plan.at(-1))).values()];
-    const inTurns = groups.flatMap((group) => [...group.entries()]).sort(([left], [right]) => left - right);
-    if (plans.length > secondFaultsMax)
-      this.#omit('second-faults', ` (${plans.length - secondFaultsMax} of ${plans.length})`);
-    for (const [, faults] of inTurns.slice(0, secondFaultsMax))
-      await this.#try({ ...this.#study.plain, faults }, 'twice');
+    const chosen = mostVaried(plans, Math.max(secondFaultsMin, this.#runs.once));
+    if (chosen.length < plans.length)
+      this.#omit('second-faults', ` (${plans.length - chosen.length} of ${plans.length})`);
+    for (const faults of chosen) await this.#try({ ...this.#study.plain, faults }, 'twice');
   }
 
   /** A second piece may share a batch with the first, arrive in the middle of its recovery, or find the system damaged for good. */
@@ -172,8 +173,9 @@ export class RecoverySearch {
   }
 
   /** Resolves with undefined if another check has ended the run, or if a fault has not found its step. */
-  async #try(experiment: Recovery, round: 'once' | 'twice' | 'paired'): Promise<FollowedWork | undefined> {
+  async #try(experiment: Recovery, round: keyof EndStateTable['runs']): Promise<FollowedWork | undefined> {
     const [{ lab, system }, { faults }] = [this.#context, experiment];
+    if (this.#endsIn(round)) return undefined;
     system.announce(`following ${this.#task.name} if ${stepFaultsText(faults)}`);
     const wasFresh = lab.isFresh;
     let work = await unlessAbandoned(this.#study.follow(experiment, lab));
@@ -203,6 +205,20 @@ export class RecoverySearch {
     return work;
   }
 
+  /** A sweep that should stop at its first failure only goes on after a partial write, and only to see if one fault can do worse. */
+  #endsIn(round: keyof EndStateTable['runs']): boolean {
+    const { stopsAtDamage = false, isExhaustive } = this.#context;
+    const verdicts = [...this.#rows.values()].flatMap(({ ending }) =>
+      this.#task.isWanted(ending) ? ending.verdict : [],
+    );
+    const hasFailed = verdicts.some(
+      (verdict) =>
+        verdict === 'repeated' || verdict === 'lost' || (verdict === 'partial' && round !== 'once'),
+    );
+    this.#isCutShort ||= stopsAtDamage && !isExhaustive && hasFailed;
+    return this.#isCutShort;
+  }
+
   #isDatabase(entry: string): boolean {
     return this.#permissions.machines[entry]?.kind === 'service';
   }
@@ -211,7 +227,8 @@ export class RecoverySearch {
   async #noteIfReproducible(experiment: Recovery, work: FollowedWork, wasFresh: boolean): Promise<void> {
     const { lab } = this.#context;
     const ending = this.#study.endingOf(work);
-    if (wasFresh || ending === undefined || passes(ending.verdict) || !this.#isNews(ending)) return this.#note(experiment, work);
+    if (wasFresh || ending === undefined || passes(ending.verdict) || !this.#isNews(ending))
+      return this.#note(experiment, work);
     this.#doubted.push(ending);
     if (this.#doubted.filter((other) => keyOf(other) === keyOf(ending)).length > reproductionsMax) return;
     const [first, ...others] = experiment.round as [ClientMove];
@@ -219,7 +236,8 @@ export class RecoverySearch {
       const shifted = { ...experiment, round: [{ ...first, ...(delayUs > 0 && { delayUs }) }, ...others] };
       const fresh = await unlessAbandoned(this.#study.follow(shifted, lab, true));
       lab.noteLastingEffects();
-      if (fresh !== undefined) this.#note({ ...shifted, faults: shifted.faults.slice(0, fresh.strikes.length) }, fresh);
+      if (fresh !== undefined)
+        this.#note({ ...shifted, faults: shifted.faults.slice(0, fresh.strikes.length) }, fresh);
       if (!this.#isNews(ending)) return;
     }
   }
@@ -277,10 +295,14 @@ export class RecoverySearch {
       states,
       runs: this.#runs,
       restUs,
+      ...(this.#isCutShort && { isCutShort: true }),
     });
     tried.coverage.push({ faults: once + twice + paired });
     const unconfirmed = this.#doubted.filter((ending) => this.#isNews(ending));
-    tried.omissions.push(...lens.omissions, ...unconfirmed.map((ending): Omission => ({ reason: 'unconfirmed', path: [causeOf(ending)!.name] })));
+    tried.omissions.push(
+      ...lens.omissions,
+      ...unconfirmed.map((ending): Omission => ({ reason: 'unconfirmed', path: [causeOf(ending)!.name] })),
+    );
   }
 
   #omit(reason: RecoveryGap | 'abandoned', detail = ''): void {
@@ -288,5 +310,6 @@ export class RecoverySearch {
   }
 }
 
-const keyOf = (ending: Ending): string => JSON.stringify(causeOf(ending)?.identity ?? [ending.verdict, ending.state.told]);
+const keyOf = (ending: Ending): string =>
+  JSON.stringify(causeOf(ending)?.identity ?? [ending.verdict, ending.state.told]);
 const rankOf = ({ ending }: Pick<Row, 'ending'>): number => endVerdicts.indexOf(ending.verdict);

@@ -113,6 +113,7 @@ export class EngineBench extends Bench {
     // Workers may still have jobs from the logins, which would otherwise come back with each undo.
     if (world.programs.accesses.log.some(({ atUs }) => atUs > this.startUs + quietUs))
       await this.settle(warmUpUs.workers);
+    await this.#awaitInnerServices();
     this.startWriters = world.programs.accesses.log.flatMap(({ task, host, writes }) =>
       task === world.programs.accesses.background && writes.some((place) => !place.startsWith(`${host}/`))
         ? world.machine(host).entry
@@ -123,6 +124,18 @@ export class EngineBench extends Bench {
     if (lateUs > 0) await this.skipIds(sequenceShift);
     this.#noteSaved();
     this.#credentials.first = this.#credentials.saved;
+  }
+
+  /** Clients only wait for the programs that they call. One that never listens is a worker. */
+  async #awaitInnerServices(): Promise<void> {
+    const { world } = this.run;
+    const untilUs = this.startUs + warmUpUs.workers;
+    const silent = () =>
+      programsIn(this.run).filter(({ up, listened }) => up && listened.length === 0).length;
+    for (let count = silent(); count > 0 && world.nowUs < untilUs; count = silent()) {
+      await this.sleep(quietUs);
+      if (silent() < count) this.startUs = world.nowUs;
+    }
   }
 
   async awaitLogins(): Promise<void> {

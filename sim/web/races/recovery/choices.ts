@@ -3,7 +3,7 @@
  * Gunawi et al., *FATE and DESTINI*, NSDI 2011, §5, and Meiklejohn et al., *Service-Level Fault Injection Testing*, SoCC 2021, §4).
  */
 
-import { distinctBy, groupBy } from '../../../check/collections.ts';
+import { distinctBy, groupBy, maxBy } from '../../../check/collections.ts';
 import type { Interruption } from '../../../engine/scenario/interruption.ts';
 import type { Machines } from '../../../engine/scenario/machines/spec.ts';
 import type { StepFault } from '../../end-states.ts';
@@ -148,4 +148,37 @@ export function addedSteps(work: readonly Step[], usual: readonly Step[], later:
     ),
   );
   return later.filter((step) => added.includes(step));
+}
+
+/**
+ * Chooses among plans whose last fault strikes a recovery. First come those in which a retry fails as the first attempt did, since that uses up
+ * a limit of attempts. The others differ as much as possible in their step, their fault and the recovery. Beyond `count`, each step is
+ * still broken once.
+ */
+export function mostVaried(
+  plans: readonly (readonly StepFault[])[],
+  count: number,
+): (readonly StepFault[])[] {
+  const wayOf = (fault: StepFault) => `${nameKeyOf(fault)} ${fault.by} ${fault.when}`;
+  const uses = new Map<string, number>();
+  const usesOf = (trait: string) => uses.get(trait) ?? 0;
+  let rest = plans.map((plan) => {
+    const [first, last] = plan.slice(-2) as [StepFault, StepFault];
+    const traits = [nameKeyOf(last), wayOf(last), JSON.stringify(plan.slice(0, -1))];
+    return { plan, traits, isRepetition: wayOf(first) === wayOf(last) && last.step !== 'connect' };
+  });
+  const chosen: (readonly StepFault[])[] = [];
+  for (;;) {
+    if (chosen.length >= count) rest = rest.filter(({ traits }) => usesOf(traits[0]!) === 0);
+    const next =
+      (2 * chosen.length < count && rest.find(({ isRepetition }) => isRepetition)) ||
+      maxBy(
+        rest,
+        ({ traits: [step, way, recovery] }) => -usesOf(step!) - 3 * usesOf(way!) - usesOf(recovery!),
+      );
+    if (next === undefined) return chosen;
+    chosen.push(next.plan);
+    for (const trait of next.traits) uses.set(trait, usesOf(trait) + 1);
+    rest = rest.filter((other) => other !== next);
+  }
 }

@@ -235,7 +235,12 @@ function tellingSteps(
   );
   const roleOf = (step: Step, at: number) => {
     if (at > 0 && step.signature === loopStepIn(recurring)?.signature) return 'retried';
-    if (at > 0 && changedIn(step.access!).some((place) => places.includes(place))) return 'repeated';
+    if (
+      at > 0 &&
+      step.atUs > (strikes[0]?.atUs ?? 0) &&
+      changedIn(step.access!).some((place) => places.includes(place))
+    )
+      return 'repeated';
     return isStruck(step) ? 'struck' : undefined;
   };
   return [...groups.values()].flatMap((alike) =>

@@ -19,7 +19,7 @@ import type { IdleSystem } from './idle.ts';
 import { libraryOf } from './idle.ts';
 import { Masks } from './masks.ts';
 import { withOwners } from './owners.ts';
-import { changedIn, generalPlace, isInBackground, withoutIds } from './steps.ts';
+import { changedIn, generalPlace, withoutIds } from './steps.ts';
 import type { Progress } from './work.ts';
 
 export const [success, noSuccess] = ['success', 'no success'];
@@ -54,13 +54,18 @@ export class Lens {
     this.#basis = basis;
     this.masks = new Masks(entries);
     this.#ambient = new Set(idle.changes.flatMap((change) => effectsOfChange(change, ignore)).map(outlineOf));
-    const ofJob = usual.steps.filter(isInBackground).flatMap(({ access }) => changedIn(access!));
+    const placesOf = (isOfLibrary: boolean) =>
+      usual.changes.flatMap((change) =>
+        Boolean(this.#libraryOf(change, usual)) === isOfLibrary
+          ? generalPlace(change.place, change.store)
+          : [],
+      );
+    const changed = usual.steps.flatMap(({ access }) => (access ? changedIn(access) : []));
+    const ofJob = changed.slice(changed.findIndex((place) => placesOf(true).includes(place)) + 1);
     this.#showsLibraries =
       usual.probes.length === 0 &&
-      usual.changes.every(
-        (change) =>
-          this.#libraryOf(change, usual) || !ofJob.includes(generalPlace(change.place, change.store)),
-      );
+      placesOf(true).length > 0 &&
+      !placesOf(false).some((place) => ofJob.includes(place));
   }
 
   /** What the states so far have left out. */

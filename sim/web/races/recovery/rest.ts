@@ -24,6 +24,8 @@ export interface RestRule {
   /** The signatures of the steps that have never ended in earlier runs. */
   readonly endless: ReadonlySet<string>;
   readonly restUs: number;
+  /** After how long a silence the state is looked at. */
+  readonly lookUs: number;
   /** How long a silence must last in a state. 0 if an earlier run has shown that nothing follows it. */
   silenceUsIn(progress: Progress): number;
 }
@@ -43,14 +45,14 @@ export async function awaitRest({ bench, saboteur, look }: RunningWork, rule: Re
     [activeUs, known] = [Math.max(activeUs, saboteur.endUs), saboteur.steps.length];
     const recurring = recurringIn([...bySignature.values()], rule);
     if (recurring.length > 0) return { ...(await look()), recurring };
-    if (silence?.fromUs !== activeUs && world.nowUs >= activeUs + lullUs) {
+    if (silence?.fromUs !== activeUs && world.nowUs >= activeUs + rule.lookUs) {
       const progress = await look();
       silence = { fromUs: activeUs, forUs: rule.silenceUsIn(progress) };
       if (silence.forUs === 0) return progress;
     }
-    const dueUs = activeUs + (silence?.fromUs === activeUs ? silence.forUs : lullUs);
+    const dueUs = activeUs + (silence?.fromUs === activeUs ? silence.forUs : rule.lookUs);
     if (world.nowUs >= dueUs) return look();
-    await bench.sleep(Math.min(lullUs, dueUs - world.nowUs));
+    await bench.sleep(Math.min(rule.lookUs, dueUs - world.nowUs));
   }
 }
 

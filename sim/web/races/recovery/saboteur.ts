@@ -58,8 +58,10 @@ export class Saboteur {
   #count = 0;
   /** Until when each database refuses connections. */
   readonly #outagesUs = new Map<string, number>();
-  /** Until when each program that has crashed counts as starting. */
-  readonly #startsUs = new Map<string, number>();
+  /** When each program that has crashed starts again. */
+  readonly #bootsUs = new Map<string, number>();
+  /** Until when the programs whose start was disturbed may give up. */
+  #forgivenUs = 0;
   #ofMock: StepFault | undefined;
 
   constructor(bench: Bench, faults: readonly StepFault[]) {
@@ -192,7 +194,6 @@ export class Saboteur {
       world.at(world.nowUs, this.onStrike);
     [this.#count, this.endUs] = [0, Math.max(this.endUs, endUs)];
     world.programs.traceDisturbance(host, stepFaultEvent, { ...fault });
-    this.#forgiveStarts(endUs);
     if (fault.by === 'error' || fault.by === 'timeout') this.#ofMock = fault;
     else if (fault.by === 'caller-crash') this.#crashCaller(host, fault, message);
     else if (fault.by === 'delay' || fault.by === 'loss') {
@@ -207,6 +208,8 @@ export class Saboteur {
       message.disconnect?.();
       if (fault.by === 'callee-crash') world.at(world.nowUs, () => this.#takeDown(server));
     }
+    // A single crash disturbs nobody's start.
+    if (this.strikes.length > 1) world.at(world.nowUs, () => this.#forgiveStarts(this.endUs));
   }
 
   #crashCaller(host: string, { when }: StepFault, message: PendingResult): void {
@@ -238,26 +241,36 @@ export class Saboteur {
       { kind: 'kill', targets: [host], storage: 'keep' },
       { label: interruptionLabel, forUs },
     );
-    const startedUs = this.#world.nowUs + forUs + this.#bench.startUs + startSlackUs;
-    this.#startsUs.set(host, startedUs);
-    this.restartedUs = Math.max(this.restartedUs, startedUs);
-    this.endUs = Math.max(this.endUs, startedUs);
+    this.#bootsUs.set(host, this.#world.nowUs + forUs);
+    this.#expectBootAt(this.#world.nowUs + forUs);
   }
 
-  /** A program may well give up if a fault strikes while it starts. It is then started again, as a supervisor would. */
+  get #startUs(): number {
+    return this.#bench.startUs + startSlackUs;
+  }
+
+  #expectBootAt(atUs: number): void {
+    this.restartedUs = Math.max(this.restartedUs, atUs + this.#startUs);
+    this.endUs = Math.max(this.endUs, this.restartedUs);
+  }
+
+  /** A program may well give up if a fault strikes while it starts. It is then started again, as a supervisor would do. */
   #forgiveStarts(endUs: number): void {
     const world = this.#world;
     const { disturbedStarts } = world.programs.disturbances;
-    const dueUs = endUs + this.#bench.startUs + startSlackUs;
-    for (const [host] of [...this.#startsUs].filter(([, startedUs]) => world.nowUs < startedUs)) {
-      disturbedStarts.add(host);
-      this.restartedUs = Math.max(this.restartedUs, dueUs + this.#bench.startUs + startSlackUs);
-      this.endUs = Math.max(this.endUs, this.restartedUs);
-      world.at(dueUs, () => {
-        disturbedStarts.delete(host);
-        const isKilled = world.nowUs < this.#startsUs.get(host)! - this.#bench.startUs - startSlackUs;
-        if (!world.machine(host).up && !isKilled) world.restart(world.machine(host));
-      });
-    }
+    const starting = [...this.#bootsUs].filter(([, bootUs]) => world.nowUs < bootUs + this.#startUs);
+    for (const [host] of starting) disturbedStarts.add(host);
+    if (disturbedStarts.size === 0) return;
+    const dueUs = Math.max(this.#forgivenUs, endUs + this.#startUs, ...this.#bootsUs.values());
+    this.#forgivenUs = dueUs;
+    this.#expectBootAt(dueUs);
+    world.at(dueUs, () => {
+      if (dueUs < this.#forgivenUs) return;
+      for (const machine of [...disturbedStarts].map((host) => world.machine(host)).filter(({ up }) => !up)) {
+        this.#bootsUs.set(machine.id, world.nowUs);
+        world.restart(machine);
+      }
+      disturbedStarts.clear();
+    });
   }
 }

@@ -25,10 +25,12 @@ import { changedIn, isActivity, isVisible, nameKeyOf } from './steps.ts';
 import type { References } from './verdicts.ts';
 import { effectsKeyOf, isSumOfTwo, judgeState } from './verdicts.ts';
 import type { FollowedWork, Following, Progress, Recovery } from './work.ts';
-import { followWork } from './work.ts';
+import { followWork, lullUs } from './work.ts';
 
 /** How many moments of the usual course are looked at. */
 const stagesMax = 100;
+/** After this time, the usual pools have closed their idle connections, so that the next run begins as the first one did. */
+const poolIdleUs = 11_000_000;
 /** A run in another world, with other ids, times and random numbers. */
 const elsewhere: InTurn = { order: [0], repetition: 1, flipsCoins: true };
 
@@ -61,6 +63,12 @@ export async function studyOf(
     studies.set(key, study);
   }
   return studies.get(key)!;
+}
+
+interface Playing extends Pick<Following, 'onStep'> {
+  readonly isCold: boolean;
+  readonly inTurn?: InTurn | undefined;
+  readonly lookUs?: number;
 }
 
 /** What two pieces of work do without a fault. */
@@ -301,8 +309,12 @@ export class Study {
         .sort()
         .join();
     const silenceUsIn = (progress: Progress) =>
-      outlinesIn(progress) === outlinesIn(model) ? 0 : 2 * this.activeUsOf(model);
-    return this.#play(experiment, lab, silenceUsIn, { isCold: inTurn !== undefined, inTurn });
+      outlinesIn(progress) === outlinesIn(model) ? 0 : lullUs + 2 * this.activeUsOf(model);
+    return this.#play(experiment, lab, silenceUsIn, {
+      isCold: inTurn !== undefined,
+      inTurn,
+      lookUs: poolIdleUs,
+    });
   }
 
   /** For how long some work has gone on after its faults. */
@@ -314,13 +326,9 @@ export class Study {
     experiment: Recovery,
     lab: Lab,
     silenceUsIn: (progress: Progress) => number,
-    {
-      isCold,
-      inTurn,
-      onStep,
-    }: { isCold?: boolean; inTurn?: InTurn | undefined; onStep?: Following['onStep'] },
+    { isCold, inTurn, onStep, lookUs = lullUs }: Playing,
   ): Promise<FollowedWork> {
-    const rule = { isWork: this.isWork, endless: this.#endless, restUs: this.restUs, silenceUsIn };
+    const rule = { isWork: this.isWork, endless: this.#endless, restUs: this.restUs, lookUs, silenceUsIn };
     const following: Following = { wait: (work) => awaitRest(work, rule), onStep };
     return lab.observeWith(
       (bench) => followWork(experiment, bench, following, inTurn),

@@ -1,95 +1,150 @@
-/** What a service must do after its faults, and what a sweep must have seen of it. */
-import { fileURLToPath } from 'node:url';
-import { describe, expect, test } from 'vitest';
-import { check, type ScenarioValue } from '../../../../sim/main.ts';
-import { violationsOf } from '../../../first-violation.ts';
+/** Real programs whose work outlives its request, from the command line. `test/web/races/recovery` has the rules. */
 
-const run = fileURLToPath(new URL('fixtures/moods.mjs', import.meta.url));
-const api = 'http://api:8080';
+import { readFileSync, rmSync, symlinkSync } from 'node:fs';
+import { join } from 'node:path';
+import { beforeAll, describe, expect, test } from 'vitest';
+import { workplace } from '../../../cli/skerry.ts';
+import { hasPackages, inPackages, withoutPackages } from '../../../packages/installed.ts';
+import { hasServers, withoutServers } from '../../../programs/databases/servers.ts';
 
-/** One run in which the service is restarted. */
-function scenarioOf(MOOD: string, requests: object = { read: `GET ${api}/` }, more: object = {}) {
-  return {
-    machines: { api: { run, env: { MOOD } } },
-    duration: '5s',
-    workload: { clients: 2, rate: 4, requests },
-    faults: [{ at: '4s', kill: { targets: ['api'], storage: 'keep' }, restartAfter: '100ms' }],
-    ...more,
-  } as unknown as ScenarioValue;
-}
+const { folder, write, skerry } = workplace();
+const run = (file: string, ...more: string[]) => skerry('run', file, '--seeds', '1', '--no-shrink', ...more);
 
-const sweep = (...args: Parameters<typeof scenarioOf>) =>
-  check(scenarioOf(...args), { seeds: 1, shrink: false, twice: false });
-const violatedBy = async (...args: Parameters<typeof scenarioOf>) =>
-  (await violationsOf(scenarioOf(...args))).map(({ check }) => check);
-
-describe('after a restart', () => {
-  test.each(['always busy', 'not found', 'hangs up', 'fails often'])(
-    'a service fails in the mood "%s"',
-    async (mood) => {
-      expect(await violatedBy(mood)).toEqual(['progress']);
-    },
-  );
-
-  test('a service may be busy now and then, as it was before, but not always', async () => {
-    const requests = { read: `GET ${api}/limited` };
-    expect((await sweep('', requests)).verdict).toBe('passed');
-    expect(await violatedBy('always busy', requests)).toEqual(['progress']);
-  });
-
-  test('a service fails even if the recovery phase is shorter than the bound of the check', async () => {
-    expect(await violatedBy('always busy', undefined, { recovery: '1s' })).toEqual(['progress']);
-  });
-
-  test.each(['sold out', 'out of quota'])(
-    'a service that is %s is not blamed, but has shown nothing',
-    async (mood) => {
-      expect(await sweep(mood)).toMatchObject({
-        verdict: 'inconclusive',
-        reasons: [{ type: 'never-succeeded', f: 'read', isAfterFaults: true }],
+describe('a saga of two programs', () => {
+  beforeAll(() => {
+    write(
+      'orders.mjs',
+      `import { createServer } from 'node:http';
+      import { writeFileSync } from 'node:fs';
+      const call = (method, id) => fetch('http://payments/' + id, { method, signal: AbortSignal.timeout(1000) }).then(() => true, () => false);
+      createServer(async (_, response) => {
+        const id = crypto.randomUUID();
+        const isPaid = await call('PUT', id);
+        while (!isPaid && !(await call('DELETE', id)));
+        writeFileSync('/' + id, JSON.stringify({ status: isPaid ? 'paid' : 'cancelled' }));
+        response.writeHead(isPaid ? 201 : 503).end();
+      }).listen(80);`,
+    );
+    write(
+      'payments.mjs',
+      `import { createServer } from 'node:http';
+      import { existsSync, writeFileSync } from 'node:fs';
+      const server = createServer(({ method, url }, response) => {
+        if (method === 'DELETE') writeFileSync(url, '{ "amount": 0 }');
+        else if (process.env.BUG || !existsSync(url)) writeFileSync(url, '{ "amount": 10 }');
+        response.end();
       });
-    },
-  );
-
-  test('an answer that does not fit the model is wrong, if earlier ones did', async () => {
-    const workload = { clients: 2, rate: 4, model: 'counter', requests: { read: `GET ${api}/` } };
-    const { failure } = await sweep('confused', undefined, { workload });
-    expect(failure?.outcome.violations).toMatchObject([{ check: 'linearizable' }]);
+      setTimeout(() => server.listen(80), 3000);`,
+    );
+    write(
+      'saga.yaml',
+      `schema: 1
+name: saga
+machines: { orders: ./orders.mjs, payments: ./payments.mjs }
+workload: { model: self, clients: 1, requests: { order: 'POST http://orders/' } }
+nemesis: { faults: [pause] }`,
+    );
   });
 
-  test('a service gets the time that it needs, unless the scenario names a bound', async () => {
-    const { verdict, outcomes } = await sweep('warms up');
-    expect([verdict, outcomes[0]!.virtualUs]).toEqual(['passed', 40_000_000]);
-    const bounded = await sweep('warms up', undefined, { checks: [{ progress: { within: '3s' } }] });
-    expect(bounded).toMatchObject({ verdict: 'failed', outcomes: [{ violations: [{ check: 'progress' }] }] });
-  });
+  test('is inconclusive until its compensation is accepted, and then fails once a late charge outlasts its refund', async () => {
+    const open = await run('saga.yaml', '--reporter', 'default', '--reporter', 'json:report.json');
+    expect(open.out).toMatch(/✓ done +success +amount 10 +status paid\n +without a fault/);
+    expect(open.out).toMatch(
+      /\? yours to judge +no success +amount 0 +status cancelled\n +if payments replies late/,
+    );
+    expect([open.code, (await skerry('merge', 'report.json')).code]).toEqual([2, 2]);
 
-  test('the run of a service that works is not extended', async () => {
-    expect(await sweep('')).toMatchObject({ verdict: 'passed', outcomes: [{ virtualUs: 10_000_000 }] });
+    const [, file] = /if that is right: skerry keep (\S+) --accept/.exec(open.out)!;
+    await skerry('keep', file!, '--accept', 'it costs nothing');
+    expect(readFileSync(join(folder, 'skerry-baseline.yaml'), 'utf8')).toContain(
+      '- payments/# has amount 0\n',
+    );
+    expect(await run('saga.yaml')).toMatchObject({ code: 0, out: expect.stringContaining('✓ accepted') });
+
+    const broken = await run(
+      'saga.yaml',
+      '--set',
+      'machines.payments={ run: ./payments.mjs, env: { BUG: yes } }',
+    );
+    expect(broken.out).toMatch(
+      /✗ new +no success +amount 10 +status cancelled\n +if "PUT \/#" reaches payments late/,
+    );
+    expect(broken.code).toBe(1);
+    rmSync(join(folder, 'skerry-baseline.yaml'));
   });
 });
 
-describe('a workload', () => {
-  const write = `PUT ${api}/{value}`;
+describe.runIf(hasPackages && hasServers)(`a worker on Redis (${withoutPackages}; ${withoutServers})`, () => {
+  beforeAll(() => {
+    symlinkSync(inPackages('node_modules'), join(folder, 'node_modules'));
+    write(
+      'api.mjs',
+      `import { createServer } from 'node:http';
+      import { Redis } from 'ioredis';
+      const redis = new Redis('redis://redis').on('error', () => {});
+      createServer((_, response) =>
+        redis.sadd('todo', crypto.randomUUID()).then(() => response.end(), () => response.writeHead(503).end()),
+      ).listen(80);`,
+    );
+    // It ends with an error if its first attempt to connect fails, which is no bug.
+    write(
+      'worker.mjs',
+      `import { Redis } from 'ioredis';
+      const retryStrategy = (attempt) => (attempt > process.env.ATTEMPTS ? null : 1000);
+      const redis = new Redis('redis://redis', { lazyConnect: true, retryStrategy }).on('error', () => {});
+      await redis.connect().catch((error) => {
+        if (!process.env.GOES_ON) throw error;
+        redis.disconnect();
+      });
+      const work = async () => {
+        for (const job of await redis.smembers('todo')) await redis.smove('todo', 'done', job);
+      };
+      setInterval(() => work().catch(() => {}), 4000);`,
+    );
+    write('rules.mjs', `export const drains = ({ query }) => query('redis', 'SMEMBERS todo');`);
+  });
+  const scenario = (env: string, model: string, more = '') =>
+    write(
+      'queue.yaml',
+      `schema: 1
+name: queue
+machines: { api: ./api.mjs, worker: { run: ./worker.mjs, env: { ${env} } }, redis: { service: redis } }
+workload: { ${model} clients: 1, requests: { add: 'POST http://api/' } }
+nemesis: { faults: [packet], targets: [[worker]] }
+${more}`,
+    );
+  const drains = 'invariants: { the queue drains: { run: ./rules.mjs#drains, when: after-recovery } }';
 
-  test('that writes must read something back, unless the scenario requires nothing', async () => {
-    const blind = { write, health: `GET ${api}/health` };
-    expect(await sweep('', blind)).toMatchObject({
-      verdict: 'inconclusive',
-      reasons: [{ type: 'never-read' }],
-    });
-    expect((await sweep('', blind, { atLeast: { operations: 0 } })).verdict).toBe('passed');
-    expect((await sweep('', { write, read: `GET ${api}/` })).verdict).toBe('passed');
+  test.each([
+    [
+      'gives up after one failed attempt to reconnect',
+      'ATTEMPTS: 1',
+      /is reset .*, and then a new connection from worker to redis is/,
+    ],
+    [
+      'goes on without a connection',
+      'GOES_ON: yes',
+      /if worker starts, and then a new connection from worker to redis is refused/,
+    ],
+  ])('loses work if it %s', async (_, env, cause) => {
+    const { code, out } = await run(scenario(env, 'model: self,'), '--bail');
+    expect(out).toMatch(/Lost work: POST \/ succeeds/);
+    expect(out).toMatch(cause);
+    expect(code).toBe(1);
   });
 
-  test('may ask for a stream of events that stays silent', async () => {
-    expect((await sweep('', { events: `GET ${api}/events` })).verdict).toBe('passed');
+  test('passes if it keeps trying', async () => {
+    const { code, out } = await run(scenario('', 'model: self,'));
+    expect([code, out]).toEqual([
+      0,
+      expect.stringMatching(/with one fault, \d+ with another during the recovery/),
+    ]);
   });
 
-  test('whose clients give up too soon does not blame the service', async () => {
-    expect(await sweep('', { read: `GET ${api}/`, report: `GET ${api}/slow` })).toMatchObject({
-      verdict: 'inconclusive',
-      reasons: [{ type: 'never-succeeded', f: 'report' }],
-    });
+  test('gets the same faults with an invariant in place of a model, and its failure replays', async () => {
+    const { code, out } = await run(scenario('ATTEMPTS: 1', '', drains), '--bail');
+    expect(out).toMatch(/seed recovery.*\n.*"the queue drains" does not hold/);
+    expect(out).toContain('fault: a new connection from worker to redis');
+    expect([code, (await skerry('replay', /skerry replay (\S+json)/.exec(out)![1]!)).code]).toEqual([1, 1]);
   });
 });

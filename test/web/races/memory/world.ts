@@ -5,6 +5,7 @@ import { hashText } from '../../../../sim/engine/kernel/choices.ts';
 import type { Scenario } from '../../../../sim/engine/scenario/scenario.ts';
 import type { Access, DataStore, Task } from '../../../../sim/engine/world/programs/accesses.ts';
 import { Accesses } from '../../../../sim/engine/world/programs/accesses.ts';
+import { Attempts } from '../../../../sim/engine/world/programs/attempts.ts';
 import type { Change } from '../../../../sim/engine/world/programs/changes.ts';
 import type { Process, Service, Step } from './steps.ts';
 
@@ -114,6 +115,10 @@ export class MemoryMachine {
     [this.#world, this.#service, this.id, this.entry, this.index] = [world, service, id, entry, index];
   }
 
+  get up(): boolean {
+    return this.process !== undefined;
+  }
+
   boot(): void {
     const world = this.#world;
     const process = this.#service({
@@ -175,6 +180,15 @@ export class MemoryMachine {
     const place = step.type === 'call' ? step.mock : step.place;
     const store = step.type === 'call' ? 'call' : storeOf(place);
     const isWrite = (step.type === 'call' ? step.effect : step.change) !== undefined;
+    const [server, summary] = [place.split('/')[0]!, `${isWrite ? 'write' : 'read'} ${place}`];
+    let isReset = false;
+    const reset = () => {
+      isReset = true;
+      world.after(latencyUs, () => resume(new Error('the connection was reset')));
+    };
+    if (store !== 'file')
+      programs.attempts.listener?.attempted({ host: this.id, server, summary }, { disconnect: reset });
+    if (isReset) return;
     let [result, hasChanged, delayUs]: [unknown, boolean, number] = [undefined, false, latencyUs];
     if (step.type === 'access') {
       result = stores.get(place);
@@ -197,6 +211,7 @@ export class MemoryMachine {
       reads: isWrite && store !== 'call' ? [] : [place],
       writes: isWrite ? [place] : [],
       committedUs: hasChanged ? nowUs : undefined,
+      ...(store !== 'file' && { remote: { server, summary, changed: hasChanged ? [place] : [] } }),
     };
     let holds = 0;
     const hold = () => {
@@ -228,7 +243,14 @@ export class MemoryWorld {
     accesses: new Accesses(),
     coins: { tosses: 0, variation: 0 },
     setUp: { isUnderWay: false },
-    disturbances: { isScripted: (_mock: string, _fault: string) => false, begin() {} },
+    attempts: new Attempts(),
+    disturbances: {
+      isScripted: (_mock: string, _fault: string) => false,
+      begin() {},
+      note() {},
+      disturbedStarts: new Set(),
+    },
+    traceDisturbance() {},
   };
   readonly #seed: string;
   /** The latest first. */
@@ -250,6 +272,10 @@ export class MemoryWorld {
 
   machine(id: string): MemoryMachine {
     return this.serverMachines.find((machine) => machine.id === id)!;
+  }
+
+  restart(machine: MemoryMachine): void {
+    machine.boot();
   }
 
   randomId(): string {

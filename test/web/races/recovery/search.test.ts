@@ -1,0 +1,213 @@
+/** Whole searches for end states, on a service in memory whose worker charges a bank. */
+
+import { describe, expect, test } from 'vitest';
+import { passes } from '../../../../sim/web/end-states.ts';
+import { describePairs } from '../memory/pairs.ts';
+import type { Service, Steps } from '../memory/steps.ts';
+import { increment, read, send, sleep, spawn, update, write } from '../memory/steps.ts';
+import { sweepOf } from '../memory/sweep.ts';
+
+/** The service takes one order. Its worker looks at the status of that order, and goes on after any error unless it is fragile. */
+const shop =
+  (work: (status: unknown, nowMs: number) => Steps<unknown>, isFragile = false): Service =>
+  ({ nowMs }) => ({
+    handlers: {
+      *order() {
+        return (yield* update<unknown>('db/order', (old) => old || 'new')) ? 409 : 202;
+      },
+    },
+    start: () =>
+      poll(function* () {
+        yield* work(yield* read('db/order'), nowMs());
+      }, isFragile),
+  });
+
+function poll(work: () => Steps, isFragile = false): Steps {
+  function* loop(): Steps {
+    for (;;) {
+      yield* sleep(3000);
+      try {
+        yield* work();
+      } catch {
+        if (isFragile) return;
+      }
+    }
+  }
+  return spawn(loop());
+}
+
+const settingWith = (faults: string[], request: object = {}) => ({
+  hasServers: true,
+  clients: 1,
+  requests: { order: { request: 'POST /', ...request } },
+  mocks: { bank: {} },
+  nemesis: { faults, storage: ['keep'] },
+});
+const [crashing, resetting] = [settingWith(['kill']), settingWith(['packet'])];
+
+/** A worker that takes an order again once its lease has run out. */
+const leasing = (minutes: number) =>
+  shop(function* (status, nowMs) {
+    if (status !== 'new' || (yield* read('db/lease')) > nowMs) return;
+    yield* write('db/lease', nowMs + minutes * 60_000);
+    yield* write('db/charge', 10);
+    yield* write('db/order', 'paid');
+  });
+
+/** A worker that cancels an order which it finds half done. */
+const cancelling = (undo: () => Steps) =>
+  shop(function* (status) {
+    if (status === 'charging') yield* undo();
+    if (status !== 'new') return;
+    yield* write('db/order', 'charging');
+    yield* write('db/charge', 10);
+    yield* write('db/order', 'paid');
+  });
+
+describePairs({
+  'a job that runs again after a crash': {
+    service: (bug) =>
+      shop(function* (status) {
+        if (status !== 'new') return;
+        yield* bug ? increment('db/charge', 10) : write('db/charge', 10);
+        yield* write('db/order', 'paid');
+      }),
+    setting: crashing,
+    kind: 'recovery',
+    finding:
+      /^repeated effect: .* in db\/charge; if api crashes after "write db\/charge", db\/charge has value 20/,
+    isKept: true,
+  },
+  'a job that is marked as done before it is': {
+    service: (bug) =>
+      shop(function* (status) {
+        if (status !== 'new') return;
+        if (bug) yield* write('db/order', 'paid');
+        yield* write('db/charge', 10);
+        if (!bug) yield* write('db/order', 'paid');
+      }),
+    setting: crashing,
+    kind: 'recovery',
+    finding: /^lost work: POST \/ succeeds, but .* db\/charge lacks its change/,
+    isKept: true,
+  },
+  'a worker that stops at a failed poll': {
+    service: (bug) =>
+      shop(function* (status) {
+        if (status === 'new') yield* write('db/order', 'paid');
+      }, bug),
+    setting: resetting,
+    kind: 'recovery',
+    finding: /^lost work: .* the connection to db is reset/,
+  },
+  'a retry that takes its own first attempt for a conflict': {
+    service: (bug) =>
+      shop(function* (status) {
+        if (status !== 'new') return;
+        const isKnown = yield* update('db/charge', () => 10);
+        yield* bug && isKnown ? increment('db/failures') : write('db/order', 'paid');
+      }),
+    setting: crashing,
+    kind: 'recovery',
+    finding: /^endless work: .* api keeps sending "write db\/failures"/,
+    isKept: true,
+  },
+  'a lease that is longer than the wait for rest': {
+    service: (bug) => leasing(bug ? 60 : 15),
+    setting: crashing,
+    kind: 'recovery',
+    finding: /^lost work: .* nothing more happens for 20m/,
+  },
+  'a batch that is acknowledged with its first job': {
+    service: (bug) => () => ({
+      handlers: {
+        *order() {
+          yield* increment('cache/queued');
+          return 202;
+        },
+      },
+      start: () =>
+        poll(function* () {
+          const [queued, done] = [yield* read('cache/queued'), yield* read('cache/done')];
+          for (let job = done + 1; job <= queued; job += 1) {
+            yield* write(`cache/result:${job}`, 'ok');
+            yield* write('cache/done', bug ? queued : job);
+          }
+        }),
+    }),
+    setting: crashing,
+    kind: 'recovery',
+    finding: /^lost work: one of two POST \//,
+    requests: /^order order$/,
+    isKept: true,
+  },
+});
+
+test('a request can say how long its lease is', async () => {
+  expect((await sweepOf(leasing(60), settingWith(['kill'], { background: '70m' }))).verdict).toBe('passed');
+});
+
+describe('a compensation', () => {
+  const refund = () => write('db/charge', 0);
+  const cancel = () => write('db/order', 'cancelled');
+  const statesAfter = async (...steps: (() => Steps)[]) => {
+    const service = cancelling(function* () {
+      for (const step of steps) yield* step();
+    });
+    const { outcomes } = await sweepOf(service, crashing);
+    const [table] = outcomes.flatMap(({ methodResults }) => methodResults!.endStates ?? []);
+    return table!.states.flatMap(({ verdict, effects, faults }) =>
+      passes(verdict)
+        ? []
+        : `${verdict} after ${faults.length}: ${effects.map(({ fields }) => fields.value)}`,
+    );
+  };
+
+  test('leaves one state for the owner to judge if it is right', async () => {
+    expect(await statesAfter(refund, cancel)).toEqual(['open after 1: cancelled,0']);
+  });
+
+  test('shows its lost refund once the recovery is broken, too', async () => {
+    expect(await statesAfter(cancel, refund)).toContain('open after 2: cancelled,10');
+  });
+});
+
+test('no end state hides another, and the repeated effect comes first', async () => {
+  const service: Service = () => ({
+    handlers: {
+      *order() {
+        yield* write('db/order', 'new');
+        yield* write('db/order', 'charging');
+        try {
+          yield* send('bank', 10);
+        } catch {
+          yield* send('bank', 10);
+        }
+        yield* write('db/order', 'paid');
+        return 201;
+      },
+    },
+  });
+  const { findings } = await sweepOf(
+    service,
+    { ...crashing, mocks: { bank: { timeout: '10%' } } },
+    { stopsAtDamage: false },
+  );
+  const names = findings.map(({ name }) => name.replace(' in POST /: the client gets', ','));
+  expect(names[0]).toBe('repeated effect, success; bank has the same call again');
+  expect(names).toContain('partial write, no success; bank is not called; db/order has value new');
+  expect(names).toContain('partial write, no success; db/order has value charging');
+});
+
+test('a write without background work or calls is not followed', async () => {
+  const service: Service = () => ({
+    handlers: {
+      *order() {
+        yield* increment('db/orders');
+        return 201;
+      },
+    },
+  });
+  const { outcomes, coverage } = await sweepOf(service, crashing);
+  expect([outcomes[0]!.methodResults!.endStates, coverage.faults > 0]).toEqual([undefined, true]);
+});

@@ -1,0 +1,318 @@
+/** What an end state leaves out, how it is judged, and what it is called, on plain data. */
+
+import { describe, expect, test } from 'vitest';
+import type { Change } from '../../../../sim/engine/world/programs/changes.ts';
+import type { Call } from '../../../../sim/web/races/observation.ts';
+import { effectKeyOf } from '../../../../sim/web/races/recovery/effects.ts';
+import { causeOf } from '../../../../sim/web/races/recovery/findings.ts';
+import { idleSystemOf, leaseUsOn } from '../../../../sim/web/races/recovery/idle.ts';
+import { Lens } from '../../../../sim/web/races/recovery/lens.ts';
+import type { Step } from '../../../../sim/web/races/recovery/steps.ts';
+import { stepNameOf, stepOf } from '../../../../sim/web/races/recovery/steps.ts';
+import { judgeState } from '../../../../sim/web/races/recovery/verdicts.ts';
+import type { Progress } from '../../../../sim/web/races/recovery/work.ts';
+import { Routine } from '../../../../sim/web/races/survey/routine.ts';
+
+const row = (table: string, id: number, fields: object): Change => ({
+  store: 'postgres',
+  place: `db/${table}`,
+  key: { id },
+  after: { id, ...fields },
+});
+const order = (id: number, status: string, more = {}) => row('orders', id, { status, ...more });
+const charge = (id: number, of: number, amount = 10) => row('charges', id, { order_id: of, amount });
+const stock = (units: number, version: number): Change => ({
+  ...row('stock', 1, { units, version }),
+  before: { id: 1, units: 9, version: 0 },
+});
+const key = (name: string, value: unknown, lifetimeMs?: number): Change => ({
+  store: 'redis',
+  place: `cache/${name}`,
+  after: { value },
+  lifetimeMs,
+});
+const call = (method: string, path: string): Change => ({
+  store: 'call',
+  place: 'bank',
+  after: { method, path, body: {} },
+});
+
+function stepOn({ store, place }: Change, summary = 'write', caller?: 'package' | 'user'): Step {
+  const callers =
+    caller && (() => [{ file: 'queue.js', line: 1, ...(caller === 'package' && { quoted: [] }) }]);
+  const remote = { server: 'db', summary, changed: [place], callers };
+  const access = {
+    store,
+    reads: [],
+    writes: [place],
+    task: { name: 'background' },
+    host: 'api',
+    atUs: 0,
+    remote,
+  };
+  return stepOf(access, { caller: 'api', callee: 'db', step: `${summary} ${caller}` });
+}
+
+/** @param answer the body of a success, or else `undefined` */
+function workOf(changes: Change[], answer: object | undefined): Progress {
+  const operation = {
+    f: 'order',
+    type: answer ? 'ok' : 'info',
+    output: answer,
+    ...(answer && { answer: { kind: 'success', label: '200' } }),
+  };
+  const steps = [1, 2, 3].flatMap(() => changes.map((change) => stepOn(change)));
+  return { calls: [{ operation } as Call], changes, probes: [], recurring: [], steps };
+}
+
+interface Case {
+  /** What the work leaves without a fault, given the first id of each sequence. */
+  readonly usual?: (id: number) => Change[];
+  readonly polls?: Step[];
+  readonly ambient?: Change[];
+  readonly answer?: object | 'none';
+  readonly isSynchronous?: boolean;
+  readonly hasReacted?: boolean;
+}
+
+const paid = (id: number) => [order(id, 'paid'), charge(id, id)];
+
+function judge(
+  changes: Change[],
+  {
+    usual = paid,
+    polls = [],
+    ambient = [],
+    answer = { ok: true },
+    isSynchronous = false,
+    hasReacted = false,
+  }: Case = {},
+) {
+  const [first, second] = [1, 1001].map((id) => workOf(usual(id), { ok: true })) as [Progress, Progress];
+  const lens = new Lens({
+    idle: idleSystemOf({ steps: polls, changes: ambient }),
+    usual: first,
+    ...{ reads: [], ignore: [], others: { read: [], routine: new Routine() } },
+    entries: new Map([
+      ['worker1', 'worker'],
+      ['worker2', 'worker'],
+    ]),
+  });
+  lens.masks.learn(lens.valuesIn(first), lens.valuesIn(second));
+  const [complete, state] = [
+    lens.stateOf(first),
+    lens.stateOf(workOf(changes, answer === 'none' ? undefined : answer)),
+  ];
+  const stages = [...complete.effects, ...lens.stateOf(workOf([order(1, 'pending')], undefined)).effects].map(
+    effectKeyOf,
+  );
+  const judged = judgeState(
+    state,
+    {
+      complete: [complete],
+      nothing: [],
+      isSynchronous,
+      isOnTheWay: (effect) => stages.includes(effectKeyOf(effect)),
+    },
+    hasReacted,
+  );
+  const cause = causeOf({
+    ...judged,
+    state,
+    usual: complete,
+    route: { name: 'POST /orders' },
+    recurring: [],
+  });
+  return {
+    verdict: judged.verdict,
+    identity: cause?.identity,
+    omitted: lens.omissions.map(({ reason }) => reason),
+  };
+}
+
+const twoOrders = (id: number) => [...paid(id), ...paid(id + 1)];
+
+test.each<[string, Change[], Case, string]>([
+  ['the usual rows with other ids', paid(7), {}, 'complete'],
+  ['the usual rows without an answer', paid(7), { answer: 'none' }, 'complete'],
+  ['no change and no answer', [], { answer: 'none' }, 'undone'],
+  ['no change after a success', [], {}, 'lost'],
+  ['no change after a 200 that says so', [], { answer: { ok: false } }, 'open'],
+  ['a pending order after a success', [order(7, 'pending')], {}, 'lost'],
+  ['a pending order without an answer', [order(7, 'pending')], { answer: 'none' }, 'partial'],
+  [
+    'a pending order whose charge was taken back',
+    [order(7, 'pending')],
+    { answer: 'none', hasReacted: true },
+    'open',
+  ],
+  ['an order that was accepted and then cancelled', [order(7, 'cancelled')], {}, 'open'],
+  [
+    'an order that was confirmed and then cancelled',
+    [order(7, 'cancelled')],
+    { isSynchronous: true },
+    'lost',
+  ],
+  ['a second charge', [...paid(7), charge(8, 7)], {}, 'repeated'],
+  ['one refund', [order(7, 'cancelled'), call('POST', '/refunds')], {}, 'open'],
+  [
+    'two refunds',
+    [order(7, 'cancelled'), call('POST', '/refunds'), call('POST', '/refunds')],
+    {},
+    'repeated',
+  ],
+  ['stock that was taken twice', [stock(7, 2)], { usual: () => [stock(8, 1)] }, 'repeated'],
+  ['stock that was taken and put back', [stock(9, 2)], { usual: () => [stock(8, 1)] }, 'open'],
+  ['two orders with a charge each', twoOrders(7), { usual: twoOrders }, 'complete'],
+  [
+    'two orders of which one has both charges',
+    [...paid(7), order(8, 'paid'), charge(8, 7)],
+    { usual: twoOrders },
+    'repeated',
+  ],
+])('%s', (_, changes, given, verdict) => {
+  expect(judge(changes, given).verdict).toBe(verdict);
+});
+
+describe('an end state leaves out', () => {
+  const besides =
+    (...more: Change[]) =>
+    (id: number) => [...paid(id), ...more];
+  const job = (fields = {}) => row('jobs', 1, { attempts: 1, error: null, refunded: 0, ...fields });
+  const jobs = { usual: besides(job()), polls: [stepOn(job(), 'poll', 'user')] };
+  const stream = (...ids: string[]) =>
+    key(
+      'events',
+      ids.map((id) => ({ id, fields: { type: 'paid' } })),
+    );
+  const polledBy = (caller: 'package' | 'user') => ({
+    polls: [stepOn(key('q:mail:wait', ''), 'poll', caller)],
+  });
+  const inSchema = (table: string, schema: string) => ({ ...row(table, 1, {}), schema });
+  const flows = {
+    usual: besides(inSchema('runs', 'flow')),
+    polls: [stepOn(row('runs', 1, {}), 'poll', 'package')],
+  };
+  const calling = (method: string): [Change[], Case] => [
+    [call(method, '/a'), call(method, '/a')],
+    { usual: besides(call(method, '/a')) },
+  ];
+  const ticking = { ambient: [row('log', 1, { event: 'tick' })] };
+  const stamp = (at: string | null, by: string) => row('log', 1, { at, by });
+  const stamped = { usual: besides(stamp('2026-01-01T00:00:01Z', 'worker1')) };
+
+  test.each<[string, string, [Change[], Case], [Change[], Case]]>([
+    [
+      'times and the names of replicas, but not whether they are set',
+      'varying',
+      [[stamp('2026-01-02T07:00:00Z', 'worker2')], stamped],
+      [[stamp(null, 'worker1')], stamped],
+    ],
+    [
+      'the keys of a package, but not those that the user polls',
+      'library',
+      [[key('q:mail:failed', 'x')], polledBy('package')],
+      [[key('q:mail:failed', 'x')], polledBy('user')],
+    ],
+    [
+      'the schema of a package, but no other',
+      'library',
+      [[inSchema('steps', 'flow')], flows],
+      [[inSchema('steps', 'shop')], flows],
+    ],
+    [
+      'a key that expires in a minute, but not in a day',
+      'expiring',
+      [[key('lock', 'x', 60_000)], {}],
+      [[key('lock', 'x', 86_400_000)], {}],
+    ],
+    [
+      'the attempts of a job, but not an amount',
+      'attempts',
+      [[job({ attempts: 2, error: 'fetch failed' })], jobs],
+      [[job({ refunded: 10 })], jobs],
+    ],
+    [
+      'a count in a polled table, but not in another',
+      'attempts',
+      [[job({ attempts: 2 })], jobs],
+      [[job({ attempts: 2 })], { ...jobs, polls: [] }],
+    ],
+    ['a second PUT, but not a second POST', 'copies', calling('PUT'), calling('POST')],
+    [
+      'a second message in a queue, but not in another stream',
+      'copies',
+      [[stream('1-0', '2-0')], { usual: besides(stream('1-0')), polls: [stepOn(stream(), 'poll', 'user')] }],
+      [[stream('1-0', '2-0')], { usual: besides(stream('1-0')) }],
+    ],
+    [
+      'the rows that the idle system adds, but no others',
+      'ambient',
+      [[row('log', 5, { event: 'tick' })], ticking],
+      [[row('log', 5, { event: 'refund' })], ticking],
+    ],
+  ])('%s', (_, reason, ...cases) => {
+    const [harmless, telling] = cases.map(([more, given]) => judge([...paid(7), ...more], given));
+    expect(harmless).toMatchObject({ verdict: 'complete', omitted: expect.arrayContaining([reason]) });
+    expect(telling!.verdict).not.toBe('complete');
+  });
+
+  test('the state of a job in a library, unless the job does nothing else', () => {
+    const polls = [stepOn(job(), 'poll', 'package')];
+    const [done, stuck] = [job({ state: 'completed' }), job({ state: 'active' })];
+    expect(judge([...paid(7), stuck], { usual: besides(done), polls }).verdict).toBe('complete');
+    expect(judge([stuck], { usual: () => [done], polls }).verdict).not.toBe('complete');
+  });
+});
+
+describe('the identity of an end state', () => {
+  const refunded = judge([order(7, 'cancelled'), charge(7, 7, 0)]).identity;
+
+  test('says how it differs from the usual one', () => {
+    expect(refunded!.details).toEqual([
+      'the client gets success',
+      'db/charges has amount 0',
+      'db/orders has status cancelled',
+    ]);
+  });
+
+  test('survives other ids, and unrelated columns and tables', () => {
+    const more = { currency: 'EUR', at: '2026-01-01T00:00:01Z' };
+    const usual = (id: number) => [order(id, 'paid', more), charge(id, id), row('audit', id, {})];
+    expect(
+      judge([order(9, 'cancelled', more), charge(4, 9, 0), row('audit', 3, {})], { usual }).identity,
+    ).toEqual(refunded);
+  });
+
+  test('tells which of two orders has kept its charge', () => {
+    const charging = (of: number, status: string[]) =>
+      judge([order(7, status[0]!), order(8, status[1]!), charge(1, of)]).identity;
+    expect(charging(7, ['paid', 'cancelled'])).toEqual(charging(8, ['cancelled', 'paid']));
+    expect(charging(7, ['paid', 'cancelled'])).not.toEqual(charging(8, ['paid', 'cancelled']));
+  });
+});
+
+test.each([
+  ['PUT /v1/charges/17?at=5', 'PUT /v1/charges/#'],
+  ['update "orders"\n  set n = $1 /* trace 7 */ where id = 7', 'update orders set n = ? where id = #'],
+  ['EVAL bull:mail:9f3a (+8)', 'EVAL bull:mail:# (+8)'],
+  ['mail to ann@example.com: Welcome', 'mail'],
+])('the name of the step %j has no values', (summary, name) => {
+  expect(stepNameOf(summary)).toBe(name);
+});
+
+test('a poll that spells out a lease prolongs the wait, unless it is about another table or a much longer time', () => {
+  const leaseOf = (interval: string, place: string) =>
+    leaseUsOn(
+      [place],
+      idleSystemOf({
+        steps: [stepOn(row('jobs', 1, {}), `locked_at < now() - interval '${interval}'`)],
+        changes: [],
+      }),
+    );
+  expect([
+    leaseOf('4 hours', 'db/jobs'),
+    leaseOf('4 hours', 'db/orders'),
+    leaseOf('48 hours', 'db/jobs'),
+  ]).toEqual([4 * 3.6e9, 0, 0]);
+});
