@@ -42,7 +42,8 @@ const verdictTexts: Readonly<Record<EndVerdict, string>> = {
   undone: 'nothing done',
   open: 'other',
   partial: 'partial write',
-  restless: 'never at rest',
+  endless: 'endless work',
+  closed: 'endless refusal',
   lost: 'lost work',
   repeated: 'repeated effect',
 };

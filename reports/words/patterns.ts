@@ -102,13 +102,13 @@ export const remedies: Readonly<Record<Pattern, Remedy>> = {
       'The client is told of a success, but after the fault nothing remembers the rest of the work, or nothing takes it up again.',
     fix: 'Commit the job together with the data (an outbox), mark it as done only after its effect, and retry it until then. If a lease makes the retry wait longer than skerry did, give the request that time, as in background: 2h.',
   },
-  'unfinished work': {
+  'partial write': {
     about: 'The work stops between two steps, and no transaction can span both.',
     fix: 'Commit the intent with the first step (an outbox, or a status). Let a worker find what is unfinished, and retry either the remaining steps or their compensation until that succeeds. If such a worker runs rarely, give the request its interval, as in background: 2h.',
   },
   'endless work': {
     about: 'A step is tried again and again, and the next attempt is no likelier to end the work.',
-    fix: 'Treat "already done" as a success, and do not let one job block the others. Give up on a job that cannot succeed: compensate it, or move it to a dead-letter queue.',
+    fix: 'Treat "already done" as a success, and do not let one job block the others. Give up on a job that cannot succeed: compensate it, or move it to a dead-letter queue. If the work simply takes that long, give the request its time, as in background: 2h.',
   },
   compensation: {
     about:

@@ -97,7 +97,7 @@ export function routeSummaries({ sweep: { routes, outcomes } }: Result): RouteSu
   const routesOf = (f: string) => rows.filter(({ requests }) => requests.includes(f)).map(nameOf);
   const followed = outcomes
     .flatMap(({ methodResults }) => methodResults?.endStates ?? [])
-    .map(({ request }) => request);
+    .flatMap(({ request, runs }) => (runs.once > 0 ? request : []));
   const hasSucceeded = (f: string) => outcomes.some(({ exercised }) => exercised?.kinds[f]?.succeeded);
   return rows.map((row) => {
     const { isWrite, standing, requests, reason } = row;

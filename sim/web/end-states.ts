@@ -35,11 +35,21 @@ export interface StepFault {
  * - `complete`: as without the fault. `undone`: as if nothing had happened.
  * - `open`: only the owner of the system can tell.
  * - `partial`: a part of the work is done, and nothing has tried to repair that.
- * - `restless`: the work never ends.
+ * - `endless`: the work never ends.
+ * - `closed`: the service still fails the same request long after the fault.
  * - `lost`: the client was told of a success whose effect is missing.
  * - `repeated`: an effect has happened more often than without the fault.
  */
-export const endVerdicts = ['complete', 'undone', 'open', 'partial', 'restless', 'lost', 'repeated'] as const;
+export const endVerdicts = [
+  'complete',
+  'undone',
+  'open',
+  'partial',
+  'endless',
+  'closed',
+  'lost',
+  'repeated',
+] as const;
 export type EndVerdict = (typeof endVerdicts)[number];
 
 export const passes = (verdict: EndVerdict): boolean => verdict === 'complete' || verdict === 'undone';

@@ -12,8 +12,15 @@ const statementsMax = 24;
 const errorsMax = 2;
 
 /** The faults that a search for end states has injected. */
-export const stepFaultsIn = (trace: readonly TraceEvent[]): Candidate[] =>
+const stepFaultsIn = (trace: readonly TraceEvent[]): Candidate[] =>
   trace.flatMap((event) => (event.type === 'log' && event.name === stepFaultEvent ? eventStep(event) : []));
+
+/** Adds those faults to the steps that explain a crash or a hang. */
+export const withStepFaults = (
+  steps: readonly Candidate[] | undefined,
+  trace: readonly TraceEvent[],
+): Candidate[] | undefined =>
+  steps && [...steps, ...stepFaultsIn(trace).filter((fault) => steps.every(({ seq }) => seq !== fault.seq))];
 
 /** @param usual the steps that were chosen as for any violation. Their faults stay. */
 export function endStateSteps(

@@ -3,7 +3,7 @@
 import type { Counterexample } from '../../engine/explain/counterexample.ts';
 import type { Explainer } from '../../engine/explain/plugin.ts';
 import { crashSteps } from './crash.ts';
-import { endStateSteps } from './end-state.ts';
+import { endStateSteps, withStepFaults } from './end-state.ts';
 import { hangSteps } from './hang.ts';
 import { patternOf } from './patterns.ts';
 import { raceSteps } from './race.ts';
@@ -20,9 +20,9 @@ export const requestExplainer: Explainer = {
         return endStateSteps(evidence, scene.record.trace, usual);
       case 'hang':
       case 'leak':
-        return hangSteps(evidence, scene.record, usual, violation.atUs);
+        return withStepFaults(hangSteps(evidence, scene.record, usual, violation.atUs), scene.record.trace);
       case 'error':
-        return evidence.crash && crashSteps(evidence.crash, usual, scene);
+        return evidence.crash && withStepFaults(crashSteps(evidence.crash, usual, scene), scene.record.trace);
       default:
         return undefined;
     }

@@ -22,7 +22,7 @@ export type Pattern =
   | 'unsafe retry'
   | 'repeated effect'
   | 'lost work'
-  | 'unfinished work'
+  | 'partial write'
   | 'endless work'
   | 'compensation'
   | 'start-up race'
@@ -58,8 +58,9 @@ const ofWaits = {
 const ofEndStates: Partial<Record<EndVerdict, Pattern>> = {
   repeated: 'repeated effect',
   lost: 'lost work',
-  partial: 'unfinished work',
-  restless: 'endless work',
+  partial: 'partial write',
+  endless: 'endless work',
+  closed: 'endless refusal',
   open: 'compensation',
 };
 

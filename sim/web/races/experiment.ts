@@ -38,6 +38,9 @@ export const sequenceOf = (rounds: readonly Round[], settleUs = 0, probes: Round
 /** A refusal that ends sooner is never taken for an endless one. */
 export const longWaitUs = 900_000_000;
 
+/** A little more than the minute for which most rate limits count. */
+export const rateWindowUs = 65_000_000;
+
 /** The longest wait for a key to expire: a little more than the hour that a rate limit or the lease of a lock usually lasts at most. */
 export const healingUsMax = 3_660_000_000;
 

@@ -154,17 +154,18 @@ export type ExcuseName =
   | 'healed';
 
 /**
- * What end states leave out (`recovery/lens.ts`): the data of a `library`, `expiring` keys, a job's notes on its `attempts`, and harmless
- * `copies`. The others are runs that are lacking:
+ * What end states leave out (`recovery/lens.ts`): the data of a `library`, `expiring` keys, a job's notes on its `attempts`, harmless
+ * `copies`, and the `texts` of files. The others are runs that are lacking:
  * - `unbroken`: the work does not succeed or does not end even without a fault, so no step was broken.
  * - `unpaired`: a second piece of the same work is refused.
+ * - `loop-steps`: the work repeats a step more often than it was broken.
  * - `second-faults`: the recoveries have more steps than were broken.
  * - `missed`: a step did not occur again in the run that was to break it.
  * - `other-state`: a regression test has reached an end state that only a sweep can have judged.
  */
 export type RecoveryGap =
-  | ('library' | 'expiring' | 'attempts' | 'copies')
-  | ('unbroken' | 'unpaired' | 'second-faults' | 'missed' | 'other-state');
+  | ('library' | 'expiring' | 'attempts' | 'copies' | 'texts')
+  | ('unbroken' | 'unpaired' | 'loop-steps' | 'second-faults' | 'missed' | 'other-state');
 
 /** Something that a pass says nothing about. */
 export interface Omission {

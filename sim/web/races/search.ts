@@ -305,8 +305,11 @@ export class AgendaSearch {
     this.#context.system.announce(`confirming from a fresh start: ${name}`);
     const replayed = await replay();
     const { violations, verdict, reasons } = replayed.outcome;
-    const confirming = violations.find(
-      ({ check, cause }) => isHint || check === serialEquivalenceCheck || cause!.severity === 'data',
+    const confirming = violations.find(({ check, cause, evidence }) =>
+      // Each end state is a finding of its own, so that one cannot stand for another.
+      evidence?.type === 'end-state'
+        ? cause!.name === name
+        : isHint || check === serialEquivalenceCheck || cause!.severity === 'data',
     );
     if (confirming) this.#confirmed.set(name, confirming);
     else this.#replays.set(name, (this.#replays.get(name) ?? 0) + (isHint ? 2 : 1));

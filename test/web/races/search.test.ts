@@ -1,6 +1,7 @@
 /** Which schedules become suspects, and what a fresh start makes of them. */
 
 import { describe, expect, test } from 'vitest';
+import { reasonText } from '../../../reports/words/reasons.ts';
 import { sequenceOf } from '../../../sim/web/races/experiment.ts';
 import { ControlRuns } from '../../../sim/web/races/judge/control-runs.ts';
 import { collisionItem } from '../../../sim/web/races/kinds/collision.ts';
@@ -178,4 +179,7 @@ test('a suspect whose replay comes to no verdict makes the sweep inconclusive', 
   expect(untestedIn([{ methodResults: { undecidedSuspects } } as never], {})).toMatchObject([
     { type: 'undecided-suspect', reasons },
   ]);
+  expect(reasonText({ type: 'undecided-suspect', ...undecidedSuspects[0]! })).toMatch(
+    /^the search suspects "race condition .*a store is locked/,
+  );
 });

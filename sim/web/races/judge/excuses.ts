@@ -37,6 +37,8 @@ export interface Excuse extends Row {
   /** Whether the difference is still reported, as a warning. */
   readonly leavesWarning?: boolean;
   covers(difference: SerialDifference, evidence: ComparisonEvidence): boolean;
+  /** Set if its control is the survey, which a single experiment lacks. A failure file then gets entries for `ignore` in its place. */
+  readonly needsSurvey?: true;
   /** A further run that must bear the excuse out. It is only played for the serial order that comes closest. */
   readonly control?: Control;
 }
@@ -129,6 +131,7 @@ export const excuseTable: readonly (Excuse | Exclusion)[] = [
   {
     name: 'sampled',
     basis: 'control run',
+    needsSurvey: true,
     covers: ofLeftovers(
       (difference, evidence) =>
         evidence.byChance.includes(changeOf(difference).place) && !isQueried(difference, evidence),
@@ -245,18 +248,21 @@ export const excuseTable: readonly (Excuse | Exclusion)[] = [
   {
     name: 'routine',
     basis: 'control run',
+    needsSurvey: true,
     covers: ofLeftovers(isRoutine),
   },
   // The further control is another serial order of the same requests.
   {
     name: 'arrival',
     basis: 'control run',
+    needsSurvey: true,
     covers: ofRoutine(followsOtherOrder),
   },
   // The further controls are all requests of the survey, none of which has queried such data.
   {
     name: 'gauge',
     basis: 'control run',
+    needsSurvey: true,
     covers: ofRoutine(measuresOverlap),
   },
   // The control is the serial order itself, in which a worker makes the same note after each job.

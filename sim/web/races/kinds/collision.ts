@@ -21,7 +21,7 @@ import type {
 } from './kind.ts';
 import { assumingMemory, subjectLike, subjectOf, workOf } from './kind.ts';
 import { ReplicaPlan, readsReplicas, replicas } from './replicas.ts';
-import type { ScheduledSubject } from './schedule-search.ts';
+import type { JudgedExperiment, ScheduledSubject } from './schedule-search.ts';
 import { itemSearchedBy, ScheduleSearch } from './schedule-search.ts';
 import type { HoldOptions } from './schedules.ts';
 import {
@@ -32,6 +32,7 @@ import {
   overtakings,
   simultaneous,
   switchPoints,
+  withThirdRequest,
 } from './schedules.ts';
 import { judgeSerially, roundMax } from './serial.ts';
 
@@ -152,6 +153,11 @@ export class CollisionSearch extends ScheduleSearch<CollisionSubject> {
       ...(round.length === 2 ? this.#withMoreSwitches(order, round, implied) : []),
     ];
     return [...held, ...others.map((each) => [each])];
+  }
+
+  protected override schedulesAfter({ experiment, suspects, seen }: JudgedExperiment): Round[] {
+    const third = experiment.kind === 'collision' && withThirdRequest(experiment.round, callsOf(seen));
+    return third && suspects.length === 0 ? [third] : [];
   }
 
   /**

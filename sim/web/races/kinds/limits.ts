@@ -6,7 +6,7 @@
 import { distinctBy } from '../../../check/collections.ts';
 import { answerOf } from '../../../check/index.ts';
 import type { ClientMove } from '../experiment.ts';
-import { roundUs, sequenceOf } from '../experiment.ts';
+import { rateWindowUs, roundUs, sequenceOf } from '../experiment.ts';
 import type { Lab } from '../lab/lab.ts';
 import { duplicateOf, type MoveSequence, withValues } from '../moves.ts';
 import type { Call } from '../observation.ts';
@@ -24,7 +24,7 @@ const writesMax = 110;
 /** The most pairs that collide at a limit. */
 const pairsMax = 8;
 /** The waits after which a rate limit may have opened again. They add up to a little more than a minute, and a quarter of an hour. */
-const windowsUs = [65_000_000, 840_000_000];
+const windowsUs = [rateWindowUs, 840_000_000];
 
 /**
  * The indexes of the first repetition that takes another course than those before it, and of the first that is refused.

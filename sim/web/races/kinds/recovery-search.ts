@@ -1,6 +1,6 @@
 /** Breaks each step of some work, then the steps of each recovery, and then does so with two pieces of work. It collects the distinct end states. */
 
-import { distinctBy } from '../../../check/collections.ts';
+import { distinctBy, groupBy } from '../../../check/collections.ts';
 import type { EndState, EndStateTable, StepFault } from '../../end-states.ts';
 import { endVerdicts, passes, stepFaultsText } from '../../end-states.ts';
 import { routeText } from '../../evidence.ts';
@@ -8,7 +8,7 @@ import type { ClientMove } from '../experiment.ts';
 import { unlessAbandoned } from '../lab/lab.ts';
 import { hasSucceeded, routeOf } from '../observation.ts';
 import type { Permissions } from '../recovery/choices.ts';
-import { addedSteps, faultsFor, idleFaultsFor, mostVaried } from '../recovery/choices.ts';
+import { addedSteps, alikeMax, faultsFor, idleFaultsFor, mostVaried } from '../recovery/choices.ts';
 import type { Ending } from '../recovery/findings.ts';
 import { causeOf, endStateOf } from '../recovery/findings.ts';
 import type { Step } from '../recovery/steps.ts';
@@ -25,6 +25,8 @@ const secondFaultsMin = 40;
 const phasesUs = [0, 2_700_000, 33_300_000];
 /** How many different runs with one state are repeated in that way. */
 const reproductionsMax = 3;
+/** A program may take this long to reconnect after a fault. */
+const reconnectUs = 5_000_000;
 /** A report shows the work for this long after its last step. */
 const afterwordUs = 1_000_000;
 
@@ -95,6 +97,11 @@ export class RecoverySearch {
       ...faultsFor(distinctBy(polls, nameKeyOf), usual.steps, this.#permissions),
       ...idleFaultsFor(usual, this.#permissions),
     ];
+    const changes = groupBy(
+      this.#stepsOf(usual).filter((step) => step.changes),
+      nameKeyOf,
+    );
+    if ([...changes.values()].some(({ length }) => length > alikeMax)) this.#omit('loop-steps');
     // The first fault that leads to a state explains it, and one between two services does so best.
     const latenessOf = ({ step, callee }: StepFault) =>
       step === 'connect' || step === 'start' ? 2 : Number(this.#isDatabase(callee));
@@ -141,7 +148,9 @@ export class RecoverySearch {
       ({ by, when }) => by === 'error' || by === (when === 'after' ? 'caller-crash' : 'reset'),
     );
     const experiments: Recovery[] = [
-      ...this.#damaging.map((faults) => ({ ...both, faults, second: 'afterwards' as const })),
+      ...distinctBy(this.#damaging, (faults) =>
+        faults.map(({ caller, callee, by }) => [caller, callee, by]).at(-1),
+      ).map((faults) => ({ ...both, faults, second: 'afterwards' as const })),
       ...ofBatch.map((fault) => ({ ...both, faults: [fault] })),
       ...recovered.map(({ faults }) => ({ ...both, faults, second: 'during-the-fault' as const })),
     ];
@@ -150,7 +159,7 @@ export class RecoverySearch {
 
   /** The steps of the work, without the connections that pools renew after it. */
   #stepsOf(work: FollowedWork): Step[] {
-    const endUs = work.calmUs + this.#study.activeUsOf(work) + lullUs / 7;
+    const endUs = work.calmUs + this.#study.activeUsOf(work) + reconnectUs;
     return this.#study.workIn(work).filter(({ atUs }) => atUs <= endUs);
   }
 
@@ -192,10 +201,7 @@ export class RecoverySearch {
     // A broken connection to a database may stop a worker for good, whereas a program that has crashed begins anew.
     const mayDamage = round === 'once' || (by !== 'caller-crash' && this.#isDatabase(callee));
     if (work.recurring.length > 0) lab.noteLastingEffects();
-    else if (mayDamage && !lab.isFresh && !(await unlessAbandoned(this.#study.worksAsUsual(lab)))) {
-      lab.noteLastingEffects();
-      if (round !== 'paired') this.#damaging.push(struck);
-    }
+    else if (mayDamage && !lab.isFresh) await this.#checkHealthAfter(work);
     await this.#noteIfReproducible({ ...experiment, faults: struck }, work, wasFresh);
     if (struck.length < faults.length) {
       this.#omit('missed');
@@ -203,6 +209,15 @@ export class RecoverySearch {
     }
     this.#runs[round] += 1;
     return work;
+  }
+
+  async #checkHealthAfter(work: FollowedWork): Promise<void> {
+    const { lab } = this.#context;
+    const health = await unlessAbandoned(this.#study.healthOf(lab));
+    if (health !== 'good') lab.noteLastingEffects();
+    // If the work itself is lost, a second piece would show nothing new.
+    if (health === 'damaged' && work.calls.length === 1 && this.#study.endingOf(work)!.verdict !== 'lost')
+      this.#damaging.push(work.strikes.map(({ fault }) => fault));
   }
 
   /** A sweep that should stop at its first failure only goes on after a partial write, and only to see if one fault can do worse. */
@@ -274,7 +289,7 @@ export class RecoverySearch {
       if (cause === undefined) continue;
       const experiment: Recovery = {
         ...row.experiment,
-        found: { verdict: row.ending.verdict, name: cause.name },
+        found: { verdict: row.ending.verdict, details: cause.identity!.details! },
       };
       tried.suspects.push({ experiment, cause, mayFade: true, routine, skipsInvariants: true });
     }

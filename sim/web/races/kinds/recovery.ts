@@ -17,9 +17,9 @@ import { duplicateOf, Moves } from '../moves.ts';
 import type { Ending } from '../recovery/findings.ts';
 import { causeOf, violationOf } from '../recovery/findings.ts';
 import { awaitTime } from '../recovery/rest.ts';
-import { restUsOf, studyOf } from '../recovery/study.ts';
+import { studyOf } from '../recovery/study.ts';
 import type { FollowedWork, Recovery } from '../recovery/work.ts';
-import { followWork, lullUs, secondMoments } from '../recovery/work.ts';
+import { followWork, lullUs, restUsOf, secondMoments } from '../recovery/work.ts';
 import type { Meeting } from '../survey/pairs.ts';
 import type { Profiler } from '../survey/profiles.ts';
 import { courseOf } from '../survey/profiles.ts';
@@ -69,7 +69,7 @@ export const recovery: ExperimentKind<Recovery, FollowedWork> = {
       .describe('for how many microseconds after the faults a report shows the work.'),
     found: map({
       verdict: nameOf('verdict', endVerdicts).describe('What was wrong with it.'),
-      name: text(1000).describe('The name of its finding.'),
+      details: z.array(text(1000)).describe('How it differs from the usual state.'),
     })
       .optional()
       .describe('the end state that a regression test looks for.'),
@@ -128,7 +128,10 @@ export function recoveryOf(meeting: Meeting, profiler: Profiler): AgendaItem {
     faults: [],
     ...(reads.length > 0 && { reads }),
   };
-  return recoveryItem(experiment, ({ verdict }, { system }) => !system.lacksModel || verdict === 'restless');
+  return recoveryItem(
+    experiment,
+    ({ verdict }, { system }) => !system.lacksModel || verdict === 'endless' || verdict === 'closed',
+  );
 }
 
 function recoveryItem(
@@ -193,7 +196,7 @@ function itemsLike(experiment: Recovery): AgendaItem[] {
 }
 
 const isFound = (ending: Ending, { found }: Recovery): boolean =>
-  ending.verdict === 'open' ? causeOf(ending)!.name === found?.name : ending.verdict === found?.verdict;
+  ending.verdict === 'open' ? hasDetailsOf(found, ending) : ending.verdict === found?.verdict;
 
 /** @param shown has only been followed for a fixed time. Unless its state is known to last, another run follows the work until it is at rest */
 async function judge(
@@ -206,17 +209,20 @@ async function judge(
     return nothingWrong;
   const study = await studyOf(experiment, system, lab, { read: [], routine: new Routine() });
   if (round.length > 1 && (await study.pairUp(experiment, lab)) === undefined) throw new Abandoned();
-  const isAtRest =
-    study.isFinal(shown) && causeNameOf(study.endingOf(shown)) === found?.name && found !== undefined;
+  const isAtRest = study.isFinal(shown) && hasDetailsOf(found, study.endingOf(shown));
   const work = isAtRest ? shown : await study.follow(experiment, lab, true);
   const ending = study.endingOf(work);
   const { omissions } = study.lens;
   if (ending === undefined || passes(ending.verdict)) return { suspects: [], omissions };
-  // A fix may well lead to a state that only the owner can judge. A sweep of the whole scenario asks for that.
-  if (ending.verdict === 'open' && found !== undefined && !isFound(ending, experiment))
+  // A fix may lead to a state that only the owner can judge, or give up on endless work. A sweep of the whole scenario judges those.
+  if (
+    found !== undefined &&
+    (ending.verdict === 'open' || found.verdict === 'endless') &&
+    !isFound(ending, experiment)
+  )
     return {
       suspects: [],
-      omissions: [...omissions, { reason: 'other-state', path: [causeNameOf(ending)!] }],
+      omissions: [...omissions, { reason: 'other-state', path: [causeOf(ending)!.name] }],
     };
   const steps = shown.steps.filter(
     (step) => study.isWork(step) || shown.strikes.some(({ atUs }) => atUs === step.atUs),
@@ -230,4 +236,7 @@ async function judge(
   return { ...judgementOf(experiment, violation), omissions };
 }
 
-const causeNameOf = (ending: Ending | undefined): string | undefined => ending && causeOf(ending)?.name;
+const hasDetailsOf = (found: Recovery['found'], ending: Ending | undefined): boolean =>
+  found !== undefined &&
+  ending !== undefined &&
+  `${causeOf(ending)?.identity?.details}` === `${found.details}`;

@@ -24,7 +24,7 @@ import type {
 import { stillHolds, tryUntilRestored } from './kind.ts';
 import { endlessRefusalAfter, retryAfter } from './refusals.ts';
 import type { UsualCourse } from './schedules.ts';
-import { hasWaited, withThirdRequest } from './schedules.ts';
+import { hasWaited } from './schedules.ts';
 import { repairUs } from './serial.ts';
 
 /** Once this many schedules of an item have damaged data, the others can wait until that bug is fixed or accepted. */
@@ -77,6 +77,11 @@ export abstract class ScheduleSearch<S extends ScheduledSubject = ScheduledSubje
   protected abstract schedules(order: Order, round: Round): Round[][];
 
   protected abstract judge(experiment: Experiment, seen: Observed): Promise<ExperimentJudgement>;
+
+  /** The further schedules that one which was just played suggests. They are tried next. */
+  protected schedulesAfter(_: JudgedExperiment): Round[] {
+    return [];
+  }
 
   /** The indexes of the moves that may get a head start. */
   protected leads(): number[] {
@@ -172,11 +177,7 @@ export abstract class ScheduleSearch<S extends ScheduledSubject = ScheduledSubje
         tried.suspects.push(
           suspect.experiment === judged.experiment ? this.#withUsualCause(suspect) : suspect,
         );
-      const third =
-        experiment.kind === 'collision' &&
-        judged.suspects.length === 0 &&
-        withThirdRequest(round, callsOf(judged.seen));
-      if (third) rounds.splice(rounds.indexOf(round) + 1, 0, third);
+      rounds.splice(rounds.indexOf(round) + 1, 0, ...this.schedulesAfter(judged));
       if (order.length === 2 && hasWaited(judged.seen.calls[1]!, usualCalls)) break;
     }
     return true;

@@ -5,6 +5,7 @@ import type { SerialEvidence } from '../../evidence.ts';
 import type { Experiment } from '../experiment.ts';
 import { Comparison } from '../judge/comparison.ts';
 import { changeOf } from '../judge/difference.ts';
+import { allExcuses } from '../judge/excuses.ts';
 import type { Fit } from '../judge/judge.ts';
 import type { Fitted } from '../judge/references.ts';
 import { isIgnored } from '../judge/result.ts';
@@ -43,12 +44,12 @@ export async function judgeSerially(
   return { seen, fit, suspects: [suspect], omissions: fit.omissions };
 }
 
-/** The excuses for which a single experiment may lack the evidence. */
-const handedOn: readonly Omission['reason'][] = ['routine', 'arrival', 'gauge', 'sampled'];
+const isHandedOn = (reason: Omission['reason']): boolean =>
+  allExcuses.some(({ name, needsSurvey }) => name === reason && needsSurvey);
 
 function routineIn({ omissions, deviations }: Fit): string[] {
   const wrong = deviations.flatMap((each) => (each.part === 'data' ? changeOf(each).place : []));
-  return distinctBy(omissions.flatMap(({ reason, path }) => (handedOn.includes(reason) ? path : []))).filter(
+  return distinctBy(omissions.flatMap(({ reason, path }) => (isHandedOn(reason) ? path : []))).filter(
     (entry) => !wrong.some((place) => isIgnored(place, [entry])),
   );
 }

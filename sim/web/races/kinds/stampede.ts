@@ -9,7 +9,7 @@ import type { Access } from '../../../engine/world/programs/accesses.ts';
 import { isSql, kindOfData } from '../../../engine/world/programs/footprints.ts';
 import { serialEquivalenceCheck } from '../../evidence.ts';
 import type { ClientMove, Experiment, Round } from '../experiment.ts';
-import { isDisturbed, sequenceOf, unscheduled } from '../experiment.ts';
+import { isDisturbed, rateWindowUs, sequenceOf, unscheduled } from '../experiment.ts';
 import { burstOf, sizeMax } from '../judge/copies.ts';
 import { dataIn, dataNames, marked } from '../judge/diagnosis.ts';
 import { evidenceOf, namesOf, roughly } from '../judge/violation.ts';
@@ -33,7 +33,6 @@ const lifetimes = [
 ];
 const work = 1_000;
 const marginUs = 20_000;
-const rateWindowUs = 61_000_000;
 /** How long to wait for a cache that responds first and reloads its entry afterwards. */
 const lateLoadUs = 1_000_000;
 /** Three requests fit side by side in a report. */

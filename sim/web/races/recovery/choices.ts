@@ -12,7 +12,7 @@ import { isInBackground, isVisible, nameKeyOf } from './steps.ts';
 import type { FollowedWork } from './work.ts';
 
 /** Of the steps with one name, as in a loop, only this many are broken. */
-const alikeMax = 3;
+export const alikeMax = 8;
 
 export interface Permissions {
   /** The faults that may strike a machine. */
@@ -20,7 +20,7 @@ export interface Permissions {
   readonly machines: Machines;
 }
 
-type Way = readonly [by: StepFault['by'], when: StepFault['when']];
+type Way = readonly [by: StepFault['by'], when: 'before' | 'after'];
 
 /** @param before the step of the work that has come before it */
 function waysFor(step: Step, before: Step | undefined, { allowed, machines }: Permissions): Way[] {
@@ -79,24 +79,20 @@ export function faultsFor(
   const faults = chosen.flatMap((step, at) => {
     const { caller, callee, access, changes } = step;
     const isRead = access !== undefined && !changes;
-    const nth = isRead
-      ? 1
-      : byName
-          .get(nameKeyOf(step))!
-          .filter((other) => other.changes === changes)
-          .indexOf(step) + 1;
-    const ways =
-      nth > alikeMax && step.kind !== 'connection'
-        ? []
-        : waysFor(step, chosen.slice(0, at).findLast(isVisible), permissions);
-    return ways.map(
+    const alike = byName.get(nameKeyOf(step))!;
+    const numbers = {
+      before: isRead ? 1 : alike.indexOf(step) + 1,
+      after: isRead ? 1 : alike.filter((other) => other.changes === changes).indexOf(step) + 1,
+    };
+    if (numbers.after > alikeMax) return [];
+    return waysFor(step, chosen.slice(0, at).findLast(isVisible), permissions).map(
       ([by, when]): StepFault => ({
         by,
         when,
         caller,
         callee,
         step: step.step,
-        nth,
+        nth: numbers[when],
         ...(isRead && when === 'after' && { isRead }),
       }),
     );

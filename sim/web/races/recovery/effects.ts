@@ -5,7 +5,7 @@ import { isSql } from '../../../engine/world/programs/footprints.ts';
 import type { ShownEffect } from '../../end-states.ts';
 import { isFields } from '../judge/noise.ts';
 import { answerIn, parsed, sidesOf } from '../judge/result.ts';
-import { isTime } from '../judge/times.ts';
+import { isTime, timeOf } from '../judge/times.ts';
 import type { Call } from '../observation.ts';
 import { routeTextOf } from '../observation.ts';
 import { generalPlace, withoutIds } from './steps.ts';
@@ -43,29 +43,38 @@ export function without<T>(items: readonly T[], others: readonly T[], keyOf: (it
   });
 }
 
+/** Whether it is a file that is not JSON. That is mostly a log, so it only counts whether it exists. */
+export const isPlainText = ({ store, after }: Change): boolean =>
+  store === 'file' && typeof parsed(Object(after).text, false) !== 'object';
+
 export function effectsOfChange(source: Change, ignore: readonly string[]): Effect[] {
   const { store, key = {} } = source;
   const place = generalPlace(source.place, store);
   const [before, after] = sidesOf(source, ignore);
   if (store === 'call') {
     const { method, path = '', body } = Object(after);
+    const pairs: string[] = path.split('?')[1]?.split('&') ?? [];
+    const query = Object.fromEntries(pairs.map((pair) => pair.split('=')));
     const route =
       method === undefined
         ? ''
         : method === 'SMTP'
           ? ' mail'
           : ` ${method} ${withoutIds(path.split('?')[0])}`;
-    return [{ place: place + route, noun: 'call', change: 'added', fields: fieldsIn(body), source }];
+    return [
+      {
+        place: place + route,
+        noun: 'call',
+        change: 'added',
+        fields: [...fieldsIn(query), ...fieldsIn(body)],
+        source,
+      },
+    ];
   }
   if (!isSql(source)) {
-    // The text of a file is left out unless it is JSON, since it is mostly a log.
-    const [old, now] = [before, after].map((side) => {
-      const { value, text } = Object(side);
-      return (
-        side &&
-        (store === 'redis' ? value : typeof parsed(Object(source.after).text, false) === 'object' ? text : {})
-      );
-    });
+    const [old, now] = [before, after].map(
+      (side) => side && (isPlainText(source) ? {} : Object(side)[store === 'redis' ? 'value' : 'text']),
+    );
     return effectsWithin(place, old, now).map((effect) => ({ ...effect, source }));
   }
   const keys = fieldsIn(key).map((field): Field => ({ ...field, role: 'key' }));
@@ -133,6 +142,9 @@ function changedFields(before: readonly Field[], after: readonly Field[]): Field
   return [...after, ...gone].flatMap((field): Field[] => {
     const [old, now] = [before.find(({ name }) => name === field.name)?.value, field.value];
     if (old === now) return [];
+    // A time that has moved on by whole days was extended, as a subscription is, rather than set to the present.
+    const days = (timeOf(now) - timeOf(old)) / 86_400_000;
+    if (Number.isInteger(days)) return [{ name: `${field.name} in days`, role: 'growth', value: days }];
     return typeof old === 'number' && typeof now === 'number' && !isTime(now)
       ? [{ ...field, role: 'growth', value: Number((now - old).toPrecision(12)) }]
       : [field];

@@ -29,7 +29,8 @@ export interface Ending extends Judged {
 const bugKinds: Partial<Record<EndVerdict, WebBugKind>> = {
   open: 'other end state',
   partial: 'partial write',
-  restless: 'endless work',
+  endless: 'endless work',
+  closed: 'endless refusal',
   lost: 'lost work',
   repeated: 'repeated effect',
 };
@@ -153,7 +154,7 @@ export function causeOf(ending: Ending): Cause | undefined {
       ...(Object.keys(values).length > 0 && { values }),
     },
     kind: bugKinds[verdict],
-    severity: verdict === 'open' || verdict === 'restless' ? 'error' : 'data',
+    severity: ['open', 'endless', 'closed'].includes(verdict) ? 'error' : 'data',
   };
 }
 
@@ -201,11 +202,13 @@ function messageOf(ending: Ending, occasion: string, rest: string): string {
   const request = `${state.told.length > 1 ? 'one of two ' : ''}${routeText(ending.route)}`;
   const differences = differencesOf(ending).lines.slice(0, 4).join(', and ');
   switch (verdict) {
-    case 'restless': {
+    case 'endless': {
       const loop = loopStepIn(recurring)!;
       const error = loop.access?.error;
       return `the work of ${request} never comes to rest; ${occasion}, ${recurringText(loop)}${error ? `, and gets ${error.code}: ${error.message}` : ''}`;
     }
+    case 'closed':
+      return `${routeText(ending.route)} no longer works; ${occasion}, the same request still fails ${rest} later`;
     case 'repeated':
       return `${request} takes effect more than once in ${distinctBy(telling.map(({ place }) => place)).join(' and ')}; ${occasion}, ${differences}`;
     case 'lost':

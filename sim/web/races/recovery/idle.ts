@@ -1,11 +1,12 @@
 /** What a system does without any work: the steps that do not disturb its rest, its queues, and the data that belongs to libraries. */
 
 import { distinctBy, groupBy } from '../../../check/collections.ts';
+import type { CallingLine } from '../../../engine/world/programs/accesses.ts';
 import type { Change } from '../../../engine/world/programs/changes.ts';
 import { sequenceOf } from '../experiment.ts';
 import type { Lab } from '../lab/lab.ts';
 import type { Step } from './steps.ts';
-import { generalPlace } from './steps.ts';
+import { changedIn, generalPlace } from './steps.ts';
 import type { Following, Progress, Recovery } from './work.ts';
 import { followWork, lullUs } from './work.ts';
 
@@ -17,6 +18,8 @@ export interface IdleSystem {
   readonly polled: ReadonlySet<string>;
   /** Those of them at which only packages look, without any line of the user's code having asked for it. */
   readonly ofPackages: readonly string[];
+  /** The names of those packages. */
+  readonly packages: readonly string[];
 }
 
 const placesOf = ({ access }: Step): string[] =>
@@ -24,22 +27,29 @@ const placesOf = ({ access }: Step): string[] =>
     ? []
     : [...access.reads, ...access.writes].map((place) => generalPlace(place, access.store));
 
+const callersOf = ({ access }: Step): CallingLine[] => access?.remote?.callers?.() ?? [];
+const isOfUser = (step: Step): boolean => callersOf(step).some(({ quoted }) => !quoted);
+/** The packages of one scope count as one. */
+const packagesBehind = (step: Step): string[] =>
+  callersOf(step).flatMap(({ file }) => /.*node_modules[\\/]([^\\/]+)/.exec(file)?.[1] ?? []);
+
 /** Finding out who has asked for a statement is slow, so it is only done for the first few of a kind. */
 const askedMax = 4;
 
 /** Watches a system from a fresh start. */
-export async function watchIdle(lab: Lab, restUs: number): Promise<IdleSystem> {
+export async function watchIdle(lab: Lab, forUs: number): Promise<IdleSystem> {
   const experiment: Recovery = { ...sequenceOf([]), kind: 'recovery', faults: [] };
   const wait: Following['wait'] = async ({ bench, look }) => {
-    const { accesses } = bench.run.world.programs;
-    accesses.notesCallers = true;
-    await bench.sleep(2 * lullUs);
-    accesses.notesCallers = false;
-    await bench.sleep(Math.max(0, restUs - lullUs));
+    await bench.sleep(forUs + lullUs);
     return look();
   };
   return idleSystemOf(
-    await lab.observeWith((bench) => followWork(experiment, bench, { wait }), experiment, undefined, 'cold'),
+    await lab.observeWith(
+      (bench) => followWork(experiment, bench, { wait, notesCallers: true }),
+      experiment,
+      undefined,
+      'cold',
+    ),
   );
 }
 
@@ -48,39 +58,51 @@ export function idleSystemOf({ steps, changes }: Pick<Progress, 'steps' | 'chang
   const asked = groups.flatMap((group) =>
     group.filter(({ access }) => access?.remote?.callers).slice(0, askedMax),
   );
-  const ofUser = asked
-    .filter(({ access }) => access!.remote!.callers!().some(({ quoted }) => !quoted))
-    .flatMap(placesOf);
+  const ofUser = asked.filter(isOfUser).flatMap(placesOf);
   const firsts = groups.map(([first]) => first!);
   return {
     steps: firsts,
     changes,
     polled: new Set(firsts.filter(({ kind }) => kind !== 'call').flatMap(placesOf)),
     ofPackages: distinctBy(asked.flatMap(placesOf)).filter((place) => !ofUser.includes(place)),
+    packages: distinctBy(asked.filter((step) => !isOfUser(step)).flatMap(packagesBehind)),
   };
 }
 
 /**
- * If a change is the bookkeeping of a library: the name of that data. It is a table that only a package polls, another one in the schema of such
- * a table, or a key that begins as a polled one does.
- * @param known changes from which to learn the schemas of tables
+ * Returns a function that names the data of a library to which a change belongs, if there is one. That is a table or key that only a package
+ * polls or that only such a package writes, and any other with its schema or prefix, unless the user's code changes it without that package.
+ * @param usual some work without a fault
  */
-export function libraryOf(
-  { store, place, schema }: Change,
-  { ofPackages }: IdleSystem,
-  known: readonly Change[],
-): string | undefined {
-  const general = generalPlace(place, store);
-  if (store === 'redis') {
-    const prefix = ofPackages
-      .map((key) => key.replace(/(?<=:)[^:]*$/, ''))
-      .find((start) => start.endsWith(':') && general.startsWith(start));
+export function librariesIn(
+  { ofPackages, packages }: IdleSystem,
+  usual: Progress,
+): (change: Change) => string | undefined {
+  const isOfLibrary = (step: Step) => packagesBehind(step).some((name) => packages.includes(name));
+  const writes = usual.steps.filter((step) => step.changes && callersOf(step).length > 0);
+  const ofUser = writes
+    .filter((step) => isOfUser(step) && !isOfLibrary(step))
+    .flatMap(({ access }) => changedIn(access!));
+  const isOnlyOfPackages = (place: string) => {
+    const steps = writes.filter(({ access }) => changedIn(access!).includes(place));
+    return steps.length > 0 && steps.every((step) => !isOfUser(step) && isOfLibrary(step));
+  };
+  const own = [
+    ...ofPackages,
+    ...distinctBy(writes.flatMap(({ access }) => changedIn(access!))).filter(isOnlyOfPackages),
+  ];
+  const schemaOf = ({ place, schema }: Change) => schema && `${place.split('/')[0]}/${schema}`;
+  const schemas = usual.changes.flatMap(
+    (change) => (ofPackages.includes(change.place) && schemaOf(change)) || [],
+  );
+  const prefixes = ofPackages.flatMap((key) => /.*:/.exec(key) ?? []);
+  return (change) => {
+    const place = generalPlace(change.place, change.store);
+    if (ofUser.includes(place) && !ofPackages.includes(place)) return undefined;
+    const prefix = prefixes.find((start) => place.startsWith(start));
     if (prefix !== undefined) return `${prefix}*`;
-  }
-  const isInSchema =
-    schema !== undefined &&
-    known.some((other) => other.schema === schema && ofPackages.includes(other.place));
-  return isInSchema || ofPackages.includes(general) ? general : undefined;
+    return own.includes(place) || schemas.includes(schemaOf(change) ?? '') ? place : undefined;
+  };
 }
 
 const unitsUs = { minute: 60e6, hour: 3_600e6 };

@@ -14,12 +14,21 @@ import type { Call } from '../observation.ts';
 import { hasSucceeded, statusOf } from '../observation.ts';
 import type { Omission } from '../results.ts';
 import type { Effect, Field } from './effects.ts';
-import { effectKeyOf, effectsOfChange, effectsOfRead, fieldOf, fieldsIn, outputOf } from './effects.ts';
+import {
+  effectKeyOf,
+  effectsOfChange,
+  effectsOfRead,
+  fieldOf,
+  fieldsIn,
+  isPlainText,
+  outputOf,
+  without,
+} from './effects.ts';
 import type { IdleSystem } from './idle.ts';
-import { libraryOf } from './idle.ts';
+import { librariesIn } from './idle.ts';
 import { Masks } from './masks.ts';
 import { withOwners } from './owners.ts';
-import { changedIn, generalPlace, withoutIds } from './steps.ts';
+import { changedIn, generalPlace, isInBackground, nameKeyOf, withoutIds } from './steps.ts';
 import type { Progress } from './work.ts';
 
 export const [success, noSuccess] = ['success', 'no success'];
@@ -45,20 +54,20 @@ export class Lens {
   readonly masks: Masks;
   readonly #omissions = new Map<string, Omission>();
   readonly #basis: LensBasis;
-  readonly #ambient: ReadonlySet<string>;
+  readonly #ambient = new Set<string>();
+  readonly #libraryOf: (change: Change) => string | undefined;
   /** Whether the job changes nothing but the data of a library, which is then the only sign that it was done. */
   readonly #showsLibraries: boolean;
 
   constructor(basis: LensBasis) {
-    const { idle, usual, ignore, entries } = basis;
+    const { idle, usual, entries } = basis;
     this.#basis = basis;
     this.masks = new Masks(entries);
-    this.#ambient = new Set(idle.changes.flatMap((change) => effectsOfChange(change, ignore)).map(outlineOf));
+    this.#libraryOf = librariesIn(idle, usual);
+    this.noteIdle(idle);
     const placesOf = (isOfLibrary: boolean) =>
       usual.changes.flatMap((change) =>
-        Boolean(this.#libraryOf(change, usual)) === isOfLibrary
-          ? generalPlace(change.place, change.store)
-          : [],
+        Boolean(this.#libraryOf(change)) === isOfLibrary ? generalPlace(change.place, change.store) : [],
       );
     const changed = usual.steps.flatMap(({ access }) => (access ? changedIn(access) : []));
     const ofJob = changed.slice(changed.findIndex((place) => placesOf(true).includes(place)) + 1);
@@ -66,6 +75,12 @@ export class Lens {
       usual.probes.length === 0 &&
       placesOf(true).length > 0 &&
       !placesOf(false).some((place) => ofJob.includes(place));
+  }
+
+  /** Leaves out what the system changes without any work. */
+  noteIdle({ changes }: IdleSystem): void {
+    for (const effect of changes.flatMap((change) => effectsOfChange(change, this.#basis.ignore)))
+      this.#ambient.add(outlineOf(effect));
   }
 
   /** What the states so far have left out. */
@@ -98,21 +113,41 @@ export class Lens {
 
   /** What the libraries have stored, without any ids, numbers or times. It shows whether they still have something to do. */
   bookkeepingIn(progress: Progress): string[] {
-    const changes = progress.changes.filter(
-      (change) => this.#libraryOf(change, progress) && !expiresSoon(change),
-    );
+    const changes = progress.changes.filter((change) => this.#libraryOf(change) && !expiresSoon(change));
     const effects = changes.flatMap((change) => this.#ofLibrary(change)).map(outlineOf);
     return distinctBy(effects.filter((outline) => !this.#ambient.has(outline))).sort();
+  }
+
+  /** The jobs that the request usually queues, but not this time. One that is due tomorrow leaves no other trace within a run. */
+  unqueuedIn(progress: Progress): Effect[] {
+    const { usual } = this.#basis;
+    if (without(this.bookkeepingIn(usual), this.bookkeepingIn(progress), String).length === 0) return [];
+    const ofRequest = usual.steps.filter(
+      (step) => step.changes && !isInBackground(step) && step.atUs < usual.calls[0]!.operation.returnUs!,
+    );
+    const places = without(
+      ofRequest,
+      progress.steps.filter(({ changes }) => changes),
+      nameKeyOf,
+    ).flatMap(({ access }) => changedIn(access!));
+    const libraries = usual.changes.flatMap(
+      (change) =>
+        (places.includes(generalPlace(change.place, change.store)) && this.#libraryOf(change)) || [],
+    );
+    return distinctBy(libraries).map((place) => ({ place, noun: 'entry', change: 'added', fields: [] }));
   }
 
   #effectsIn(progress: Progress): Effect[] {
     const { ignore, reads } = this.#basis;
     const stored = progress.changes.flatMap((change) => {
       if (isIgnored(change.place, ignore) || this.#isRoutine(change)) return [];
-      const library = this.#libraryOf(change, progress);
+      const library = this.#libraryOf(change);
       if (library !== undefined) this.#omit('library', library);
       else if (expiresSoon(change)) this.#omit('expiring', generalPlace(change.place, change.store));
-      else return effectsOfChange(change, ignore);
+      else {
+        if (isPlainText(change)) this.#omit('texts', generalPlace(change.place, change.store));
+        return effectsOfChange(change, ignore);
+      }
       return this.#showsLibraries && !expiresSoon(change) ? this.#ofLibrary(change) : [];
     });
     const isAmbient = (effect: Effect) => this.#ambient.has(outlineOf(effect));
@@ -121,10 +156,6 @@ export class Lens {
       ...stored.filter((effect) => !isAmbient(effect)),
       ...progress.probes.flatMap((call, at) => effectsOfRead(reads[at]!, call, ignore)),
     ];
-  }
-
-  #libraryOf(change: Change, { changes }: Progress): string | undefined {
-    return libraryOf(change, this.#basis.idle, [...this.#basis.usual.changes, ...changes]);
   }
 
   /** Which keys a library has made or removed, and the single words in its rows, such as the state of a job. */

@@ -25,8 +25,11 @@ export class Masks {
     return [...this.#columnsIn(effects).keys()].every((column) => this.#varying.has(column));
   }
 
-  /** Learns from two runs that should have the same values. What is known about a column stays, so that no state changes its name. */
-  learn(effects: readonly Effect[], others: readonly Effect[]): void {
+  /**
+   * Learns from two runs that should have the same values. What is known about a column stays, so that no state changes its name.
+   * @param isSameCourse false if the runs have taken other steps. Their statuses may then differ, too, and must not be hidden
+   */
+  learn(effects: readonly Effect[], others: readonly Effect[], isSameCourse = true): void {
     const theirs = this.#columnsIn(others);
     for (const [column, values] of this.#columnsIn(effects)) {
       if (this.#varying.has(column)) continue;
@@ -36,7 +39,10 @@ export class Masks {
         );
         return left === right;
       };
-      this.#varying.set(column, agree((text) => text) ? 'nothing' : agree(withoutIds) ? 'ids' : 'all');
+      this.#varying.set(
+        column,
+        agree((text) => text) ? 'nothing' : agree(withoutIds) || !isSameCourse ? 'ids' : 'all',
+      );
     }
   }
 

@@ -9,11 +9,8 @@ import { isActivity } from './steps.ts';
 import type { Progress, RunningWork } from './work.ts';
 import { lullUs, sleepUntil } from './work.ts';
 
-/** Longer than a quarter of an hour, after which several queues take a job again. */
-export const restUsDefault = 1_200_000_000;
-
 /**
- * How often a step must occur for work to be endless: over more than `restUs`, in a loop that hardly pauses, and if that step has never
+ * How often a step must occur for work to be endless: over more than three times `restUs`, in a loop that hardly pauses, and if that step has never
  * ended in an earlier run.
  */
 const repetitionsMin = { slow: 10, fast: 20_000, known: 50 };
@@ -60,7 +57,8 @@ export async function awaitRest({ bench, saboteur, look }: RunningWork, rule: Re
 function recurringIn(groups: readonly (readonly Step[])[], { endless, restUs }: RestRule): Step[] {
   const isEndless = (steps: readonly Step[]) => {
     const [first, last] = [steps[0]!, steps.at(-1)!];
-    const pace = last.atUs - first.atUs > restUs ? 'slow' : endless.has(first.signature) ? 'known' : 'fast';
+    const pace =
+      last.atUs - first.atUs > 3 * restUs ? 'slow' : endless.has(first.signature) ? 'known' : 'fast';
     return steps.length >= repetitionsMin[pace];
   };
   const loop = groups.find(isEndless);

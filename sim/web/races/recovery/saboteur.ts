@@ -31,6 +31,7 @@ const startSlackUs = 1_000_000;
 type Ends = Pick<Step, 'host' | 'server'>;
 
 export interface Strike {
+  readonly fault: StepFault;
   readonly atUs: number;
   /** How many steps were taken before it, including one after which it has struck. */
   readonly steps: number;
@@ -190,7 +191,7 @@ export class Saboteur {
   #strike({ host, server }: Ends, message: PendingResult): void {
     const [world, fault] = [this.#world, this.#next!];
     const endUs = world.nowUs + lengthsUs[fault.by];
-    if (this.strikes.push({ atUs: world.nowUs, steps: this.steps.length }) === 1)
+    if (this.strikes.push({ fault, atUs: world.nowUs, steps: this.steps.length }) === 1)
       world.at(world.nowUs, this.onStrike);
     [this.#count, this.endUs] = [0, Math.max(this.endUs, endUs)];
     world.programs.traceDisturbance(host, stepFaultEvent, { ...fault });

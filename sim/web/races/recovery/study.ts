@@ -1,15 +1,15 @@
 /** A *study* knows what some work does without a fault, from fresh starts. With that, it follows the work after faults and judges its end. */
 
 import { distinctBy, getOrCreate } from '../../../check/collections.ts';
+import { answerOf } from '../../../check/index.ts';
 import type { Change } from '../../../engine/world/programs/changes.ts';
-import type { ClientMove } from '../experiment.ts';
 import { unscheduled } from '../experiment.ts';
 import type { OtherRequests } from '../judge/difference.ts';
 import { isIgnored } from '../judge/result.ts';
 import type { InTurn } from '../lab/bench.ts';
 import type { Lab } from '../lab/lab.ts';
 import { valuesOf } from '../moves.ts';
-import { hasSucceeded, routeOf } from '../observation.ts';
+import { hasSucceeded, isUnserved, routeOf } from '../observation.ts';
 import type { TestedSystem } from '../system.ts';
 import type { Effect } from './effects.ts';
 import { effectKeyOf, without } from './effects.ts';
@@ -17,15 +17,15 @@ import type { Ending } from './findings.ts';
 import type { IdleSystem } from './idle.ts';
 import { leaseUsOn, watchIdle } from './idle.ts';
 import type { State } from './lens.ts';
-import { Lens, noSuccess, outlineOf, success } from './lens.ts';
+import { Lens, noSuccess, outlineOf } from './lens.ts';
 import { Masks } from './masks.ts';
-import { awaitRest, restUsDefault } from './rest.ts';
+import { awaitRest } from './rest.ts';
 import type { Step } from './steps.ts';
 import { changedIn, isActivity, isVisible, nameKeyOf } from './steps.ts';
 import type { References } from './verdicts.ts';
 import { effectsKeyOf, isSumOfTwo, judgeState } from './verdicts.ts';
 import type { FollowedWork, Following, Progress, Recovery } from './work.ts';
-import { followWork, lullUs } from './work.ts';
+import { followWork, lullUs, restUsOf } from './work.ts';
 
 /** How many moments of the usual course are looked at. */
 const stagesMax = 100;
@@ -33,10 +33,6 @@ const stagesMax = 100;
 const poolIdleUs = 11_000_000;
 /** A run in another world, with other ids, times and random numbers. */
 const elsewhere: InTurn = { order: [0], repetition: 1, flipsCoins: true };
-
-/** For how long nothing must happen after a request. */
-export const restUsOf = ({ support }: Pick<TestedSystem, 'support'>, move: ClientMove | undefined): number =>
-  support.requests.find(({ name }) => name === move?.f)?.backgroundUs ?? restUsDefault;
 
 class Studies extends Map<string, Study> {}
 /** By the time for which the system was watched. */
@@ -65,7 +61,7 @@ export async function studyOf(
   return studies.get(key)!;
 }
 
-interface Playing extends Pick<Following, 'onStep'> {
+interface Playing extends Omit<Following, 'wait'> {
   readonly isCold: boolean;
   readonly inTurn?: InTurn | undefined;
   readonly lookUs?: number;
@@ -98,9 +94,12 @@ export class Study {
   /** The states that single pieces have left so far. */
   readonly #singles = new Map<string, State>();
   #pair: Pair | undefined;
+  /** For how long the idle system has been watched. */
+  #idleUs: number;
 
   constructor(plain: Recovery, idle: IdleSystem, restUs: number, ignore: readonly string[]) {
     [this.plain, this.idle, this.restUs, this.#ignore] = [plain, idle, restUs, ignore];
+    this.#idleUs = restUs;
     this.#idleSignatures = new Set(idle.steps.map(({ signature }) => signature));
   }
 
@@ -108,7 +107,7 @@ export class Study {
     const { plain, idle, restUs } = this;
     const isBare = plain.state.length === 0 && !plain.reads?.length;
     const nothing: Progress = isBare
-      ? { calls: [], changes: [], probes: [], steps: [], recurring: [] }
+      ? { calls: [], changes: [], probes: [], steps: [], strikes: [], recurring: [] }
       : await this.#play({ ...plain, round: [] }, lab, () => restUs, { isCold: true });
     // What the requests of the state keep going is no part of this work.
     for (const { signature } of nothing.recurring) this.#idleSignatures.add(signature);
@@ -122,7 +121,7 @@ export class Study {
             .catch(() => []),
         );
     };
-    const usual = await this.#play(plain, lab, () => restUs, { isCold: true, onStep });
+    const usual = await this.#play(plain, lab, () => restUs, { isCold: true, onStep, notesCallers: true });
     this.usual = usual;
     this.lens = new Lens({
       idle,
@@ -191,17 +190,22 @@ export class Study {
       return this.restUs + leaseUsOn(places, this.idle);
     };
     const work = await this.#play(experiment, lab, silenceUsIn, { isCold });
+    await this.#ruleOutIdleChanges(work, lab);
     if (!this.lens.masks.knows(this.lens.valuesIn(work))) await this.#learnValues(experiment, work, lab);
     this.#noteEnd(work);
     return work;
   }
 
-  /** Whether the work can still be done as usual in the present world, which earlier faults may have damaged. */
-  async worksAsUsual(lab: Lab): Promise<boolean> {
+  /** Does the work without a fault in the present world, which earlier faults may have damaged. Its sessions may also have run out. */
+  async healthOf(lab: Lab): Promise<'good' | 'expired' | 'damaged'> {
     const { concerns } = lab;
     const known = concerns.length;
     const work = await this.#playLike(this.plain, this.usual, lab).finally(() => concerns.splice(known));
-    return this.#keyOf(work) === this.#keyOf(this.usual);
+    if (answerOf(work.calls[0]!.operation) === 'rejected') return 'expired';
+    return effectsKeyOf(this.lens.stateOf(work).effects) ===
+      effectsKeyOf(this.#references.complete[0].effects)
+      ? 'good'
+      : 'damaged';
   }
 
   /** Whether a state has been seen to last. */
@@ -222,16 +226,17 @@ export class Study {
         }
       : this.#references;
     const common = { route: routeOf(calls[0]!), state, usual: references.complete[0], recurring };
-    if (recurring.length > 0) return { ...common, verdict: 'restless', telling: [] };
+    if (recurring.length > 0) return { ...common, verdict: 'endless', telling: [] };
+    const [first, last] = [calls[0]!, calls.at(-1)!];
+    if (isUnserved(last) && last.operation.callUs! > first.operation.callUs! + this.restUs)
+      return { ...common, verdict: 'closed', telling: [] };
     const judged = judgeState(state, references, this.#hasReacted(work));
     if (pair === undefined) this.#noteSingle(state);
     else if (judged.verdict === 'complete' || this.#isExplained(state, pair)) return undefined;
-    // The wording of a success does not matter if all of the work is done.
-    const told =
-      judged.verdict === 'complete'
-        ? state.told.map((answer) => (answer === noSuccess ? answer : success))
-        : state.told;
-    return { ...common, ...judged, state: { ...state, told } };
+    const unqueued = judged.verdict === 'complete' ? this.lens.unqueuedIn(work) : [];
+    if (unqueued.length === 0) return { ...common, ...judged };
+    const usual = { ...common.usual, effects: [...common.usual.effects, ...unqueued] };
+    return { ...common, usual, verdict: hasSucceeded(first) ? 'lost' : 'partial', telling: unqueued };
   }
 
   #isExplained(state: State, { masks, complete }: Pair): boolean {
@@ -291,13 +296,36 @@ export class Study {
       effectsKeyOf(this.lens.stateOf(progress).effects),
       this.lens.bookkeepingIn(progress),
       distinctBy(missing.map(nameKeyOf)),
+      callsInDoubt(progress),
     ]);
+  }
+
+  /** A recovery may take longer than the idle system was watched, and so meet a job that runs every hour anyway. */
+  async #ruleOutIdleChanges(work: FollowedWork, lab: Lab): Promise<void> {
+    const [fromUs, toUs] = work.periodUs;
+    const isStrange = ({ place }: Effect) => this.#stages.every((stage) => stage.place !== place);
+    // In an older world, the state is reached again from a fresh start first.
+    if (fromUs > this.restUs || toUs < 1.2 * this.#idleUs || !this.lens.stateOf(work).effects.some(isStrange))
+      return;
+    this.#idleUs = toUs;
+    const idle = await watchIdle(lab, toUs);
+    this.lens.noteIdle(idle);
+    for (const { signature } of idle.steps) this.#idleSignatures.add(signature);
   }
 
   /** Plays an experiment once more in another world, to see which of its values vary. */
   async #learnValues(experiment: Recovery, work: FollowedWork, lab: Lab): Promise<void> {
     const again = await this.#playLike(experiment, work, lab, elsewhere);
-    this.lens.masks.learn(this.lens.valuesIn(work), this.lens.valuesIn(again));
+    const [first, second] = [work, again].map((run) =>
+      distinctBy(
+        this.workIn(run)
+          .filter(({ changes }) => changes)
+          .map(nameKeyOf),
+      )
+        .sort()
+        .join(),
+    );
+    this.lens.masks.learn(this.lens.valuesIn(work), this.lens.valuesIn(again), first === second);
   }
 
   /** Follows an experiment until it looks as an earlier run does, or has been silent for longer than that run ever was. */
@@ -326,10 +354,10 @@ export class Study {
     experiment: Recovery,
     lab: Lab,
     silenceUsIn: (progress: Progress) => number,
-    { isCold, inTurn, onStep, lookUs = lullUs }: Playing,
+    { isCold, inTurn, lookUs = lullUs, ...hooks }: Playing,
   ): Promise<FollowedWork> {
     const rule = { isWork: this.isWork, endless: this.#endless, restUs: this.restUs, lookUs, silenceUsIn };
-    const following: Following = { wait: (work) => awaitRest(work, rule), onStep };
+    const following: Following = { wait: (work) => awaitRest(work, rule), ...hooks };
     return lab.observeWith(
       (bench) => followWork(experiment, bench, following, inTurn),
       experiment,
@@ -337,4 +365,19 @@ export class Study {
       isCold ? 'cold' : 'restored',
     );
   }
+}
+
+/** The calls that have taken effect although their caller saw them fail, and that it has not made again yet. A timer may still do so. */
+function callsInDoubt({ strikes, steps }: Progress): string[] {
+  return strikes.flatMap(({ fault }) => {
+    const made = steps.filter(
+      (step) => step.kind === 'call' && step.changes && nameKeyOf(step) === nameKeyOf(fault),
+    );
+    const isInDoubt =
+      made.length === fault.nth &&
+      fault.by !== 'caller-crash' &&
+      (fault.when === 'after' || fault.by === 'timeout');
+    // A caller without a timeout does not notice a delay.
+    return isInDoubt ? `${nameKeyOf(fault)} ${fault.by === 'delay'}` : [];
+  });
 }

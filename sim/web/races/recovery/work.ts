@@ -3,7 +3,7 @@
 import { answerOf } from '../../../check/index.ts';
 import type { EndVerdict, StepFault } from '../../end-states.ts';
 import type { ClientMove, Experiment } from '../experiment.ts';
-import type { Bench, InTurn } from '../lab/bench.ts';
+import type { Bench, BenchedSystem, InTurn } from '../lab/bench.ts';
 import type { Call, Observed } from '../observation.ts';
 import type { Strike } from './saboteur.ts';
 import { Saboteur } from './saboteur.ts';
@@ -23,19 +23,19 @@ export interface Recovery extends Experiment {
   /** For how long after its faults a report shows the work. */
   readonly shownUs?: number | undefined;
   /** What was wrong when the experiment was saved. */
-  readonly found?: { readonly verdict: EndVerdict; readonly name: string } | undefined;
+  readonly found?: { readonly verdict: EndVerdict; readonly details: readonly string[] } | undefined;
 }
 
 /** What some work has done so far. */
 export interface Progress extends Pick<Observed, 'changes' | 'probes'> {
   readonly calls: readonly Call[];
   readonly steps: readonly Step[];
+  readonly strikes: readonly Strike[];
   /** The steps that keep coming back, if the work does not come to rest. */
   readonly recurring: readonly Step[];
 }
 
 export interface FollowedWork extends Progress, Omit<Observed, 'calls'> {
-  readonly strikes: readonly Strike[];
   /** When its faults were over, and all requests had been sent. */
   readonly calmUs: number;
   /** The connections that were open before it began. */
@@ -54,7 +54,16 @@ export interface Following {
   /** Resolves with the last look at the work. */
   wait(work: RunningWork): Promise<Progress>;
   onStep?(step: Step, bench: Bench): void;
+  /** Whether the first steps know whose code has asked for them. That is slow. */
+  readonly notesCallers?: boolean | undefined;
 }
+
+/** Longer than a quarter of an hour, after which several queues take a job again. */
+const restUsDefault = 1_200_000_000;
+
+/** For how long nothing must happen before the work of a request is at rest. */
+export const restUsOf = ({ support }: BenchedSystem, move: ClientMove | undefined): number =>
+  support.requests.find(({ name }) => name === move?.f)?.backgroundUs ?? restUsDefault;
 
 /** Longer than the usual timeouts, backoffs and checks for stalled jobs, which take up to 30 seconds. */
 export const lullUs = 35_000_000;
@@ -65,10 +74,17 @@ const patience = 60;
 export async function followWork(
   experiment: Recovery,
   bench: Bench,
-  { wait, onStep }: Following,
+  { wait, onStep, notesCallers = false }: Following,
   inTurn?: InTurn,
 ): Promise<FollowedWork> {
   await bench.sleep(experiment.round[0]?.delayUs ?? 0);
+  const { world } = bench.run;
+  const { programs } = world;
+  programs.accesses.notesCallers = notesCallers;
+  if (notesCallers)
+    world.at(world.nowUs + 2 * lullUs, () => {
+      programs.accesses.notesCallers = false;
+    });
   const saboteur = new Saboteur(bench, experiment.faults);
   const { connections, steps, strikes } = saboteur;
   saboteur.onStep = (step) => onStep?.(step, bench);
@@ -76,14 +92,13 @@ export async function followWork(
   const seen = await bench.record({ probes: [] }, inTurn, async () => {
     bench.slowness = inTurn?.repetition ?? 0;
     const calls = await sendPieces(experiment, bench, saboteur);
-    sentUs = bench.run.world.nowUs;
+    sentUs = world.nowUs;
     saboteur.isBystander = ({ task: { operation: id } }) =>
       id !== undefined && calls.every(({ operation }) => operation.id !== id);
     const look = async (): Promise<Progress> => {
       const changes = await bench.changes();
-      return { calls, changes, steps, probes: await sendReads(experiment, bench), recurring: [] };
+      return { calls, changes, steps, strikes, probes: await sendReads(experiment, bench), recurring: [] };
     };
-    const { programs } = bench.run.world;
     programs.isWaitingLong = true;
     progress = await wait({ bench, saboteur, look });
     programs.isWaitingLong = false;
@@ -91,7 +106,7 @@ export async function followWork(
   });
   saboteur.stop();
   const named = connections.map(({ socket: _, ...step }) => step);
-  return { ...seen, ...progress!, strikes, connections: named, calmUs: Math.max(sentUs, saboteur.endUs) };
+  return { ...seen, ...progress!, connections: named, calmUs: Math.max(sentUs, saboteur.endUs) };
 }
 
 async function sendPieces({ round, second }: Recovery, bench: Bench, saboteur: Saboteur): Promise<Call[]> {
@@ -103,11 +118,13 @@ async function sendPieces({ round, second }: Recovery, bench: Bench, saboteur: S
   for (const move of round) {
     if (calls.length > 0 && (second ?? 'at-once') !== 'at-once')
       await Promise.race([struck, bench.sleep(2 * lullUs)]);
-    if (calls.length > 0 && second === 'afterwards') await sleepUntil(() => saboteur.endUs + lullUs, bench);
+    const isLate = calls.length > 0 && second === 'afterwards';
+    if (isLate && saboteur.strikes.length > 0)
+      await sleepUntil(() => saboteur.endUs + restUsOf(bench.system, move), bench);
     await bench.sleep(1);
     await sleepUntil(() => saboteur.restartedUs, bench);
     bench.restoreCredentials();
-    const call = await bench.send(move, patience);
+    const call = isLate ? await sendLate(move, bench) : await bench.send(move, patience);
     if (call.servedBy !== undefined) saboteur.responded(call.servedBy);
     calls.push(call);
   }
@@ -121,9 +138,12 @@ export async function sleepUntil(dueUs: () => number, bench: Bench): Promise<voi
 }
 
 /** A session may have run out while the work was followed. Its client then logs in again. */
+const sendLate = async (move: ClientMove, bench: Bench): Promise<Call> =>
+  (await bench.retry(move, [1], 0)).call;
+
 async function sendReads({ reads = [] }: Recovery, bench: Bench): Promise<Call[]> {
   const calls = await bench.probe(reads);
   for (const [at, { operation }] of calls.entries())
-    if (answerOf(operation) === 'rejected') calls[at] = (await bench.retry(reads[at]!, [1], 0)).call;
+    if (answerOf(operation) === 'rejected') calls[at] = await sendLate(reads[at]!, bench);
   return calls;
 }

@@ -118,6 +118,42 @@ describePairs({
     kind: 'recovery',
     finding: /^lost work: .* nothing more happens for 20m/,
   },
+  'a call that a timer repeats minutes after it has timed out': {
+    service: (bug) =>
+      shop(function* (status) {
+        if (status !== 'new') return;
+        yield* write('db/order', 'paid');
+        try {
+          yield* send('bank', 10);
+        } catch {
+          yield* sleep(180_000);
+          if (bug) yield* send('bank', 10);
+        }
+      }),
+    setting: { ...crashing, nemesis: undefined, mocks: { bank: { timeout: '10%' } } },
+    kind: 'recovery',
+    finding: /^repeated effect: .* bank has the same call again/,
+  },
+  'a slot that is not released after a broken connection': {
+    service: (bug) => () => {
+      let isBusy = false;
+      function* order(): Steps<number> {
+        if (isBusy) return 503;
+        isBusy = bug;
+        yield* increment('cache/queued');
+        isBusy = false;
+        return 202;
+      }
+      function* work(): Steps {
+        const queued = yield* read('cache/queued');
+        yield* update('cache/done', () => queued);
+      }
+      return { handlers: { order }, start: () => poll(work) };
+    },
+    setting: resetting,
+    kind: 'recovery',
+    finding: /^endless refusal: POST \/ no longer works; .* still fails 20m later/,
+  },
   'a batch that is acknowledged with its first job': {
     service: (bug) => () => ({
       handlers: {
@@ -145,6 +181,26 @@ describePairs({
 
 test('a request can say how long its lease is', async () => {
   expect((await sweepOf(leasing(60), settingWith(['kill'], { background: '70m' }))).verdict).toBe('passed');
+});
+
+test('a job that runs every half hour anyway is no part of a slow recovery', async () => {
+  const service: Service = (program) => {
+    const { handlers, start } = leasing(15)(program);
+    function* report(): Steps {
+      yield* sleep(30 * 60_000);
+      yield* poll(function* () {
+        yield* update<unknown>('db/report', () => 'sent');
+      });
+    }
+    return {
+      handlers,
+      *start() {
+        yield* spawn(report());
+        yield* start!();
+      },
+    };
+  };
+  expect((await sweepOf(service, crashing)).findings).toEqual([]);
 });
 
 describe('a compensation', () => {

@@ -5,7 +5,7 @@ import type { Change } from '../../../../sim/engine/world/programs/changes.ts';
 import type { Call } from '../../../../sim/web/races/observation.ts';
 import { effectKeyOf } from '../../../../sim/web/races/recovery/effects.ts';
 import { causeOf } from '../../../../sim/web/races/recovery/findings.ts';
-import { idleSystemOf, leaseUsOn } from '../../../../sim/web/races/recovery/idle.ts';
+import { idleSystemOf, leaseUsOn, librariesIn } from '../../../../sim/web/races/recovery/idle.ts';
 import { Lens } from '../../../../sim/web/races/recovery/lens.ts';
 import type { Step } from '../../../../sim/web/races/recovery/steps.ts';
 import { stepNameOf, stepOf } from '../../../../sim/web/races/recovery/steps.ts';
@@ -57,12 +57,13 @@ function stepOn({ store, place }: Change, summary = 'write', caller?: 'package' 
 function workOf(changes: Change[], answer: object | undefined): Progress {
   const operation = {
     f: 'order',
+    returnUs: 1,
     type: answer ? 'ok' : 'info',
     output: answer,
     ...(answer && { answer: { kind: 'success', label: '200' } }),
   };
   const steps = [1, 2, 3].flatMap(() => changes.map((change) => stepOn(change)));
-  return { calls: [{ operation } as Call], changes, probes: [], recurring: [], steps };
+  return { calls: [{ operation } as Call], changes, probes: [], strikes: [], recurring: [], steps };
 }
 
 interface Case {
@@ -77,27 +78,30 @@ interface Case {
 
 const paid = (id: number) => [order(id, 'paid'), charge(id, id)];
 
-function judge(
-  changes: Change[],
-  {
-    usual = paid,
-    polls = [],
-    ambient = [],
-    answer = { ok: true },
-    isSynchronous = false,
-    hasReacted = false,
-  }: Case = {},
-) {
-  const [first, second] = [1, 1001].map((id) => workOf(usual(id), { ok: true })) as [Progress, Progress];
-  const lens = new Lens({
+const lensFor = (usual: Progress, { polls = [], ambient = [] }: Case) =>
+  new Lens({
     idle: idleSystemOf({ steps: polls, changes: ambient }),
-    usual: first,
+    usual,
     ...{ reads: [], ignore: [], others: { read: [], routine: new Routine() } },
     entries: new Map([
       ['worker1', 'worker'],
       ['worker2', 'worker'],
     ]),
   });
+
+function judge(
+  changes: Change[],
+  {
+    usual = paid,
+    polls,
+    ambient,
+    answer = { ok: true },
+    isSynchronous = false,
+    hasReacted = false,
+  }: Case = {},
+) {
+  const [first, second] = [1, 1001].map((id) => workOf(usual(id), { ok: true })) as [Progress, Progress];
+  const lens = lensFor(first, { polls, ambient });
   lens.masks.learn(lens.valuesIn(first), lens.valuesIn(second));
   const [complete, state] = [
     lens.stateOf(first),
@@ -130,6 +134,10 @@ function judge(
   };
 }
 
+const paidUntil = (day: string): Change => ({
+  ...row('users', 1, { until: `2026-03-${day}T00:00:00Z` }),
+  before: { id: 1, until: '2026-03-01T00:00:00Z' },
+});
 const twoOrders = (id: number) => [...paid(id), ...paid(id + 1)];
 
 test.each<[string, Change[], Case, string]>([
@@ -163,6 +171,18 @@ test.each<[string, Change[], Case, string]>([
   ],
   ['stock that was taken twice', [stock(7, 2)], { usual: () => [stock(8, 1)] }, 'repeated'],
   ['stock that was taken and put back', [stock(9, 2)], { usual: () => [stock(8, 1)] }, 'open'],
+  [
+    'a subscription that was extended twice',
+    [paidUntil('21')],
+    { usual: () => [paidUntil('11')] },
+    'repeated',
+  ],
+  [
+    'a call with another query',
+    [call('POST', '/pay?do=void')],
+    { usual: () => [call('POST', '/pay?do=capture')] },
+    'open',
+  ],
   ['two orders with a charge each', twoOrders(7), { usual: twoOrders }, 'complete'],
   [
     'two orders of which one has both charges',
@@ -299,6 +319,31 @@ test.each([
   ['mail to ann@example.com: Welcome', 'mail'],
 ])('the name of the step %j has no values', (summary, name) => {
   expect(stepNameOf(summary)).toBe(name);
+});
+
+test("a key that the user's code writes is no library's, even if it has the same prefix", () => {
+  const idle = idleSystemOf({ steps: [stepOn(key('shop:jobs', ''), 'poll', 'package')], changes: [] });
+  const [balance, failed] = [key('shop:balance', 5), key('shop:failed', 1)];
+  const libraryOf = librariesIn(idle, {
+    ...workOf([balance], {}),
+    steps: [stepOn(balance, 'write', 'user')],
+  });
+  expect([balance, failed].map(libraryOf)).toEqual([undefined, 'cache/shop:*']);
+});
+
+test('a job that the request usually leaves waiting in a library is missed', () => {
+  const delayed = key('q:delayed', 'x');
+  const queuing = stepOn(delayed, 'add');
+  const [before, after] = [workOf(paid(1), {}), workOf([...paid(1), delayed], {})];
+  const usual = {
+    ...after,
+    steps: [{ ...queuing, access: { ...queuing.access!, task: { name: 'POST /', operation: 'c1.1' } } }],
+  };
+  const lens = lensFor(usual, { polls: [stepOn(delayed, 'poll', 'package')] });
+  expect([before, usual].map((work) => lens.unqueuedIn(work).map(({ place }) => place))).toEqual([
+    ['cache/q:*'],
+    [],
+  ]);
 });
 
 test('a poll that spells out a lease prolongs the wait, unless it is about another table or a much longer time', () => {
