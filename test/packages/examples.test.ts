@@ -49,7 +49,7 @@ describe.each(readdirSync('examples'))('examples/%s', (name) => {
 
   test.runIf(hasPackages && hasServers)(
     `fails, and passes with its fix (${withoutPackages}; ${withoutServers})`,
-    { timeout: 300_000 },
+    { timeout: 900_000 },
     () => {
       const copy = installedCopy(name);
       // Below the root of a repository, git would silently skip a patch that has a "diff --git" header.

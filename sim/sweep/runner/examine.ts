@@ -15,7 +15,7 @@ import { sourcesOf } from '../findings/sources.ts';
 import type { Examiner } from '../findings/triage.ts';
 import type { Loaded } from '../load/load.ts';
 import type { Deadline } from './deadline.ts';
-import { runFully } from './one-run.ts';
+import { runFully, runOne } from './one-run.ts';
 import { withReplies } from './recorded-replies.ts';
 import { shrinkFailure } from './shrink.ts';
 import { withLastOperations } from './test-body.ts';
@@ -77,7 +77,7 @@ async function repeat(
   if (outcome.isAborted || options.signal?.aborted) return { outcome };
   const script = methodOf(loaded).scriptFor(outcome);
   if (script !== undefined) {
-    const run = await runFully({ ...loaded, scenario: script }, script.seeds[0]!, options);
+    const run = await runScript({ ...loaded, scenario: script }, outcome, options);
     const shrunk = asShrunk(script, outcome, run, outcome.operations.invoked);
     return shrunk
       ? buildFinding(loaded.scenario, outcome, loaded.catalogue, shrunk)
@@ -91,6 +91,14 @@ async function repeat(
   }
   const shrunk = shrinks ? await shrunkFailure(loaded, outcome, options) : undefined;
   return buildFinding(loaded.scenario, focusedOn(recorded, outcome.violations[0]), loaded.catalogue, shrunk);
+}
+
+/** Records the script that a search has confirmed. An end state is not judged again, since that takes several long runs. */
+async function runScript(loaded: Loaded, { violations: [found] }: Outcome, options: ExamineOptions): Promise<Outcome> {
+  const seed = loaded.scenario.seeds[0]!;
+  if (found?.evidence?.type !== 'end-state') return runFully(loaded, seed, options);
+  const { outcome } = await runOne(loaded, { seed, settings: { record: 'full', isAlone: true } }, options);
+  return { ...outcome, verdict: 'failed', violations: [found], reasons: [] };
 }
 
 export function isWorthShrinking(loaded: Loaded, outcome: Outcome, { what }: Shrinking): boolean {

@@ -5,8 +5,8 @@
 import type { RunOptions, Scenario } from '../../engine/index.ts';
 import type { JobResult } from './job-data.ts';
 
-/** The original and the shrunk run of a failure, and the others that one seed may come across, such as its end states. */
-const failuresMax = 16;
+/** The original and the shrunk run of a failure, and a few that the sweep has come across meanwhile. */
+const failuresMax = 8;
 
 export class RunMemory {
   /** The seeds of a sweep, and the attempts of shrinking, share their agenda and their fault-free run. */

@@ -17,6 +17,7 @@ import { duplicateOf, Moves } from '../moves.ts';
 import type { Ending } from '../recovery/findings.ts';
 import { causeOf, violationOf } from '../recovery/findings.ts';
 import { awaitTime } from '../recovery/rest.ts';
+import type { Step } from '../recovery/steps.ts';
 import { studyOf } from '../recovery/study.ts';
 import type { FollowedWork, Recovery } from '../recovery/work.ts';
 import { followWork, lullUs, restUsOf, secondMoments } from '../recovery/work.ts';
@@ -224,9 +225,10 @@ async function judge(
       suspects: [],
       omissions: [...omissions, { reason: 'other-state', path: [causeOf(ending)!.name] }],
     };
-  const steps = shown.steps.filter(
-    (step) => study.isWork(step) || shown.strikes.some(({ atUs }) => atUs === step.atUs),
-  );
+  // What a queue does to deliver a job is only of interest if the job gets stuck.
+  const isStuck = ending.verdict === 'lost' || ending.verdict === 'endless';
+  const isTelling = (step: Step) => study.isWork(step) && (isStuck || !study.lens.isBookkeeping(step));
+  const steps = shown.steps.filter((step) => isTelling(step) || shown.strikes.some(({ atUs }) => atUs === step.atUs));
   const violation = violationOf(
     ending,
     faults.slice(0, work.strikes.length),

@@ -29,6 +29,7 @@ import { librariesIn } from './idle.ts';
 import { Masks } from './masks.ts';
 import { withOwners } from './owners.ts';
 import { changedIn, generalPlace, isInBackground, nameKeyOf, withoutIds } from './steps.ts';
+import type { Step } from './steps.ts';
 import type { Progress } from './work.ts';
 
 export const [success, noSuccess] = ['success', 'no success'];
@@ -116,6 +117,13 @@ export class Lens {
     const changes = progress.changes.filter((change) => this.#libraryOf(change) && !expiresSoon(change));
     const effects = changes.flatMap((change) => this.#ofLibrary(change)).map(outlineOf);
     return distinctBy(effects.filter((outline) => !this.#ambient.has(outline))).sort();
+  }
+
+  /** Whether a step changes nothing but the data of libraries. */
+  isBookkeeping({ access }: Step): boolean {
+    const changeIn = (place: string) => this.#basis.usual.changes.find((change) => change.place === place) ?? { store: access!.store, place };
+    const places = access?.remote?.changed ?? [];
+    return places.length > 0 && places.every((place) => this.#libraryOf(changeIn(place)));
   }
 
   /** The jobs that the request usually queues, but not this time. One that is due tomorrow leaves no other trace within a run. */
