@@ -168,7 +168,10 @@ function failed(result: Result, style: Style): string {
     const head = `${index === 0 ? '' : '\n'}${sign} ${name(result, style)}  ${palette.strong(`seed ${seed}`)}${all}`;
     // One mistake leads to several end states, and the table below shows how they differ.
     const isAlike = shown.slice(0, index).some((earlier) => areAlikeEndStates(earlier, finding));
-    return lines(head, findingText(result, isAlike ? { ...finding, counterexample: undefined } : finding, style));
+    return lines(
+      head,
+      findingText(result, isAlike ? { ...finding, counterexample: undefined } : finding, style),
+    );
   });
   return lines(
     ...blocks,
@@ -210,7 +213,9 @@ function inconclusive(result: Result, style: Style): string {
     ...result.sweep.reasons.map((reason) => indented(`inconclusive: ${reasonText(reason)}`, style, doubt)),
     ...undelivered(result, style),
     ...unhealthyLines(
-      result.sweep.reasons.every(({ type }) => type === 'open-end-states') ? undefined : result.sweep.outcomes.find(({ unhealthy }) => unhealthy),
+      result.sweep.reasons.every(({ type }) => type === 'open-end-states')
+        ? undefined
+        : result.sweep.outcomes.find(({ unhealthy }) => unhealthy),
       style,
     ),
     cutShort(result, style),

@@ -330,7 +330,10 @@ class DatabaseMachine implements DatabaseServer {
     const { host, server } = this.#running;
     const { deadlineUs } = server;
     const nowUs = this.#monotonicUs();
-    const dozes = this.#world.programs.isWaitingLong && this.#plan.spec.service === 'redis' && deadlineUs > nowUs + dozeUs / 10;
+    const dozes =
+      this.#world.programs.isWaitingLong &&
+      this.#plan.spec.service === 'redis' &&
+      deadlineUs > nowUs + dozeUs / 10;
     const atUs = dozes ? Math.max(deadlineUs, nowUs + dozeUs) : deadlineUs;
     if (atUs >= (this.#alarm?.atUs ?? Number.POSITIVE_INFINITY)) return;
     this.#alarm?.timer.cancel();

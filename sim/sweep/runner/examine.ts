@@ -94,7 +94,11 @@ async function repeat(
 }
 
 /** Records the script that a search has confirmed. An end state is not judged again, since that takes several long runs. */
-async function runScript(loaded: Loaded, { violations: [found] }: Outcome, options: ExamineOptions): Promise<Outcome> {
+async function runScript(
+  loaded: Loaded,
+  { violations: [found] }: Outcome,
+  options: ExamineOptions,
+): Promise<Outcome> {
   const seed = loaded.scenario.seeds[0]!;
   if (found?.evidence?.type !== 'end-state') return runFully(loaded, seed, options);
   const { outcome } = await runOne(loaded, { seed, settings: { record: 'full', isAlone: true } }, options);

@@ -91,7 +91,8 @@ export function followRequest(
     const isSent = host.run.isTraced && host.isRunning;
     const line = isSent ? callersHere()().find(({ quoted }) => !quoted) : undefined;
     // A service further in may still answer a call that its caller has given up.
-    if (line !== undefined && (sender === undefined || !accesses.answers.has(operation))) accesses.responseLines[operation] = line;
+    if (line !== undefined && (sender === undefined || !accesses.answers.has(operation)))
+      accesses.responseLines[operation] = line;
 
     accesses.taskAnsweredUs.set(task, host.run.nowUs);
   });

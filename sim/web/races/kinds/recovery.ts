@@ -228,7 +228,9 @@ async function judge(
   // What a queue does to deliver a job is only of interest if the job gets stuck.
   const isStuck = ending.verdict === 'lost' || ending.verdict === 'endless';
   const isTelling = (step: Step) => study.isWork(step) && (isStuck || !study.lens.isBookkeeping(step));
-  const steps = shown.steps.filter((step) => isTelling(step) || shown.strikes.some(({ atUs }) => atUs === step.atUs));
+  const steps = shown.steps.filter(
+    (step) => isTelling(step) || shown.strikes.some(({ atUs }) => atUs === step.atUs),
+  );
   const violation = violationOf(
     ending,
     faults.slice(0, work.strikes.length),

@@ -28,8 +28,8 @@ import type { IdleSystem } from './idle.ts';
 import { librariesIn } from './idle.ts';
 import { Masks } from './masks.ts';
 import { withOwners } from './owners.ts';
-import { changedIn, generalPlace, isInBackground, nameKeyOf, withoutIds } from './steps.ts';
 import type { Step } from './steps.ts';
+import { changedIn, generalPlace, isInBackground, nameKeyOf, withoutIds } from './steps.ts';
 import type { Progress } from './work.ts';
 
 export const [success, noSuccess] = ['success', 'no success'];
@@ -121,7 +121,8 @@ export class Lens {
 
   /** Whether a step changes nothing but the data of libraries. */
   isBookkeeping({ access }: Step): boolean {
-    const changeIn = (place: string) => this.#basis.usual.changes.find((change) => change.place === place) ?? { store: access!.store, place };
+    const changeIn = (place: string) =>
+      this.#basis.usual.changes.find((change) => change.place === place) ?? { store: access!.store, place };
     const places = access?.remote?.changed ?? [];
     return places.length > 0 && places.every((place) => this.#libraryOf(changeIn(place)));
   }
