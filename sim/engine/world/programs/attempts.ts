@@ -6,7 +6,7 @@ import type { HostId } from '../../../../protocols/host.ts';
 import type { NotedSocket, PendingResult } from './accesses.ts';
 
 /** A statement or a call that its server has not carried out yet. */
-export interface Attempt {
+export interface OutgoingAttempt {
   readonly host: HostId;
   readonly server: HostId;
   /** As in `RemoteAccess`. */
@@ -21,7 +21,7 @@ export interface OpenedConnection {
 
 export interface AttemptListener {
   /** @param request holds back the request, or resets its connection before the server sees it */
-  attempted(attempt: Attempt, request: PendingResult): void;
+  attempted(attempt: OutgoingAttempt, request: PendingResult): void;
   connecting(connection: OpenedConnection): void;
 }
 

@@ -7,14 +7,14 @@ import { routeText } from '../../evidence.ts';
 import type { ClientMove } from '../experiment.ts';
 import { unlessAbandoned } from '../lab/lab.ts';
 import { hasSucceeded, routeOf } from '../observation.ts';
-import type { Permissions } from '../recovery/choices.ts';
+import type { AllowedFaults } from '../recovery/choices.ts';
 import { addedSteps, alikeMax, faultsFor, idleFaultsFor, mostVaried } from '../recovery/choices.ts';
-import type { Ending } from '../recovery/findings.ts';
+import type { WorkEnding } from '../recovery/findings.ts';
 import { causeOf, endStateOf } from '../recovery/findings.ts';
-import type { Step } from '../recovery/steps.ts';
+import type { WorkStep } from '../recovery/steps.ts';
 import { isActivity, isInBackground, nameKeyOf } from '../recovery/steps.ts';
 import type { Study } from '../recovery/study.ts';
-import type { FollowedWork, Recovery } from '../recovery/work.ts';
+import type { FollowedWork, RecoveryExperiment } from '../recovery/work.ts';
 import { lullUs } from '../recovery/work.ts';
 import type { Omission, RecoveryGap } from '../results.ts';
 import type { SearchContext, TriedItem } from './kind.ts';
@@ -31,8 +31,8 @@ const reconnectUs = 5_000_000;
 const afterwordUs = 1_000_000;
 
 interface Row {
-  readonly ending: Ending;
-  readonly experiment: Recovery;
+  readonly ending: WorkEnding;
+  readonly experiment: RecoveryExperiment;
 }
 
 /** A run whose faults have all struck, and what they have caused. */
@@ -49,20 +49,20 @@ interface Course {
 export interface RecoveryTask {
   readonly name: string;
   /** The same work twice. */
-  readonly both: Recovery;
+  readonly both: RecoveryExperiment;
   /** Whether an ending that does not pass is a finding. */
-  isWanted(ending: Ending): boolean;
+  isWanted(ending: WorkEnding): boolean;
 }
 
 export class RecoverySearch {
   readonly #task: RecoveryTask;
   readonly #study: Study;
   readonly #context: SearchContext;
-  readonly #permissions: Permissions;
+  readonly #permissions: AllowedFaults;
   readonly #tried: TriedItem;
   readonly #rows = new Map<string, Row>();
   /** The states that had to be reached again from a fresh start, once for each attempt. */
-  readonly #doubted: Ending[] = [];
+  readonly #doubted: WorkEnding[] = [];
   readonly #runs = { once: 0, twice: 0, paired: 0 };
   /** The faults after which the same work could no longer be done. */
   readonly #damaging: (readonly StepFault[])[] = [];
@@ -147,7 +147,7 @@ export class RecoverySearch {
     const ofBatch = faultsFor(jobs, usual.steps, this.#permissions).filter(
       ({ by, when }) => by === 'error' || by === (when === 'after' ? 'caller-crash' : 'reset'),
     );
-    const experiments: Recovery[] = [
+    const experiments: RecoveryExperiment[] = [
       ...distinctBy(this.#damaging, (faults) =>
         faults.map(({ caller, callee, by }) => [caller, callee, by]).at(-1),
       ).map((faults) => ({ ...both, faults, second: 'afterwards' as const })),
@@ -158,7 +158,7 @@ export class RecoverySearch {
   }
 
   /** The steps of the work, without the connections that pools renew after it. */
-  #stepsOf(work: FollowedWork): Step[] {
+  #stepsOf(work: FollowedWork): WorkStep[] {
     const endUs = work.calmUs + this.#study.activeUsOf(work) + reconnectUs;
     return this.#study.workIn(work).filter(({ atUs }) => atUs <= endUs);
   }
@@ -182,7 +182,10 @@ export class RecoverySearch {
   }
 
   /** Resolves with undefined if another check has ended the run, or if a fault has not found its step. */
-  async #try(experiment: Recovery, round: keyof EndStateTable['runs']): Promise<FollowedWork | undefined> {
+  async #try(
+    experiment: RecoveryExperiment,
+    round: keyof EndStateTable['runs'],
+  ): Promise<FollowedWork | undefined> {
     const [{ lab, system }, { faults }] = [this.#context, experiment];
     if (this.#endsIn(round)) return undefined;
     system.announce(`following ${this.#task.name} if ${stepFaultsText(faults)}`);
@@ -239,7 +242,11 @@ export class RecoverySearch {
   }
 
   /** A new state that does not pass may be due to an earlier run in the same world, so it must be reached from a fresh start, too. */
-  async #noteIfReproducible(experiment: Recovery, work: FollowedWork, wasFresh: boolean): Promise<void> {
+  async #noteIfReproducible(
+    experiment: RecoveryExperiment,
+    work: FollowedWork,
+    wasFresh: boolean,
+  ): Promise<void> {
     const { lab } = this.#context;
     const ending = this.#study.endingOf(work);
     if (wasFresh || ending === undefined || passes(ending.verdict) || !this.#isNews(ending))
@@ -258,12 +265,12 @@ export class RecoverySearch {
   }
 
   /** Whether the table lacks a state, or has it with a milder verdict. */
-  #isNews(ending: Ending): boolean {
+  #isNews(ending: WorkEnding): boolean {
     const known = this.#rows.get(keyOf(ending));
     return known === undefined || rankOf(known) < rankOf({ ending });
   }
 
-  #note(experiment: Recovery, work: FollowedWork): void {
+  #note(experiment: RecoveryExperiment, work: FollowedWork): void {
     const ending = this.#study.endingOf(work);
     if (ending === undefined || !this.#isNews(ending)) return;
     const loops = this.#study
@@ -287,7 +294,7 @@ export class RecoverySearch {
     for (const row of rows.toSorted((left, right) => rankOf(right) - rankOf(left))) {
       const cause = findingOf(row);
       if (cause === undefined) continue;
-      const experiment: Recovery = {
+      const experiment: RecoveryExperiment = {
         ...row.experiment,
         found: { verdict: row.ending.verdict, details: cause.identity!.details! },
       };
@@ -325,6 +332,6 @@ export class RecoverySearch {
   }
 }
 
-const keyOf = (ending: Ending): string =>
+const keyOf = (ending: WorkEnding): string =>
   JSON.stringify(causeOf(ending)?.identity ?? [ending.verdict, ending.state.told]);
 const rankOf = ({ ending }: Pick<Row, 'ending'>): number => endVerdicts.indexOf(ending.verdict);

@@ -14,12 +14,12 @@ import type { ClientMove } from '../experiment.ts';
 import { Abandoned, unlessAbandoned } from '../lab/lab.ts';
 import { clientMove, microseconds } from '../move-notation.ts';
 import { duplicateOf, Moves } from '../moves.ts';
-import type { Ending } from '../recovery/findings.ts';
+import type { WorkEnding } from '../recovery/findings.ts';
 import { causeOf, violationOf } from '../recovery/findings.ts';
 import { awaitTime } from '../recovery/rest.ts';
-import type { Step } from '../recovery/steps.ts';
+import type { WorkStep } from '../recovery/steps.ts';
 import { studyOf } from '../recovery/study.ts';
-import type { FollowedWork, Recovery } from '../recovery/work.ts';
+import type { FollowedWork, RecoveryExperiment } from '../recovery/work.ts';
 import { followWork, lullUs, restUsOf, secondMoments } from '../recovery/work.ts';
 import type { Meeting } from '../survey/pairs.ts';
 import type { Profiler } from '../survey/profiles.ts';
@@ -57,7 +57,7 @@ const stepFault = map({
 /** About as many runs as this are needed for one request. */
 const usualRuns = 100;
 
-export const recovery: ExperimentKind<Recovery, FollowedWork> = {
+export const recovery: ExperimentKind<RecoveryExperiment, FollowedWork> = {
   name: 'recovery',
   about:
     'Faults strike the steps of one request or two, and of the work that follows. The state in which that comes to rest is judged.',
@@ -120,7 +120,7 @@ export function recoveryOf(meeting: Meeting, profiler: Profiler): AgendaItem {
       profiler.profiles.get(f)?.situations[0]?.call.footprint.every(({ store }) => store === 'call') &&
       profiler.profiles.get(round[0]!.f)!.shownBy.includes(f),
   );
-  const experiment: Recovery = {
+  const experiment: RecoveryExperiment = {
     kind: 'recovery',
     state,
     round,
@@ -136,8 +136,8 @@ export function recoveryOf(meeting: Meeting, profiler: Profiler): AgendaItem {
 }
 
 function recoveryItem(
-  experiment: Recovery,
-  isWanted: (ending: Ending, context: SearchContext) => boolean,
+  experiment: RecoveryExperiment,
+  isWanted: (ending: WorkEnding, context: SearchContext) => boolean,
 ): AgendaItem {
   const [move] = experiment.round as [ClientMove];
   const name = move.f;
@@ -154,7 +154,7 @@ function recoveryItem(
     const task = {
       name,
       both: { ...study.plain, round: [move, second] },
-      isWanted: (ending: Ending) => isWanted(ending, context),
+      isWanted: (ending: WorkEnding) => isWanted(ending, context),
     };
     await new RecoverySearch(task, study, context, tried).run();
     // Hours have passed in this world.
@@ -175,7 +175,7 @@ const permissionsFor: Readonly<Record<StepFault['by'], readonly Interruption['by
 };
 
 /** The same kinds of faults on the same machines, at all steps. A regression test only looks for its own kind of end state there. */
-function itemsLike(experiment: Recovery): AgendaItem[] {
+function itemsLike(experiment: RecoveryExperiment): AgendaItem[] {
   const { faults, found, round } = experiment;
   if (round.length === 0) return [];
   const item = recoveryItem(
@@ -196,12 +196,12 @@ function itemsLike(experiment: Recovery): AgendaItem[] {
   return [{ ...item, search }];
 }
 
-const isFound = (ending: Ending, { found }: Recovery): boolean =>
+const isFound = (ending: WorkEnding, { found }: RecoveryExperiment): boolean =>
   ending.verdict === 'open' ? hasDetailsOf(found, ending) : ending.verdict === found?.verdict;
 
 /** @param shown has only been followed for a fixed time. Unless its state is known to last, another run follows the work until it is at rest */
 async function judge(
-  experiment: Recovery,
+  experiment: RecoveryExperiment,
   shown: FollowedWork,
   { system, lab }: JudgingContext,
 ): Promise<ExperimentJudgement> {
@@ -227,7 +227,7 @@ async function judge(
     };
   // What a queue does to deliver a job is only of interest if the job gets stuck.
   const isStuck = ending.verdict === 'lost' || ending.verdict === 'endless';
-  const isTelling = (step: Step) => study.isWork(step) && (isStuck || !study.lens.isBookkeeping(step));
+  const isTelling = (step: WorkStep) => study.isWork(step) && (isStuck || !study.lens.isBookkeeping(step));
   const steps = shown.steps.filter(
     (step) => isTelling(step) || shown.strikes.some(({ atUs }) => atUs === step.atUs),
   );
@@ -240,7 +240,7 @@ async function judge(
   return { ...judgementOf(experiment, violation), omissions };
 }
 
-const hasDetailsOf = (found: Recovery['found'], ending: Ending | undefined): boolean =>
+const hasDetailsOf = (found: RecoveryExperiment['found'], ending: WorkEnding | undefined): boolean =>
   found !== undefined &&
   ending !== undefined &&
   `${causeOf(ending)?.identity?.details}` === `${found.details}`;

@@ -7,14 +7,14 @@ import { distinctBy, groupBy, maxBy } from '../../../check/collections.ts';
 import type { Interruption } from '../../../engine/scenario/interruption.ts';
 import type { Machines } from '../../../engine/scenario/machines/spec.ts';
 import type { StepFault } from '../../end-states.ts';
-import type { Step } from './steps.ts';
+import type { WorkStep } from './steps.ts';
 import { isInBackground, isVisible, nameKeyOf } from './steps.ts';
 import type { FollowedWork } from './work.ts';
 
 /** Of the steps with one name, as in a loop, only this many are broken. */
 export const alikeMax = 8;
 
-export interface Permissions {
+export interface AllowedFaults {
   /** The faults that may strike a machine. */
   allowed(host: string): readonly Interruption['by'][];
   readonly machines: Machines;
@@ -23,7 +23,7 @@ export interface Permissions {
 type Way = readonly [by: StepFault['by'], when: 'before' | 'after'];
 
 /** @param before the step of the work that has come before it */
-function waysFor(step: Step, before: Step | undefined, { allowed, machines }: Permissions): Way[] {
+function waysFor(step: WorkStep, before: WorkStep | undefined, { allowed, machines }: AllowedFaults): Way[] {
   const { kind, host, server, changes } = step;
   const onCaller = (by: Interruption['by']) => allowed(host).includes(by);
   const onCallee = (by: Interruption['by']) => allowed(server).includes(by);
@@ -71,9 +71,9 @@ function waysFor(step: Step, before: Step | undefined, { allowed, machines }: Pe
  * @param steps all steps since the last fault, since they decide the number of each
  */
 export function faultsFor(
-  chosen: readonly Step[],
-  steps: readonly Step[],
-  permissions: Permissions,
+  chosen: readonly WorkStep[],
+  steps: readonly WorkStep[],
+  permissions: AllowedFaults,
 ): StepFault[] {
   const byName = groupBy(steps, nameKeyOf);
   const faults = chosen.flatMap((step, at) => {
@@ -101,8 +101,8 @@ export function faultsFor(
 }
 
 /** The faults that come before any work: each open connection is reset, and each program starts again so that its attempts to connect can fail. */
-export function idleFaultsFor({ connections, steps }: FollowedWork, { allowed }: Permissions): StepFault[] {
-  const mayReset = ({ host, server }: Step) =>
+export function idleFaultsFor({ connections, steps }: FollowedWork, { allowed }: AllowedFaults): StepFault[] {
+  const mayReset = ({ host, server }: WorkStep) =>
     [host, server].some((end) => allowed(end).includes('disconnect'));
   const resets = [...groupBy(connections.filter(mayReset), nameKeyOf).values()].flatMap((alike) =>
     alike.map(
@@ -133,7 +133,11 @@ export function idleFaultsFor({ connections, steps }: FollowedWork, { allowed }:
 }
 
 /** The steps after the last fault of a run that occur more often than without it: the first of each kind, and each attempt to connect. */
-export function addedSteps(work: readonly Step[], usual: readonly Step[], later: readonly Step[]): Step[] {
+export function addedSteps(
+  work: readonly WorkStep[],
+  usual: readonly WorkStep[],
+  later: readonly WorkStep[],
+): WorkStep[] {
   const [now, before] = [work, usual].map((steps) => groupBy(steps, ({ signature }) => signature));
   const surplusOf = (signature: string) =>
     (now!.get(signature)?.length ?? 0) - (before!.get(signature)?.length ?? 0);

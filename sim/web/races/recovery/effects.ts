@@ -20,17 +20,17 @@ export interface Field {
   readonly value: Scalar;
 }
 
-export interface Effect extends Pick<ShownEffect, 'place' | 'noun' | 'change' | 'owner'> {
+export interface WorkEffect extends Pick<ShownEffect, 'place' | 'noun' | 'change' | 'owner'> {
   readonly fields: readonly Field[];
   /** The change that it is a part of. Absent for what a read has shown. */
   readonly source?: Change | undefined;
 }
 
 /** Is equal for effects that differ at most in their owners. */
-export const effectKeyOf = ({ place, change, fields }: Effect): string =>
+export const effectKeyOf = ({ place, change, fields }: WorkEffect): string =>
   JSON.stringify([place, change, fields.map(({ name, role, value }) => [name, role, value])]);
 
-export const fieldOf = ({ fields }: Effect, { name, role }: Field): Field | undefined =>
+export const fieldOf = ({ fields }: WorkEffect, { name, role }: Field): Field | undefined =>
   fields.find((other) => other.name === name && other.role === role);
 
 /** The items that remain if each of `others` takes away one with its key. */
@@ -47,7 +47,7 @@ export function without<T>(items: readonly T[], others: readonly T[], keyOf: (it
 export const isPlainText = ({ store, after }: Change): boolean =>
   store === 'file' && typeof parsed(Object(after).text, false) !== 'object';
 
-export function effectsOfChange(source: Change, ignore: readonly string[]): Effect[] {
+export function effectsOfChange(source: Change, ignore: readonly string[]): WorkEffect[] {
   const { store, key = {} } = source;
   const place = generalPlace(source.place, store);
   const [before, after] = sidesOf(source, ignore);
@@ -87,7 +87,7 @@ export function effectsOfChange(source: Change, ignore: readonly string[]): Effe
 }
 
 /** What a read shows that it does not show without the work. */
-export function effectsOfRead(usual: Call, call: Call, ignore: readonly string[]): Effect[] {
+export function effectsOfRead(usual: Call, call: Call, ignore: readonly string[]): WorkEffect[] {
   return effectsWithin(routeTextOf(call), outputOf(usual, ignore), outputOf(call, ignore));
 }
 
@@ -95,11 +95,11 @@ export const outputOf = (call: Call, ignore: readonly string[]): unknown =>
   answerIn(call, { consistency: 'relaxed', ignore });
 
 /** Each element of a list, or of a map whose names are ids, is an effect of its own. All other fields together are one. */
-function effectsWithin(place: string, before: unknown, after: unknown): Effect[] {
+function effectsWithin(place: string, before: unknown, after: unknown): WorkEffect[] {
   const [old, now] = [partsOf(before), partsOf(after)];
   const entry =
-    (change: Effect['change']) =>
-    (fields: readonly Field[]): Effect => ({ place, noun: 'entry', change, fields });
+    (change: WorkEffect['change']) =>
+    (fields: readonly Field[]): WorkEffect => ({ place, noun: 'entry', change, fields });
   const elements = [
     ...without(now.elements, old.elements, JSON.stringify).map(entry('added')),
     ...without(old.elements, now.elements, JSON.stringify).map(entry('removed')),

@@ -9,21 +9,21 @@ import { endStateKind, hiddenValue, passes, stepFaultsText } from '../../end-sta
 import type { Route, WebBugKind } from '../../evidence.ts';
 import { routeText, serialEquivalenceCheck } from '../../evidence.ts';
 import { roughly } from '../judge/violation.ts';
-import type { Effect, Field } from './effects.ts';
+import type { Field, WorkEffect } from './effects.ts';
 import { effectKeyOf, fieldOf, without } from './effects.ts';
-import type { State } from './lens.ts';
-import type { Step } from './steps.ts';
+import type { WorkState } from './lens.ts';
+import type { WorkStep } from './steps.ts';
 import { changedIn, generalPlace, isActivity } from './steps.ts';
-import type { Judged } from './verdicts.ts';
+import type { JudgedState } from './verdicts.ts';
 import type { FollowedWork } from './work.ts';
 
 /** How some work has ended. */
-export interface Ending extends Judged {
+export interface WorkEnding extends JudgedState {
   readonly route: Route;
-  readonly state: State;
-  readonly usual: State;
-  /** As in `Progress`. */
-  readonly recurring: readonly Step[];
+  readonly state: WorkState;
+  readonly usual: WorkState;
+  /** As in `WorkSoFar`. */
+  readonly recurring: readonly WorkStep[];
 }
 
 const bugKinds: Partial<Record<EndVerdict, WebBugKind>> = {
@@ -50,18 +50,18 @@ const valueTextOf = ({ role, value }: Field): string =>
 const fieldTextOf = (field: Field): string =>
   field.value === hiddenValue ? `${field.name} set` : `${field.name} ${valueTextOf(field)}`;
 
-const recurringText = ({ caller, step }: Step): string =>
+const recurringText = ({ caller, step }: WorkStep): string =>
   `${caller} keeps sending "${step.replace(/….*/, '…')}"`;
 
 /** The step that says most about a loop: one that fails, or else a call. */
-const loopStepIn = (recurring: readonly Step[]): Step | undefined =>
+const loopStepIn = (recurring: readonly WorkStep[]): WorkStep | undefined =>
   maxBy(
     recurring.toSorted((left, right) => (left.signature < right.signature ? -1 : 1)),
     ({ access, kind }) => 2 * Number(access?.error !== undefined) + Number(kind === 'call'),
   );
 
 /** A line for each way in which a state differs from the usual one, and the values of the effects that have no usual counterpart. */
-function differencesOf({ state, usual }: Ending): { lines: string[]; values: Record<string, string> } {
+function differencesOf({ state, usual }: WorkEnding): { lines: string[]; values: Record<string, string> } {
   const missing = without(usual.effects, state.effects, effectKeyOf);
   const values: Record<string, string> = {};
   const surplus = without(state.effects, usual.effects, effectKeyOf).sort((left, right) =>
@@ -73,7 +73,7 @@ function differencesOf({ state, usual }: Ending): { lines: string[]; values: Rec
     if (usual.effects.some((other) => effectKeyOf(other) === key))
       return `${place} has the same ${noun} again`;
     const times = alike.length > 1 ? ', more than once' : '';
-    const differing = (other: Effect) => [
+    const differing = (other: WorkEffect) => [
       ...fields.filter((field) => field.value !== fieldOf(other, field)?.value).map(fieldTextOf),
       ...other.fields.flatMap((field) =>
         fieldOf(effect, field) ? [] : `no ${change === 'changed' ? 'new ' : ''}${field.name}`,
@@ -115,9 +115,9 @@ function differencesOf({ state, usual }: Ending): { lines: string[]; values: Rec
 }
 
 /** Which of several owners have the unusual effects, and which the usual ones. */
-function ownerLinesOf({ effects }: State, usual: State): string[] {
+function ownerLinesOf({ effects }: WorkState, usual: WorkState): string[] {
   const keys = new Set(usual.effects.map(effectKeyOf));
-  const linesOf = (all: readonly Effect[]) =>
+  const linesOf = (all: readonly WorkEffect[]) =>
     [
       ...groupBy(
         all.filter(({ owner }) => owner),
@@ -133,7 +133,7 @@ function ownerLinesOf({ effects }: State, usual: State): string[] {
 }
 
 /** Undefined if the ending passes. */
-export function causeOf(ending: Ending): Cause | undefined {
+export function causeOf(ending: WorkEnding): Cause | undefined {
   const { verdict, route, state, recurring } = ending;
   if (passes(verdict)) return undefined;
   const loop = loopStepIn(recurring);
@@ -159,7 +159,7 @@ export function causeOf(ending: Ending): Cause | undefined {
 }
 
 export function endStateOf(
-  { told, effects }: State,
+  { told, effects }: WorkState,
   verdict: EndVerdict,
   faults: readonly StepFault[],
 ): EndState {
@@ -174,7 +174,7 @@ export function endStateOf(
 
 /** @param shown the run that a report shows, with only the steps that belong to the work */
 export function violationOf(
-  ending: Ending,
+  ending: WorkEnding,
   faults: readonly StepFault[],
   shown: FollowedWork,
   restUs: number,
@@ -197,7 +197,7 @@ export function violationOf(
   };
 }
 
-function messageOf(ending: Ending, occasion: string, rest: string): string {
+function messageOf(ending: WorkEnding, occasion: string, rest: string): string {
   const { verdict, telling, recurring, state } = ending;
   const request = `${state.told.length > 1 ? 'one of two ' : ''}${routeText(ending.route)}`;
   const differences = differencesOf(ending).lines.slice(0, 4).join(', and ');
@@ -224,19 +224,19 @@ function messageOf(ending: Ending, occasion: string, rest: string): string {
 const alikeMax = 3;
 
 function tellingSteps(
-  { verdict, telling, recurring }: Ending,
+  { verdict, telling, recurring }: WorkEnding,
   { steps, strikes }: FollowedWork,
 ): EndStateEvidence['steps'] {
   const places =
     verdict === 'repeated'
       ? telling.flatMap(({ source }) => (source ? generalPlace(source.place, source.store) : []))
       : [];
-  const isStruck = (step: Step) => strikes.some(({ atUs }) => atUs === step.atUs);
+  const isStruck = (step: WorkStep) => strikes.some(({ atUs }) => atUs === step.atUs);
   const groups = groupBy(
     steps.filter((step) => step.access && (isActivity(step) || isStruck(step))),
     ({ caller, step }) => `${caller} ${step}`,
   );
-  const roleOf = (step: Step, at: number) => {
+  const roleOf = (step: WorkStep, at: number) => {
     if (at > 0 && step.signature === loopStepIn(recurring)?.signature) return 'retried';
     if (
       at > 0 &&

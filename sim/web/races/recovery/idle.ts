@@ -5,14 +5,14 @@ import type { CallingLine } from '../../../engine/world/programs/accesses.ts';
 import type { Change } from '../../../engine/world/programs/changes.ts';
 import { sequenceOf } from '../experiment.ts';
 import type { Lab } from '../lab/lab.ts';
-import type { Step } from './steps.ts';
+import type { WorkStep } from './steps.ts';
 import { changedIn, generalPlace } from './steps.ts';
-import type { Following, Progress, Recovery } from './work.ts';
+import type { Following, RecoveryExperiment, WorkSoFar } from './work.ts';
 import { followWork, lullUs } from './work.ts';
 
 export interface IdleSystem {
   /** The first step with each signature. */
-  readonly steps: readonly Step[];
+  readonly steps: readonly WorkStep[];
   readonly changes: readonly Change[];
   /** The tables and keys in which programs look for work. */
   readonly polled: ReadonlySet<string>;
@@ -22,15 +22,15 @@ export interface IdleSystem {
   readonly packages: readonly string[];
 }
 
-const placesOf = ({ access }: Step): string[] =>
+const placesOf = ({ access }: WorkStep): string[] =>
   access === undefined
     ? []
     : [...access.reads, ...access.writes].map((place) => generalPlace(place, access.store));
 
-const callersOf = ({ access }: Step): CallingLine[] => access?.remote?.callers?.() ?? [];
-const isOfUser = (step: Step): boolean => callersOf(step).some(({ quoted }) => !quoted);
+const callersOf = ({ access }: WorkStep): CallingLine[] => access?.remote?.callers?.() ?? [];
+const isOfUser = (step: WorkStep): boolean => callersOf(step).some(({ quoted }) => !quoted);
 /** The packages of one scope count as one. */
-const packagesBehind = (step: Step): string[] =>
+const packagesBehind = (step: WorkStep): string[] =>
   callersOf(step).flatMap(({ file }) => /.*node_modules[\\/]([^\\/]+)/.exec(file)?.[1] ?? []);
 
 /** Finding out who has asked for a statement is slow, so it is only done for the first few of a kind. */
@@ -38,7 +38,7 @@ const askedMax = 4;
 
 /** Watches a system from a fresh start. */
 export async function watchIdle(lab: Lab, forUs: number): Promise<IdleSystem> {
-  const experiment: Recovery = { ...sequenceOf([]), kind: 'recovery', faults: [] };
+  const experiment: RecoveryExperiment = { ...sequenceOf([]), kind: 'recovery', faults: [] };
   const wait: Following['wait'] = async ({ bench, look }) => {
     await bench.sleep(forUs + lullUs);
     return look();
@@ -53,7 +53,7 @@ export async function watchIdle(lab: Lab, forUs: number): Promise<IdleSystem> {
   );
 }
 
-export function idleSystemOf({ steps, changes }: Pick<Progress, 'steps' | 'changes'>): IdleSystem {
+export function idleSystemOf({ steps, changes }: Pick<WorkSoFar, 'steps' | 'changes'>): IdleSystem {
   const groups = [...groupBy(steps, ({ signature }) => signature).values()];
   const asked = groups.flatMap((group) =>
     group.filter(({ access }) => access?.remote?.callers).slice(0, askedMax),
@@ -76,9 +76,9 @@ export function idleSystemOf({ steps, changes }: Pick<Progress, 'steps' | 'chang
  */
 export function librariesIn(
   { ofPackages, packages }: IdleSystem,
-  usual: Progress,
+  usual: WorkSoFar,
 ): (change: Change) => string | undefined {
-  const isOfLibrary = (step: Step) => packagesBehind(step).some((name) => packages.includes(name));
+  const isOfLibrary = (step: WorkStep) => packagesBehind(step).some((name) => packages.includes(name));
   const writes = usual.steps.filter((step) => step.changes && callersOf(step).length > 0);
   const ofUser = writes
     .filter((step) => isOfUser(step) && !isOfLibrary(step))
@@ -87,7 +87,7 @@ export function librariesIn(
     const steps = writes.filter(({ access }) => changedIn(access!).includes(place));
     return steps.length > 0 && steps.every((step) => !isOfUser(step) && isOfLibrary(step));
   };
-  const own = [
+  const libraryPlaces = [
     ...ofPackages,
     ...distinctBy(writes.flatMap(({ access }) => changedIn(access!))).filter(isOnlyOfPackages),
   ];
@@ -101,7 +101,7 @@ export function librariesIn(
     if (ofUser.includes(place) && !ofPackages.includes(place)) return undefined;
     const prefix = prefixes.find((start) => place.startsWith(start));
     if (prefix !== undefined) return `${prefix}*`;
-    return own.includes(place) || schemas.includes(schemaOf(change) ?? '') ? place : undefined;
+    return libraryPlaces.includes(place) || schemas.includes(schemaOf(change) ?? '') ? place : undefined;
   };
 }
 

@@ -13,7 +13,7 @@ import { changedPart, ignoreEntriesFor, isIgnored } from '../judge/result.ts';
 import type { Call } from '../observation.ts';
 import { hasSucceeded, statusOf } from '../observation.ts';
 import type { Omission } from '../results.ts';
-import type { Effect, Field } from './effects.ts';
+import type { Field, WorkEffect } from './effects.ts';
 import {
   effectKeyOf,
   effectsOfChange,
@@ -28,22 +28,22 @@ import type { IdleSystem } from './idle.ts';
 import { librariesIn } from './idle.ts';
 import { Masks } from './masks.ts';
 import { withOwners } from './owners.ts';
-import type { Step } from './steps.ts';
+import type { WorkStep } from './steps.ts';
 import { changedIn, generalPlace, isInBackground, nameKeyOf, withoutIds } from './steps.ts';
-import type { Progress } from './work.ts';
+import type { WorkSoFar } from './work.ts';
 
 export const [success, noSuccess] = ['success', 'no success'];
 
-export interface State {
+export interface WorkState {
   /** As in `EndState`. */
   readonly told: readonly string[];
-  readonly effects: readonly Effect[];
+  readonly effects: readonly WorkEffect[];
 }
 
 export interface LensBasis {
   readonly idle: IdleSystem;
   /** One piece of work without a fault. */
-  readonly usual: Progress;
+  readonly usual: WorkSoFar;
   /** What the reads show without any work. */
   readonly reads: readonly Call[];
   readonly others: OtherRequests;
@@ -89,13 +89,13 @@ export class Lens {
     return [...this.#omissions.values()];
   }
 
-  stateOf(progress: Progress): State {
+  stateOf(progress: WorkSoFar): WorkState {
     const { usual } = this.#basis;
     const usualEffects = this.#effectsIn(usual).map((effect) => this.masks.apply(effect));
     const raw = this.#effectsIn(progress);
     const masked = raw.map((effect) => this.#withoutRetryNotes(this.#masked(effect), usualEffects, progress));
     const order = distinctBy(usual.steps.flatMap(({ access }) => (access ? changedIn(access) : [])));
-    const rankOf = ({ source }: Effect) =>
+    const rankOf = ({ source }: WorkEffect) =>
       (source && order.indexOf(generalPlace(source.place, source.store)) + 1) || order.length + 1;
     const effects = this.#withoutCopies(withOwners(raw, masked, order), raw);
     return {
@@ -105,7 +105,7 @@ export class Lens {
   }
 
   /** The effects and answers with all their values, from which `masks` can learn. */
-  valuesIn(progress: Progress): Effect[] {
+  valuesIn(progress: WorkSoFar): WorkEffect[] {
     return [
       ...this.#effectsIn(progress),
       ...progress.calls.filter(hasSucceeded).map((call) => this.#answerIn(call)),
@@ -113,14 +113,14 @@ export class Lens {
   }
 
   /** What the libraries have stored, without any ids, numbers or times. It shows whether they still have something to do. */
-  bookkeepingIn(progress: Progress): string[] {
+  bookkeepingIn(progress: WorkSoFar): string[] {
     const changes = progress.changes.filter((change) => this.#libraryOf(change) && !expiresSoon(change));
     const effects = changes.flatMap((change) => this.#ofLibrary(change)).map(outlineOf);
     return distinctBy(effects.filter((outline) => !this.#ambient.has(outline))).sort();
   }
 
   /** Whether a step changes nothing but the data of libraries. */
-  isBookkeeping({ access }: Step): boolean {
+  isBookkeeping({ access }: WorkStep): boolean {
     const changeIn = (place: string) =>
       this.#basis.usual.changes.find((change) => change.place === place) ?? { store: access!.store, place };
     const places = access?.remote?.changed ?? [];
@@ -128,7 +128,7 @@ export class Lens {
   }
 
   /** The jobs that the request usually queues, but not this time. One that is due tomorrow leaves no other trace within a run. */
-  unqueuedIn(progress: Progress): Effect[] {
+  unqueuedIn(progress: WorkSoFar): WorkEffect[] {
     const { usual } = this.#basis;
     if (without(this.bookkeepingIn(usual), this.bookkeepingIn(progress), String).length === 0) return [];
     const ofRequest = usual.steps.filter(
@@ -146,7 +146,7 @@ export class Lens {
     return distinctBy(libraries).map((place) => ({ place, noun: 'entry', change: 'added', fields: [] }));
   }
 
-  #effectsIn(progress: Progress): Effect[] {
+  #effectsIn(progress: WorkSoFar): WorkEffect[] {
     const { ignore, reads } = this.#basis;
     const stored = progress.changes.flatMap((change) => {
       if (isIgnored(change.place, ignore) || this.#isRoutine(change)) return [];
@@ -159,7 +159,7 @@ export class Lens {
       }
       return this.#showsLibraries && !expiresSoon(change) ? this.#ofLibrary(change) : [];
     });
-    const isAmbient = (effect: Effect) => this.#ambient.has(outlineOf(effect));
+    const isAmbient = (effect: WorkEffect) => this.#ambient.has(outlineOf(effect));
     for (const { place } of stored.filter(isAmbient)) this.#omit('ambient', place);
     return [
       ...stored.filter((effect) => !isAmbient(effect)),
@@ -168,7 +168,7 @@ export class Lens {
   }
 
   /** Which keys a library has made or removed, and the single words in its rows, such as the state of a job. */
-  #ofLibrary(source: Change): Effect[] {
+  #ofLibrary(source: Change): WorkEffect[] {
     const { place, store, before, after } = source;
     if (isSql(source)) {
       const isWord = ({ name, value }: Field) =>
@@ -194,7 +194,7 @@ export class Lens {
     return true;
   }
 
-  #masked(effect: Effect): Effect {
+  #masked(effect: WorkEffect): WorkEffect {
     const masked = this.masks.apply(effect);
     for (const [at, { name, value }] of masked.fields.entries())
       if (value !== effect.fields[at]!.value) this.#omit('varying', effect.place, name);
@@ -205,7 +205,11 @@ export class Lens {
    * A new row in a table that a worker polls is a job, and may record its attempts: in a count that is usually 0 or 1, and in the text of an
    * error. Such fields get their usual values.
    */
-  #withoutRetryNotes(effect: Effect, usualEffects: readonly Effect[], { steps }: Progress): Effect {
+  #withoutRetryNotes(
+    effect: WorkEffect,
+    usualEffects: readonly WorkEffect[],
+    { steps }: WorkSoFar,
+  ): WorkEffect {
     const { place, change, noun } = effect;
     const usual = usualEffects.find((other) => other.place === place && other.change === change);
     if (usual === undefined || change !== 'added' || noun !== 'row' || !this.#basis.idle.polled.has(place))
@@ -234,7 +238,7 @@ export class Lens {
    * HTTP declares that a second PUT or DELETE has no further effect. A second copy of a message in a stream that a worker polls has none
    * by itself, either: what counts is what the worker makes of it.
    */
-  #withoutCopies(effects: readonly Effect[], raw: readonly Effect[]): Effect[] {
+  #withoutCopies(effects: readonly WorkEffect[], raw: readonly WorkEffect[]): WorkEffect[] {
     const identityOf = (at: number) => {
       const { noun, place, source, fields } = raw[at]!;
       if (noun === 'call' && ['PUT', 'DELETE'].includes(Object(source!.after).method))
@@ -250,7 +254,7 @@ export class Lens {
     });
   }
 
-  #answerIn(call: Call): Effect {
+  #answerIn(call: Call): WorkEffect {
     return {
       place: call.operation.f,
       noun: 'entry',
@@ -264,8 +268,8 @@ export class Lens {
     if (!hasSucceeded(call)) return noSuccess;
     const usualCall = this.#basis.usual.calls[0]!;
     const [answer, usual] = [call, usualCall].map((each) => this.masks.apply(this.#answerIn(each))) as [
-      Effect,
-      Effect,
+      WorkEffect,
+      WorkEffect,
     ];
     const unusual = answer.fields.filter(
       (field) =>
@@ -286,7 +290,7 @@ export class Lens {
 }
 
 /** An effect without its ids, numbers and times. */
-export const outlineOf = (effect: Effect): string =>
+export const outlineOf = (effect: WorkEffect): string =>
   effectKeyOf({
     ...effect,
     fields: effect.fields.map((field) => ({

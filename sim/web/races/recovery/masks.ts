@@ -3,12 +3,13 @@
 import { groupBy } from '../../../check/collections.ts';
 import { hiddenValue } from '../../end-states.ts';
 import { isTime } from '../judge/times.ts';
-import type { Effect, Field, Scalar } from './effects.ts';
+import type { Field, Scalar, WorkEffect } from './effects.ts';
 import { withoutIds } from './steps.ts';
 
 const uuidsAndDates = /[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}|\d{4}-\d\d-\d\d([T ][\d:.]+Z?)?/gi;
 
-const columnOf = ({ place }: Effect, { name, role }: Field): string => JSON.stringify([place, name, role]);
+const columnOf = ({ place }: WorkEffect, { name, role }: Field): string =>
+  JSON.stringify([place, name, role]);
 
 export class Masks {
   /** For each column that two runs have had: how much of its values has differed. */
@@ -21,7 +22,7 @@ export class Masks {
   }
 
   /** Whether it is known for all values of some effects if they vary. */
-  knows(effects: readonly Effect[]): boolean {
+  knows(effects: readonly WorkEffect[]): boolean {
     return [...this.#columnsIn(effects).keys()].every((column) => this.#varying.has(column));
   }
 
@@ -29,7 +30,7 @@ export class Masks {
    * Learns from two runs that should have the same values. What is known about a column stays, so that no state changes its name.
    * @param isSameCourse false if the runs have taken other steps. Their statuses may then differ, too, and must not be hidden
    */
-  learn(effects: readonly Effect[], others: readonly Effect[], isSameCourse = true): void {
+  learn(effects: readonly WorkEffect[], others: readonly WorkEffect[], isSameCourse = true): void {
     const theirs = this.#columnsIn(others);
     for (const [column, values] of this.#columnsIn(effects)) {
       if (this.#varying.has(column)) continue;
@@ -46,7 +47,7 @@ export class Masks {
     }
   }
 
-  apply(effect: Effect): Effect {
+  apply(effect: WorkEffect): WorkEffect {
     const masked = (field: Field): Scalar => {
       const [value, varying = 'nothing'] = [
         this.#general(field.value),
@@ -58,7 +59,7 @@ export class Masks {
     return { ...effect, fields: effect.fields.map((field) => ({ ...field, value: masked(field) })) };
   }
 
-  #columnsIn(effects: readonly Effect[]): Map<string, string[]> {
+  #columnsIn(effects: readonly WorkEffect[]): Map<string, string[]> {
     const cells = effects
       .flatMap((effect) =>
         effect.fields.map((field) => ({

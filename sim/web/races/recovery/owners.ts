@@ -4,7 +4,7 @@
  */
 
 import { groupBy } from '../../../check/collections.ts';
-import type { Effect } from './effects.ts';
+import type { WorkEffect } from './effects.ts';
 import { effectKeyOf } from './effects.ts';
 
 /**
@@ -14,11 +14,11 @@ import { effectKeyOf } from './effects.ts';
  * @param order the places in the order in which the work usually changes them
  */
 export function withOwners(
-  raw: readonly Effect[],
-  masked: readonly Effect[],
+  raw: readonly WorkEffect[],
+  masked: readonly WorkEffect[],
   order: readonly string[],
-): Effect[] {
-  const keyOf = ({ source, change }: Effect) =>
+): WorkEffect[] {
+  const keyOf = ({ source, change }: WorkEffect) =>
     (change === 'added' && Object.entries(source?.key ?? {})) || [];
   const keyed = raw.filter((effect) => keyOf(effect).length === 1);
   const table = order.find((place) => keyed.some((effect) => effect.place === place));
@@ -26,7 +26,7 @@ export function withOwners(
   if (roots.length < 2) return [...masked];
   const [keyName] = keyOf(roots[0]!)[0]!;
   const ids = roots.map((root) => String(keyOf(root)[0]![1]));
-  const rootOf = (effect: Effect, at: number) => {
+  const rootOf = (effect: WorkEffect, at: number) => {
     if (roots.includes(effect)) return roots.indexOf(effect);
     // Sequences run in step, so a row's own number says nothing.
     const references = effect.fields.filter(
@@ -49,7 +49,7 @@ export function withOwners(
 }
 
 /** For each owner, a text that is equal for owners with the same effects. */
-export function groupKeysOf(effects: readonly Effect[]): Map<number, string> {
+export function groupKeysOf(effects: readonly WorkEffect[]): Map<number, string> {
   const groups = groupBy(
     effects.filter(({ owner }) => owner !== undefined),
     ({ owner }) => owner!,

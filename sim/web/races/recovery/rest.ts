@@ -4,9 +4,9 @@
  */
 
 import { addTo } from '../../../check/collections.ts';
-import type { Step } from './steps.ts';
+import type { WorkStep } from './steps.ts';
 import { isActivity } from './steps.ts';
-import type { Progress, RunningWork } from './work.ts';
+import type { RunningWork, WorkSoFar } from './work.ts';
 import { lullUs, sleepUntil } from './work.ts';
 
 /**
@@ -17,20 +17,20 @@ const repetitionsMin = { slow: 10, fast: 20_000, known: 50 };
 
 export interface RestRule {
   /** False for the steps that the system also takes without any work. */
-  isWork(step: Step): boolean;
+  isWork(step: WorkStep): boolean;
   /** The signatures of the steps that have never ended in earlier runs. */
   readonly endless: ReadonlySet<string>;
   readonly restUs: number;
   /** After how long a silence the state is looked at. */
   readonly lookUs: number;
   /** How long a silence must last in a state. 0 if an earlier run has shown that nothing follows it. */
-  silenceUsIn(progress: Progress): number;
+  silenceUsIn(progress: WorkSoFar): number;
 }
 
 /** Waits until a system is at rest, or has shown that it never will be. */
-export async function awaitRest({ bench, saboteur, look }: RunningWork, rule: RestRule): Promise<Progress> {
+export async function awaitRest({ bench, saboteur, look }: RunningWork, rule: RestRule): Promise<WorkSoFar> {
   const { world } = bench.run;
-  const bySignature = new Map<string, Step[]>();
+  const bySignature = new Map<string, WorkStep[]>();
   let [activeUs, known] = [world.nowUs, 0];
   let silence: { readonly fromUs: number; readonly forUs: number } | undefined;
   for (;;) {
@@ -54,8 +54,8 @@ export async function awaitRest({ bench, saboteur, look }: RunningWork, rule: Re
 }
 
 /** The last of each kind of step that keeps coming back. Empty as long as the work may still end. */
-function recurringIn(groups: readonly (readonly Step[])[], { endless, restUs }: RestRule): Step[] {
-  const isEndless = (steps: readonly Step[]) => {
+function recurringIn(groups: readonly (readonly WorkStep[])[], { endless, restUs }: RestRule): WorkStep[] {
+  const isEndless = (steps: readonly WorkStep[]) => {
     const [first, last] = [steps[0]!, steps.at(-1)!];
     const pace =
       last.atUs - first.atUs > 3 * restUs ? 'slow' : endless.has(first.signature) ? 'known' : 'fast';
@@ -74,7 +74,7 @@ export async function awaitTime(
   { bench, saboteur, look }: RunningWork,
   forUs: number,
   patienceUs: number,
-): Promise<Progress> {
+): Promise<WorkSoFar> {
   const { world } = bench.run;
   const sentUs = world.nowUs;
   const isPatient = () => world.nowUs < Math.max(sentUs, saboteur.endUs) + patienceUs;

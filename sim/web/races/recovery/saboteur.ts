@@ -4,12 +4,12 @@ import { getOrCreate } from '../../../check/collections.ts';
 import type { Run } from '../../../engine/run/build.ts';
 import { interruptionLabel } from '../../../engine/run/drivers/interruptions.ts';
 import type { Access, PendingResult } from '../../../engine/world/programs/accesses.ts';
-import type { Attempt, OpenedConnection } from '../../../engine/world/programs/attempts.ts';
+import type { OpenedConnection, OutgoingAttempt } from '../../../engine/world/programs/attempts.ts';
 import type { StepFault } from '../../end-states.ts';
 import { stepFaultEvent } from '../../end-states.ts';
 import type { Bench } from '../lab/bench.ts';
 import { programsIn } from '../lab/bench.ts';
-import type { Step, StepName } from './steps.ts';
+import type { StepName, WorkStep } from './steps.ts';
 import { nameKeyOf, stepNameOf, stepOf } from './steps.ts';
 
 /**
@@ -28,7 +28,7 @@ const lengthsUs: Readonly<Record<StepFault['by'], number>> = {
 /** A program counts as starting for this much longer than the whole system has needed. */
 const startSlackUs = 1_000_000;
 
-type Ends = Pick<Step, 'host' | 'server'>;
+type Ends = Pick<WorkStep, 'host' | 'server'>;
 
 export interface Strike {
   readonly fault: StepFault;
@@ -38,7 +38,7 @@ export interface Strike {
 }
 
 export class Saboteur {
-  readonly steps: Step[] = [];
+  readonly steps: WorkStep[] = [];
   readonly strikes: Strike[] = [];
   /** When the faults so far are over. */
   endUs = 0;
@@ -46,7 +46,7 @@ export class Saboteur {
   restartedUs = 0;
   /** The operations whose steps are no part of the work. */
   isBystander: (access: Access) => boolean = () => false;
-  onStep: (step: Step) => void = () => {};
+  onStep: (step: WorkStep) => void = () => {};
   /** Is called just after the first fault has struck. */
   onStrike: () => void = () => {};
   readonly stop: () => void;
@@ -90,7 +90,7 @@ export class Saboteur {
   }
 
   /** The connections that programs have open to other machines, as steps. */
-  get connections(): (Step & OpenedConnection)[] {
+  get connections(): (WorkStep & OpenedConnection)[] {
     return this.#world.programs.attempts.connections.flatMap((connection) => {
       const step = this.#stepOfConnection(connection);
       return step === undefined ? [] : { ...connection, ...step };
@@ -128,7 +128,7 @@ export class Saboteur {
     if (step.changes === !this.#next?.isRead && this.#isDue(step, 'after')) this.#strike(step, result);
   }
 
-  #attempted(attempt: Attempt, request: PendingResult): void {
+  #attempted(attempt: OutgoingAttempt, request: PendingResult): void {
     if (this.#next?.when === 'before' && this.#isDue(this.#nameOf(attempt, attempt.summary), 'before'))
       this.#strike(attempt, request);
   }
@@ -146,14 +146,14 @@ export class Saboteur {
     else if (this.#isDue(step, 'after')) this.#strike(step, greeting);
   }
 
-  #stepOfConnection({ host, socket }: OpenedConnection): Step | undefined {
+  #stepOfConnection({ host, socket }: OpenedConnection): WorkStep | undefined {
     const server = this.#world.machines[socket.to]!.id;
     return server !== host && this.#isProgram(host)
       ? this.#plainStep('connection', { host, server }, 'connect')
       : undefined;
   }
 
-  #plainStep(kind: Step['kind'], ends: Ends, summary: string): Step {
+  #plainStep(kind: WorkStep['kind'], ends: Ends, summary: string): WorkStep {
     const name = this.#nameOf(ends, summary);
     return { ...name, ...ends, kind, atUs: this.#world.nowUs, changes: false, signature: nameKeyOf(name) };
   }
@@ -166,7 +166,7 @@ export class Saboteur {
     };
   }
 
-  #note(step: Step): void {
+  #note(step: WorkStep): void {
     this.steps.push(step);
     this.onStep(step);
   }

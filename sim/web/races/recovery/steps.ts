@@ -8,7 +8,7 @@ import { hiddenValue } from '../../end-states.ts';
 
 export type StepName = Pick<StepFault, 'caller' | 'callee' | 'step'>;
 
-export interface Step extends StepName {
+export interface WorkStep extends StepName {
   /** `local` is an access to a file or to SQLite. */
   readonly kind: 'statement' | 'call' | 'local' | 'connection' | 'response';
   /** The machines of its caller and its callee. */
@@ -53,7 +53,7 @@ export const nameKeyOf = ({ caller, callee, step }: StepName): string => `${call
 export const changedIn = (access: Access): string[] =>
   (access.remote?.changed ?? changedBy([access])).map((place) => generalPlace(place, access.store));
 
-export function stepOf(access: Access, name: StepName): Step {
+export function stepOf(access: Access, name: StepName): WorkStep {
   const { host, store, remote, atUs, error, task, isCommit = false } = access;
   const changed = [...new Set(changedIn(access))].sort();
   return {
@@ -68,12 +68,12 @@ export function stepOf(access: Access, name: StepName): Step {
   };
 }
 
-export const isInBackground = ({ access }: Step): boolean =>
+export const isInBackground = ({ access }: WorkStep): boolean =>
   access !== undefined && access.task.operation === undefined;
 
 /** Whether others can see a change as soon as the step is carried out. */
-export const isVisible = ({ changes, access }: Step): boolean => changes && publishes(access!);
+export const isVisible = ({ changes, access }: WorkStep): boolean => changes && publishes(access!);
 
 /** Whether a step keeps a system from being at rest, unless the idle system takes it, too. */
-export const isActivity = ({ changes, kind, access }: Step): boolean =>
+export const isActivity = ({ changes, kind, access }: WorkStep): boolean =>
   changes || kind === 'call' || (kind === 'statement' && access!.error !== undefined);

@@ -11,20 +11,20 @@ import type { Lab } from '../lab/lab.ts';
 import { valuesOf } from '../moves.ts';
 import { hasSucceeded, isUnserved, routeOf } from '../observation.ts';
 import type { TestedSystem } from '../system.ts';
-import type { Effect } from './effects.ts';
+import type { WorkEffect } from './effects.ts';
 import { effectKeyOf, without } from './effects.ts';
-import type { Ending } from './findings.ts';
+import type { WorkEnding } from './findings.ts';
 import type { IdleSystem } from './idle.ts';
 import { leaseUsOn, watchIdle } from './idle.ts';
-import type { State } from './lens.ts';
+import type { WorkState } from './lens.ts';
 import { Lens, noSuccess, outlineOf } from './lens.ts';
 import { Masks } from './masks.ts';
 import { awaitRest } from './rest.ts';
-import type { Step } from './steps.ts';
+import type { WorkStep } from './steps.ts';
 import { changedIn, isActivity, isVisible, nameKeyOf } from './steps.ts';
-import type { References } from './verdicts.ts';
+import type { ReferenceStates } from './verdicts.ts';
 import { effectsKeyOf, isSumOfTwo, judgeState } from './verdicts.ts';
-import type { FollowedWork, Following, Progress, Recovery } from './work.ts';
+import type { FollowedWork, Following, RecoveryExperiment, WorkSoFar } from './work.ts';
 import { followWork, lullUs, restUsOf } from './work.ts';
 
 /** How many moments of the usual course are looked at. */
@@ -40,7 +40,7 @@ class IdleSystems extends Map<number, IdleSystem> {}
 
 /** The study of an experiment's first piece of work. It is only made once for a seed. */
 export async function studyOf(
-  experiment: Recovery,
+  experiment: RecoveryExperiment,
   system: TestedSystem,
   lab: Lab,
   others: OtherRequests,
@@ -53,7 +53,15 @@ export async function studyOf(
   const key = JSON.stringify([state, move.client, move.f, Object.entries(values).sort()]);
   if (!studies.has(key)) {
     if (!idles.has(restUs)) idles.set(restUs, await watchIdle(lab, restUs));
-    const plain: Recovery = { kind: 'recovery', state, round: [move], probes, settleUs, reads, faults: [] };
+    const plain: RecoveryExperiment = {
+      kind: 'recovery',
+      state,
+      round: [move],
+      probes,
+      settleUs,
+      reads,
+      faults: [],
+    };
     const study = new Study(plain, idles.get(restUs)!, restUs, system.ignore);
     await study.prepare(lab, others);
     studies.set(key, study);
@@ -70,34 +78,34 @@ interface Playing extends Omit<Following, 'wait'> {
 /** What two pieces of work do without a fault. */
 interface Pair {
   readonly usual: FollowedWork;
-  readonly complete: References['complete'];
+  readonly complete: ReferenceStates['complete'];
   /** Hides the values in which the two pieces differ. */
   readonly masks: Masks;
 }
 
 export class Study {
   /** One piece of work without a fault. */
-  readonly plain: Recovery;
+  readonly plain: RecoveryExperiment;
   readonly idle: IdleSystem;
   readonly restUs: number;
   /** These three are set by `prepare`. */
   usual!: FollowedWork;
   lens!: Lens;
-  #references!: References;
+  #references!: ReferenceStates;
   readonly #ignore: readonly string[];
   readonly #idleSignatures: Set<string>;
   readonly #endless = new Set<string>();
   /** The keys of the states after which nothing has happened for a whole `restUs`. */
   readonly #final = new Set<string>();
   /** The effects at each moment of the usual course. */
-  #stages: Effect[] = [];
+  #stages: WorkEffect[] = [];
   /** The states that single pieces have left so far. */
-  readonly #singles = new Map<string, State>();
+  readonly #singles = new Map<string, WorkState>();
   #pair: Pair | undefined;
   /** For how long the idle system has been watched. */
   #idleUs: number;
 
-  constructor(plain: Recovery, idle: IdleSystem, restUs: number, ignore: readonly string[]) {
+  constructor(plain: RecoveryExperiment, idle: IdleSystem, restUs: number, ignore: readonly string[]) {
     [this.plain, this.idle, this.restUs, this.#ignore] = [plain, idle, restUs, ignore];
     this.#idleUs = restUs;
     this.#idleSignatures = new Set(idle.steps.map(({ signature }) => signature));
@@ -106,7 +114,7 @@ export class Study {
   async prepare(lab: Lab, others: OtherRequests): Promise<void> {
     const { plain, idle, restUs } = this;
     const isBare = plain.state.length === 0 && !plain.reads?.length;
-    const nothing: Progress = isBare
+    const nothing: WorkSoFar = isBare
       ? { calls: [], changes: [], probes: [], steps: [], strikes: [], recurring: [] }
       : await this.#play({ ...plain, round: [] }, lab, () => restUs, { isCold: true });
     // What the requests of the state keep going is no part of this work.
@@ -152,7 +160,7 @@ export class Study {
   }
 
   /** Learns what two pieces of work do. Resolves with undefined if the second one does not succeed. */
-  async pairUp({ round }: Recovery, lab: Lab): Promise<FollowedWork | undefined> {
+  async pairUp({ round }: RecoveryExperiment, lab: Lab): Promise<FollowedWork | undefined> {
     if (this.#pair === undefined) {
       const both = { ...this.plain, round: round.map(unscheduled) };
       const usual = await this.follow(both, lab, true);
@@ -169,7 +177,7 @@ export class Study {
   }
 
   /** Whether a step belongs to the work, rather than to the idle system or to what the scenario ignores. */
-  isWork = (step: Step): boolean => {
+  isWork = (step: WorkStep): boolean => {
     if (step.access === undefined) return true;
     const places = step.access.remote?.changed ?? step.access.writes;
     return (
@@ -178,13 +186,13 @@ export class Study {
     );
   };
 
-  workIn({ steps }: Progress): Step[] {
+  workIn({ steps }: WorkSoFar): WorkStep[] {
     return steps.filter(this.isWork);
   }
 
   /** Follows an experiment until it is at rest. Only the first run that reaches a state waits to see that nothing follows. */
-  async follow(experiment: Recovery, lab: Lab, isCold = false): Promise<FollowedWork> {
-    const silenceUsIn = (progress: Progress) => {
+  async follow(experiment: RecoveryExperiment, lab: Lab, isCold = false): Promise<FollowedWork> {
+    const silenceUsIn = (progress: WorkSoFar) => {
       if (this.isFinal(progress)) return 0;
       const places = experiment.faults.length > 0 ? progress.changes.map(({ place }) => place) : [];
       return this.restUs + leaseUsOn(places, this.idle);
@@ -209,12 +217,12 @@ export class Study {
   }
 
   /** Whether a state has been seen to last. */
-  isFinal(progress: Progress): boolean {
+  isFinal(progress: WorkSoFar): boolean {
     return this.#final.has(this.#keyOf(progress));
   }
 
   /** Undefined if two pieces of work have each ended as a single one can. Those need `pairUp` first. */
-  endingOf(work: Progress): Ending | undefined {
+  endingOf(work: WorkSoFar): WorkEnding | undefined {
     const { calls, recurring } = work;
     const pair = calls.length > 1 ? this.#pair! : undefined;
     const state = this.lens.stateOf(work);
@@ -222,7 +230,7 @@ export class Study {
       ? {
           ...this.#references,
           complete: pair.complete,
-          isOnTheWay: (effect: Effect) => this.#isOnTheWay(effect, pair.masks),
+          isOnTheWay: (effect: WorkEffect) => this.#isOnTheWay(effect, pair.masks),
         }
       : this.#references;
     const common = { route: routeOf(calls[0]!), state, usual: references.complete[0], recurring };
@@ -239,8 +247,8 @@ export class Study {
     return { ...common, usual, verdict: hasSucceeded(first) ? 'lost' : 'partial', telling: unqueued };
   }
 
-  #isExplained(state: State, { masks, complete }: Pair): boolean {
-    const general = ({ told, effects }: State): State => ({
+  #isExplained(state: WorkState, { masks, complete }: Pair): boolean {
+    const general = ({ told, effects }: WorkState): WorkState => ({
       told,
       effects: effects.map((effect) => masks.apply(effect)),
     });
@@ -249,7 +257,7 @@ export class Study {
       without([...single, ...single], general(both).effects, effectKeyOf),
     );
     const singles = [...this.#singles.values()];
-    const repeats = (some: State, references: References) =>
+    const repeats = (some: WorkState, references: ReferenceStates) =>
       judgeState(some, references, false).verdict === 'repeated';
     // The masks also hide how much two pieces have added to one number.
     if (
@@ -261,12 +269,12 @@ export class Study {
   }
 
   /** What varies in a row that the work only has for a while may have been learnt since, so the masks are applied again. */
-  #isOnTheWay(effect: Effect, masks = this.lens.masks): boolean {
-    const keyOf = (some: Effect) => effectKeyOf(masks.apply(this.lens.masks.apply(some)));
+  #isOnTheWay(effect: WorkEffect, masks = this.lens.masks): boolean {
+    const keyOf = (some: WorkEffect) => effectKeyOf(masks.apply(this.lens.masks.apply(some)));
     return this.#stages.some((stage) => stage.place === effect.place && keyOf(stage) === keyOf(effect));
   }
 
-  #hasReacted(work: Progress): boolean {
+  #hasReacted(work: WorkSoFar): boolean {
     const usual = new Set(this.usual.steps.filter(({ changes }) => changes).map(nameKeyOf));
     const places = this.#stages.map(({ place }) => place);
     return this.workIn(work).some(
@@ -277,17 +285,17 @@ export class Study {
     );
   }
 
-  #noteSingle(state: State): void {
+  #noteSingle(state: WorkState): void {
     getOrCreate(this.#singles, `${state.told} ${effectsKeyOf(state.effects)}`, () => state);
   }
 
-  #noteEnd(work: Progress): void {
+  #noteEnd(work: WorkSoFar): void {
     for (const { signature } of work.recurring) this.#endless.add(signature);
     if (work.recurring.length === 0) this.#final.add(this.#keyOf(work));
   }
 
   /** What decides whether anything follows a state. A usual command that is missing may be an acknowledgement, which the data of a stream does not show. */
-  #keyOf(progress: Progress): string {
+  #keyOf(progress: WorkSoFar): string {
     const taken = new Set(progress.steps.filter(({ changes }) => changes).map(nameKeyOf));
     const missing = this.workIn(this.usual).filter(
       (step) => step.changes && step.access!.store === 'redis' && !taken.has(nameKeyOf(step)),
@@ -303,7 +311,7 @@ export class Study {
   /** A recovery may take longer than the idle system was watched, and so meet a job that runs every hour anyway. */
   async #ruleOutIdleChanges(work: FollowedWork, lab: Lab): Promise<void> {
     const [fromUs, toUs] = work.periodUs;
-    const isStrange = ({ place }: Effect) => this.#stages.every((stage) => stage.place !== place);
+    const isStrange = ({ place }: WorkEffect) => this.#stages.every((stage) => stage.place !== place);
     // In an older world, the state is reached again from a fresh start first.
     if (fromUs > this.restUs || toUs < 1.2 * this.#idleUs || !this.lens.stateOf(work).effects.some(isStrange))
       return;
@@ -314,7 +322,7 @@ export class Study {
   }
 
   /** Plays an experiment once more in another world, to see which of its values vary. */
-  async #learnValues(experiment: Recovery, work: FollowedWork, lab: Lab): Promise<void> {
+  async #learnValues(experiment: RecoveryExperiment, work: FollowedWork, lab: Lab): Promise<void> {
     const again = await this.#playLike(experiment, work, lab, elsewhere);
     const [first, second] = [work, again].map((run) =>
       distinctBy(
@@ -329,14 +337,19 @@ export class Study {
   }
 
   /** Follows an experiment until it looks as an earlier run does, or has been silent for longer than that run ever was. */
-  #playLike(experiment: Recovery, model: FollowedWork, lab: Lab, inTurn?: InTurn): Promise<FollowedWork> {
-    const outlinesIn = (progress: Progress) =>
+  #playLike(
+    experiment: RecoveryExperiment,
+    model: FollowedWork,
+    lab: Lab,
+    inTurn?: InTurn,
+  ): Promise<FollowedWork> {
+    const outlinesIn = (progress: WorkSoFar) =>
       this.lens
         .valuesIn({ ...progress, calls: [] })
         .map(outlineOf)
         .sort()
         .join();
-    const silenceUsIn = (progress: Progress) =>
+    const silenceUsIn = (progress: WorkSoFar) =>
       outlinesIn(progress) === outlinesIn(model) ? 0 : lullUs + 2 * this.activeUsOf(model);
     return this.#play(experiment, lab, silenceUsIn, {
       isCold: inTurn !== undefined,
@@ -351,9 +364,9 @@ export class Study {
   }
 
   #play(
-    experiment: Recovery,
+    experiment: RecoveryExperiment,
     lab: Lab,
-    silenceUsIn: (progress: Progress) => number,
+    silenceUsIn: (progress: WorkSoFar) => number,
     { isCold, inTurn, lookUs = lullUs, ...hooks }: Playing,
   ): Promise<FollowedWork> {
     const rule = { isWork: this.isWork, endless: this.#endless, restUs: this.restUs, lookUs, silenceUsIn };
@@ -368,7 +381,7 @@ export class Study {
 }
 
 /** The calls that have taken effect although their caller saw them fail, and that it has not made again yet. A timer may still do so. */
-function callsInDoubt({ strikes, steps }: Progress): string[] {
+function callsInDoubt({ strikes, steps }: WorkSoFar): string[] {
   return strikes.flatMap(({ fault }) => {
     const made = steps.filter(
       (step) => step.kind === 'call' && step.changes && nameKeyOf(step) === nameKeyOf(fault),

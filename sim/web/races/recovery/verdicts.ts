@@ -2,37 +2,41 @@
 
 import { groupBy } from '../../../check/collections.ts';
 import type { EndVerdict } from '../../end-states.ts';
-import type { Effect } from './effects.ts';
+import type { WorkEffect } from './effects.ts';
 import { effectKeyOf, fieldOf, without } from './effects.ts';
-import type { State } from './lens.ts';
+import type { WorkState } from './lens.ts';
 import { noSuccess, success } from './lens.ts';
 
-export interface References {
+export interface ReferenceStates {
   /** The states that the work leaves without a fault. Two pieces may leave several, depending on when the second is sent. */
-  readonly complete: readonly [State, ...State[]];
+  readonly complete: readonly [WorkState, ...WorkState[]];
   /** The effects that the passing of time has without the work. */
-  readonly nothing: readonly Effect[];
+  readonly nothing: readonly WorkEffect[];
   /** Whether the work has an effect at some moment of its usual course, if only for a while. */
-  isOnTheWay(effect: Effect): boolean;
+  isOnTheWay(effect: WorkEffect): boolean;
   /** Whether the work is usually finished before its response. A success then promises all of its effects. */
   readonly isSynchronous: boolean;
 }
 
-export interface Judged {
+export interface JudgedState {
   readonly verdict: EndVerdict;
   /** The effects that are repeated or missing. */
-  readonly telling: readonly Effect[];
+  readonly telling: readonly WorkEffect[];
 }
 
-const ownedKeyOf = (effect: Effect): string => `${effectKeyOf(effect)} ${effect.owner}`;
+const ownedKeyOf = (effect: WorkEffect): string => `${effectKeyOf(effect)} ${effect.owner}`;
 
 /** Is equal for the same effects in any order. */
-export const effectsKeyOf = (effects: readonly Effect[]): string => effects.map(ownedKeyOf).sort().join();
+export const effectsKeyOf = (effects: readonly WorkEffect[]): string => effects.map(ownedKeyOf).sort().join();
 
 /** @param hasReacted whether a program has changed the application's data in a way that it does not without the fault */
-export function judgeState({ told, effects }: State, references: References, hasReacted: boolean): Judged {
+export function judgeState(
+  { told, effects }: WorkState,
+  references: ReferenceStates,
+  hasReacted: boolean,
+): JudgedState {
   const { complete, nothing, isOnTheWay, isSynchronous } = references;
-  const equals = (others: readonly Effect[]) => effectsKeyOf(others) === effectsKeyOf(effects);
+  const equals = (others: readonly WorkEffect[]) => effectsKeyOf(others) === effectsKeyOf(effects);
   if (complete.some((state) => equals(state.effects))) return { verdict: 'complete', telling: [] };
   const usual = complete[0].effects;
   const missing = without(usual, effects, effectKeyOf);
@@ -51,8 +55,12 @@ export function judgeState({ told, effects }: State, references: References, has
 }
 
 /** One of each effect that has happened more often than usual. A call that is usually not made at all, such as a refund, may be made once. */
-function repeatedIn(effects: readonly Effect[], usual: readonly Effect[], pieces: number): Effect[] {
-  const mostPerOwner = (alike: readonly Effect[]) =>
+function repeatedIn(
+  effects: readonly WorkEffect[],
+  usual: readonly WorkEffect[],
+  pieces: number,
+): WorkEffect[] {
+  const mostPerOwner = (alike: readonly WorkEffect[]) =>
     Math.max(0, ...[...groupBy(alike, ({ owner }) => owner).values()].map(({ length }) => length));
   return [...groupBy(effects, effectKeyOf)].flatMap(([key, alike]) => {
     const [effect, normal] = [alike[0]!, usual.filter((other) => effectKeyOf(other) === key)];
@@ -66,7 +74,7 @@ function repeatedIn(effects: readonly Effect[], usual: readonly Effect[], pieces
 }
 
 /** Whether an effect only differs from the usual one in numbers that further pieces of work would have added. */
-function isMultiple(effect: Effect, usual: Effect, pieces: number): boolean {
+function isMultiple(effect: WorkEffect, usual: WorkEffect, pieces: number): boolean {
   if (
     effect.place !== usual.place ||
     effect.change !== usual.change ||
@@ -89,11 +97,11 @@ function isMultiple(effect: Effect, usual: Effect, pieces: number): boolean {
  * @param shared the keys of the effects that two pieces only have once, such as a change of the same row
  */
 export function isSumOfTwo(
-  { told, effects }: State,
-  singles: readonly State[],
+  { told, effects }: WorkState,
+  singles: readonly WorkState[],
   shared: ReadonlySet<string>,
 ): boolean {
-  const keyOf = (all: readonly Effect[]) =>
+  const keyOf = (all: readonly WorkEffect[]) =>
     all
       .map(effectKeyOf)
       .filter((key, at, keys) => !shared.has(key) || keys.indexOf(key) === at)
@@ -105,7 +113,7 @@ export function isSumOfTwo(
       ({ owner }) => owner,
     ).values(),
   ];
-  const holds = (single: State, group: readonly Effect[]) =>
+  const holds = (single: WorkState, group: readonly WorkEffect[]) =>
     without(group, single.effects, effectKeyOf).length === 0;
   const [firsts, seconds] = told.map((answer) => singles.filter((single) => single.told[0] === answer));
   const key = keyOf(effects);

@@ -7,12 +7,12 @@ import type { Bench, BenchedSystem, InTurn } from '../lab/bench.ts';
 import type { Call, Observed } from '../observation.ts';
 import type { Strike } from './saboteur.ts';
 import { Saboteur } from './saboteur.ts';
-import type { Step } from './steps.ts';
+import type { WorkStep } from './steps.ts';
 
 export const secondMoments = ['at-once', 'during-the-fault', 'afterwards'] as const;
 
 /** Each move of its round is a piece of work. */
-export interface Recovery extends Experiment {
+export interface RecoveryExperiment extends Experiment {
   readonly kind: 'recovery';
   /** Each waits for the one before it. */
   readonly faults: readonly StepFault[];
@@ -27,19 +27,19 @@ export interface Recovery extends Experiment {
 }
 
 /** What some work has done so far. */
-export interface Progress extends Pick<Observed, 'changes' | 'probes'> {
+export interface WorkSoFar extends Pick<Observed, 'changes' | 'probes'> {
   readonly calls: readonly Call[];
-  readonly steps: readonly Step[];
+  readonly steps: readonly WorkStep[];
   readonly strikes: readonly Strike[];
   /** The steps that keep coming back, if the work does not come to rest. */
-  readonly recurring: readonly Step[];
+  readonly recurring: readonly WorkStep[];
 }
 
-export interface FollowedWork extends Progress, Omit<Observed, 'calls'> {
+export interface FollowedWork extends WorkSoFar, Omit<Observed, 'calls'> {
   /** When its faults were over, and all requests had been sent. */
   readonly calmUs: number;
   /** The connections that were open before it began. */
-  readonly connections: readonly Step[];
+  readonly connections: readonly WorkStep[];
 }
 
 /** Work whose requests have been answered. */
@@ -47,13 +47,13 @@ export interface RunningWork {
   readonly bench: Bench;
   readonly saboteur: Saboteur;
   /** Reads the stores, and sends the reads. */
-  look(): Promise<Progress>;
+  look(): Promise<WorkSoFar>;
 }
 
 export interface Following {
   /** Resolves with the last look at the work. */
-  wait(work: RunningWork): Promise<Progress>;
-  onStep?(step: Step, bench: Bench): void;
+  wait(work: RunningWork): Promise<WorkSoFar>;
+  onStep?(step: WorkStep, bench: Bench): void;
   /** Whether the first steps know whose code has asked for them. That is slow. */
   readonly notesCallers?: boolean | undefined;
 }
@@ -72,7 +72,7 @@ export const lullUs = 35_000_000;
 const patience = 60;
 
 export async function followWork(
-  experiment: Recovery,
+  experiment: RecoveryExperiment,
   bench: Bench,
   { wait, onStep, notesCallers = false }: Following,
   inTurn?: InTurn,
@@ -88,14 +88,14 @@ export async function followWork(
   const saboteur = new Saboteur(bench, experiment.faults);
   const { connections, steps, strikes } = saboteur;
   saboteur.onStep = (step) => onStep?.(step, bench);
-  let [progress, sentUs] = [undefined as Progress | undefined, 0];
+  let [progress, sentUs] = [undefined as WorkSoFar | undefined, 0];
   const seen = await bench.record({ probes: [] }, inTurn, async () => {
     bench.slowness = inTurn?.repetition ?? 0;
     const calls = await sendPieces(experiment, bench, saboteur);
     sentUs = world.nowUs;
     saboteur.isBystander = ({ task: { operation: id } }) =>
       id !== undefined && calls.every(({ operation }) => operation.id !== id);
-    const look = async (): Promise<Progress> => {
+    const look = async (): Promise<WorkSoFar> => {
       const changes = await bench.changes();
       return { calls, changes, steps, strikes, probes: await sendReads(experiment, bench), recurring: [] };
     };
@@ -109,7 +109,11 @@ export async function followWork(
   return { ...seen, ...progress!, connections: named, calmUs: Math.max(sentUs, saboteur.endUs) };
 }
 
-async function sendPieces({ round, second }: Recovery, bench: Bench, saboteur: Saboteur): Promise<Call[]> {
+async function sendPieces(
+  { round, second }: RecoveryExperiment,
+  bench: Bench,
+  saboteur: Saboteur,
+): Promise<Call[]> {
   const struck = new Promise<void>((resolve) => {
     saboteur.onStrike = resolve;
   });
@@ -141,7 +145,7 @@ export async function sleepUntil(dueUs: () => number, bench: Bench): Promise<voi
 const sendLate = async (move: ClientMove, bench: Bench): Promise<Call> =>
   (await bench.retry(move, [1], 0)).call;
 
-async function sendReads({ reads = [] }: Recovery, bench: Bench): Promise<Call[]> {
+async function sendReads({ reads = [] }: RecoveryExperiment, bench: Bench): Promise<Call[]> {
   const calls = await bench.probe(reads);
   for (const [at, { operation }] of calls.entries())
     if (answerOf(operation) === 'rejected') calls[at] = await sendLate(reads[at]!, bench);

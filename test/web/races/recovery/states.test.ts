@@ -7,10 +7,10 @@ import { effectKeyOf } from '../../../../sim/web/races/recovery/effects.ts';
 import { causeOf } from '../../../../sim/web/races/recovery/findings.ts';
 import { idleSystemOf, leaseUsOn, librariesIn } from '../../../../sim/web/races/recovery/idle.ts';
 import { Lens } from '../../../../sim/web/races/recovery/lens.ts';
-import type { Step } from '../../../../sim/web/races/recovery/steps.ts';
+import type { WorkStep } from '../../../../sim/web/races/recovery/steps.ts';
 import { stepNameOf, stepOf } from '../../../../sim/web/races/recovery/steps.ts';
 import { judgeState } from '../../../../sim/web/races/recovery/verdicts.ts';
-import type { Progress } from '../../../../sim/web/races/recovery/work.ts';
+import type { WorkSoFar } from '../../../../sim/web/races/recovery/work.ts';
 import { Routine } from '../../../../sim/web/races/survey/routine.ts';
 
 const row = (table: string, id: number, fields: object): Change => ({
@@ -37,7 +37,7 @@ const call = (method: string, path: string): Change => ({
   after: { method, path, body: {} },
 });
 
-function stepOn({ store, place }: Change, summary = 'write', caller?: 'package' | 'user'): Step {
+function stepOn({ store, place }: Change, summary = 'write', caller?: 'package' | 'user'): WorkStep {
   const callers =
     caller && (() => [{ file: 'queue.js', line: 1, ...(caller === 'package' && { quoted: [] }) }]);
   const remote = { server: 'db', summary, changed: [place], callers };
@@ -54,7 +54,7 @@ function stepOn({ store, place }: Change, summary = 'write', caller?: 'package' 
 }
 
 /** @param answer the body of a success, or else `undefined` */
-function workOf(changes: Change[], answer: object | undefined): Progress {
+function workOf(changes: Change[], answer: object | undefined): WorkSoFar {
   const operation = {
     f: 'order',
     returnUs: 1,
@@ -69,7 +69,7 @@ function workOf(changes: Change[], answer: object | undefined): Progress {
 interface Case {
   /** What the work leaves without a fault, given the first id of each sequence. */
   readonly usual?: (id: number) => Change[];
-  readonly polls?: Step[];
+  readonly polls?: WorkStep[];
   readonly ambient?: Change[];
   readonly answer?: object | 'none';
   readonly isSynchronous?: boolean;
@@ -78,7 +78,7 @@ interface Case {
 
 const paid = (id: number) => [order(id, 'paid'), charge(id, id)];
 
-const lensFor = (usual: Progress, { polls = [], ambient = [] }: Case) =>
+const lensFor = (usual: WorkSoFar, { polls = [], ambient = [] }: Case) =>
   new Lens({
     idle: idleSystemOf({ steps: polls, changes: ambient }),
     usual,
@@ -100,7 +100,7 @@ function judge(
     hasReacted = false,
   }: Case = {},
 ) {
-  const [first, second] = [1, 1001].map((id) => workOf(usual(id), { ok: true })) as [Progress, Progress];
+  const [first, second] = [1, 1001].map((id) => workOf(usual(id), { ok: true })) as [WorkSoFar, WorkSoFar];
   const lens = lensFor(first, { polls, ambient });
   lens.masks.learn(lens.valuesIn(first), lens.valuesIn(second));
   const [complete, state] = [
