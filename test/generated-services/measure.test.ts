@@ -3,7 +3,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import type { Severity } from '../../sim/check/index.ts';
+import type { EndState, ShownEffect } from '../../sim/web/end-states.ts';
 import { evidenceOf } from '../../sim/web/races/judge/violation.ts';
+import { features } from './catalogue/features.ts';
 import { measure } from './measure.ts';
 import { judge, type Outcome, type ReportedViolation } from './outcome.ts';
 import { isTooHigh, ratesOf, summaryOf } from './rates.ts';
@@ -56,6 +58,102 @@ describe('the outcome of a sweep', () => {
     ['skerry does not start', 'likes:row-lock', 1, [], 'unfinished'],
   ])('if %s', (_, name, exitCode, violations, outcome) => {
     expect(judge(labelOf(parseSpec(name)), exitCode, violations).outcome).toBe(outcome);
+  });
+});
+
+describe('end states', () => {
+  const row = (table: string, fields = {}, change: ShownEffect['change'] = 'added'): ShownEffect => ({
+    place: `db/${table}`,
+    noun: 'row',
+    change,
+    fields,
+    count: 1,
+  });
+  const call = (feature: string, action: string): ShownEffect => ({
+    place: `provider POST /${feature}`,
+    noun: 'call',
+    change: 'added',
+    fields: { action },
+    count: 1,
+  });
+  const stateOf = (effects: ShownEffect[], told = 'no success'): EndState => ({
+    told: [told],
+    effects,
+    verdict: 'open',
+    faults: [],
+  });
+  const [charge, voided] = [call('trip', 'charge'), call('trip', 'void')];
+  const room = row('trip_hotel', { rooms: '-1' }, 'changed');
+  const cancelled = row('trip', { status: 'cancelled' });
+  const booked = [row('trip', { status: 'confirmed' }), room, charge];
+  const failing = (
+    effects: ShownEffect[],
+    told?: string,
+    usual = booked,
+    route = '/trip/book',
+  ): ReportedViolation => ({
+    message: `POST ${route} ends in another state`,
+    evidence: {
+      type: 'end-state',
+      usual: stateOf(usual, 'success'),
+      state: stateOf(effects, told),
+      operations: [],
+      steps: [],
+    },
+  });
+  const open = (...args: Parameters<typeof failing>) => ({ ...failing(...args), isOpen: true });
+  const refunded = open([cancelled, charge, voided]);
+  const stillCharged = open([cancelled, charge]);
+  const unexpected = open([], 'success', [row('reminder')], '/reminder/schedule');
+  const onlyLogged = failing([row('ops_access')]);
+  const versioned = failing([charge, room, row('trip', { status: 'confirmed', changes: '3' })], 'success');
+  const [correct, defective] = ['trip:void-then-cancel', 'trip:void-if-charged'];
+  const outcomeOf = (name: string, exitCode: number, violations: ReportedViolation[], ...more: string[]) =>
+    judge(
+      labelOf(parseSpec(`${name}@crashes`)),
+      exitCode,
+      violations,
+      ['open-end-states', ...more].map((type) => ({ type })),
+    ).outcome;
+
+  test.each<[string, string, number, ReportedViolation[], Outcome]>([
+    ['the owner accepts all of a correct service', correct, 2, [refunded], 'passed'],
+    ['the owner rejects one of a correct service', correct, 2, [refunded, stillCharged], 'inconclusive'],
+    ['the owner accepts all of a defective service', defective, 2, [refunded], 'false pass'],
+    ['the owner rejects one of a defective service', defective, 2, [refunded, stillCharged], 'found'],
+    ['the rejected one is of another feature', `${correct},likes:none`, 2, [stillCharged], 'inconclusive'],
+    ['the owner expects none', 'reminder:mark-then-perform', 2, [unexpected], 'inconclusive'],
+    ['an acceptable one fails', correct, 1, [failing([cancelled])], 'false alarm'],
+    ['only a table of noise is left', defective, 1, [refunded, onlyLogged], 'other finding'],
+    ['only a column of noise differs', defective, 1, [versioned], 'other finding'],
+    ['noise fails, but the owner sees the defect', defective, 1, [onlyLogged, stillCharged], 'found'],
+    ['a success leaves nothing but noise', defective, 1, [failing([row('ops_access')], 'success')], 'found'],
+    ['a call is repeated', defective, 1, [failing([...booked, charge])], 'found'],
+  ])('if %s', (_, name, exitCode, violations, outcome) => {
+    expect(outcomeOf(name, exitCode, violations)).toBe(outcome);
+  });
+
+  test('the owner cannot settle a sweep that is also inconclusive for another reason', () => {
+    expect(outcomeOf(correct, 2, [refunded], 'never-succeeded')).toBe('inconclusive');
+  });
+
+  const delivered = [
+    row('rental', { status: 'delivered' }),
+    call('rental', 'charge'),
+    call('rental', 'deliver'),
+  ];
+  test.each<[string, string, ShownEffect[], ShownEffect]>([
+    ['trip', 'a room that is kept', [cancelled, voided], room],
+    ['rental', 'a second charge', delivered, call('rental', 'charge')],
+    [
+      'payout',
+      'a second refund',
+      [row('payout', { status: 'returned' })],
+      row('payout_wallet', { cents: '+30' }, 'changed'),
+    ],
+  ])('the owner of %s objects to %s', (feature, _, right, extra) => {
+    expect(features[feature]!.accepts?.(stateOf(right))).toBe(true);
+    expect(features[feature]!.accepts?.(stateOf([...right, extra]))).toBe(false);
   });
 });
 

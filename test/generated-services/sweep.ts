@@ -38,8 +38,11 @@ interface Report {
   readonly results?: readonly {
     readonly notCompared?: readonly Omission[];
   }[];
-  readonly findings?: readonly { readonly violations: readonly ReportedViolation[] }[];
-  readonly sweeps?: readonly { readonly reasons: readonly unknown[] }[];
+  readonly findings?: readonly {
+    readonly violations: readonly ReportedViolation[];
+    readonly isOpen?: boolean;
+  }[];
+  readonly sweeps?: readonly { readonly reasons: readonly { readonly type: string }[] }[];
 }
 
 /** `--seeds` only limits the random runs that follow the experiments. */
@@ -62,15 +65,19 @@ export async function sweep(
   });
   const [times, [exitCode]] = await Promise.all([text(shell.stdout), once(shell, 'close')]);
   const { results = [], findings = [], sweeps = [] } = exitCode <= 2 ? reportIn(folder) : {};
+  const reasons = sweeps.flatMap((each) => each.reasons);
   const label = labelOf(spec);
   const { outcome, violation } = judge(
     label,
     exitCode,
-    findings.flatMap(({ violations }) => violations.slice(0, 1)),
+    findings.flatMap(({ violations, isOpen }) =>
+      violations.slice(0, 1).map((first) => ({ ...first, isOpen })),
+    ),
+    reasons,
   );
   const headlines: Partial<Record<Outcome, string>> = {
     unfinished: exitCode === 124 ? `no verdict within ${limitSeconds} s` : `exit code ${exitCode}`,
-    inconclusive: JSON.stringify(sweeps.flatMap(({ reasons }) => reasons)),
+    inconclusive: JSON.stringify(reasons),
   };
   if (isRight(outcome)) rmSync(folder, { recursive: true });
   return {

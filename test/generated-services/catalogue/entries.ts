@@ -2,6 +2,7 @@
  * The kinds of entries in the catalogue. Their code is JavaScript as text, which `../program.ts` puts together. It may use `sql`,
  * `Conflict`, and everything in `library.ts`.
  */
+import type { EndState } from '../../../sim/web/end-states.ts';
 
 export type Deployment = 'crashes' | 'replicas';
 
@@ -111,6 +112,8 @@ export interface Feature {
   readonly unfitFor?: readonly Deployment[];
   /** The invariant that the hammer checks. skerry never sees it. */
   holds(aftermath: Aftermath): Promise<boolean>;
+  /** Whether the owner of the service would accept an end state that skerry leaves open. Without it, the owner expects none. */
+  accepts?(state: EndState): boolean;
 }
 
 /**

@@ -5,6 +5,7 @@ import { jobs } from './features/jobs.ts';
 import { money } from './features/money.ts';
 import { outsidePostgres } from './features/outside-postgres.ts';
 import { rankings } from './features/rankings.ts';
+import { sagas } from './features/sagas.ts';
 import { sequelize } from './features/sequelize.ts';
 import { updates } from './features/updates.ts';
 
@@ -17,4 +18,5 @@ export const features: Readonly<Record<string, Feature>> = {
   ...money,
   ...accounts,
   ...rankings,
+  ...sagas,
 };
