@@ -63,6 +63,13 @@ function Sweep({ sweep }: { readonly sweep: PageSweep }) {
         </ol>
       )}
       {seeds > outcomes.length && <p class="faint">and {counted(seeds - outcomes.length, 'more seed')}</p>}
+      {sweep.endStates.map((summary) => (
+        <section key={summary.title} aria-label={summary.title}>
+          <h3>{summary.title}</h3>
+          <EndStates grid={summary} />
+          <p class="faint">{summary.about}.</p>
+        </section>
+      ))}
       {findings.length > 0 && (
         <ul>
           {findings.map((finding) => (
@@ -85,13 +92,6 @@ function Sweep({ sweep }: { readonly sweep: PageSweep }) {
       ))}
       {advice.map((text) => (
         <p key={text}>{text}</p>
-      ))}
-      {sweep.endStates.map((summary) => (
-        <section key={summary.title} aria-label={summary.title}>
-          <h3>{summary.title}</h3>
-          <EndStates grid={summary} />
-          <p class="faint">{summary.about}.</p>
-        </section>
       ))}
       {table.length > 0 && <RouteTable routes={table} />}
       {sweep.unexecuted && <Unexecuted files={sweep.unexecuted} />}

@@ -56,23 +56,25 @@ export function endStateSummaries({ sweep: { outcomes }, findings, scenario }: R
     .flatMap(({ methodResults }) => methodResults?.endStates ?? [])
     .filter(({ states }) => states.length > 0);
   const lacksModel = scenario.workload.model === undefined;
-  return [...groupBy(tables, ({ request, states }) => JSON.stringify([request, states[0]])).values()].map(
-    (alike) => {
-      const states = distinctBy(
-        alike.flatMap((table) => table.states),
-        ({ finding, told, effects }) => finding ?? [told, effects],
-      );
-      const { columns, rows } = gridOf(states);
-      return {
-        title: `End states of ${alike[0]!.route}`,
-        about:
-          aboutText(alike[0]!) +
-          (lacksModel ? '. Only the invariants judge them; to have each one judged, add model: self' : ''),
-        columns,
-        rows: rows.map((row, at) => withStanding(row, states[at]!, findings)),
-      };
-    },
-  );
+  return [
+    ...groupBy(tables, ({ request, variant, states }) =>
+      JSON.stringify([request, variant, states[0]]),
+    ).values(),
+  ].map((alike) => {
+    const states = distinctBy(
+      alike.flatMap((table) => table.states),
+      ({ finding, told, effects }) => finding ?? [told, effects],
+    );
+    const { columns, rows } = gridOf(states);
+    return {
+      title: `End states of ${alike[0]!.route} ${alike[0]!.variant ?? ''}`.trimEnd(),
+      about:
+        aboutText(alike[0]!) +
+        (lacksModel ? '. Only the invariants judge them; to have each one judged, add model: self' : ''),
+      columns,
+      rows: rows.map((row, at) => withStanding(row, states[at]!, findings)),
+    };
+  });
 }
 
 /** Whether two findings are end states of the same route with the same verdict. */

@@ -85,6 +85,8 @@ export interface EndStateTable {
   readonly request: string;
   /** Such as `POST /orders`. */
   readonly route: string;
+  /** If the work of the route can go several ways without a fault, what has chosen this one, such as `with card "declined"`. */
+  readonly variant?: string;
   /** The first one is that without a fault. */
   readonly states: readonly EndState[];
   /** How many runs have had one fault, a second one during the recovery, and two pieces of work. */

@@ -98,7 +98,7 @@ function differsOnlyInNoise({ rows, finalRead, wrongPlace, differences, changes 
 
 /** Whether the work would be complete or undone, were it not for the data of noise. */
 function endsOnlyInOtherNoise({ usual, state }: EndStateEvidence): boolean {
-  if (state.verdict === 'restless') return false;
+  if (state.verdict === 'endless') return false;
   const successes = state.told.filter((answer) => answer !== 'no success');
   const effects = effectsWithoutNoise(state);
   if (effects === '' && successes.length === 0) return true;

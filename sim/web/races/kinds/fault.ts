@@ -3,6 +3,7 @@
 import type { ClientMove, Experiment, Round } from '../experiment.ts';
 import type { Order } from '../judge/serial-runs.ts';
 import type { Observed } from '../observation.ts';
+import { withOtherListedValues } from '../recovery/variants.ts';
 import { accessCountOf } from '../survey/pairs.ts';
 import { isRetriedIn } from '../system.ts';
 import { collisionItem } from './collision.ts';
@@ -69,7 +70,9 @@ function propose(survey: SurveyResult): Proposal[] {
         ({ store, writes }) => store === 'call' && writes.length > 0,
       );
       return {
-        item: callsOut ? followedIfTorn(item, recoveryOf(meeting, profiler)) : item,
+        item: callsOut
+          ? followedIfTorn(item, recoveryOf(meeting, survey, withOtherListedValues(round[0]!, survey.moves)))
+          : item,
         rank,
         work: (3 + length) * (accessCountOf(meeting) + probes.length + workOf.freshStart),
       };

@@ -6,7 +6,7 @@ import { endVerdicts, passes, stepFaultsText } from '../../end-states.ts';
 import { routeText } from '../../evidence.ts';
 import type { ClientMove } from '../experiment.ts';
 import { unlessAbandoned } from '../lab/lab.ts';
-import { hasSucceeded, routeOf } from '../observation.ts';
+import { routeOf } from '../observation.ts';
 import type { AllowedFaults } from '../recovery/choices.ts';
 import { addedSteps, alikeMax, faultsFor, idleFaultsFor, mostVaried } from '../recovery/choices.ts';
 import type { WorkEnding } from '../recovery/findings.ts';
@@ -75,7 +75,7 @@ export class RecoverySearch {
 
   async run(): Promise<void> {
     const { plain, usual } = this.#study;
-    if (!hasSucceeded(usual.calls[0]!)) return this.#omit('unbroken');
+    if (!this.#study.hasWork(usual)) return this.#omit('unbroken');
     this.#note(plain, usual);
     // Without an end, there is no state to compare others with.
     if (usual.recurring.length > 0) this.#omit('unbroken');
@@ -287,7 +287,7 @@ export class RecoverySearch {
   }
 
   #conclude(): void {
-    const [tried, { lens, usual, restUs }] = [this.#tried, this.#study];
+    const [tried, { lens, usual, plain, restUs }] = [this.#tried, this.#study];
     const rows = [...this.#rows.values()];
     const findingOf = ({ ending }: Row) => (this.#task.isWanted(ending) ? causeOf(ending) : undefined);
     const routine = lens.omissions.flatMap(({ reason, path }) => (reason === 'routine' ? path : []));
@@ -314,6 +314,7 @@ export class RecoverySearch {
     tried.endStates.push({
       request: call.operation.f,
       route: routeText(routeOf(call)),
+      ...(plain.variant && { variant: plain.variant }),
       states,
       runs: this.#runs,
       restUs,

@@ -4,7 +4,7 @@
  */
 
 import { z } from 'zod';
-import { distinctBy } from '../../../check/collections.ts';
+import { distinctBy, groupBy } from '../../../check/collections.ts';
 import type { Interruption } from '../../../engine/scenario/interruption.ts';
 import { map, nameOf, text, whole } from '../../../engine/scenario/notation/values.ts';
 import type { StepFault } from '../../end-states.ts';
@@ -19,10 +19,10 @@ import { causeOf, violationOf } from '../recovery/findings.ts';
 import { awaitTime } from '../recovery/rest.ts';
 import type { WorkStep } from '../recovery/steps.ts';
 import { studyOf } from '../recovery/study.ts';
+import { variantNameOf, withOtherListedValues } from '../recovery/variants.ts';
 import type { FollowedWork, RecoveryExperiment } from '../recovery/work.ts';
 import { followWork, lullUs, restUsOf, secondMoments } from '../recovery/work.ts';
 import type { Meeting } from '../survey/pairs.ts';
-import type { Profiler } from '../survey/profiles.ts';
 import { courseOf } from '../survey/profiles.ts';
 import { Routine } from '../survey/routine.ts';
 import type {
@@ -64,6 +64,7 @@ export const recovery: ExperimentKind<RecoveryExperiment, FollowedWork> = {
   fields: {
     faults: z.array(stepFault).describe('the faults, each of which waits for the one before it.'),
     second: nameOf('moment', secondMoments).optional().describe('when the second request is sent.'),
+    variant: text(2000).optional().describe('what tells its request from the plainest one of the route.'),
     reads: z.array(clientMove).optional().describe('the reads that show what programs keep in their memory.'),
     shownUs: microseconds
       .optional()
@@ -98,21 +99,37 @@ export const worksIn = ({ meetings, profiler }: Pick<SurveyResult, 'meetings' | 
   );
 
 function propose(survey: SurveyResult): Proposal[] {
-  const { profiler, allowed } = survey;
+  const { profiler, moves, allowed } = survey;
   const kinds = [...profiler.lab.entries.keys()].flatMap(allowed);
   if (kinds.every((by) => by === 'late' || by === 'twice')) return [];
-  return distinctBy(worksIn(survey), ({ round, situations }) => [
-    survey.moves.signatureOf(round[0]!),
+  const works = distinctBy(worksIn(survey), ({ round, situations }) => [
+    moves.signatureOf(round[0]!),
     courseOf(situations[0]!),
-  ]).map((meeting) => ({
-    item: recoveryOf(meeting, profiler),
-    rank: meeting.rank,
-    work: usualRuns * workOf.freshStart,
-  }));
+  ]);
+  return [...groupBy(works, ({ round }) => round[0]!.f).values()].flatMap((alike) => {
+    const [first, ...others] = alike as [Meeting, ...Meeting[]];
+    const variants = withOtherListedValues(first.round[0]!, moves);
+    const isVariant = ({ state, round }: Meeting) =>
+      variants.some((move) => JSON.stringify([first.state, [move]]) === JSON.stringify([state, round]));
+    return [first, ...others.filter((meeting) => !isVariant(meeting))].map((meeting) => ({
+      item: recoveryOf(meeting, survey, meeting === first ? variants : []),
+      rank: meeting.rank,
+      work: usualRuns * workOf.freshStart,
+    }));
+  });
 }
 
-/** The item that follows the work of a single request. */
-export function recoveryOf(meeting: Meeting, profiler: Profiler): AgendaItem {
+/**
+ * The item that follows the work of a single request.
+ * @param variants the same request with other values. Those whose work goes another way are followed next
+ */
+export function recoveryOf(
+  meeting: Meeting,
+  survey: SurveyResult,
+  variants: readonly ClientMove[] = [],
+): AgendaItem {
+  const { profiler, moves } = survey;
+  const variant = variantNameOf([...meeting.state, ...meeting.round], profiler.profiles, moves);
   const { state, round, probes } = subjectOf(meeting, profiler).subject;
   // The stores show the same as any read that looks at them.
   const reads = probes.filter(
@@ -127,17 +144,20 @@ export function recoveryOf(meeting: Meeting, profiler: Profiler): AgendaItem {
     probes: [],
     settleUs: 0,
     faults: [],
+    ...(variant && { variant }),
     ...(reads.length > 0 && { reads }),
   };
   return recoveryItem(
     experiment,
     ({ verdict }, { system }) => !system.lacksModel || verdict === 'endless' || verdict === 'closed',
+    new Map(variants.map((move) => [move, recoveryOf({ ...meeting, round: [move] }, survey)])),
   );
 }
 
 function recoveryItem(
   experiment: RecoveryExperiment,
   isWanted: (ending: WorkEnding, context: SearchContext) => boolean,
+  variants: ReadonlyMap<ClientMove, AgendaItem> = new Map(),
 ): AgendaItem {
   const [move] = experiment.round as [ClientMove];
   const name = move.f;
@@ -159,6 +179,10 @@ function recoveryItem(
     await new RecoverySearch(task, study, context, tried).run();
     // Hours have passed in this world.
     lab.noteLastingEffects();
+    const further = await unlessAbandoned(study.variantsAmong([...variants.keys()], lab));
+    lab.noteLastingEffects();
+    if (further === undefined) return tried.abandoned(name, lab);
+    tried.next.push(...further.map((other) => variants.get(other)!));
     return tried;
   }
   return { name, subject: experiment, search };

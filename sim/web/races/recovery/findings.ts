@@ -15,11 +15,14 @@ import type { WorkState } from './lens.ts';
 import type { WorkStep } from './steps.ts';
 import { changedIn, generalPlace, isActivity } from './steps.ts';
 import type { JudgedState } from './verdicts.ts';
+import { effectsKeyOf } from './verdicts.ts';
 import type { FollowedWork } from './work.ts';
 
 /** How some work has ended. */
 export interface WorkEnding extends JudgedState {
   readonly route: Route;
+  /** As in `EndStateTable`. The same differences from another usual state are another end state. */
+  readonly variant?: string | undefined;
   readonly state: WorkState;
   readonly usual: WorkState;
   /** As in `WorkSoFar`. */
@@ -134,13 +137,14 @@ function ownerLinesOf({ effects }: WorkState, usual: WorkState): string[] {
 
 /** Undefined if the ending passes. */
 export function causeOf(ending: WorkEnding): Cause | undefined {
-  const { verdict, route, state, recurring } = ending;
+  const { verdict, route, variant, state, recurring } = ending;
   if (passes(verdict)) return undefined;
   const loop = loopStepIn(recurring);
   const { lines, values } = loop ? { lines: [recurringText(loop)], values: {} } : differencesOf(ending);
-  const details = [...(loop ? [] : [`the client gets ${state.told.join(', and then ')}`]), ...lines].map(
-    (line) => shortened(line, lengthsMax.line),
-  );
+  const details = [
+    ...(loop ? [] : [`${variant ? `${variant}, ` : ''}the client gets ${state.told.join(', and then ')}`]),
+    ...lines,
+  ].map((line) => shortened(line, lengthsMax.line));
   const extras = Object.values(values)
     .filter((value) => value !== hiddenValue)
     .join(', ');
@@ -199,7 +203,8 @@ export function violationOf(
 
 function messageOf(ending: WorkEnding, occasion: string, rest: string): string {
   const { verdict, telling, recurring, state } = ending;
-  const request = `${state.told.length > 1 ? 'one of two ' : ''}${routeText(ending.route)}`;
+  const request =
+    `${state.told.length > 1 ? 'one of two ' : ''}${routeText(ending.route)} ${ending.variant ?? ''}`.trimEnd();
   const differences = differencesOf(ending).lines.slice(0, 4).join(', and ');
   switch (verdict) {
     case 'endless': {
@@ -216,8 +221,18 @@ function messageOf(ending: WorkEnding, occasion: string, rest: string): string {
     case 'partial':
       return `${request} is neither finished nor undone; ${occasion}, ${differences}, and nothing tries to repair that for ${rest}`;
     default:
-      return `${request} can end in a state that has not been accepted; ${occasion}, ${differences || `the client gets ${state.told.join(' and ')}, and nothing changes`}`;
+      return `${request} can end in a state that has not been accepted; ${occasion}, ${differences || `the client gets ${state.told.join(' and ')}, and nothing changes`}${unchangedTextOf(ending)}`;
   }
+}
+
+/** A compensation that is missing shows in what is still as usual. */
+function unchangedTextOf({ state, usual }: WorkEnding): string {
+  const keyIn = ({ effects }: WorkState, place: string) =>
+    effectsKeyOf(effects.filter((effect) => effect.place === place));
+  const places = distinctBy(usual.effects.map(({ place }) => place)).filter(
+    (place) => keyIn(state, place) === keyIn(usual, place),
+  );
+  return places.length === 0 ? '' : `, but the usual effect remains in ${places.slice(0, 3).join(' and ')}`;
 }
 
 /** Of the steps with one signature, a report shows this many. */

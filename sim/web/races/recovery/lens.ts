@@ -9,7 +9,7 @@ import { isSql } from '../../../engine/world/programs/footprints.ts';
 import { hiddenValue } from '../../end-states.ts';
 import { expiresSoon } from '../judge/bookkeeping.ts';
 import type { OtherRequests } from '../judge/difference.ts';
-import { changedPart, ignoreEntriesFor, isIgnored } from '../judge/result.ts';
+import { changedPart, ignoreEntriesFor, isIgnored, sidesOf } from '../judge/result.ts';
 import type { Call } from '../observation.ts';
 import { hasSucceeded, statusOf } from '../observation.ts';
 import type { Omission } from '../results.ts';
@@ -149,7 +149,8 @@ export class Lens {
   #effectsIn(progress: WorkSoFar): WorkEffect[] {
     const { ignore, reads } = this.#basis;
     const stored = progress.changes.flatMap((change) => {
-      if (isIgnored(change.place, ignore) || this.#isRoutine(change)) return [];
+      if (isIgnored(change.place, ignore) || this.#isRoutine(change) || this.#isHistory(change, progress))
+        return [];
       const library = this.#libraryOf(change);
       if (library !== undefined) this.#omit('library', library);
       else if (expiresSoon(change)) this.#omit('expiring', generalPlace(change.place, change.store));
@@ -192,6 +193,29 @@ export class Lens {
       change.before && change.after ? Object.keys(Object(changedPart(change.before, change.after))) : [];
     for (const entry of ignoreEntriesFor(change, columns)) this.#omit('routine', entry);
     return true;
+  }
+
+  /**
+   * Whether a trigger has recorded a version of a row that the state shows anyway: the new row has all columns of that one, and is in a table
+   * that no statement names.
+   */
+  #isHistory(change: Change, { changes, steps }: WorkSoFar): boolean {
+    const [{ usual, idle, others }, { place }] = [this.#basis, change];
+    const isNamed = () =>
+      idle.polled.has(place) ||
+      others.read.includes(place) ||
+      steps.some(({ access }) => access?.writes.includes(place) || access?.reads.includes(place));
+    if (!isSql(change) || change.before !== undefined || isNamed()) return false;
+    const names = fieldsIn(sidesOf(change, [])[1]).flatMap(({ name }) => name.split('.'));
+    const written = steps.flatMap(({ access }) => access?.writes ?? []);
+    const isCopy = [...changes, ...usual.changes].some((other) => {
+      const columns = Object.keys(Object(other.after ?? other.before));
+      return (
+        written.includes(other.place) && columns.length > 1 && columns.every((name) => names.includes(name))
+      );
+    });
+    if (isCopy) this.#omit('histories', place);
+    return isCopy;
   }
 
   #masked(effect: WorkEffect): WorkEffect {

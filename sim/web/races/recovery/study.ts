@@ -3,6 +3,7 @@
 import { distinctBy, getOrCreate } from '../../../check/collections.ts';
 import { answerOf } from '../../../check/index.ts';
 import type { Change } from '../../../engine/world/programs/changes.ts';
+import type { ClientMove } from '../experiment.ts';
 import { unscheduled } from '../experiment.ts';
 import type { OtherRequests } from '../judge/difference.ts';
 import { isIgnored } from '../judge/result.ts';
@@ -21,7 +22,8 @@ import { Lens, noSuccess, outlineOf } from './lens.ts';
 import { Masks } from './masks.ts';
 import { awaitRest } from './rest.ts';
 import type { WorkStep } from './steps.ts';
-import { changedIn, isActivity, isVisible, nameKeyOf } from './steps.ts';
+import { changedIn, isActivity, isInBackground, isVisible, nameKeyOf } from './steps.ts';
+import { variantKeyOf } from './variants.ts';
 import type { ReferenceStates } from './verdicts.ts';
 import { effectsKeyOf, isSumOfTwo, judgeState } from './verdicts.ts';
 import type { FollowedWork, Following, RecoveryExperiment, WorkSoFar } from './work.ts';
@@ -45,7 +47,7 @@ export async function studyOf(
   lab: Lab,
   others: OtherRequests,
 ): Promise<Study> {
-  const { state, round, probes, settleUs, reads } = experiment;
+  const { state, round, probes, settleUs, reads, variant } = experiment;
   const [studies, idles] = [system.established.of(Studies), system.established.of(IdleSystems)];
   const [move, restUs] = [unscheduled(round[0]!), restUsOf(system, round[0]!)];
   // A confirmation has the same move, with a note of the cookies that its client has chosen.
@@ -57,6 +59,7 @@ export async function studyOf(
       kind: 'recovery',
       state,
       round: [move],
+      ...(variant && { variant }),
       probes,
       settleUs,
       reads,
@@ -216,6 +219,32 @@ export class Study {
       : 'damaged';
   }
 
+  /** Whether a run without a fault has anything to break. A refusal only has if it changes data and involves others, as a compensation does. */
+  hasWork(work: WorkSoFar): boolean {
+    const [call, steps] = [work.calls[0]!, this.workIn(work)];
+    const involvesOthers = steps.some(
+      (step) => step.kind === 'call' || (step.changes && isInBackground(step)),
+    );
+    return (
+      hasSucceeded(call) || (!isUnserved(call) && involvesOthers && steps.some(({ changes }) => changes))
+    );
+  }
+
+  /** Sends some other requests in place of the usual one, and returns one for each further variant of the work. */
+  async variantsAmong(moves: readonly ClientMove[], lab: Lab): Promise<ClientMove[]> {
+    const keyOf = (work: WorkSoFar, move: ClientMove) => {
+      const steps = this.workIn(work).filter((step) => isActivity(step) && !this.lens.isBookkeeping(step));
+      return `${hasSucceeded(work.calls[0]!)} ${variantKeyOf(steps, move)}`;
+    };
+    const byKey = new Map([[keyOf(this.usual, this.plain.round[0]!), this.plain.round[0]!]]);
+    for (const move of moves) {
+      const work = await this.#playLike({ ...this.plain, round: [move] }, this.usual, lab);
+      if (work.recurring.length > 0) lab.noteLastingEffects();
+      if (this.hasWork(work)) getOrCreate(byKey, keyOf(work, move), () => move);
+    }
+    return [...byKey.values()].slice(1);
+  }
+
   /** Whether a state has been seen to last. */
   isFinal(progress: WorkSoFar): boolean {
     return this.#final.has(this.#keyOf(progress));
@@ -233,7 +262,13 @@ export class Study {
           isOnTheWay: (effect: WorkEffect) => this.#isOnTheWay(effect, pair.masks),
         }
       : this.#references;
-    const common = { route: routeOf(calls[0]!), state, usual: references.complete[0], recurring };
+    const common = {
+      route: routeOf(calls[0]!),
+      state,
+      usual: references.complete[0],
+      recurring,
+      variant: this.plain.variant,
+    };
     if (recurring.length > 0) return { ...common, verdict: 'endless', telling: [] };
     const [first, last] = [calls[0]!, calls.at(-1)!];
     if (isUnserved(last) && last.operation.callUs! > first.operation.callUs! + this.restUs)

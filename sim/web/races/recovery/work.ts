@@ -18,6 +18,8 @@ export interface RecoveryExperiment extends Experiment {
   readonly faults: readonly StepFault[];
   /** When the second move is sent. Default: at once, which is as soon as the first has been answered. */
   readonly second?: (typeof secondMoments)[number] | undefined;
+  /** The name of its variant of the route, as in `variants.ts`. */
+  readonly variant?: string | undefined;
   /** The reads that show what programs keep in their memory. */
   readonly reads?: readonly ClientMove[] | undefined;
   /** For how long after its faults a report shows the work. */

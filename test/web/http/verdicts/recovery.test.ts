@@ -69,6 +69,7 @@ nemesis: { faults: [pause] }`,
     expect(broken.out).toMatch(
       /✗ new +no success +amount 10 +status cancelled\n +if "PUT \/#" reaches payments late/,
     );
+    expect(broken.out).toContain('but the usual effect remains in payments/#');
     expect(broken.code).toBe(1);
     rmSync(join(folder, 'skerry-baseline.yaml'));
   });

@@ -45,6 +45,11 @@ const settingWith = (faults: string[], request: object = {}) => ({
 });
 const [crashing, resetting] = [settingWith(['kill']), settingWith(['packet'])];
 
+const withCards = {
+  ...settingWith(['kill'], { json: { card: '{card}' } }),
+  variables: { card: ['visa', 'amex', 'declined'] },
+};
+
 /** A worker that takes an order again once its lease has run out. */
 const leasing = (minutes: number) =>
   shop(function* (status, nowMs) {
@@ -153,6 +158,47 @@ describePairs({
     setting: resetting,
     kind: 'recovery',
     finding: /^endless refusal: POST \/ no longer works; .* still fails 20m later/,
+  },
+  'a refund that only another listed value leads to': {
+    service: (bug) => () => ({
+      handlers: {
+        *order({ values: { card } }) {
+          return (yield* update<unknown>('db/order', (old) => old || card)) ? 409 : 202;
+        },
+      },
+      start: () =>
+        poll(function* () {
+          const card: unknown = yield* read('db/order');
+          if (card === 'declined') yield* bug ? increment('db/refund', 10) : write('db/refund', 10);
+          if (card && card !== 'closed') yield* write('db/order', 'closed');
+        }),
+    }),
+    setting: withCards,
+    kind: 'recovery',
+    finding: /^repeated effect: POST \/ with card "declined" takes effect more than once in db\/refund/,
+    isKept: true,
+  },
+  'a refusal whose compensation nothing takes up again': {
+    service: (bug) => () => ({
+      handlers: {
+        *order({ values: { card } }) {
+          if (yield* update<unknown>('db/order', (old) => old || card)) return 409;
+          return card === 'declined' ? 402 : 202;
+        },
+      },
+      start: () =>
+        poll(function* () {
+          const card: unknown = yield* read('db/order');
+          if (!card || card === 'closed') return;
+          if (bug) yield* write('db/order', 'closed');
+          if (card === 'declined') yield* write('db/stock', 'released');
+          if (!bug) yield* write('db/order', 'closed');
+        }),
+    }),
+    setting: withCards,
+    kind: 'recovery',
+    finding: /^partial write: POST \/ with card "declined" .* db\/stock lacks its change/,
+    isKept: true,
   },
   'a batch that is acknowledged with its first job': {
     service: (bug) => () => ({

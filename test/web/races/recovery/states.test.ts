@@ -331,6 +331,20 @@ test("a key that the user's code writes is no library's, even if it has the same
   expect([balance, failed].map(libraryOf)).toEqual([undefined, 'cache/shop:*']);
 });
 
+test('the versions of a row that a trigger records are left out, but not the other rows that one adds', () => {
+  const placesWith = (added: Change, steps: WorkStep[] = []) => {
+    const work = workOf([order(1, 'paid')], {});
+    const triggered = { ...work, changes: [...work.changes, added], steps: [...work.steps, ...steps] };
+    return lensFor(triggered, {})
+      .stateOf(triggered)
+      .effects.map(({ place }) => place);
+  };
+  const version = row('history', 1, { became: { id: 1, status: 'paid' } });
+  expect(placesWith(version)).toEqual(['db/orders']);
+  expect(placesWith(version, [stepOn(version)])).toEqual(['db/orders', 'db/history']);
+  expect(placesWith(charge(1, 1))).toEqual(['db/orders', 'db/charges']);
+});
+
 test('a job that the request usually leaves waiting in a library is missed', () => {
   const delayed = key('q:delayed', 'x');
   const queuing = stepOn(delayed, 'add');
