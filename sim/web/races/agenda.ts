@@ -12,7 +12,7 @@ import { schedulesOf } from './kinds/fault.ts';
 import { kinds } from './kinds/index.ts';
 import type { AgendaItem, Proposal } from './kinds/kind.ts';
 import { subjectOf } from './kinds/kind.ts';
-import { recovery } from './kinds/recovery.ts';
+import { mayBreakSteps, recovery } from './kinds/recovery.ts';
 import { allowedIn } from './kinds/schedules.ts';
 import { type Concern, Lab } from './lab/lab.ts';
 import { forever } from './lab/retention.ts';
@@ -82,6 +82,7 @@ export async function agendaOf(given: TestedSystem): Promise<Agenda> {
   const lab = new Lab(system, '1');
   const profiler = new Profiler(system, lab);
   const { profiles } = profiler;
+  const allowed = allowedIn(given.scenario, lab);
   let watched: Meeting[] | undefined;
   await lab.during(async () => {
     system.announce('starting the system');
@@ -92,11 +93,12 @@ export async function agendaOf(given: TestedSystem): Promise<Agenda> {
       const survey = new RequestSurvey(profiler, moves);
       await survey.introduce(isFocused);
       if (isFocused) await survey.focus();
-      if (system.lacksModel) return;
+      if (system.lacksModel) return profiler.findSlowWork();
       await survey.deepen();
       await survey.findOccupants(burstSizes.large);
     }
     await profiler.repeatReads();
+    if (targeted === undefined && mayBreakSteps(allowed, lab)) await profiler.findSlowWork();
   });
   outcomes.push(...lab.outcomes);
   // Without a fresh start, a counter in memory would differ between repetitions, and so be taken for noise.
@@ -111,7 +113,7 @@ export async function agendaOf(given: TestedSystem): Promise<Agenda> {
     count > 1 ? entry : [],
   );
   const isConcurrent = system.scenario.workload.clients > 1;
-  const survey = { profiler, moves, meetings, allowed: allowedIn(given.scenario, lab) };
+  const survey = { profiler, moves, meetings, allowed };
   const parts = targeted
     ? [meetings.flatMap((meeting) => targetedItems(meeting, profiler))]
     : system.lacksModel

@@ -7,7 +7,7 @@ import { routeText } from '../../evidence.ts';
 import type { ClientMove } from '../experiment.ts';
 import { unlessAbandoned } from '../lab/lab.ts';
 import { routeOf } from '../observation.ts';
-import type { AllowedFaults } from '../recovery/choices.ts';
+import type { FaultScope } from '../recovery/choices.ts';
 import { addedSteps, alikeMax, faultsFor, idleFaultsFor, mostVaried } from '../recovery/choices.ts';
 import type { WorkEnding } from '../recovery/findings.ts';
 import { causeOf, endStateOf } from '../recovery/findings.ts';
@@ -19,8 +19,8 @@ import { lullUs } from '../recovery/work.ts';
 import type { Omission, RecoveryGap } from '../results.ts';
 import type { SearchContext, TriedItem } from './kind.ts';
 
-/** Recoveries get as many runs as the work itself, and at least this many. */
-const secondFaultsMin = 40;
+/** Recoveries get as many runs as the work itself, and at least this many. A run costs much less without a database server. */
+const secondFaultsMin = { withServers: 40, without: 150 };
 /** A state may depend on when a worker polls, so a fresh start tries to reach it by sending the work after each of these delays. */
 const phasesUs = [0, 2_700_000, 33_300_000];
 /** How many different runs with one state are repeated in that way. */
@@ -58,7 +58,7 @@ export class RecoverySearch {
   readonly #task: RecoveryTask;
   readonly #study: Study;
   readonly #context: SearchContext;
-  readonly #permissions: AllowedFaults;
+  readonly #permissions: FaultScope;
   readonly #tried: TriedItem;
   readonly #rows = new Map<string, Row>();
   /** The states that had to be reached again from a fresh start, once for each attempt. */
@@ -125,7 +125,11 @@ export class RecoverySearch {
 
   async #breakRecoveries(courses: readonly Course[]): Promise<void> {
     const plans = courses.flatMap(({ faults, next }) => next.map((fault) => [...faults, fault]));
-    const chosen = mostVaried(plans, Math.max(secondFaultsMin, this.#runs.once));
+    const hasServers = Object.keys(this.#permissions.machines).some((entry) => this.#isDatabase(entry));
+    const chosen = mostVaried(
+      plans,
+      Math.max(secondFaultsMin[hasServers ? 'withServers' : 'without'], this.#runs.once),
+    );
     if (chosen.length < plans.length)
       this.#omit('second-faults', ` (${plans.length - chosen.length} of ${plans.length})`);
     for (const faults of chosen) await this.#try({ ...this.#study.plain, faults }, 'twice');

@@ -11,6 +11,7 @@ import type { StepFault } from '../../end-states.ts';
 import { endVerdicts, passes, stepFaultKinds, stepFaultMoments } from '../../end-states.ts';
 import { serialEquivalenceCheck } from '../../evidence.ts';
 import type { ClientMove } from '../experiment.ts';
+import type { Lab } from '../lab/lab.ts';
 import { Abandoned, unlessAbandoned } from '../lab/lab.ts';
 import { clientMove, microseconds } from '../move-notation.ts';
 import { duplicateOf, Moves } from '../moves.ts';
@@ -98,10 +99,13 @@ export const worksIn = ({ meetings, profiler }: Pick<SurveyResult, 'meetings' | 
       round.length === 1 && profiler.system.targeted === undefined && profiler.startsWork(situations[0]!),
   );
 
+/** Whether a scenario has any fault for a step. Webhooks that come late or twice are none. */
+export const mayBreakSteps = (allowed: SurveyResult['allowed'], { entries }: Lab): boolean =>
+  [...entries.keys()].flatMap(allowed).some((by) => by !== 'late' && by !== 'twice');
+
 function propose(survey: SurveyResult): Proposal[] {
   const { profiler, moves, allowed } = survey;
-  const kinds = [...profiler.lab.entries.keys()].flatMap(allowed);
-  if (kinds.every((by) => by === 'late' || by === 'twice')) return [];
+  if (!mayBreakSteps(allowed, profiler.lab)) return [];
   const works = distinctBy(worksIn(survey), ({ round, situations }) => [
     moves.signatureOf(round[0]!),
     courseOf(situations[0]!),

@@ -8,13 +8,13 @@ import type { Interruption } from '../../../engine/scenario/interruption.ts';
 import type { Machines } from '../../../engine/scenario/machines/spec.ts';
 import type { StepFault } from '../../end-states.ts';
 import type { WorkStep } from './steps.ts';
-import { isInBackground, isVisible, nameKeyOf } from './steps.ts';
+import { isActivity, isInBackground, isVisible, nameKeyOf } from './steps.ts';
 import type { FollowedWork } from './work.ts';
 
 /** Of the steps with one name, as in a loop, only this many are broken. */
 export const alikeMax = 8;
 
-export interface AllowedFaults {
+export interface FaultScope {
   /** The faults that may strike a machine. */
   allowed(host: string): readonly Interruption['by'][];
   readonly machines: Machines;
@@ -23,7 +23,7 @@ export interface AllowedFaults {
 type Way = readonly [by: StepFault['by'], when: 'before' | 'after'];
 
 /** @param before the step of the work that has come before it */
-function waysFor(step: WorkStep, before: WorkStep | undefined, { allowed, machines }: AllowedFaults): Way[] {
+function waysFor(step: WorkStep, before: WorkStep | undefined, { allowed, machines }: FaultScope): Way[] {
   const { kind, host, server, changes } = step;
   const onCaller = (by: Interruption['by']) => allowed(host).includes(by);
   const onCallee = (by: Interruption['by']) => allowed(server).includes(by);
@@ -73,7 +73,7 @@ function waysFor(step: WorkStep, before: WorkStep | undefined, { allowed, machin
 export function faultsFor(
   chosen: readonly WorkStep[],
   steps: readonly WorkStep[],
-  permissions: AllowedFaults,
+  permissions: FaultScope,
 ): StepFault[] {
   const byName = groupBy(steps, nameKeyOf);
   const faults = chosen.flatMap((step, at) => {
@@ -101,7 +101,7 @@ export function faultsFor(
 }
 
 /** The faults that come before any work: each open connection is reset, and each program starts again so that its attempts to connect can fail. */
-export function idleFaultsFor({ connections, steps }: FollowedWork, { allowed }: AllowedFaults): StepFault[] {
+export function idleFaultsFor({ connections, steps }: FollowedWork, { allowed }: FaultScope): StepFault[] {
   const mayReset = ({ host, server }: WorkStep) =>
     [host, server].some((end) => allowed(end).includes('disconnect'));
   const resets = [...groupBy(connections.filter(mayReset), nameKeyOf).values()].flatMap((alike) =>
@@ -132,7 +132,13 @@ export function idleFaultsFor({ connections, steps }: FollowedWork, { allowed }:
   return [...resets, ...starts];
 }
 
-/** The steps after the last fault of a run that occur more often than without it: the first of each kind, and each attempt to connect. */
+/** A recovery may repeat one statement for each of its statuses, and this many of those are broken. */
+const statusesMax = 4;
+
+/**
+ * The steps of the recovery from the last fault of a run: those that occur more often than without it, and all changes before them. A usual
+ * statement may have other values there, such as the status `cancelled`.
+ */
 export function addedSteps(
   work: readonly WorkStep[],
   usual: readonly WorkStep[],
@@ -141,19 +147,21 @@ export function addedSteps(
   const [now, before] = [work, usual].map((steps) => groupBy(steps, ({ signature }) => signature));
   const surplusOf = (signature: string) =>
     (now!.get(signature)?.length ?? 0) - (before!.get(signature)?.length ?? 0);
-  const added = [...groupBy(later, ({ signature }) => signature)].flatMap(([signature, alike]) =>
-    alike.slice(
-      0,
-      Math.max(0, Math.min(surplusOf(signature), alike[0]!.kind === 'connection' ? alikeMax : 1)),
-    ),
-  );
-  return later.filter((step) => added.includes(step));
+  const ofWork = later.filter(({ signature }) => now!.has(signature));
+  const lastAdded = ofWork.findLastIndex((step) => isActivity(step) && surplusOf(step.signature) > 0);
+  const added = [...groupBy(ofWork, ({ signature }) => signature)].flatMap(([signature, alike]) => {
+    const { kind, changes } = alike[0]!;
+    return changes
+      ? alike.slice(0, statusesMax).filter((step) => ofWork.indexOf(step) <= lastAdded)
+      : alike.slice(0, Math.max(0, Math.min(surplusOf(signature), kind === 'connection' ? alikeMax : 1)));
+  });
+  return ofWork.filter((step) => added.includes(step));
 }
 
 /**
  * Chooses among plans whose last fault strikes a recovery. First come those in which a retry fails as the first attempt did, since that uses up
  * a limit of attempts. The others differ as much as possible in their step, their fault and the recovery. Beyond `count`, each step is
- * still broken once.
+ * still broken once, and each change is followed by a crash once.
  */
 export function mostVaried(
   plans: readonly (readonly StepFault[])[],
@@ -164,12 +172,17 @@ export function mostVaried(
   const usesOf = (trait: string) => uses.get(trait) ?? 0;
   let rest = plans.map((plan) => {
     const [first, last] = plan.slice(-2) as [StepFault, StepFault];
-    const traits = [nameKeyOf(last), wayOf(last), JSON.stringify(plan.slice(0, -1))];
-    return { plan, traits, isRepetition: wayOf(first) === wayOf(last) && last.step !== 'connect' };
+    const traits = [
+      nameKeyOf(last),
+      `${wayOf(last)} ${last.step === 'connect' || last.nth}`,
+      JSON.stringify(plan.slice(0, -1)),
+    ];
+    const required = traits[last.by === 'caller-crash' && last.when === 'after' ? 1 : 0]!;
+    return { plan, traits, required, isRepetition: wayOf(first) === wayOf(last) && last.step !== 'connect' };
   });
   const chosen: (readonly StepFault[])[] = [];
   for (;;) {
-    if (chosen.length >= count) rest = rest.filter(({ traits }) => usesOf(traits[0]!) === 0);
+    if (chosen.length >= count) rest = rest.filter(({ required }) => usesOf(required) === 0);
     const next =
       (2 * chosen.length < count && rest.find(({ isRepetition }) => isRepetition)) ||
       maxBy(

@@ -66,7 +66,7 @@ export function effectsOfChange(source: Change, ignore: readonly string[]): Work
         place: place + route,
         noun: 'call',
         change: 'added',
-        fields: [...fieldsIn(query), ...fieldsIn(body)],
+        fields: [...fieldsIn(query), ...fieldsIn(body ?? undefined)],
         source,
       },
     ];

@@ -95,7 +95,7 @@ export function librariesIn(
   const schemas = usual.changes.flatMap(
     (change) => (ofPackages.includes(change.place) && schemaOf(change)) || [],
   );
-  const prefixes = ofPackages.flatMap((key) => /.*:/.exec(key) ?? []);
+  const prefixes = ofPackages.flatMap((key) => key.slice(0, key.lastIndexOf(':') + 1) || []);
   return (change) => {
     const place = generalPlace(change.place, change.store);
     if (ofUser.includes(place) && !ofPackages.includes(place)) return undefined;

@@ -26,6 +26,7 @@ import {
 } from './effects.ts';
 import type { IdleSystem } from './idle.ts';
 import { librariesIn } from './idle.ts';
+import { linksIn, withUnusualLinks } from './links.ts';
 import { Masks } from './masks.ts';
 import { withOwners } from './owners.ts';
 import type { WorkStep } from './steps.ts';
@@ -91,13 +92,25 @@ export class Lens {
 
   stateOf(progress: WorkSoFar): WorkState {
     const { usual } = this.#basis;
-    const usualEffects = this.#effectsIn(usual).map((effect) => this.masks.apply(effect));
+    const usualRaw = this.#effectsIn(usual);
+    const usualEffects = usualRaw.map((effect) => this.masks.apply(effect));
     const raw = this.#effectsIn(progress);
     const masked = raw.map((effect) => this.#withoutRetryNotes(this.#masked(effect), usualEffects, progress));
     const order = distinctBy(usual.steps.flatMap(({ access }) => (access ? changedIn(access) : [])));
     const rankOf = ({ source }: WorkEffect) =>
       (source && order.indexOf(generalPlace(source.place, source.store)) + 1) || order.length + 1;
-    const effects = this.#withoutCopies(withOwners(raw, masked, order), raw);
+    const table = order.find((place) =>
+      usualRaw.some((effect) => effect.noun === 'row' && effect.place === place && effect.change === 'added'),
+    );
+    const [links, usualLinks] = [linksIn(raw, table), linksIn(usualRaw, table)];
+    const linked = withOwners(raw, masked, order).map((effect, at) =>
+      withUnusualLinks(
+        effect,
+        links[at]!,
+        usualLinks.filter((_, other) => usualRaw[other]!.place === effect.place),
+      ),
+    );
+    const effects = this.#withoutCopies(linked, raw);
     return {
       told: progress.calls.map((call) => this.#toldBy(call)),
       effects: effects.sort((left, right) => rankOf(left) - rankOf(right)),

@@ -1,6 +1,6 @@
 /** Learns what a request reads and writes, whether it has any effect, and what it takes to undo it. */
 
-import { groupBy } from '../../../check/collections.ts';
+import { distinctBy, groupBy } from '../../../check/collections.ts';
 import { isWorking } from '../../../check/index.ts';
 import { entriesOf } from '../../../engine/scenario/machines/spec.ts';
 import {
@@ -83,6 +83,8 @@ export interface RequestProfile {
 
 /** How long a system is watched for what it changes without any request. */
 const idleUs = 31_000_000;
+/** A little longer than the period of a worker that runs every five minutes. */
+const slowPollUs = 310_000_000;
 /** The most reads that look for what a write has left in memory. */
 const probesMax = 8;
 const alone = { order: [0] };
@@ -100,6 +102,8 @@ export class Profiler {
   #idleTasks = new Set<string>();
   /** What workers look at while the system is idle. */
   #polled: readonly string[] = [];
+  /** The situations whose work only goes on after the scenario's `recovery` time. */
+  readonly #slow = new Set<Situation>();
   #routine = new Routine();
 
   constructor(system: TestedSystem, lab: Lab) {
@@ -125,14 +129,41 @@ export class Profiler {
   }
 
   /** Whether a request goes on after its response, has another program change something, or changes data that a worker watches. */
-  startsWork({ call: { footprint }, background, changed }: Situation): boolean {
+  startsWork(situation: Situation): boolean {
+    const { background, changed } = situation;
+    const { footprint, operation } = situation.call;
     const { machines } = this.system.scenario;
     const callsProgram = writtenBy(footprint.filter(({ store }) => store === 'call')).some(
       (host) => machines[this.lab.entries.get(host)!]?.kind === 'program',
     );
     const isWatched = intersect(changed, this.#polled) && footprint.filter(publishes).length > 1;
-    const goesOn = changedBy(background).some((place) => !this.ambient.includes(place));
+    const goesOn =
+      this.#slow.has(situation) ||
+      this.system.support.requests.some(({ name, isBackground }) => name === operation.f && isBackground) ||
+      changedBy(background).some((place) => !this.ambient.includes(place));
     return entriesOf(machines, 'protocol').length === 0 && (goesOn || callsProgram || isWatched);
+  }
+
+  /** Looks for workers that poll too rarely for `watchIdle`, and for the writes that give them something to do. */
+  async findSlowWork(): Promise<void> {
+    const unfollowed = () =>
+      [...this.profiles.values()]
+        .flatMap(({ situations }) => distinctBy(situations, courseOf))
+        .filter((situation) => situation.changed.length > 0 && !this.startsWork(situation));
+    const idle =
+      unfollowed().length > 0 && (await unlessAbandoned(this.lab.observe(sequenceOf([], slowPollUs))));
+    if (!idle) return;
+    this.#polled = distinctBy([...this.#polled, ...readBy(idle.background), ...writtenBy(idle.background)]);
+    const usual = changedBy(idle.background).map(kindOfData);
+    for (const situation of unfollowed().filter(({ changed }) => intersect(changed, this.#polled))) {
+      const experiment = {
+        ...this.experimentOf(stateOf(situation), situation.walk.slice(-1)),
+        settleUs: slowPollUs,
+      };
+      const seen = await unlessAbandoned(this.lab.observe(experiment, alone, 'cold'));
+      if (changedBy(seen?.background ?? []).some((place) => !usual.includes(kindOfData(place))))
+        this.#slow.add(situation);
+    }
   }
 
   /** An observation of each read that has a profile. */

@@ -22,10 +22,10 @@ const shop =
       }, isFragile),
   });
 
-function poll(work: () => Steps, isFragile = false): Steps {
+function poll(work: () => Steps, isFragile = false, periodMs = 3000): Steps {
   function* loop(): Steps {
     for (;;) {
-      yield* sleep(3000);
+      yield* sleep(periodMs);
       try {
         yield* work();
       } catch {
@@ -94,6 +94,20 @@ describePairs({
     setting: crashing,
     kind: 'recovery',
     finding: /^lost work: POST \/ succeeds, but .* db\/charge lacks its change/,
+    isKept: true,
+  },
+  'a job of a worker that only runs every few minutes': {
+    service: (bug) => (program) => {
+      function* work(): Steps {
+        if (String(yield* read('db/order')) !== 'new') return;
+        yield* bug ? increment('db/charge', 10) : write('db/charge', 10);
+        yield* write('db/order', 'paid');
+      }
+      return { ...shop(work)(program), start: () => poll(work, false, 240_000) };
+    },
+    setting: crashing,
+    kind: 'recovery',
+    finding: /^repeated effect: .* in db\/charge/,
     isKept: true,
   },
   'a worker that stops at a failed poll': {
@@ -267,6 +281,11 @@ describe('a compensation', () => {
 
   test('leaves one state for the owner to judge if it is right', async () => {
     expect(await statesAfter(refund, cancel)).toEqual(['open after 1: cancelled,0']);
+  });
+
+  test('is broken after each status that it writes with the same statement', async () => {
+    const mark = () => write('db/order', 'cancelling');
+    expect(await statesAfter(mark, cancel, refund)).toContain('open after 2: cancelled,10');
   });
 
   test('shows its lost refund once the recovery is broken, too', async () => {

@@ -304,6 +304,17 @@ describe('the identity of an end state', () => {
     ).toEqual(refunded);
   });
 
+  test('tells which of the ids of an order a refund names', () => {
+    const [payment, cart] = ['a', 'b'].map((digit) => `${digit.repeat(8)}-0000-4000-8000-000000000000`);
+    const usual = (id: number) => [order(id, 'paid', { payment, cart })];
+    const refunding = (id?: string) =>
+      Object.values(
+        judge([order(7, 'cancelled', { payment, cart }), call('POST', `/refunds/${id}`)], { usual }).identity!
+          .values!,
+      );
+    expect([payment, cart, '17'].flatMap(refunding)).toEqual(['<orders.payment>', '<orders.cart>', '#']);
+  });
+
   test('tells which of two orders has kept its charge', () => {
     const charging = (of: number, status: string[]) =>
       judge([order(7, status[0]!), order(8, status[1]!), charge(1, of)]).identity;
