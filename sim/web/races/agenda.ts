@@ -93,12 +93,12 @@ export async function agendaOf(given: TestedSystem): Promise<Agenda> {
       const survey = new RequestSurvey(profiler, moves);
       await survey.introduce(isFocused);
       if (isFocused) await survey.focus();
-      if (system.lacksModel) return profiler.findSlowWork();
+      if (system.lacksModel) return profiler.findSlowWork(true);
       await survey.deepen();
       await survey.findOccupants(burstSizes.large);
     }
     await profiler.repeatReads();
-    if (targeted === undefined && mayBreakSteps(allowed, lab)) await profiler.findSlowWork();
+    if (targeted === undefined) await profiler.findSlowWork(mayBreakSteps(allowed, lab));
   });
   outcomes.push(...lab.outcomes);
   // Without a fresh start, a counter in memory would differ between repetitions, and so be taken for noise.

@@ -34,6 +34,7 @@ import { behaviourOf, comparedAccessesOf, hasSucceeded } from '../observation.ts
 import { finishesLater, type TestedSystem } from '../system.ts';
 import { idleFieldsOf } from './idle-writes.ts';
 import { commonLoads, isRemembered, kindOfLoad, loadsBeyond, loadsOf } from './loads.ts';
+import { pollPeriodUsOf, reactionUsOf } from './polls.ts';
 import { patternOf, Routine } from './routine.ts';
 
 /** A state in which a request succeeds, and what it does there. */
@@ -102,8 +103,9 @@ export class Profiler {
   #idleTasks = new Set<string>();
   /** What workers look at while the system is idle. */
   #polled: readonly string[] = [];
-  /** The situations whose work only goes on after the scenario's `recovery` time. */
-  readonly #slow = new Set<Situation>();
+  #idle: Observed | undefined;
+  /** The situations whose work may only go on after the scenario's `recovery` time, each with the period of its worker. */
+  readonly #slow = new Map<Situation, number>();
   #routine = new Routine();
 
   constructor(system: TestedSystem, lab: Lab) {
@@ -115,6 +117,7 @@ export class Profiler {
     const watch = (settleUs: number) => unlessAbandoned(this.lab.observe(sequenceOf([], settleUs)));
     const first = await watch(this.system.scenario.recoveryUs);
     const idle = first?.background.length ? await watch(idleUs) : undefined;
+    this.#idle = idle;
     this.ambient = [...new Set(idle?.changes.map(({ place }) => place))];
     this.#polled = [readBy, writtenBy].flatMap((placesOf) => placesOf(idle?.background ?? []));
     this.#idleTasks = new Set([
@@ -144,25 +147,36 @@ export class Profiler {
     return entriesOf(machines, 'protocol').length === 0 && (goesOn || callsProgram || isWatched);
   }
 
-  /** Looks for workers that poll too rarely for `watchIdle`, and for the writes that give them something to do. */
-  async findSlowWork(): Promise<void> {
-    const unfollowed = () =>
-      [...this.profiles.values()]
-        .flatMap(({ situations }) => distinctBy(situations, courseOf))
-        .filter((situation) => situation.changed.length > 0 && !this.startsWork(situation));
+  /**
+   * Looks for workers that poll less often than the scenario's `recovery` time, and for the writes that give them something to do.
+   * @param hasFaults whether such work would be followed. Otherwise, it only matters for the requests that experiments wait for
+   */
+  async findSlowWork(hasFaults: boolean): Promise<void> {
+    const { recoveryUs } = this.system.scenario;
+    const mayBeSlow = ({ call, background, changed }: Situation) =>
+      pollPeriodUsOf(changed, this.#idle) > recoveryUs &&
+      reactionUsOf(call, background, (place) => !this.ambient.includes(place)) > quietUs;
+    const candidates = [...this.profiles.values()].flatMap(({ situations, isLate }) =>
+      distinctBy(situations, courseOf).filter(
+        (situation) =>
+          situation.changed.length > 0 &&
+          (isLate ? mayBeSlow(situation) : hasFaults && !this.startsWork(situation)),
+      ),
+    );
     const idle =
-      unfollowed().length > 0 && (await unlessAbandoned(this.lab.observe(sequenceOf([], slowPollUs))));
+      candidates.length > 0 && (await unlessAbandoned(this.lab.observe(sequenceOf([], slowPollUs))));
     if (!idle) return;
     this.#polled = distinctBy([...this.#polled, ...readBy(idle.background), ...writtenBy(idle.background)]);
     const usual = changedBy(idle.background).map(kindOfData);
-    for (const situation of unfollowed().filter(({ changed }) => intersect(changed, this.#polled))) {
-      const experiment = {
-        ...this.experimentOf(stateOf(situation), situation.walk.slice(-1)),
-        settleUs: slowPollUs,
-      };
-      const seen = await unlessAbandoned(this.lab.observe(experiment, alone, 'cold'));
+    for (const situation of candidates) {
+      const periodUs = pollPeriodUsOf(situation.changed, idle);
+      if (!Number.isFinite(periodUs)) continue;
+      const experiment = this.experimentOf(stateOf(situation), situation.walk.slice(-1));
+      const seen = await unlessAbandoned(
+        this.lab.observe({ ...experiment, settleUs: slowPollUs }, alone, 'cold'),
+      );
       if (changedBy(seen?.background ?? []).some((place) => !usual.includes(kindOfData(place))))
-        this.#slow.add(situation);
+        this.#slow.set(situation, Math.ceil(periodUs));
     }
   }
 
@@ -194,7 +208,9 @@ export class Profiler {
 
   /** How long to wait after some moves. */
   settleUsOf(moves: MoveSequence): number {
-    return moves.some(({ f }) => this.profiles.get(f)?.isLate) ? this.system.scenario.recoveryUs : 0;
+    const late = moves.flatMap(({ f }) => this.profiles.get(f) ?? []).filter(({ isLate }) => isLate);
+    const periodsUs = late.flatMap(({ situations }) => situations.map((each) => this.#slow.get(each) ?? 0));
+    return late.length > 0 ? this.system.scenario.recoveryUs + Math.max(...periodsUs) : 0;
   }
 
   experimentOf(state: MoveSequence, round: MoveSequence, probes: MoveSequence = []): Experiment {

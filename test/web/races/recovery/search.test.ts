@@ -243,6 +243,23 @@ test('a request can say how long its lease is', async () => {
   expect((await sweepOf(leasing(60), settingWith(['kill'], { background: '70m' }))).verdict).toBe('passed');
 });
 
+test('collisions wait for a worker that polls less often than the scenario waits', async () => {
+  function* work(): Steps {
+    const queued = yield* read('db/queued');
+    yield* update('db/done', () => queued);
+  }
+  function* order(): Steps<number> {
+    yield* write('db/queued', (yield* read('db/queued')) + 1);
+    return 202;
+  }
+  const setting = { ...settingWith([], { background: true }), clients: 2, nemesis: undefined };
+  const { findings } = await sweepOf(
+    () => ({ handlers: { order }, start: () => poll(work, false, 20_000) }),
+    setting,
+  );
+  expect(findings[0]!.experiment.settleUs).toBeGreaterThan(20_000_000);
+});
+
 test('a job that runs every half hour anyway is no part of a slow recovery', async () => {
   const service: Service = (program) => {
     const { handlers, start } = leasing(15)(program);
