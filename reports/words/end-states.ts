@@ -119,7 +119,7 @@ export function gridOf(states: readonly EndState[]): EndStateGrid {
     ...[...byPlace].map(([place, all]) => {
       const here = effects
         .filter((effect) => effect.place === place)
-        .map((effect) => effectText(effect, all));
+        .map((effect) => effectText(effect, all, states[0]!.effects.includes(all[0]!)));
       return here.length > 0
         ? here.sort()
         : [all.every(({ change }) => change === 'added') ? 'none' : 'unchanged'];
@@ -141,12 +141,16 @@ export function gridOf(states: readonly EndState[]): EndStateGrid {
 function effectText(
   { noun, change, fields, count, owner }: ShownEffect,
   all: readonly ShownEffect[],
+  isUsualPlace: boolean,
 ): string {
   const alike = all.filter((other) => other.change === change);
   const known = Object.entries(fields).filter(([, value]) => value !== 'null');
   const differing = known.filter(([name, value]) => alike.some((other) => other.fields[name] !== value));
   const plain = known.filter(([, value]) => !value.includes(hiddenValue));
-  const shown = differing.length > 0 ? differing : plain.slice(-fieldsMax);
+  const brief = differing.length > 0 ? differing : plain.slice(-fieldsMax);
+  // No run without a fault vouches for the amount of a refund, so its reader must see it.
+  const telling = isUsualPlace ? brief : [...differing, ...plain.slice(0, 3 * fieldsMax)];
+  const shown = known.filter((field) => telling.includes(field));
   const values = shown.map(([name, value]) => `${name} ${value === hiddenValue ? 'set' : value}`).join(', ');
   const amount = `${count} ${count === 1 ? noun : noun === 'entry' ? 'entries' : `${noun}s`}${change === 'changed' ? ' changed' : ''}`;
   const text = values === '' ? amount : `${count > 1 ? `${count} × ` : ''}${values}`;

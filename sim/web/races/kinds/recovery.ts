@@ -108,7 +108,7 @@ function propose(survey: SurveyResult): Proposal[] {
   if (!mayBreakSteps(allowed, profiler.lab)) return [];
   const works = distinctBy(worksIn(survey), ({ round, situations }) => [
     moves.signatureOf(round[0]!),
-    courseOf(situations[0]!),
+    courseOf({ call: situations[0]!.call, appended: [] }),
   ]);
   return [...groupBy(works, ({ round }) => round[0]!.f).values()].flatMap((alike) => {
     const [first, ...others] = alike as [Meeting, ...Meeting[]];

@@ -140,7 +140,9 @@ export class Profiler {
       (host) => machines[this.lab.entries.get(host)!]?.kind === 'program',
     );
     const isWatched = intersect(changed, this.#polled) && footprint.filter(publishes).length > 1;
+    const beginsLater = (footprint.find(publishes)?.atUs ?? 0) > operation.returnUs! + quietUs;
     const goesOn =
+      beginsLater ||
       this.#slow.has(situation) ||
       this.system.support.requests.some(({ name, isBackground }) => name === operation.f && isBackground) ||
       changedBy(background).some((place) => !this.ambient.includes(place));
