@@ -131,7 +131,7 @@ export class RecoverySearch {
       Math.max(secondFaultsMin[hasServers ? 'withServers' : 'without'], this.#runs.once),
     );
     if (chosen.length < plans.length)
-      this.#omit('second-faults', ` (${plans.length - chosen.length} of ${plans.length})`);
+      this.#omit('second-faults', ` (${plans.length - chosen.length} of ${plans.length} not tried)`);
     for (const faults of chosen) await this.#try({ ...this.#study.plain, faults }, 'twice');
   }
 

@@ -18,6 +18,8 @@ export interface Field {
   /** `key`: it says which row was changed. `growth`: its value is what was added to a number. */
   readonly role: 'key' | 'value' | 'growth';
   readonly value: Scalar;
+  /** What a table shows, if `value` only stands in for something that is not compared. */
+  readonly actual?: Scalar;
 }
 
 export interface WorkEffect extends Pick<ShownEffect, 'place' | 'noun' | 'change' | 'owner'> {

@@ -170,7 +170,9 @@ export function endStateOf(
   const groups = groupBy(effects, (effect) => `${effectKeyOf(effect)} ${effect.owner}`);
   const shown = [...groups.values()].map((alike): ShownEffect => {
     const { place, noun, change, owner, fields } = alike[0]!;
-    const texts = Object.fromEntries(fields.map((field) => [field.name, valueTextOf(field)]));
+    const texts = Object.fromEntries(
+      fields.map((field) => [field.name, valueTextOf({ ...field, value: field.actual ?? field.value })]),
+    );
     return { place, noun, change, fields: texts, count: alike.length, ...(owner && { owner }) };
   });
   return { told, effects: shown, verdict, faults };

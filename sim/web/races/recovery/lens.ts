@@ -26,7 +26,7 @@ import {
 } from './effects.ts';
 import type { IdleSystem } from './idle.ts';
 import { librariesIn } from './idle.ts';
-import { linksIn, withUnusualLinks } from './links.ts';
+import { withUnusualLinks } from './links.ts';
 import { Masks } from './masks.ts';
 import { withOwners } from './owners.ts';
 import type { WorkStep } from './steps.ts';
@@ -99,18 +99,8 @@ export class Lens {
     const order = distinctBy(usual.steps.flatMap(({ access }) => (access ? changedIn(access) : [])));
     const rankOf = ({ source }: WorkEffect) =>
       (source && order.indexOf(generalPlace(source.place, source.store)) + 1) || order.length + 1;
-    const table = order.find((place) =>
-      usualRaw.some((effect) => effect.noun === 'row' && effect.place === place && effect.change === 'added'),
-    );
-    const [links, usualLinks] = [linksIn(raw, table), linksIn(usualRaw, table)];
-    const linked = withOwners(raw, masked, order).map((effect, at) =>
-      withUnusualLinks(
-        effect,
-        links[at]!,
-        usualLinks.filter((_, other) => usualRaw[other]!.place === effect.place),
-      ),
-    );
-    const effects = this.#withoutCopies(linked, raw);
+    const linked = withUnusualLinks(raw, withOwners(raw, masked, order), usualRaw, order);
+    const effects = this.#withoutCopies(withLastWrites(linked), raw);
     return {
       told: progress.calls.map((call) => this.#toldBy(call)),
       effects: effects.sort((left, right) => rankOf(left) - rankOf(right)),
@@ -266,7 +256,7 @@ export class Lens {
       )
         return field;
       this.#omit('attempts', place, field.name);
-      return normal!;
+      return { ...normal!, actual: value };
     });
     return { ...effect, fields };
   }
@@ -278,8 +268,7 @@ export class Lens {
   #withoutCopies(effects: readonly WorkEffect[], raw: readonly WorkEffect[]): WorkEffect[] {
     const identityOf = (at: number) => {
       const { noun, place, source, fields } = raw[at]!;
-      if (noun === 'call' && ['PUT', 'DELETE'].includes(Object(source!.after).method))
-        return JSON.stringify(source);
+      if (resourceOf(raw[at]!) !== undefined) return JSON.stringify(source);
       const isMessage = noun === 'entry' && this.#basis.idle.polled.has(place);
       return isMessage
         ? effectKeyOf({ ...raw[at]!, fields: fields.filter(({ name }) => name !== 'id') })
@@ -324,6 +313,24 @@ export class Lens {
   #omit(reason: Omission['reason'], ...path: string[]): void {
     this.#omissions.set(`${reason} ${path}`, { reason, path });
   }
+}
+
+/** The address whose state a PUT or a DELETE replaces. Undefined for any other effect. */
+function resourceOf({ noun, source }: WorkEffect): string | undefined {
+  const { method, path } = Object(source?.after);
+  return noun === 'call' && ['PUT', 'DELETE'].includes(method) ? `${source!.place}${path}` : undefined;
+}
+
+/** Of different PUTs and DELETEs for one address, the last decides what remains there. So that one is marked, with all its copies. */
+function withLastWrites(effects: readonly WorkEffect[]): WorkEffect[] {
+  const byResource = groupBy(effects.filter(resourceOf), resourceOf);
+  return effects.map((effect) => {
+    const calls = byResource.get(resourceOf(effect))?.map(effectKeyOf) ?? [];
+    const isLast = new Set(calls).size > 1 && calls.at(-1) === effectKeyOf(effect);
+    return isLast
+      ? { ...effect, fields: [...effect.fields, { name: 'position', role: 'value', value: 'last' }] }
+      : effect;
+  });
 }
 
 /** An effect without its ids, numbers and times. */

@@ -12,13 +12,13 @@ const idLengthMin = 12;
 const inPath = 'id in the path';
 
 /** For each effect, the links of its fields by their names, such as `payment` to `<orders.payment>`. */
-export function linksIn(raw: readonly WorkEffect[], table: string | undefined): Map<string, string>[] {
+function linksIn(raw: readonly WorkEffect[], table: string): Map<string, string>[] {
   const columns = raw
     .flatMap(({ place, source }) => (place === table ? Object.entries(Object(source?.after)) : []))
     .filter(([, value]) => typeof value === 'string' && value.length >= idLengthMin && !isTime(value));
   const linkOf = ([name, value]: readonly [string, unknown]) => {
     const column = columns.find(([, id]) => String(value).includes(String(id)))?.[0];
-    return column === undefined ? [] : [[name, `<${table!.split('/').at(-1)}.${column}>`] as const];
+    return column === undefined ? [] : [[name, `<${table.split('/').at(-1)}.${column}>`] as const];
   };
   return raw.map(({ place, noun, fields, source }) => {
     const values = fields.map(({ name, value }) => [name, value] as const);
@@ -28,23 +28,36 @@ export function linksIn(raw: readonly WorkEffect[], table: string | undefined): 
 }
 
 /**
- * Shows the links of an effect in place of its hidden ids, unless they are the usual ones.
- * @param usual the links of the effects that the same place has without a fault
+ * Shows links in place of hidden ids, unless they are the usual ones.
+ * @param masked the same effects as `raw`, without their ids
+ * @param usual the effects of a run without a fault, with their ids
+ * @param order the places in the order in which the work usually changes them
  */
 export function withUnusualLinks(
-  effect: WorkEffect,
-  links: ReadonlyMap<string, string>,
-  usual: readonly ReadonlyMap<string, string>[],
-): WorkEffect {
-  const linked = (field: Field): Field => {
-    const link = field.value === hiddenValue ? links.get(field.name) : undefined;
-    const isUsual = link === undefined || usual.some((others) => (others.get(field.name) ?? link) === link);
-    return isUsual ? field : { ...field, value: link };
-  };
-  const path = linked({ name: inPath, role: 'value', value: hiddenValue });
-  const showsPath =
-    effect.noun === 'call' &&
-    effect.place.includes(hiddenValue) &&
-    (usual.length === 0 || path.value !== hiddenValue);
-  return { ...effect, fields: [...effect.fields.map(linked), ...(showsPath ? [path] : [])] };
+  raw: readonly WorkEffect[],
+  masked: readonly WorkEffect[],
+  usual: readonly WorkEffect[],
+  order: readonly string[],
+): readonly WorkEffect[] {
+  const added = usual.filter(({ noun, change }) => noun === 'row' && change === 'added');
+  const table = order.find((name) => added.some(({ place }) => place === name));
+  if (table === undefined || raw.every(({ place }) => place !== table)) return masked;
+  const [links, usualLinks] = [linksIn(raw, table), linksIn(usual, table)];
+  return masked.map((effect, at) => {
+    const { place, noun, fields } = effect;
+    const normal = usualLinks.filter((_, other) => usual[other]!.place === place);
+    const unusualLinkOf = (name: string) => {
+      const link = links[at]!.get(name);
+      if (normal.some((other) => !other.has(name) || other.get(name) === link)) return undefined;
+      // Beside the usual effect, one with a new id is a repetition, and must look the same.
+      const isAlone = links.every((other, index) => raw[index]!.place !== place || !other.has(name));
+      return link ?? (normal.length > 0 && isAlone ? '<another id>' : undefined);
+    };
+    const linked = (field: Field): Field =>
+      field.value === hiddenValue ? { ...field, value: unusualLinkOf(field.name) ?? hiddenValue } : field;
+    const path = linked({ name: inPath, role: 'value', value: hiddenValue });
+    const showsPath =
+      noun === 'call' && place.includes(hiddenValue) && (normal.length === 0 || path.value !== hiddenValue);
+    return { ...effect, fields: [...fields.map(linked), ...(showsPath ? [path] : [])] };
+  });
 }

@@ -315,6 +315,26 @@ describe('the identity of an end state', () => {
     expect([payment, cart, '17'].flatMap(refunding)).toEqual(['<orders.payment>', '<orders.cart>', '#']);
   });
 
+  test('tells a call with the id of the order from one with another id', () => {
+    const [payment, other] = ['a', 'b'].map((digit) => `${digit.repeat(8)}-0000-4000-8000-000000000000`);
+    const charging = (...ids: unknown[]) => [
+      order(1, 'paid', { payment }),
+      ...ids.map((id) => call('POST', `/${id}`)),
+    ];
+    const verdictOf = (ids: unknown[]) => judge(charging(...ids), { usual: () => charging(payment) }).verdict;
+    expect([[payment], [other], [other, payment]].map(verdictOf)).toEqual(['complete', 'open', 'repeated']);
+  });
+
+  test('tells whether a PUT or its DELETE has arrived last', () => {
+    const after = (...methods: string[]) =>
+      judge(
+        methods.map((method) => call(method, '/seat')),
+        { usual: () => [call('PUT', '/seat')] },
+      ).identity!.details;
+    expect(after('PUT', 'DELETE', 'PUT', 'DELETE')).toEqual(after('PUT', 'DELETE'));
+    expect(after('PUT', 'DELETE', 'PUT')).toContain('bank PUT /seat has position last');
+  });
+
   test('tells which of two orders has kept its charge', () => {
     const charging = (of: number, status: string[]) =>
       judge([order(7, status[0]!), order(8, status[1]!), charge(1, of)]).identity;
