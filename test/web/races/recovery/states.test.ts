@@ -326,13 +326,13 @@ describe('the identity of an end state', () => {
   });
 
   test('tells whether a PUT or its DELETE has arrived last', () => {
-    const after = (...methods: string[]) =>
+    const detailsOf = (...methods: string[]) =>
       judge(
         methods.map((method) => call(method, '/seat')),
         { usual: () => [call('PUT', '/seat')] },
       ).identity!.details;
-    expect(after('PUT', 'DELETE', 'PUT', 'DELETE')).toEqual(after('PUT', 'DELETE'));
-    expect(after('PUT', 'DELETE', 'PUT')).toContain('bank PUT /seat has position last');
+    expect(detailsOf('PUT', 'DELETE', 'PUT', 'DELETE')).toEqual(detailsOf('PUT', 'DELETE'));
+    expect(detailsOf('PUT', 'DELETE', 'PUT')).toContain('bank PUT /seat has position last');
   });
 
   test('tells which of two orders has kept its charge', () => {
