@@ -35,6 +35,10 @@ export function endStateSteps(
       event.type === 'statement' && event.stage === 'done' && byMoment.get(`${event.atUs} ${event.client}`);
     return step ? { event, role: step.role } : [];
   });
+  // Statements to SQLite take no time, so many may share the moment of a fault.
+  for (const [at, statement] of statements.entries())
+    if (statement.role === 'struck' && statements[at + 1]?.event.atUs === statement.event.atUs)
+      statement.role = undefined;
   const middle = statements.findIndex(({ event }) => event.seq > (faults[0]?.seq ?? 0));
   const first = Math.min(
     Math.max(0, (middle < 0 ? statements.length : middle) - statementsMax / 2),

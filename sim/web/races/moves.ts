@@ -46,8 +46,9 @@ export class Moves {
     return this.#requests.get(move.f)?.signature ?? move.f;
   }
 
+  /** Empty for a move that the scenario does not list. */
   poolsOf(move: Pick<ClientMove, 'f'>): Pool[] {
-    return this.requestOf(move).variables.filter((variable) => variable.source === 'pool');
+    return this.requestOf(move)?.variables.filter((variable) => variable.source === 'pool') ?? [];
   }
 
   /** The client that comes a given number of places after another. */
@@ -77,6 +78,15 @@ export class Moves {
       variable.source === 'fresh' ? [[variable.name, variable.valueAt(length + 1)]] : [],
     );
     return withValues(move, { label: labelAfter(length, move.client), ...Object.fromEntries(fresh) });
+  }
+
+  /** The move with other values for one variable: all that the scenario lists, and the first `rangeMax` of a range, counting the move's. */
+  withOtherValues(move: ClientMove, rangeMax = 1): ClientMove[] {
+    return this.poolsOf(move).flatMap((pool) =>
+      pool.values
+        .slice(1, pool.isListed ? undefined : rangeMax)
+        .map((_, at) => this.shifted(move, [pool], at + 1)),
+    );
   }
 
   /** Takes later values from some pools. By default, those that are not known to say which thing the request is about. */

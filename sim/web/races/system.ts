@@ -30,12 +30,11 @@ export const openBench = (system: TestedSystem, seed: string, options: BenchOpti
   system.openBench?.(system, seed, options) ?? new EngineBench(system, seed, options);
 
 /** Whether the scenario says that a request goes on after its response. */
-export const finishesLater = (
-  { support, consistency }: TestedSystem,
-  move: { readonly f: string },
-): boolean =>
-  support.requests.some(({ name, isBackground }) => name === move.f && isBackground) ||
-  (consistency === 'eventual' && !support.isRead(move));
+export const finishesLater = (system: TestedSystem, move: { readonly f: string }): boolean =>
+  declaresBackground(system, move) || (system.consistency === 'eventual' && !system.support.isRead(move));
+
+export const declaresBackground = ({ support }: TestedSystem, move: { readonly f: string }): boolean =>
+  support.requests.some(({ name, isBackground }) => name === move.f && isBackground);
 
 /** Whether the scenario's clients send a request again when it fails. */
 export const isRetriedIn = ({ support }: TestedSystem, move: { readonly f: string }): boolean =>

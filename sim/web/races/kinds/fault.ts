@@ -3,7 +3,6 @@
 import type { ClientMove, Experiment, Round } from '../experiment.ts';
 import type { Order } from '../judge/serial-runs.ts';
 import type { Observed } from '../observation.ts';
-import { withOtherListedValues } from '../recovery/variants.ts';
 import { accessCountOf } from '../survey/pairs.ts';
 import { isRetriedIn } from '../system.ts';
 import { collisionItem } from './collision.ts';
@@ -65,14 +64,13 @@ function propose(survey: SurveyResult): Proposal[] {
       );
       if (length === 0) return [];
       const item = faultItem({ ...subject, isFollowed, isVariant: names.has(subject.name) });
+      const variants = names.has(subject.name) || isFollowed ? [] : survey.moves.withOtherValues(round[0]!);
       names.add(subject.name);
       const callsOut = usual.call.footprint.some(
         ({ store, writes }) => store === 'call' && writes.length > 0,
       );
       return {
-        item: callsOut
-          ? followedIfTorn(item, recoveryOf(meeting, survey, withOtherListedValues(round[0]!, survey.moves)))
-          : item,
+        item: callsOut ? followedIfTorn(item, recoveryOf(meeting, survey, variants)) : item,
         rank,
         work: (3 + length) * (accessCountOf(meeting) + probes.length + workOf.freshStart),
       };

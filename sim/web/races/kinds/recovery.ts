@@ -20,7 +20,7 @@ import { causeOf, violationOf } from '../recovery/findings.ts';
 import { awaitTime } from '../recovery/rest.ts';
 import type { WorkStep } from '../recovery/steps.ts';
 import { studyOf } from '../recovery/study.ts';
-import { variantNameOf, withOtherListedValues } from '../recovery/variants.ts';
+import { variantNameOf } from '../recovery/variants.ts';
 import type { FollowedWork, RecoveryExperiment } from '../recovery/work.ts';
 import { followWork, lullUs, restUsOf, secondMoments } from '../recovery/work.ts';
 import type { Meeting } from '../survey/pairs.ts';
@@ -65,7 +65,7 @@ export const recovery: ExperimentKind<RecoveryExperiment, FollowedWork> = {
   fields: {
     faults: z.array(stepFault).describe('the faults, each of which waits for the one before it.'),
     second: nameOf('moment', secondMoments).optional().describe('when the second request is sent.'),
-    variant: text(2000).optional().describe('what tells its request from the plainest one of the route.'),
+    variant: text(2000).optional().describe('how its request differs from the first one of the route.'),
     reads: z.array(clientMove).optional().describe('the reads that show what programs keep in their memory.'),
     shownUs: microseconds
       .optional()
@@ -99,7 +99,7 @@ export const worksIn = ({ meetings, profiler }: Pick<SurveyResult, 'meetings' | 
       round.length === 1 && profiler.system.targeted === undefined && profiler.startsWork(situations[0]!),
   );
 
-/** Whether a scenario has any fault for a step. Webhooks that come late or twice are none. */
+/** Whether a scenario has any fault for a step. Webhooks that come late or twice do not count. */
 export const mayBreakSteps = (allowed: SurveyResult['allowed'], { entries }: Lab): boolean =>
   [...entries.keys()].flatMap(allowed).some((by) => by !== 'late' && by !== 'twice');
 
@@ -112,7 +112,7 @@ function propose(survey: SurveyResult): Proposal[] {
   ]);
   return [...groupBy(works, ({ round }) => round[0]!.f).values()].flatMap((alike) => {
     const [first, ...others] = alike as [Meeting, ...Meeting[]];
-    const variants = withOtherListedValues(first.round[0]!, moves);
+    const variants = moves.withOtherValues(first.round[0]!);
     const isVariant = ({ state, round }: Meeting) =>
       variants.some((move) => JSON.stringify([first.state, [move]]) === JSON.stringify([state, round]));
     return [first, ...others.filter((meeting) => !isVariant(meeting))].map((meeting) => ({
@@ -181,11 +181,9 @@ function recoveryItem(
       isWanted: (ending: WorkEnding) => isWanted(ending, context),
     };
     await new RecoverySearch(task, study, context, tried).run();
+    const further = await study.variantsAmong([...variants.keys()], lab);
     // Hours have passed in this world.
     lab.noteLastingEffects();
-    const further = await unlessAbandoned(study.variantsAmong([...variants.keys()], lab));
-    lab.noteLastingEffects();
-    if (further === undefined) return tried.abandoned(name, lab);
     tried.next.push(...further.map((other) => variants.get(other)!));
     return tried;
   }

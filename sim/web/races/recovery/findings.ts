@@ -223,7 +223,7 @@ function messageOf(ending: WorkEnding, occasion: string, rest: string): string {
     case 'partial':
       return `${request} is neither finished nor undone; ${occasion}, ${differences}, and nothing tries to repair that for ${rest}`;
     default:
-      return `${request} can end in a state that has not been accepted; ${occasion}, ${differences || `the client gets ${state.told.join(' and ')}, and nothing changes`}${unchangedTextOf(ending)}`;
+      return `${request} can end in a state that has not been accepted; ${occasion}, ${differences || `the client gets ${state.told.join(' and ')}`}${unchangedTextOf(ending)}`;
   }
 }
 

@@ -35,6 +35,8 @@ import type { WorkSoFar } from './work.ts';
 
 export const [success, noSuccess] = ['success', 'no success'];
 
+export const lastArrival: Field = { name: 'arrival order', role: 'value', value: 'last' };
+
 export interface WorkState {
   /** As in `EndState`. */
   readonly told: readonly string[];
@@ -200,14 +202,15 @@ export class Lens {
 
   /**
    * Whether a trigger has recorded a version of a row that the state shows anyway: the new row has all columns of that one, and is in a table
-   * that no statement names.
+   * that neither the work nor a worker names.
    */
   #isHistory(change: Change, { changes, steps }: WorkSoFar): boolean {
-    const [{ usual, idle, others }, { place }] = [this.#basis, change];
+    const [{ usual, idle }, { place }] = [this.#basis, change];
     const isNamed = () =>
       idle.polled.has(place) ||
-      others.read.includes(place) ||
-      steps.some(({ access }) => access?.writes.includes(place) || access?.reads.includes(place));
+      [...steps, ...usual.steps].some(
+        ({ access }) => access?.writes.includes(place) || access?.reads.includes(place),
+      );
     if (!isSql(change) || change.before !== undefined || isNamed()) return false;
     const names = fieldsIn(sidesOf(change, [])[1]).flatMap(({ name }) => name.split('.'));
     const written = steps.flatMap(({ access }) => access?.writes ?? []);
@@ -327,9 +330,7 @@ function withLastWrites(effects: readonly WorkEffect[]): WorkEffect[] {
   return effects.map((effect) => {
     const calls = byResource.get(resourceOf(effect))?.map(effectKeyOf) ?? [];
     const isLast = new Set(calls).size > 1 && calls.at(-1) === effectKeyOf(effect);
-    return isLast
-      ? { ...effect, fields: [...effect.fields, { name: 'position', role: 'value', value: 'last' }] }
-      : effect;
+    return isLast ? { ...effect, fields: [...effect.fields, lastArrival] } : effect;
   });
 }
 

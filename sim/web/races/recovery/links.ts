@@ -54,7 +54,9 @@ export function withUnusualLinks(
       return link ?? (normal.length > 0 && isAlone ? '<another id>' : undefined);
     };
     const linked = (field: Field): Field =>
-      field.value === hiddenValue ? { ...field, value: unusualLinkOf(field.name) ?? hiddenValue } : field;
+      String(field.value).includes(hiddenValue)
+        ? { ...field, value: unusualLinkOf(field.name) ?? field.value }
+        : field;
     const path = linked({ name: inPath, role: 'value', value: hiddenValue });
     const showsPath =
       noun === 'call' && place.includes(hiddenValue) && (normal.length === 0 || path.value !== hiddenValue);

@@ -9,8 +9,10 @@ import type { OtherRequests } from '../judge/difference.ts';
 import { isIgnored } from '../judge/result.ts';
 import type { InTurn } from '../lab/bench.ts';
 import type { Lab } from '../lab/lab.ts';
+import { unlessAbandoned } from '../lab/lab.ts';
 import { valuesOf } from '../moves.ts';
 import { hasSucceeded, isUnserved, routeOf } from '../observation.ts';
+import { courseOf } from '../survey/profiles.ts';
 import type { TestedSystem } from '../system.ts';
 import type { WorkEffect } from './effects.ts';
 import { effectKeyOf, without } from './effects.ts';
@@ -18,7 +20,7 @@ import type { WorkEnding } from './findings.ts';
 import type { IdleSystem } from './idle.ts';
 import { leaseUsOn, watchIdle } from './idle.ts';
 import type { WorkState } from './lens.ts';
-import { Lens, noSuccess, outlineOf } from './lens.ts';
+import { Lens, lastArrival, noSuccess, outlineOf } from './lens.ts';
 import { Masks } from './masks.ts';
 import { awaitRest } from './rest.ts';
 import type { WorkStep } from './steps.ts';
@@ -219,7 +221,7 @@ export class Study {
       : 'damaged';
   }
 
-  /** Whether a run without a fault has anything to break. A refusal only has if it changes data and involves others, as a compensation does. */
+  /** Whether a run without a fault has anything to break. A refusal counts only if it changes data and involves others, as a compensation does. */
   hasWork(work: WorkSoFar): boolean {
     const [call, steps] = [work.calls[0]!, this.workIn(work)];
     const involvesOthers = steps.some(
@@ -232,15 +234,18 @@ export class Study {
 
   /** Sends some other requests in place of the usual one, and returns one for each further variant of the work. */
   async variantsAmong(moves: readonly ClientMove[], lab: Lab): Promise<ClientMove[]> {
-    const keyOf = (work: WorkSoFar, move: ClientMove) => {
+    const first = this.plain.round[0]!;
+    const keyOf = (work: WorkSoFar) => {
       const steps = this.workIn(work).filter((step) => isActivity(step) && !this.lens.isBookkeeping(step));
-      return `${hasSucceeded(work.calls[0]!)} ${variantKeyOf(steps, move)}`;
+      return `${courseOf({ call: work.calls[0]!, appended: [] })} ${variantKeyOf(steps, [first, ...moves])}`;
     };
-    const byKey = new Map([[keyOf(this.usual, this.plain.round[0]!), this.plain.round[0]!]]);
+    const byKey = new Map<string | undefined, ClientMove>([[keyOf(this.usual), first]]);
     for (const move of moves) {
-      const work = await this.#playLike({ ...this.plain, round: [move] }, this.usual, lab);
-      if (work.recurring.length > 0) lab.noteLastingEffects();
-      if (this.hasWork(work)) getOrCreate(byKey, keyOf(work, move), () => move);
+      const work = await unlessAbandoned(
+        this.#play({ ...this.plain, round: [move] }, lab, () => this.restUs, { isCold: true }),
+      );
+      // If another check has ended the run, the search of that variant says so.
+      if (work === undefined || this.hasWork(work)) getOrCreate(byKey, work && keyOf(work), () => move);
     }
     return [...byKey.values()].slice(1);
   }
@@ -285,7 +290,10 @@ export class Study {
   #isExplained(state: WorkState, { masks, complete }: Pair): boolean {
     const general = ({ told, effects }: WorkState): WorkState => ({
       told,
-      effects: effects.map((effect) => masks.apply(effect)),
+      // Two pieces may write to one address, and either may be the last.
+      effects: effects.map((effect) =>
+        masks.apply({ ...effect, fields: effect.fields.filter((field) => field !== lastArrival) }),
+      ),
     });
     const single = general(this.#references.complete[0]).effects;
     const shared = complete.flatMap((both) =>

@@ -6,39 +6,42 @@
 import { groupBy } from '../../../check/collections.ts';
 import { isSql } from '../../../engine/world/programs/footprints.ts';
 import type { ClientMove } from '../experiment.ts';
+import { scalarsIn } from '../judge/noise.ts';
 import type { MoveSequence, Moves } from '../moves.ts';
 import { valuesOf } from '../moves.ts';
 import { routeTextOf } from '../observation.ts';
 import type { RequestProfile } from '../survey/profiles.ts';
 import type { WorkStep } from './steps.ts';
+import { withoutIds } from './steps.ts';
 
-/** The same request with each other value that the scenario lists for one of its variables. */
-export const withOtherListedValues = (move: ClientMove, moves: Moves): ClientMove[] =>
-  moves
-    .poolsOf(move)
-    .filter(({ isListed }) => isListed)
-    .flatMap((pool) => pool.values.slice(1).map((_, at) => moves.shifted(move, [pool], at + 1)));
-
-/** Is equal for runs that have taken the same steps, whatever values their keys and addresses contain, and however long their loops were. */
-export function variantKeyOf(steps: readonly WorkStep[], move: ClientMove): string {
-  const values = Object.values(valuesOf(move)).map(String);
-  const nameOf = ({ caller, callee, step, access }: WorkStep) => {
-    const words = step.replace(/[\w-]*….*/, '').split(/[ /:]/);
-    return `${caller} ${callee} ${isSql(access!) ? step : words.filter((word) => !values.includes(word))}`;
-  };
+/**
+ * Is equal for runs that have taken the same steps, each either once or repeatedly.
+ * @param moves the requests of all runs that are compared. Their values may be a part of keys and addresses, and are left out
+ */
+export function variantKeyOf(steps: readonly WorkStep[], moves: readonly ClientMove[]): string {
+  const values = scalarsIn(moves.map(valuesOf))
+    .flatMap((value) => [value, encodeURIComponent(value)])
+    .map(withoutIds)
+    .sort((left, right) => right.length - left.length);
+  const general = (step: string) =>
+    values.reduce((rest, value) => rest.replaceAll(value, ''), step.replace(/[\w-]*….*/, ''));
+  const nameOf = ({ caller, callee, step, access }: WorkStep) =>
+    `${caller} ${callee} ${isSql(access!) ? step : general(step)}`;
   return [...groupBy(steps, nameOf)]
     .map(([name, { length }]) => `${name} ${length > 1}`)
     .sort()
     .join();
 }
 
-/** What tells the last request of a walk from the plainest one of its route, such as `with card "declined"`. Empty for that one. */
+/** How the last request of a walk differs from the first one of its route, such as `with card "declined"`. Empty for that one. */
 export function variantNameOf(
   walk: MoveSequence,
   profiles: ReadonlyMap<string, RequestProfile>,
   moves: Moves,
 ): string {
   const move = walk.at(-1)!;
+  // What a client program has sent before is a matter of chance.
+  if (!moves.requestOf(move)?.isChosen) return '';
   const plainest = profiles.get(move.f)!.situations[0]!;
   const [firstOfRoute] = [...profiles].find(
     ([, { situations }]) => routeTextOf(situations[0]!.call) === routeTextOf(plainest.call),

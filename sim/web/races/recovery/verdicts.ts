@@ -37,7 +37,9 @@ export function judgeState(
 ): JudgedState {
   const { complete, nothing, isOnTheWay, isSynchronous } = references;
   const equals = (others: readonly WorkEffect[]) => effectsKeyOf(others) === effectsKeyOf(effects);
-  if (complete.some((state) => equals(state.effects))) return { verdict: 'complete', telling: [] };
+  const hidesRefusal = complete[0].told[0] === noSuccess && told[0] !== noSuccess;
+  if (complete.some((state) => equals(state.effects)))
+    return { verdict: hidesRefusal ? 'open' : 'complete', telling: [] };
   const usual = complete[0].effects;
   const missing = without(usual, effects, effectKeyOf);
   const isPromised = told.includes(success);

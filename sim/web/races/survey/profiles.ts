@@ -31,7 +31,7 @@ import { forever, longerRetentionUs } from '../lab/retention.ts';
 import { duplicateOf, type MoveSequence, Moves, withValues } from '../moves.ts';
 import type { Call, Observed } from '../observation.ts';
 import { behaviourOf, comparedAccessesOf, hasSucceeded } from '../observation.ts';
-import { finishesLater, type TestedSystem } from '../system.ts';
+import { declaresBackground, finishesLater, type TestedSystem } from '../system.ts';
 import { idleFieldsOf } from './idle-writes.ts';
 import { commonLoads, isRemembered, kindOfLoad, loadsBeyond, loadsOf } from './loads.ts';
 import { pollPeriodUsOf, reactionUsOf } from './polls.ts';
@@ -144,7 +144,7 @@ export class Profiler {
     const goesOn =
       beginsLater ||
       this.#slow.has(situation) ||
-      this.system.support.requests.some(({ name, isBackground }) => name === operation.f && isBackground) ||
+      declaresBackground(this.system, operation) ||
       changedBy(background).some((place) => !this.ambient.includes(place));
     return entriesOf(machines, 'protocol').length === 0 && (goesOn || callsProgram || isWatched);
   }
@@ -158,13 +158,16 @@ export class Profiler {
     const mayBeSlow = ({ call, background, changed }: Situation) =>
       pollPeriodUsOf(changed, this.#idle) > recoveryUs &&
       reactionUsOf(call, background, (place) => !this.ambient.includes(place)) > quietUs;
-    const candidates = [...this.profiles.values()].flatMap(({ situations, isLate }) =>
-      distinctBy(situations, courseOf).filter(
-        (situation) =>
-          situation.changed.length > 0 &&
-          (isLate ? mayBeSlow(situation) : hasFaults && !this.startsWork(situation)),
-      ),
-    );
+    const candidates = [...this.profiles.values()]
+      .filter(({ isSketch }) => !isSketch)
+      .flatMap(({ situations, isLate }) =>
+        distinctBy(situations, courseOf).filter(
+          (situation) =>
+            situation.changed.length > 0 &&
+            mayBeSlow(situation) &&
+            (isLate || (hasFaults && !this.startsWork(situation))),
+        ),
+      );
     const idle =
       candidates.length > 0 && (await unlessAbandoned(this.lab.observe(sequenceOf([], slowPollUs))));
     if (!idle) return;

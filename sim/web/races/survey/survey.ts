@@ -232,14 +232,7 @@ export class RequestSurvey {
 
   /** The walk with other values for one variable: all that the scenario lists, and a few of a range. */
   #withOtherValues(walk: MoveSequence): MoveSequence[] {
-    const move = walk.at(-1)!;
-    return this.#moves
-      .poolsOf(move)
-      .flatMap((pool) =>
-        pool.values
-          .slice(1, pool.isListed ? undefined : valuesMax)
-          .map((_, at) => walk.with(-1, this.#moves.shifted(move, [pool], at + 1))),
-      );
+    return this.#moves.withOtherValues(walk.at(-1)!, valuesMax).map((move) => walk.with(-1, move));
   }
 
   /** The walk with other values for two variables at once. */

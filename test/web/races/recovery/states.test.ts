@@ -194,6 +194,19 @@ test.each<[string, Change[], Case, string]>([
   expect(judge(changes, given).verdict).toBe(verdict);
 });
 
+test('a success with the effects of the usual refusal does not pass', () => {
+  const refused = { told: ['no success'], effects: [] };
+  const references = {
+    complete: [refused],
+    nothing: [],
+    isSynchronous: true,
+    isOnTheWay: () => true,
+  } as const;
+  expect(
+    [refused, { ...refused, told: ['201'] }].map((state) => judgeState(state, references, false).verdict),
+  ).toEqual(['complete', 'open']);
+});
+
 describe('an end state leaves out', () => {
   const besides =
     (...more: Change[]) =>
@@ -332,7 +345,7 @@ describe('the identity of an end state', () => {
         { usual: () => [call('PUT', '/seat')] },
       ).identity!.details;
     expect(detailsOf('PUT', 'DELETE', 'PUT', 'DELETE')).toEqual(detailsOf('PUT', 'DELETE'));
-    expect(detailsOf('PUT', 'DELETE', 'PUT')).toContain('bank PUT /seat has position last');
+    expect(detailsOf('PUT', 'DELETE', 'PUT')).toContain('bank PUT /seat has arrival order last');
   });
 
   test('tells which of two orders has kept its charge', () => {
