@@ -92,8 +92,11 @@ export abstract class ScheduleSearch<S extends ScheduledSubject = ScheduledSubje
   /** The experiment for a schedule. A fault needs time for a restart. */
   protected experimentOf(round: Round): Experiment {
     const { system, lab } = this.context;
-    const restartUs = system.scenario.recoveryUs + Math.ceil(lab.startUs / 1e6) * 1e6;
     const { subject } = this.item;
+    const restartUs = Math.max(
+      subject.settleUs,
+      system.scenario.recoveryUs + Math.ceil(lab.startUs / 1e6) * 1e6,
+    );
     return {
       ...subject,
       kind: kindOfSchedule(round),
@@ -192,7 +195,8 @@ export abstract class ScheduleSearch<S extends ScheduledSubject = ScheduledSubje
     if (typeof first === 'string' || !first.suspects.some((suspect) => suspect.experiment === experiment))
       return first;
     // The service may repair what a fault has left.
-    if (experiment.round.some(isFaulty)) return this.#play(order, { ...experiment, settleUs: repairUs });
+    if (experiment.round.some(isFaulty))
+      return this.#play(order, { ...experiment, settleUs: Math.max(repairUs, experiment.settleUs) });
     return this.tried.suspects.length > 0 || this.#startsFresh ? first : this.#playAgain(order, first);
   }
 

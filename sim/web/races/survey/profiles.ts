@@ -164,8 +164,7 @@ export class Profiler {
         distinctBy(situations, courseOf).filter(
           (situation) =>
             situation.changed.length > 0 &&
-            mayBeSlow(situation) &&
-            (isLate || (hasFaults && !this.startsWork(situation))),
+            (isLate ? mayBeSlow(situation) : hasFaults && !this.startsWork(situation)),
         ),
       );
     const idle =
