@@ -277,28 +277,34 @@ test('a pass names the requests that have met a worker', async () => {
   expect(coveredLines({ sweep: { outcomes }, scenario, findings: [] } as never)[1]).toMatch(/cancel.*worker/);
 });
 
-test('a single experiment finds out by itself that reads also record the peak of requests in flight', async () => {
-  const service: Service = () => {
-    let running = 0;
-    function* handle(): Steps<Reply> {
-      const inFlight = ++running;
-      yield* update('cache/peak', (peak) => Math.max(peak, inFlight));
-      running -= 1;
-      return 200;
-    }
-    return { handlers: { add: handle, show: handle } };
-  };
-  const round = ['c1', 'c2'].map((client) => ({ client, f: 'add' }));
-  const setting = {
-    hasServers: true,
-    requests: { add: 'POST /', show: 'GET /' },
-    experiment: { kind: 'collision', round },
-  };
-  const system = systemOf(service, setting);
-  const { verdict, methodResults } = await replayExperiments(system, '1', system.launch);
-  expect(verdict).toBe('passed');
-  expect(methodResults!.notCompared).toContainEqual({ reason: 'gauge', path: ['cache/peak'] });
-});
+test.each([
+  ['from the start', []],
+  ['after reads have warmed a pool', [['c1', 'c2'].map((client) => ({ client, f: 'show' }))]],
+])(
+  'a single experiment finds out by itself that reads also record the peak of requests in flight, %s',
+  async (_, state) => {
+    const service: Service = () => {
+      let running = 0;
+      function* handle(): Steps<Reply> {
+        const inFlight = ++running;
+        yield* update('cache/peak', (peak) => Math.max(peak, inFlight));
+        running -= 1;
+        return 200;
+      }
+      return { handlers: { add: handle, show: handle } };
+    };
+    const round = ['c1', 'c2', 'c3'].map((client) => ({ client, f: 'add' }));
+    const setting = {
+      hasServers: true,
+      requests: { add: 'POST /', show: 'GET /' },
+      experiment: { kind: 'collision', state, round },
+    };
+    const system = systemOf(service, setting);
+    const { verdict, methodResults } = await replayExperiments(system, '1', system.launch);
+    expect(verdict).toBe('passed');
+    expect(methodResults!.notCompared).toContainEqual({ reason: 'gauge', path: ['cache/peak'] });
+  },
+);
 
 test('a pass says so if a request could not meet a worker, since it must follow another one after the job is queued', async () => {
   const service: Service = ({ randomId }) => {
