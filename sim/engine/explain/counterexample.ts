@@ -163,7 +163,9 @@ function stepsOfService(scene: Scene, explainer: Explainer | undefined): Counter
     ...withFailingStatements(usualSteps(), scene.trace),
     ...calls(),
   ];
-  return withEventsInStores(chosen, scene).map(({ step }) => {
+  const injected =
+    explainer?.faultsIn(record.trace).filter((fault) => chosen.every(({ seq }) => seq !== fault.seq)) ?? [];
+  return withEventsInStores([...chosen, ...injected], scene).map(({ step }) => {
     const where = step.type === 'operation' && record.responseLines?.[step.operation.id ?? ''];
     return where ? { ...step, where } : step;
   });

@@ -2,7 +2,7 @@
 
 import type { Violation } from '../../check/verdict.ts';
 import type { ScenarioPlugin } from '../scenario/catalogue/plugin.ts';
-import type { TraceEventOf } from '../world/events.ts';
+import type { TraceEvent, TraceEventOf } from '../world/events.ts';
 import type { Candidate, CounterexampleStep } from './candidates.ts';
 import type { Scene } from './scene.ts';
 
@@ -21,6 +21,8 @@ export interface Explainer {
    * @param usual the steps that the engine has chosen so far
    */
   stepsOf(violation: Violation, usual: readonly Candidate[], scene: Scene): Candidate[] | undefined;
+  /** The faults that the plug-in has injected itself. Every counterexample shows them. */
+  faultsIn(trace: readonly TraceEvent[]): Candidate[];
   /** Whether a log event only repeats what a message or an operation shows anyway. */
   repeatsOperation(event: TraceEventOf<'log'>): boolean;
   /** The fields that the plug-in has added to `Counterexample`. */

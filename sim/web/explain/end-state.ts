@@ -12,15 +12,8 @@ const statementsMax = 24;
 const errorsMax = 2;
 
 /** The faults that a search for end states has injected. */
-const stepFaultsIn = (trace: readonly TraceEvent[]): Candidate[] =>
+export const stepFaultsIn = (trace: readonly TraceEvent[]): Candidate[] =>
   trace.flatMap((event) => (event.type === 'log' && event.name === stepFaultEvent ? eventStep(event) : []));
-
-/** Adds those faults to the steps that explain a crash or a hang. */
-export const withStepFaults = (
-  steps: readonly Candidate[] | undefined,
-  trace: readonly TraceEvent[],
-): Candidate[] | undefined =>
-  steps && [...steps, ...stepFaultsIn(trace).filter((fault) => steps.every(({ seq }) => seq !== fault.seq))];
 
 /** @param usual the steps that were chosen as for any violation. Their faults stay. */
 export function endStateSteps(
@@ -51,7 +44,6 @@ export function endStateSteps(
     );
   return [
     ...usual.filter(isAboutFault),
-    ...faults,
     ...statements.flatMap(({ event, role }, at) =>
       role || (at >= first && at < first + statementsMax) ? eventStep(event, role) : [],
     ),

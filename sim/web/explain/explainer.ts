@@ -3,7 +3,7 @@
 import type { Counterexample } from '../../engine/explain/counterexample.ts';
 import type { Explainer } from '../../engine/explain/plugin.ts';
 import { crashSteps } from './crash.ts';
-import { endStateSteps, withStepFaults } from './end-state.ts';
+import { endStateSteps, stepFaultsIn } from './end-state.ts';
 import { hangSteps } from './hang.ts';
 import { patternOf } from './patterns.ts';
 import { raceSteps } from './race.ts';
@@ -20,13 +20,14 @@ export const requestExplainer: Explainer = {
         return endStateSteps(evidence, scene.record.trace, usual);
       case 'hang':
       case 'leak':
-        return withStepFaults(hangSteps(evidence, scene.record, usual, violation.atUs), scene.record.trace);
+        return hangSteps(evidence, scene.record, usual, violation.atUs);
       case 'error':
-        return evidence.crash && withStepFaults(crashSteps(evidence.crash, usual, scene), scene.record.trace);
+        return evidence.crash && crashSteps(evidence.crash, usual, scene);
       default:
         return undefined;
     }
   },
+  faultsIn: stepFaultsIn,
   repeatsOperation: ({ name }) => name === 'http/request',
   describe(violation, steps): Pick<Counterexample, 'pattern'> {
     const pattern = patternOf(violation, steps);

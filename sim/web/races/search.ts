@@ -159,7 +159,9 @@ export class AgendaSearch {
         for (const next of (await this.#try(item, context)).next)
           if (!this.tried.has(next)) await this.#try(next, context);
       });
-      this.#pending.splice(0, tried.suspects.length);
+      const known = new Set(tried.suspects.map(({ experiment }) => JSON.stringify(experiment)));
+      const isNew = ({ experiment }: Suspect) => !known.has(JSON.stringify(experiment));
+      this.#pending.push(...this.#pending.splice(0).filter(isNew));
       for (const { cause } of this.#pending) this.#replays.delete(cause.name);
       await this.#confirmAll();
     }

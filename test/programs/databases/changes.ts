@@ -44,7 +44,7 @@ export function* postgresSteps(world: World) {
       after: { id: 2, name: 'a', big: '9007199254740993', data: { n: [1.5] }, size: 1 },
     },
     { place: 'db/item', key: { t: 1 }, before: { t: 1, account: 1, at: expect.stringContaining('+00:00') } },
-    { place: 'db/Log', after: { literal: 'DELETE' } },
+    { place: 'db/Log', schema: 'other', after: { literal: 'DELETE' } },
     { place: 'db/part', key: { id: 1 }, before: { id: 1 } },
     { place: 'db/part', key: { id: 11 }, after: { id: 11 } },
   ].map((change) => ({ store: 'postgres', ...change }));

@@ -66,7 +66,6 @@ export class RecoverySearch {
   readonly #runs = { once: 0, twice: 0, paired: 0 };
   /** The faults after which the same work could no longer be done. */
   readonly #damaging: (readonly StepFault[])[] = [];
-  #isCutShort = false;
 
   constructor(task: RecoveryTask, study: Study, context: SearchContext, tried: TriedItem) {
     [this.#task, this.#study, this.#context, this.#tried] = [task, study, context, tried];
@@ -237,8 +236,8 @@ export class RecoverySearch {
       (verdict) =>
         verdict === 'repeated' || verdict === 'lost' || (verdict === 'partial' && round !== 'once'),
     );
-    this.#isCutShort ||= stopsAtDamage && !isExhaustive && hasFailed;
-    return this.#isCutShort;
+    this.#tried.isCutShort ||= stopsAtDamage && !isExhaustive && hasFailed;
+    return this.#tried.isCutShort;
   }
 
   #isDatabase(entry: string): boolean {
@@ -322,7 +321,7 @@ export class RecoverySearch {
       states,
       runs: this.#runs,
       restUs,
-      ...(this.#isCutShort && { isCutShort: true }),
+      ...(this.#tried.isCutShort && { isCutShort: true }),
     });
     tried.coverage.push({ faults: once + twice + paired });
     const unconfirmed = this.#doubted.filter((ending) => this.#isNews(ending));
