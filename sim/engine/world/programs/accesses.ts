@@ -212,7 +212,7 @@ export interface Access extends StatementFootprint {
 }
 
 /** What the machine that has carried out a statement or a call knows about it. */
-export interface RemoteAccess {
+interface RemoteAccess {
   readonly server: HostId;
   /** The text of the SQL, the name and first key of a Redis command, or the method and path of a call. */
   readonly summary: string;

@@ -49,7 +49,7 @@ export function withOwners(
 }
 
 /** For each owner, a text that is equal for owners with the same effects. */
-export function groupKeysOf(effects: readonly WorkEffect[]): Map<number, string> {
+function groupKeysOf(effects: readonly WorkEffect[]): Map<number, string> {
   const groups = groupBy(
     effects.filter(({ owner }) => owner !== undefined),
     ({ owner }) => owner!,
