@@ -114,6 +114,12 @@ export interface EndStateEvidence {
 /** The `kind` of an end state in a baseline, whatever its verdict is. */
 export const endStateKind = 'end state';
 
+export const [success, noSuccess] = ['success', 'no success'];
+
+/** The details of the same end state if the clients had got their successes. The first detail says what they have got. */
+export const detailsWithSuccess = (details: readonly string[]): string[] =>
+  details.map((line, at) => (at === 0 ? line.replaceAll(noSuccess, success) : line));
+
 /** The name of the log event with which a fault shows in a trace. Its fields are the `StepFault`. */
 export const stepFaultEvent = 'step-fault';
 

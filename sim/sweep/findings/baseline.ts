@@ -18,8 +18,9 @@ import { relativePath } from '../../platform/paths.ts';
 import { masked, unmasked } from '../../programs/secrets/secrets.ts';
 import { fileProblem, ModuleError, near } from '../../sandbox/modules/module-error.ts';
 import { writeWhole } from '../../sandbox/modules/whole-file.ts';
+import { detailsWithSuccess, endStateKind } from '../../web/end-states.ts';
 import { type FindingSubject, fileNamed } from './subject.ts';
-import { haveSameRoutes, isSameBug, likenessOf, traitsOf } from './traits.ts';
+import { haveSameRoutes, isSameBug, likenessOf, type Traits, traitsOf } from './traits.ts';
 
 const texts = z.array(text(1000));
 
@@ -107,14 +108,18 @@ export class Baseline {
   find(subject: FindingSubject, cause: Cause, isMinimal: boolean): BaselineEntry | undefined {
     if (this.entries.length === 0) return undefined;
     const seen = traitsOf(cause, subject.scenario, dirname(this.path));
-    return this.entries.find((entry) => {
-      const matches = isMinimal && entry.faults !== undefined ? isSameCause : mayShow;
-      return (
-        isSameBug(entry, seen, subject.scenario, dirname(this.path)) &&
-        matches(cause, { name: cause.name, faults: entry.faults }) &&
-        this.#appliesTo(entry, subject)
-      );
-    });
+    const entryFor = (traits: Traits) =>
+      this.entries.find((entry) => {
+        const matches = isMinimal && entry.faults !== undefined ? isSameCause : mayShow;
+        return (
+          isSameBug(entry, traits, subject.scenario, dirname(this.path)) &&
+          matches(cause, { name: cause.name, faults: entry.faults }) &&
+          this.#appliesTo(entry, subject)
+        );
+      });
+    if (seen.kind !== endStateKind) return entryFor(seen);
+    // Any response may get lost, so data that is right after a success is also right without one.
+    return entryFor(seen) ?? entryFor({ ...seen, details: detailsWithSuccess(seen.details ?? []) });
   }
 
   /** Whether any end state of the same route has been accepted. */

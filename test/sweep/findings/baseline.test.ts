@@ -127,6 +127,15 @@ test('an entry that has only a title is read, and can be updated', () => {
   expect(baseline.renamed(moved, [moved.cause])).toEqual(baseline.entries);
 });
 
+test.each([
+  ['success', 'no success', 'accepted'],
+  ['no success', 'success', 'new'],
+])('if an end state was accepted with %s, the same data with %s is %s', async (before, now, standing) => {
+  const telling = (told: string) =>
+    finding({ ...booking, kind: 'end state', details: [`the client gets ${told}`] });
+  expect((await accepting(telling(before))).standingOf(telling(now))).toBe(standing);
+});
+
 test('an end state may gain and lose columns, but not change their values', async () => {
   const refund = (values: Record<string, string>) => finding({ ...booking, kind: 'end state', values });
   const { standingOf } = await accepting(refund({ 'db/refunds.amount': '10', 'db/refunds.note': 'x' }));

@@ -6,7 +6,7 @@
 import { distinctBy, groupBy } from '../../../check/collections.ts';
 import type { Change } from '../../../engine/world/programs/changes.ts';
 import { isSql } from '../../../engine/world/programs/footprints.ts';
-import { hiddenValue } from '../../end-states.ts';
+import { hiddenValue, noSuccess, success } from '../../end-states.ts';
 import { expiresSoon } from '../judge/bookkeeping.ts';
 import type { OtherRequests } from '../judge/difference.ts';
 import { changedPart, ignoreEntriesFor, isIgnored, sidesOf } from '../judge/result.ts';
@@ -32,8 +32,6 @@ import { withOwners } from './owners.ts';
 import type { WorkStep } from './steps.ts';
 import { changedIn, generalPlace, isInBackground, nameKeyOf, withoutIds } from './steps.ts';
 import type { WorkSoFar } from './work.ts';
-
-export const [success, noSuccess] = ['success', 'no success'];
 
 export const lastArrival: Field = { name: 'arrival order', role: 'value', value: 'last' };
 

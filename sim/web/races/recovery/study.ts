@@ -3,6 +3,7 @@
 import { distinctBy, getOrCreate } from '../../../check/collections.ts';
 import { answerOf } from '../../../check/index.ts';
 import type { Change } from '../../../engine/world/programs/changes.ts';
+import { noSuccess } from '../../end-states.ts';
 import type { ClientMove } from '../experiment.ts';
 import { unscheduled } from '../experiment.ts';
 import type { OtherRequests } from '../judge/difference.ts';
@@ -20,7 +21,7 @@ import type { WorkEnding } from './findings.ts';
 import type { IdleSystem } from './idle.ts';
 import { leaseUsOn, watchIdle } from './idle.ts';
 import type { WorkState } from './lens.ts';
-import { Lens, lastArrival, noSuccess, outlineOf } from './lens.ts';
+import { Lens, lastArrival, outlineOf } from './lens.ts';
 import { Masks } from './masks.ts';
 import { awaitRest } from './rest.ts';
 import type { WorkStep } from './steps.ts';

@@ -2,10 +2,10 @@
 
 import { groupBy } from '../../../check/collections.ts';
 import type { EndVerdict } from '../../end-states.ts';
+import { noSuccess, success } from '../../end-states.ts';
 import type { WorkEffect } from './effects.ts';
 import { effectKeyOf, fieldOf, without } from './effects.ts';
 import type { WorkState } from './lens.ts';
-import { noSuccess, success } from './lens.ts';
 
 export interface ReferenceStates {
   /** The states that the work leaves without a fault. Two pieces may leave several, depending on when the second is sent. */
