@@ -126,12 +126,15 @@ export class EngineBench extends Bench {
     this.#credentials.first = this.#credentials.saved;
   }
 
-  /** Clients only wait for the programs that they call. One that never listens is a worker. */
+  /** Clients only wait for the programs that they call. One that uses a store without listening is a worker, and logins might expire during a wait for it. */
   async #awaitInnerServices(): Promise<void> {
     const { world } = this.run;
     const untilUs = this.startUs + warmUpUs.workers;
+    const isWorker = (id: string) =>
+      world.programs.accesses.log.some(({ host, store }) => host === id && store !== 'file');
     const silent = () =>
-      programsIn(this.run).filter(({ up, listened }) => up && listened.length === 0).length;
+      programsIn(this.run).filter(({ id, up, listened }) => up && listened.length === 0 && !isWorker(id))
+        .length;
     for (let count = silent(); count > 0 && world.nowUs < untilUs; count = silent()) {
       await this.sleep(quietUs);
       if (silent() < count) this.startUs = world.nowUs;
