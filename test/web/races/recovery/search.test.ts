@@ -300,11 +300,6 @@ describe('a compensation', () => {
     expect(await statesAfter(refund, cancel)).toEqual(['open after 1: cancelled,0']);
   });
 
-  test('is broken after each status that it writes with the same statement', async () => {
-    const mark = () => write('db/order', 'cancelling');
-    expect(await statesAfter(mark, cancel, refund)).toContain('open after 2: cancelled,10');
-  });
-
   test('shows its lost refund once the recovery is broken, too', async () => {
     expect(await statesAfter(cancel, refund)).toContain('open after 2: cancelled,10');
   });

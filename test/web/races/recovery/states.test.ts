@@ -3,6 +3,7 @@
 import { describe, expect, test } from 'vitest';
 import type { Change } from '../../../../sim/engine/world/programs/changes.ts';
 import type { Call } from '../../../../sim/web/races/observation.ts';
+import { addedSteps } from '../../../../sim/web/races/recovery/choices.ts';
 import { effectKeyOf } from '../../../../sim/web/races/recovery/effects.ts';
 import { causeOf } from '../../../../sim/web/races/recovery/findings.ts';
 import { idleSystemOf, leaseUsOn, librariesIn } from '../../../../sim/web/races/recovery/idle.ts';
@@ -387,6 +388,12 @@ test('the versions of a row that a trigger records are left out, but not the oth
   expect(placesWith(version)).toEqual(['db/orders']);
   expect(placesWith(version, [stepOn(version)])).toEqual(['db/orders', 'db/history']);
   expect(placesWith(charge(1, 1))).toEqual(['db/orders', 'db/charges']);
+});
+
+test('a recovery is broken at each status that it writes with the usual statement', () => {
+  const setting = (status: string) => stepOn(order(1, status));
+  const recovery = [setting('cancelling'), setting('cancelled'), stepOn(charge(1, 1, 0), 'refund')];
+  expect(addedSteps(recovery, [setting('paid')], recovery)).toEqual(recovery);
 });
 
 test('a job that the request usually leaves waiting in a library is missed', () => {
