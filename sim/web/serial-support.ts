@@ -95,6 +95,8 @@ export interface OperationTraits extends AcceptedDesign {
   readonly body?: unknown;
   /** The first value of each of its captures; undefined for one that has found nothing. */
   readonly captured?: readonly unknown[];
+  /** If a rate limit has refused it: how long it was told to wait. */
+  readonly retryAfterMs?: number | undefined;
   /** Whether its answer has given the client a new cookie. */
   readonly setsCookie?: boolean;
 }

@@ -121,7 +121,7 @@ export function buildRun(given: Scenario, seed: Seed, catalogue: Catalogue, opti
   checks.watch(world);
   const faults = new Faults(world, new Set(scenario.without));
   // V8 creates a function in the old generation if it is assigned to a property right away, and there it would keep the whole run alive.
-  const disturbedUntilUs = () => (faults.areHeld ? 0 : scenario.durationUs);
+  const disturbedUntilUs = (): number => (faults.areHeld ? 0 : scenario.durationUs + context.phases.delayUs);
   world.programs.absences.explainsRequests = () =>
     faults.started.length + world.programs.disturbances.periods.length === 0;
   world.programs.disturbances.untilUs = disturbedUntilUs;

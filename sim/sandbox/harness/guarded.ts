@@ -14,30 +14,46 @@ import { running } from '../guards/running.ts';
 import { insteadDefault, onRefusal, type Refusal, refusalHere } from '../guards/unsupported.ts';
 import { heartbeat as ownHeartbeat, watchedRun } from './this-thread.ts';
 
+interface RealTime {
+  paced(pump: Pump): Pump;
+  close(): Promise<void>;
+}
+
 /**
  * @param options a function is called for each attempt: a run may start again, see `restartRun`
  * @param heartbeat that of a worker, which its pool watches. Without one, this thread watches itself
  * @param realTime the child processes of the run
  * @throws LoopError the run has hung, and there is no `heartbeat`
  */
-export async function runGuarded(
+export function runGuarded(
   scenario: Scenario,
   seed: string,
   catalogue: Catalogue,
   options: RunOptions | (() => RunOptions) = {},
   heartbeat?: Heartbeat,
-  realTime?: { paced(pump: Pump): Pump; close(): Promise<void> },
+  realTime?: RealTime,
 ): Promise<Outcome> {
+  const attempt = (pump: Pump, hooks: RunOptions) => {
+    const resolved = typeof options === 'function' ? options() : options;
+    return simulate(scenario, seed, catalogue, pump, Object.assign({}, resolved, hooks));
+  };
+  return withGuards(attempt, heartbeat, realTime);
+}
+
+/** Like `runGuarded`, for a task that launches its worlds itself. The task is repeated if one of them must start again. */
+export async function withGuards<Result>(
+  attempt: (pump: Pump, hooks: RunOptions) => Promise<Result>,
+  heartbeat?: Heartbeat,
+  realTime?: RealTime,
+): Promise<Result> {
   for (let restarts = 0; ; restarts++) {
     const watch = new Watch(heartbeat !== undefined);
     try {
       const pump = await makePump({ guards: watch, heartbeat: heartbeat ?? ownHeartbeat });
       const paced = realTime?.paced(pump) ?? pump;
-      const resolved = typeof options === 'function' ? options() : options;
-      const run = (used: Pump) =>
-        simulate(scenario, seed, catalogue, used, Object.assign({}, resolved, watch.hooks));
-      const outcome = await (heartbeat === undefined ? watchedRun(paced, run) : run(paced));
-      if (watch.preparations.size === 0) return outcome;
+      const run = (used: Pump) => attempt(used, watch.hooks);
+      const result = await (heartbeat === undefined ? watchedRun(paced, run) : run(paced));
+      if (watch.preparations.size === 0) return result;
     } finally {
       watch.release();
       await realTime?.close();

@@ -25,6 +25,8 @@ export class Clients {
   readonly hasSetUp: boolean;
   /** Why the clients cannot begin, or have not yet. */
   setUpFailure: SetUpFailure | undefined;
+  /** How long the system has made the set-up wait. */
+  waitedUs = 0;
   /** How clients read back at the end of the run. */
   readonly readers = new Map<Incarnation, Reader>();
   readonly interruptions: Interruptions;
@@ -82,7 +84,12 @@ export class Clients {
       const failure = await this.on(client, (host) => workload.setUp?.(this.context, host));
       if (failure !== undefined) return failure;
     }
-    return world.nowUs >= Math.max(scenario.durationUs, phases.safetyEndUs) ? slowSetUp : undefined;
+    const waitedMs = this.waitedUs / 1000;
+    for (const client of waitedMs > 0 ? clientIds(this.context.clients) : [])
+      await this.on(client, (host) => workload.catchUp?.(this.context, host, waitedMs));
+    return world.nowUs >= Math.max(scenario.durationUs + phases.delayUs, phases.safetyEndUs)
+      ? slowSetUp
+      : undefined;
   }
 
   #createContext(): WorkloadContext {
@@ -129,6 +136,11 @@ export class Clients {
         if (incarnation !== undefined) this.readers.set(incarnation, reader);
       },
       noteLease: ({ id }, ms) => world.observers.leases(world.indexOf(id), 1000 * ms),
+      noteSetUpWait: (ms) => {
+        this.waitedUs += 1000 * ms;
+        // Timed faults do not move, so a longer run would pass without them.
+        if (scenario.faults.length === 0) this.run.phases.delay(1000 * ms);
+      },
       fresh: () => {
         values += 1;
         return values;

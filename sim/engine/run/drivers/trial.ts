@@ -15,7 +15,10 @@ export interface TrialInspection {
 }
 
 /** Lets the workload look for mistakes in a scenario. They become the run's `setUpFailure`. */
-export const trialDriver = ({ durationUs, regression }: Scenario, inspection?: TrialInspection): Driver => ({
+export const trialDriver = (
+  { durationUs, regression, faults }: Scenario,
+  inspection?: TrialInspection,
+): Driver => ({
   controlsRun: true,
   isScripted: true,
   start(run) {
@@ -25,8 +28,9 @@ export const trialDriver = ({ durationUs, regression }: Scenario, inspection?: T
     if (inspection !== undefined) world.programs.inspectors.push(inspection.inspector);
     const clients = new Clients(run);
     const tryOut = async () => {
+      const delayUs = faults.length === 0 ? clients.waitedUs : 0;
       clients.setUpFailure =
-        world.nowUs >= durationUs && regression === undefined
+        world.nowUs >= durationUs + delayUs && regression === undefined
           ? slowSetUp
           : await clients.on('c1', (host) => workload.tryOut?.(clients.context, host));
       if (inspection !== undefined && clients.setUpFailure === undefined) {

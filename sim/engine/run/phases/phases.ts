@@ -7,9 +7,11 @@ import type { World } from '../../world/world.ts';
 const [postponedUs, youngUs] = [1_000_000, 300_000_000];
 
 export class Phases {
-  /** These two are virtual times in microseconds. They may move earlier during the run; only `isBusy` moves them later. */
+  /** These two are virtual times in microseconds. They may move earlier during the run; only `isBusy` and `delay` move them later. */
   safetyEndUs: number;
   recoveryEndUs: number;
+  /** The sum of all delays. */
+  delayUs = 0;
   /** The earliest time to which the end of the safety phase may move. A strategy raises it to finish what it has started. */
   safetyEndUsMin = 0;
   /** Ends the safety phase once a short run has reached its number of events. A strategy may replace it to wait for a better moment. */
@@ -67,6 +69,13 @@ export class Phases {
     this.#scheduleSafetyEnd();
   }
 
+  /** Moves both ends, and that of the random faults, to make up for a time in which nothing can be tested. */
+  delay(us: number): void {
+    this.delayUs += us;
+    if (this.#nemesis !== undefined) this.#nemesis.untilUs += us;
+    this.#postpone(us);
+  }
+
   endRecoveryNow(): void {
     this.recoveryEndUs = this.#world.nowUs;
     this.#pause();
@@ -93,8 +102,7 @@ export class Phases {
     );
   }
 
-  #postpone(): void {
-    const stepUs = Math.max(postponedUs, this.#world.nowUs - youngUs);
+  #postpone(stepUs = Math.max(postponedUs, this.#world.nowUs - youngUs)): void {
     this.safetyEndUs += stepUs;
     this.recoveryEndUs += stepUs;
     this.#scheduleSafetyEnd();

@@ -103,6 +103,8 @@ export interface ConfiguredWorkload<Client = unknown> extends Workload<Client> {
   readonly mayRunDry?: boolean;
   /** Prepares a client. It is called for one client at a time, and no fault begins until all are done. */
   setUp?(context: WorkloadContext<Client>, host: Host<never>): Promise<SetUpFailure | undefined>;
+  /** Renews what may have expired while the set-up has waited. It is called for each client once all are prepared, if there was a wait. */
+  catchUp?(context: WorkloadContext<Client>, host: Host<never>, waitedMs: number): Promise<void>;
   /** Looks for mistakes in the scenario that only the system's answers show. It is called once before a sweep, on the first client. */
   tryOut?(context: WorkloadContext<Client>, host: Host<never>): Promise<SetUpFailure | undefined>;
   /** What the clients cannot tell yet. */
@@ -166,6 +168,8 @@ export interface WorkloadContext<Client = unknown> {
   offerReader?(host: Host<never>, reader: Reader): void;
   /** Reports that a client has got a lock which is valid for this long, so that faults can outlast it. Available only in simulations. */
   noteLease?(host: Host<never>, ms: number): void;
+  /** Reports that the system makes the set-up wait for this long. The run becomes longer by as much. Available only in simulations. */
+  noteSetUpWait?(ms: number): void;
 
   /** Whether the faults are over. Available only in simulations. */
   readonly isRecovering?: boolean;

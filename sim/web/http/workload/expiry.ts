@@ -138,7 +138,7 @@ export class Expiry {
     this.#lostMs = this.#nowMs();
     for (const login of this.#logins) {
       if (login.suspect === undefined || login.suspect.ageMs > ageMsMax) continue;
-      this.#switch(login, login.suspect.credentials);
+      this.replace(login, login.suspect.credentials);
       Object.assign(login, { suspect: undefined, isLost: true });
     }
   }
@@ -152,7 +152,8 @@ export class Expiry {
     });
   }
 
-  #switch(login: Login, credentials: Credentials): void {
+  /** Makes a client use other credentials. */
+  replace(login: Login, credentials: Credentials): void {
     credentials.use();
     login.writes.clear();
     Object.assign(login, { credentials, sinceMs: this.#nowMs(), refusal: undefined, failure: undefined });
@@ -169,7 +170,7 @@ export class Expiry {
   ): Promise<void> {
     const control = this.#control;
     if (control?.login === login && control.unused && (this.isTrusted || this.#nowMs() >= this.#readyMs)) {
-      this.#switch(login, control.unused);
+      this.replace(login, control.unused);
       control.unused = undefined;
       if (this.isTrusted) this.#control = undefined;
     }
@@ -190,14 +191,14 @@ export class Expiry {
     } else if (isControl && this.#control === undefined && login.suspect !== undefined) {
       const { ageMs, credentials: refused } = login.suspect;
       // Some services end a user's earlier sessions, so only the refused one is sure to stay as it is.
-      this.#switch(login, refused);
+      this.replace(login, refused);
       this.#control = { login, ageMs, unused: next };
       this.#readyMs = this.#nowMs() + ageMs + secondMs;
     } else {
       const ageMs = (refusal?.atMs ?? 0) - sinceMs;
       if (isLockedOut && !hasExpired && !(login.suspect && login.suspect.ageMs <= ageMs))
         login.suspect = { credentials, ageMs, status: refusal.status };
-      this.#switch(login, next);
+      this.replace(login, next);
     }
   }
 

@@ -1,19 +1,18 @@
 /** How clients log in again. `expiry.ts` decides when. */
 import type { WorkloadContext } from '../../../engine/scenario/catalogue/content.ts';
 import type { CookieJar } from '../client/cookies.ts';
-import { parsed, type Received } from '../messages.ts';
-import { fill } from '../requests/fill.ts';
-import { stepTitle } from '../requests/local-steps.ts';
+import { parsed } from '../messages.ts';
 import type { RequestTemplate } from '../requests/plan.ts';
-import { find } from '../responses/captures.ts';
 import { variablesIn } from '../template.ts';
 import { type Credentials, Expiry, type Login, type LoginResponse } from './expiry.ts';
 import { prepare, type WorkloadFunctions } from './functions.ts';
 import { type Identity, newIdentity } from './memory.ts';
+import { renewSessions, type Secrets } from './renewal.ts';
 import { sendUnrecorded } from './set-up.ts';
-import { isSuccess, type User } from './user.ts';
+import type { User } from './user.ts';
 
-type Secrets = Pick<Identity, 'values' | 'jar'>;
+/** Hardly any session is shorter. */
+const usualSessionMsMin = 60_000;
 
 const createState = (): { expiry?: Expiry; readonly logins: Map<Identity, Login> } => ({ logins: new Map() });
 
@@ -88,6 +87,14 @@ export class Logins {
     await this.#expiry.renew(this.#login, this.#context.isRecovering === true, () => this.#logIn());
   }
 
+  /** Logs in again if the set-up has waited so long that a session may have expired. If that fails, the old ones stay. */
+  async catchUp(waitedMs: number): Promise<void> {
+    const login = this.#login;
+    if (login?.client !== this.#user.host.id || waitedMs < usualSessionMsMin) return;
+    const next = await this.#logIn();
+    if (typeof next === 'object') this.#expiry.replace(login, next);
+  }
+
   /** Logs in again, whether or not that is due. Resolves with whether it has tried. */
   async renewNow(): Promise<boolean> {
     const next = this.#login && (await this.#logIn());
@@ -98,69 +105,32 @@ export class Logins {
   /** Resolves with new credentials, or with what has gone wrong. */
   async #logIn(): Promise<Credentials | string> {
     this.#user.host.log('logs in again');
+    const secrets = await (this.#functions ? this.#call(this.#functions) : this.#resend());
+    return typeof secrets === 'string' ? secrets : this.#credentialsOf(secrets);
+  }
+
+  async #call(functions: WorkloadFunctions): Promise<Secrets | string> {
+    if (functions.login === undefined) return 'only a function called login is repeated, and there is none';
     const identity = newIdentity();
-    const failure = await (this.#functions ? this.#call(identity) : this.#resend(identity));
-    return failure ?? this.#credentialsOf(identity);
+    return (await prepare(this.#user, identity, functions, 'login', true))?.message ?? identity;
   }
 
-  async #call(identity: Identity): Promise<string | undefined> {
-    if (this.#functions!.login === undefined)
-      return 'only a function called login is repeated, and there is none';
-    return (await prepare(this.#user, identity, this.#functions!, 'login', true))?.message;
-  }
-
-  /**
-   * Other requests of a login may create data, which must not happen twice. So this repeats only the last request that has given each
-   * token or cookie, and the reads before it. If one of them is refused, as a second sign-up is, the requests after it may log in.
-   */
-  async #resend(identity: Identity): Promise<string | undefined> {
+  #resend(): Promise<Secrets | string> {
     const { plan, memory, host, variables } = this.#user;
-    const isShared = this.#holder === memory.setup;
-    const steps = [...plan.setup, ...plan.login].map((request) => {
-      const isSetUp = plan.setup.includes(request);
-      const { response, values } = memory.notes.get(isSetUp ? request.name : `${host.id}.${request.name}`)!;
-      // A rolling session sends the same cookie with every response.
-      const cookies =
-        response!.changesCookies && (isShared || !isSetUp) ? response!.headers.getSetCookie() : [];
-      const tokens = Object.keys(request.capture).filter((name) => this.#tokens.includes(name));
-      return { request, values, gives: [...tokens, ...cookies.map((cookie) => cookie.replace(/=.*/, '='))] };
-    });
-    const isSource = (at: number) =>
-      steps[at]!.gives.some((name) => !steps.slice(at + 1).some(({ gives }) => gives.includes(name)));
-    const last = steps.findLastIndex((_, at) => isSource(at));
-    let failure: string | undefined;
-    let isUnfinished = false;
-    for (const [at, { request, values }] of steps.entries()) {
-      if (!isSource(at) && !(request.isRead ? at < last : isUnfinished)) continue;
-      // A token is signed with its earlier claims, since a later step may have captured another user under the same name.
-      const later =
-        request.local?.kind === 'sign' ? {} : { ...variables.knownValues(host.id), ...identity.values };
-      const known = { ...values, ...later };
-      const outgoing = fill(request, known, plan.target);
-      const response = await sendUnrecorded(this.#user, identity, outgoing, `${host.id}.login`, true).catch(
-        () => undefined,
-      );
-      const hasWorked = response !== undefined && isSuccess(response);
-      if (!hasWorked)
-        failure ??= `${stepTitle(request, outgoing)} got ${response?.answer.label ?? 'no response'}`;
-      if (response === undefined || response.status > 500) return failure;
-      const captured = hasWorked ? this.#capture(request, response, identity) : false;
-      const hasLoggedIn = hasWorked && !request.isRead && (captured || identity.jar.cookies.length > 0);
-      if (hasLoggedIn) failure = undefined;
-      // A page that sets a cookie may come before a login that keeps the cookie.
-      isUnfinished = failure !== undefined || (request.isRead && at === last && response.changesCookies);
-    }
-    return failure;
-  }
-
-  /** Returns whether the response has a token. */
-  #capture({ capture, isRead }: RequestTemplate, response: Received, { values }: Identity): boolean {
-    const names = Object.keys(capture).filter((name) => isRead || this.#tokens.includes(name));
-    for (const name of names) {
-      const value = find(capture[name]!, response)?.[0]?.value;
-      if (value !== undefined) values[name] = value;
-    }
-    return names.some((name) => name in values);
+    const sent = (prefix: string) => (request: RequestTemplate) => {
+      const { response, values = {} } = memory.notes.get(prefix + request.name)!;
+      return { request, values, response };
+    };
+    const record = {
+      target: plan.target,
+      setup: plan.setup.map(sent('')),
+      login: plan.login.map(sent(`${host.id}.`)),
+      tokens: this.#tokens,
+      known: variables.knownValues(host.id),
+    };
+    return renewSessions(record, (request, jar) =>
+      sendUnrecorded(this.#user, { jar }, request, `${host.id}.login`, true).catch(() => undefined),
+    );
   }
 
   /** When each token and cookie says that it ends. */

@@ -3,6 +3,7 @@ import type { WorkloadContext } from '../../../engine/scenario/catalogue/content
 import { keyNames } from '../../../engine/scenario/hosts.ts';
 import type { WorkloadSpec } from '../../../engine/scenario/scenario.ts';
 import type { ListedRequest, RequestVariable, SerialSupport } from '../../serial-support.ts';
+import { retryAfterMsOf } from '../client/rate-limits.ts';
 import { bodyText, type Outgoing, parsed } from '../messages.ts';
 import { isGraphQl, isReadRequest } from '../requests/graphql.ts';
 import type { RequestPlan, RequestTemplate } from '../requests/plan.ts';
@@ -63,6 +64,7 @@ export function serialSupportOf(plan: RequestPlan, spec: WorkloadSpec): SerialSu
         body: request && fieldsOf(request),
         captured,
         setsCookie,
+        retryAfterMs: retryAfterMsOf(response),
         ...accepted,
       };
     },

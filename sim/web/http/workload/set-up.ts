@@ -3,6 +3,7 @@ import { isRefused } from '../../../../protocols/host.ts';
 import { isServerFailure } from '../../../check/index.ts';
 import type { SetUpFailure } from '../../../engine/scenario/catalogue/content.ts';
 import { listens, send } from '../client/exchange.ts';
+import { outlastingRateLimit } from '../client/rate-limits.ts';
 import type { Outgoing, Received } from '../messages.ts';
 import { fill } from '../requests/fill.ts';
 import { staysOnClient, stepTitle } from '../requests/local-steps.ts';
@@ -42,12 +43,12 @@ export async function awaitPrograms(user: User): Promise<SetUpFailure | undefine
 }
 
 /**
- * Sends a request without recording it, and again while the service is not ready. Later operations may refer to its response.
+ * Sends a request without recording it, and again while the service is not ready or a rate limit lasts. Later operations may refer to its response.
  * @param isLate whether the run is under way. Faults may then strike it, so it is sent once and not waited for long
  */
 export async function sendUnrecorded(
   user: User,
-  identity: Identity,
+  identity: Pick<Identity, 'jar'>,
   request: Outgoing,
   label: string,
   isLate = false,
@@ -56,9 +57,15 @@ export async function sendUnrecorded(
   let serverError: Received | undefined;
   for (let attempt = 1; ; attempt += 1) {
     const isLast = isLate || attempt === warmUp.attempts;
-    const received = await send(sender, request).catch((error) => {
-      if (isLast || !isRefused(error)) throw error;
+    const sendOnce = async () => ({
+      response: await send(sender, request).catch((error) => {
+        if (isLast || !isRefused(error)) throw error;
+        return undefined;
+      }),
     });
+    const { response: received } = await (isLate
+      ? sendOnce()
+      : outlastingRateLimit(sendOnce, (ms) => user.waitInSetUp(ms)));
     if (received !== undefined && (isLast || !isServerFailure(received.answer.kind))) {
       // An attempt that failed halfway can be the reason for a refusal.
       const response = isSuccess(received) ? received : (serverError ?? received);
@@ -67,7 +74,7 @@ export async function sendUnrecorded(
         user.memory.notes.set(label, { label, url: request.url, isRead: false, isSetUp: true, response });
       return response;
     }
-    serverError ??= received ?? undefined;
+    serverError ??= received;
     await user.host.clock.sleep(warmUp.pauseMs);
   }
 }
@@ -75,7 +82,7 @@ export async function sendUnrecorded(
 /** Accepting the answer of a rate limit would leave a client signed out. */
 export const refusalHint = (status: number): string =>
   status === 429
-    ? "the service's rate limit does not let all clients sign in: raise it for tests, or lower workload.clients in your scenario"
+    ? "the service's rate limit does not let all clients sign in, even after a wait: raise it for tests, or lower workload.clients in your scenario"
     : `if that is expected, write status: ${status}`;
 
 /** Sends the requests of `setup` or `login`. What they capture belongs to the identity. */

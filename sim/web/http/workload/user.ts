@@ -127,6 +127,12 @@ export class User {
     return { host: this.host, client: this.#client, jar, timeoutMs: Number(this.#context.options.timeout) };
   }
 
+  /** Waits without using up the duration of the run. */
+  waitInSetUp(ms: number): Promise<void> {
+    this.#context.noteSetUpWait?.(ms);
+    return this.host.clock.sleep(ms);
+  }
+
   /** Performs an operation of a script or of another run. Does nothing if it refers to a response that this run lacks. */
   async repeat(invocation: Invocation, gate?: Gate): Promise<Reply | undefined> {
     const { f, value } = invocation;

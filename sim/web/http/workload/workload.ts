@@ -90,6 +90,8 @@ function configure(
     ),
     ...(hasSetUp && {
       setUp: (context, host) => setUp(context, userOn(context, host), functionsOf(context)),
+      catchUp: (context, host, waitedMs) =>
+        new Logins(context, userOn(context, host), functionsOf(context)).catchUp(waitedMs),
     }),
     async tryOut(context, host) {
       // Without a set-up, requests may be meant to go unanswered. The programs only get the time to start.

@@ -3,8 +3,7 @@
 import type { Host, HostId } from '../../../../protocols/host.ts';
 import type { Operation } from '../../../check/index.ts';
 import type { Run } from '../../../engine/run/build.ts';
-import type { Driver } from '../../../engine/run/driver.ts';
-import { Clients } from '../../../engine/run/drivers/clients.ts';
+import type { Clients } from '../../../engine/run/drivers/clients.ts';
 import type { Interruptions } from '../../../engine/run/drivers/interruptions.ts';
 import type { Outcome } from '../../../engine/run/outcome.ts';
 import type { WorkloadContext } from '../../../engine/scenario/catalogue/content.ts';
@@ -12,13 +11,14 @@ import type { Invocation } from '../../../engine/scenario/catalogue/session.ts';
 import type { Gate } from '../../../engine/scenario/interruption.ts';
 import { runsProcesses } from '../../../engine/scenario/machines/spec.ts';
 import type { Machine } from '../../../engine/world/machines/machine.ts';
-import { type Change, trackChanges } from '../../../engine/world/programs/changes.ts';
+import type { Change } from '../../../engine/world/programs/changes.ts';
 import { publishes } from '../../../engine/world/programs/footprints.ts';
 import { type ClientMove, hangsUp } from '../experiment.ts';
 import { isIgnored } from '../judge/result.ts';
 import type { Call } from '../observation.ts';
 import type { BenchedSystem, BenchOptions } from './bench.ts';
-import { Bench, patienceUs, programsIn, quietUs, slownessUs, WorldEnded } from './bench.ts';
+import { Bench, patienceUs, programsIn, quietUs, slownessUs } from './bench.ts';
+import { DirectedWorld } from './directed-world.ts';
 
 /** How long a mock leaves a call without a response. */
 const silenceUs = 4_000_000;
@@ -27,63 +27,39 @@ const warmUpUs = { programs: 1_000_000, protocols: 3_000_000, workers: 5_000_000
 const sequenceShift = 1_000;
 
 export class EngineBench extends Bench {
-  /** Is set before the first event. */
-  run!: Run;
-  readonly #outcome: Promise<Outcome>;
+  readonly #world: DirectedWorld;
   readonly #built: Promise<void>;
-  readonly #ready: Promise<void>;
   readonly #performers = new Map<HostId, (invocation: Invocation, gate: Gate) => Promise<unknown>>();
-  #clients!: Clients;
-  #stores!: ReturnType<typeof trackChanges>;
   #credentials = { first: () => {}, saved: () => {} };
   #effects = new Map<string, number>();
-  #abort: (error: unknown) => void = () => {};
-  /** The error with which the world has ended. */
-  #ending: unknown;
   #hasNewSessions = false;
 
   constructor(system: BenchedSystem, seed: string, options: BenchOptions = {}) {
     super(system, options);
-    let [build, begin] = [() => {}, () => {}];
+    let build = () => {};
     this.#built = new Promise((resolve) => {
       build = resolve;
     });
-    this.#ready = new Promise((resolve) => {
-      begin = resolve;
-    });
-    const driver: Driver = {
-      controlsRun: false,
-      isScripted: true,
-      followsRequests: true,
-      start: (run) => {
-        const clients = new Clients(run);
-        this.#clients = clients;
-        run.phases.isBusy = () => clients.setUpFailure === undefined || run.world.nowUs < 4 * patienceUs;
-        return {
-          boot: clients.afterSetUp(begin),
-          context: clients.context,
-          report: () => ({ setUpFailure: clients.setUpFailure }),
-        };
+    this.#world = new DirectedWorld(system, seed, {
+      usesWorkload: true,
+      isJudged: this.isJudged,
+      watch(run) {
+        run.world.programs.coins.areLoaded = true;
+        run.world.programs.accesses.notesScripts = true;
+        if (options.holdBoot) {
+          options.holdBoot(run);
+          run.world.at(0, build);
+        }
       },
-    };
-    this.#outcome = system.launch(system.scenario, seed, driver, (run) => {
-      this.run = run;
-      run.world.programs.coins.areLoaded = true;
-      run.world.programs.accesses.notesScripts = true;
-      if (options.holdBoot) {
-        options.holdBoot(run);
-        run.world.at(0, build);
-      }
     });
-    this.#outcome
-      .then(
-        (outcome) => new WorldEnded(outcome),
-        (error) => error,
-      )
-      .then((error) => {
-        this.#ending = error;
-        this.#abort(error);
-      });
+  }
+
+  get run(): Run {
+    return this.#world.run;
+  }
+
+  get #clients(): Clients {
+    return this.#world.clients;
   }
 
   get interruptions(): Interruptions {
@@ -91,15 +67,11 @@ export class EngineBench extends Bench {
   }
 
   guarded<T>(task: () => Promise<T>): Promise<T> {
-    if (this.#ending !== undefined) return Promise.reject(this.#ending);
-    return new Promise((resolve, reject) => {
-      this.#abort = reject;
-      task().then(resolve, reject);
-    });
+    return this.#world.guarded(task);
   }
 
   async start(lateUs = 0): Promise<void> {
-    await Promise.race([this.#built, this.#ready]);
+    await Promise.race([this.#built, this.#world.ready]);
     const { world, scenario } = this.run;
     this.startUs = world.nowUs;
     world.programs.disturbances.untilUs = () => world.nowUs + silenceUs;
@@ -114,13 +86,14 @@ export class EngineBench extends Bench {
     if (world.programs.accesses.log.some(({ atUs }) => atUs > this.startUs + quietUs))
       await this.settle(warmUpUs.workers);
     await this.#awaitInnerServices();
+    this.startUs -= this.#clients.waitedUs;
     this.startWriters = world.programs.accesses.log.flatMap(({ task, host, writes }) =>
       task === world.programs.accesses.background && writes.some((place) => !place.startsWith(`${host}/`))
         ? world.machine(host).entry
         : [],
     );
     if (lateUs > 0) await this.sleep(lateUs);
-    this.#stores = await this.#insist(() => trackChanges(world));
+    await this.#world.save();
     if (lateUs > 0) await this.skipIds(sequenceShift);
     this.#noteSaved();
     this.#credentials.first = this.#credentials.saved;
@@ -142,12 +115,12 @@ export class EngineBench extends Bench {
   }
 
   async awaitLogins(): Promise<void> {
-    await this.#ready;
+    await this.#world.ready;
     this.#credentials.saved = this.keepCredentials();
   }
 
   sleep(us: number): Promise<void> {
-    return this.#clients.sleep(us);
+    return this.#world.sleep(us);
   }
 
   send(move: ClientMove, patience = 1): Promise<Call> {
@@ -216,7 +189,7 @@ export class EngineBench extends Bench {
   }
 
   get keptConnections(): number {
-    return this.run.world.machines.flatMap(({ database }) => database?.keptConnections() ?? []).length;
+    return this.#world.keptConnections.length;
   }
 
   /** Lets the clients run their own program, one operation at a time, and returns the first operations. */
@@ -244,11 +217,7 @@ export class EngineBench extends Bench {
   }
 
   close(): Promise<Outcome> {
-    if (this.run === undefined) return this.#outcome;
-    this.run.phases.isBusy = undefined;
-    if (this.isJudged) this.run.phases.endSafetyAt(this.run.world.nowUs + 2);
-    else this.run.world.loop.stop({ reason: 'interrupted' });
-    return this.#outcome;
+    return this.#world.close();
   }
 
   restoreCredentials(): void {
@@ -269,14 +238,14 @@ export class EngineBench extends Bench {
   }
 
   protected async save(): Promise<void> {
-    await this.#insist(() => this.#stores.save());
+    await this.#world.save();
     this.#noteSaved();
   }
 
   protected restore(to: 'saved' | 'first'): boolean {
     const { world, scenario } = this.run;
     if (this.#hasNewSessions || 2 * world.loop.event > scenario.limits.events) return false;
-    if (!(to === 'saved' ? this.#stores.undo() : this.#stores.reset())) return false;
+    if (!this.#world.restore(to)) return false;
     this.#credentials[to]();
     world.programs.coins.undo(to);
     this.#noteSaved();
@@ -292,7 +261,7 @@ export class EngineBench extends Bench {
   }
 
   async changes(): Promise<Change[]> {
-    const stored = await this.#insist(() => this.#stores.changes());
+    const stored = await this.#world.changes();
     // What a protocol has on its disk is its own business.
     const disks = ['shared', ...programsIn(this.run).map(({ id }) => id)];
     return [
@@ -301,9 +270,8 @@ export class EngineBench extends Bench {
     ];
   }
 
-  protected async skipIds(count: number): Promise<void> {
-    for (const { database } of this.run.world.machines) await database?.advanceSequences(count);
-    this.#stores.skipIds(count);
+  protected skipIds(count: number): Promise<void> {
+    return this.#world.skipIds(count);
   }
 
   protected get wasDisturbed(): boolean {
@@ -315,27 +283,6 @@ export class EngineBench extends Bench {
     const { open } = this.run.world.programs.accesses;
     for (const [task, { socket }] of open) if (socket?.isBroken !== false) open.delete(task);
     return open.size > 0;
-  }
-
-  /** Repeats a use of the stores while one of them is locked or starting. */
-  async #insist<T>(use: () => T): Promise<T> {
-    for (let waitedUs = 0; ; waitedUs += quietUs) {
-      try {
-        return use();
-      } catch (error) {
-        if (Object(error).code === undefined) throw error;
-        if (waitedUs >= patienceUs) {
-          const text = `the changes in a store cannot be read: ${(error as Error).message}`;
-          this.#abort = () => {};
-          const reasons = [{ type: 'check', check: 'serial-equivalence', text } as const];
-          const outcome = await this.close();
-          throw new WorldEnded(
-            outcome.verdict === 'failed' ? outcome : { ...outcome, verdict: 'inconclusive', reasons },
-          );
-        }
-      }
-      await this.sleep(quietUs);
-    }
   }
 
   /** A protocol can expose its calls to the outside as `effects`, as a mock does. */

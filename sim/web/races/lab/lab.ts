@@ -13,12 +13,13 @@ import { isIgnoreUsed } from '../judge/result.ts';
 import type { Order } from '../judge/serial-runs.ts';
 import { duplicateOf, withValues } from '../moves.ts';
 import type { Call, Observed } from '../observation.ts';
-import { callsOf, hasSucceeded } from '../observation.ts';
+import { callsOf, hasFault, hasSucceeded } from '../observation.ts';
 import { loadsOf } from '../survey/loads.ts';
 import type { TestedSystem } from '../system.ts';
 import { openBench } from '../system.ts';
 import type { Bench, InTurn, Retried, Staging } from './bench.ts';
 import { WorldEnded } from './bench.ts';
+import { quotaWaitUsOf } from './quotas.ts';
 import { forever, longerRetentionUs } from './retention.ts';
 
 /** How much later each repetition begins. It changes the seconds and the milliseconds of all timestamps. */
@@ -79,6 +80,8 @@ export class Lab {
   #played: Round = [];
   /** `#state` followed by `#played`, as JSON. It is only set if the next experiment may continue from there without an undo. */
   #reached: string | undefined;
+  /** How long the next experiment must wait for a rate limit, before the first round of its state. */
+  #quotaWaitUs = 0;
 
   /** @param retentionsUs how long programs remember each request, as an earlier lab has learnt */
   constructor(system: TestedSystem, seed: string, retentionsUs: Iterable<readonly [string, number]> = []) {
@@ -164,11 +167,25 @@ export class Lab {
     }
   }
 
-  /** Plays an experiment as it is scheduled, or else one request at a time. */
-  observe(experiment: Experiment, inTurn?: InTurn, beginning?: Beginning): Promise<Observed> {
+  /**
+   * Plays an experiment as it is scheduled, or else one request at a time. If earlier experiments may have used up a rate limit, it waits
+   * for that to end, and plays the experiment again with its whole state. What the limit refuses then is the experiment's own doing.
+   */
+  async observe(experiment: Experiment, inTurn?: InTurn, beginning?: Beginning): Promise<Observed> {
     const played = () =>
       inTurn?.changesReplica ? this.#onReplica(inTurn.repetition ?? 0, experiment) : experiment;
-    return this.observeWith((bench) => bench.observe(played(), inTurn), experiment, inTurn, beginning);
+    const used = this.#bench;
+    for (let waitedUs = 0; ; ) {
+      const seen = await this.observeWith(
+        (bench) => bench.observe(played(), inTurn),
+        experiment,
+        inTurn,
+        beginning,
+      );
+      const waitUs = used !== undefined && this.#bench === used && !hasFault(seen) ? quotaWaitUsOf(seen) : 0;
+      if (waitUs <= waitedUs) return seen;
+      [waitedUs, this.#quotaWaitUs, this.#reached] = [waitUs, waitUs, undefined];
+    }
   }
 
   /** Like `observe`, for a caller that knows more about how to play an experiment than its data says. */
@@ -290,7 +307,10 @@ export class Lab {
 
   /** Goes back to the saved state if it is on the way to the wanted one, and otherwise to the first. False if that is impossible. */
   async #return(state: readonly Round[], leastUs: number): Promise<boolean> {
-    const isOnTheWay = JSON.stringify(this.#state) === JSON.stringify(state.slice(0, this.#state.length));
+    const quotaWaitUs = this.#quotaWaitUs;
+    this.#quotaWaitUs = 0;
+    const isOnTheWay =
+      quotaWaitUs === 0 && JSON.stringify(this.#state) === JSON.stringify(state.slice(0, this.#state.length));
     const retentionUs = this.retentionUsOf(
       isOnTheWay ? this.#played : [...this.#played, ...this.#state.flat()],
     );
@@ -298,8 +318,9 @@ export class Lab {
     if (retentionUs === forever || this.#isSpoilt || !bench?.undo(isOnTheWay ? 'saved' : 'first'))
       return false;
     if (!isOnTheWay) this.#state = [];
-    if (retentionUs + leastUs === 0) return true;
-    await bench.guarded(() => bench.sleep(retentionUs + leastUs));
+    const waitUs = Math.max(retentionUs, quotaWaitUs) + leastUs;
+    if (waitUs === 0) return true;
+    await bench.guarded(() => bench.sleep(waitUs));
     // Keys may have expired in the meantime.
     return bench.undo('saved');
   }

@@ -1,0 +1,31 @@
+/** How a client waits for a rate limit to end. */
+import { isThrottled } from '../../../check/index.ts';
+import type { Received } from '../messages.ts';
+
+/** For a limit that does not say when it ends: a little more than the usual windows. */
+const usualWaitsMs = [1_100, 61_000, 901_000];
+const waitMsMax = 3_600_000;
+
+export const isRateLimited = (response: Received | undefined): response is Received =>
+  response !== undefined && isThrottled({ type: 'fail', answer: response.answer });
+
+/** The wait that a rate limit asks for, if it does. A service with several limits may add the name of one to the header. */
+export function retryAfterMsOf(response: Received | undefined): number | undefined {
+  const headers = isRateLimited(response) ? [...response.headers] : [];
+  const seconds = headers.flatMap(([name, value]) => (name.startsWith('retry-after') && Number(value)) || []);
+  return seconds.length === 0 ? undefined : Math.ceil(Math.min(waitMsMax, 1_000 * Math.max(0, ...seconds)));
+}
+
+/** Sends a request, and again after a wait while a rate limit refuses it. Gives up after a few waits. */
+export async function outlastingRateLimit<Result extends { readonly response: Received | undefined }>(
+  send: () => Promise<Result>,
+  wait: (ms: number) => Promise<void>,
+): Promise<Result> {
+  let result = await send();
+  for (const usualMs of usualWaitsMs) {
+    if (!isRateLimited(result.response)) break;
+    await wait(retryAfterMsOf(result.response) ?? usualMs);
+    result = await send();
+  }
+  return result;
+}
