@@ -51,3 +51,13 @@ test.each([
 ])('%s takes a lock: %s', (sql, takesLock) => {
   expect(inPostgres(sql).takesLock).toBe(takesLock);
 });
+
+test.each([
+  ['select * from a for share', true],
+  ['select * from a for key share', true],
+  ['select pg_advisory_xact_lock_shared(1)', true],
+  ['select * from a for no key update', undefined],
+  ['select pg_advisory_xact_lock(1)', undefined],
+])('%s shares its lock: %s', (sql, sharesLock) => {
+  expect(inPostgres(sql).sharesLock).toBe(sharesLock);
+});

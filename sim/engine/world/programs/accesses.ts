@@ -170,6 +170,8 @@ export interface SqlSyntax {
   readonly command: 'select' | 'insert' | 'update' | 'delete' | 'merge' | 'begin' | 'end' | 'other';
   /** Whether it asks for a lock, as `FOR UPDATE`, `LOCK TABLE` and `pg_advisory_lock` do. */
   readonly takesLock?: boolean;
+  /** Whether others can hold that lock at the same time, as with `FOR SHARE`. */
+  readonly sharesLock?: boolean;
   /** The columns that an update or upsert in Postgres sets, each with the number of its parameter, or 0 if its value is not a plain parameter. */
   readonly assigned?: Readonly<Record<string, number>>;
   /** The `WHERE` clause of an update or a delete. Equal clauses have the same `key`, and `parameters` are the numbers of those it uses. */

@@ -64,7 +64,7 @@ export function treeOf(sql: string): object | undefined {
 
 function analyse(sql: string): SqlFootprint {
   const { parseSync } = parser!;
-  const found: Found = { reads: [], writes: [], takesLock: false };
+  const found: Found = { reads: [], writes: [], takesLock: false, sharesLock: false };
   try {
     const { stmts = [] } = sql.trim() === '' ? {} : parseSync(sql);
     const steps = stmts.map(({ stmt = {} }) => {
@@ -82,6 +82,7 @@ function analyse(sql: string): SqlFootprint {
 
 interface Found extends Record<'reads' | 'writes', string[]> {
   takesLock: boolean;
+  sharesLock: boolean;
   /** The node of the first INSERT, UPDATE, DELETE or MERGE. */
   write?: object;
 }
@@ -93,13 +94,14 @@ const commands: Readonly<Record<string, SqlSyntax['command']>> = {
   ...{ TRANS_STMT_COMMIT: 'end', TRANS_STMT_ROLLBACK: 'end', TRANS_STMT_ROLLBACK_TO: 'end' },
 };
 
-function syntaxOf({ write, takesLock }: Found, first: object = {}): SqlSyntax {
+function syntaxOf({ write, takesLock, sharesLock }: Found, first: object = {}): SqlSyntax {
   const [type = '', node = {}] = Object.entries(write ?? first)[0] ?? [];
   const { kind, whereClause, targetList, onConflictClause }: TransactionStmt & UpdateStmt & InsertStmt = node;
   const targets = type === 'UpdateStmt' ? targetList : onConflictClause?.targetList;
   const syntax = {
     command: commands[kind ?? type] ?? 'other',
     ...(takesLock && { takesLock }),
+    ...(sharesLock && { sharesLock }),
     ...(targets && { assigned: Object.fromEntries(targets.map(assignmentOf)) }),
   };
   if (write === undefined || whereClause === undefined) return syntax;
@@ -131,6 +133,7 @@ function visit(node: unknown, found: Found, aliases: readonly unknown[]): void {
   const inScope = visitWith((node as InsertStmt).withClause, found, aliases);
   for (const [type, child] of Object.entries(node)) {
     found.takesLock ||= asksForLock(type, child);
+    found.sharesLock ||= asksForSharedLock(type, child);
     // FOR UPDATE OF names aliases.
     if (type === 'withClause' || type === 'lockingClause') continue;
     if (type === 'RangeVar') {
@@ -169,6 +172,11 @@ const asksForLock = (type: string, node: FuncCall): boolean =>
   type === 'FuncCall'
     ? /advisory_(xact_)?lock/.test(nameOf(node))
     : type === 'lockingClause' || type === 'LockStmt';
+
+const asksForSharedLock = (type: string, node: FuncCall): boolean =>
+  type === 'FuncCall'
+    ? /advisory_(xact_)?lock_shared/.test(nameOf(node))
+    : type === 'lockingClause' && /"LCS_FOR(KEY)?SHARE"/.test(JSON.stringify(node));
 
 function isOpaque(type: string, node: FuncCall): boolean {
   if (type === 'FuncCall') return !isBuiltIn(nameOf(node));

@@ -10,14 +10,13 @@ import type { InTurn } from '../lab/bench.ts';
 import { unlessAbandoned } from '../lab/lab.ts';
 import { duplicateOf, type MoveSequence, type Moves, valuesOf } from '../moves.ts';
 import { behaviourOf, callsOf, isTurnedAway } from '../observation.ts';
+import { PreconditionSearch } from './preconditions.ts';
 import { affects, courseOf, dataOf, type Profiler, type RequestProfile, type Situation } from './profiles.ts';
 
 /** How many walks are tried for a request that is refused, and for one that succeeds without a visible effect. */
 const attemptsMax = { refused: 60, idle: 8 };
-/** The number of values of a range that are tried. Twice as many variants of a request are repeated until something runs out. */
-const valuesMax = 4;
-/** The number of preceding writes after which a refused request gets further attempts. */
-const statesMax = 4;
+/** The number of variants of a request that are repeated until something runs out. */
+const variantsMax = 8;
 /** A request is repeated this often in search of the last item in stock, or the end of a quota. `limits.ts` goes on from there. */
 const repeatsMax = 12;
 /** The number of other requests after which a request is tried in search of another course. */
@@ -28,6 +27,7 @@ export class RequestSurvey {
   readonly #profiler: Profiler;
   readonly #moves: Moves;
   readonly #requests: readonly ListedRequest[];
+  readonly #preconditions: PreconditionSearch;
   readonly #tried = new Set<string>();
   /** The writes that have stored what was there already. */
   readonly #idle = new Set<string>();
@@ -37,6 +37,7 @@ export class RequestSurvey {
   constructor(profiler: Profiler, moves: Moves) {
     this.#profiler = profiler;
     this.#moves = moves;
+    this.#preconditions = new PreconditionSearch(profiler, moves);
     this.#requests = profiler.system.support.requests;
   }
 
@@ -106,7 +107,7 @@ export class RequestSurvey {
   async #redo(requests: readonly ListedRequest[]): Promise<void> {
     const { profiles } = this.#profiler;
     const readsFirst = requests.toSorted((left, right) => Number(right.isRead) - Number(left.isRead));
-    for (const { f } of readsFirst.flatMap(({ name }) => this.#walkOf(name) ?? [])) {
+    for (const { f } of readsFirst.flatMap(({ name }) => this.#preconditions.walkOf(name) ?? [])) {
       const sketch = profiles.get(f)!;
       if (!sketch.isSketch) continue;
       const request = this.#moves.requestOf({ f });
@@ -122,7 +123,7 @@ export class RequestSurvey {
     system.announce(`learning what ${request.name} does`);
     let idle: RequestProfile | undefined;
     let left = attempts;
-    for (const walk of this.#walksTo(request)) {
+    for (const walk of this.#preconditions.walksTo(request, () => this.#idle.has(request.name))) {
       if (this.#tried.has(JSON.stringify(walk))) continue;
       if (left-- === 0) break;
       this.#tried.add(JSON.stringify(walk));
@@ -165,85 +166,6 @@ export class RequestSurvey {
       (earlier) => used.includes(valuesOf(earlier).label) && !this.#moves.requestOf(earlier).isRead,
     ))
       profiles.get(move.f)!.hasEffect = true;
-  }
-
-  #walkOf(name: string): MoveSequence | undefined {
-    return this.#profiler.profiles.get(name)?.situations[0]?.walk;
-  }
-
-  /**
-   * The walks that may make a request succeed, the likeliest first: after its flow and what captures its variables, with other values or
-   * clients, and after other writes.
-   */
-  *#walksTo(request: ListedRequest): Generator<MoveSequence> {
-    const moves = this.#moves;
-    const previous = request.predecessors.at(-1);
-    let base = previous === undefined ? [] : this.#walkOf(previous);
-    for (const variable of request.variables) {
-      const gives = ({ captures }: ListedRequest) => variable.name in captures;
-      if (
-        variable.source !== 'capture' ||
-        variable.initial !== undefined ||
-        base?.some((move) => gives(moves.requestOf(move)))
-      )
-        continue;
-      const producers = this.#requests
-        .filter(gives)
-        .sort((left, right) => Number(left.isRead) - Number(right.isRead));
-      const walk = producers.map(({ name }) => this.#walkOf(name)).find(Boolean);
-      base = base && walk && moves.joined(base, walk);
-    }
-    if (base === undefined) return;
-    const client = previous === undefined ? 'c1' : this.#walkOf(previous)!.at(-1)!.client;
-    const after = (state: MoveSequence, sender = client): MoveSequence[] => {
-      const move = moves.next(state, request.name, sender)!;
-      // Writing the value that is there shows nothing.
-      const isSet = (name: string) => state.some((earlier) => name in valuesOf(earlier));
-      const stored = moves.poolsOf(move).filter(({ name, isAddress }) => !isAddress && isSet(name));
-      return [moves.shifted(move, stored), move].map((last) => [...state, last]);
-    };
-    yield* after(base);
-    yield* this.#withOtherValues(after(base)[1]!);
-    for (const places of [1, 2]) yield* after(base, moves.clientAfter(client, places));
-    yield* this.#withOtherPairsOfValues(after(base)[1]!);
-    // The first `{value}` may happen to be the one that is there.
-    if (request.variables.some(({ source }) => source === 'fresh') && this.#idle.has(request.name))
-      yield* after(after(base)[1]!);
-
-    const at = this.#requests.indexOf(request);
-    const nearest = [...this.#requests.slice(0, at).reverse(), ...this.#requests.slice(at + 1)];
-    const writes = nearest
-      .filter(({ name }) => this.#profiler.profiles.get(name)?.hasEffect)
-      .map(({ name }) => this.#walkOf(name)!);
-    const states = writes.slice(0, 2 * neighboursMax).map((walk) => moves.joined(base, walk));
-    for (const state of states) yield* after(state);
-    for (const state of states.slice(0, statesMax)) yield* after(state, moves.clientAfter(client));
-    // The request may only succeed after the same write several times, or after several different ones.
-    for (let state of states.slice(0, statesMax)) {
-      for (let count = 1; count < statesMax; count += 1) {
-        state = [...state, moves.placed(state, moves.shifted(state.at(-1)!))];
-        yield* after(state);
-      }
-    }
-    for (let count = 2; count <= Math.min(writes.length, neighboursMax); count += 1)
-      yield* after(writes.slice(0, count).reduceRight((state, walk) => moves.joined(state, walk), base));
-    for (const state of states.slice(0, statesMax)) yield* this.#withOtherValues(after(state)[1]!);
-  }
-
-  /** The walk with other values for one variable: all that the scenario lists, and a few of a range. */
-  #withOtherValues(walk: MoveSequence): MoveSequence[] {
-    return this.#moves.withOtherValues(walk.at(-1)!, valuesMax).map((move) => walk.with(-1, move));
-  }
-
-  /** The walk with other values for two variables at once. */
-  #withOtherPairsOfValues(walk: MoveSequence): MoveSequence[] {
-    const changedIn = (other: MoveSequence) =>
-      Object.entries(valuesOf(other.at(-1)!)).filter(
-        ([name, value]) => value !== valuesOf(walk.at(-1)!)[name],
-      ).length;
-    return distinctBy(this.#withOtherValues(walk).flatMap((once) => this.#withOtherValues(once))).filter(
-      (other) => changedIn(other) === 2,
-    );
   }
 
   /** Adds the further situations of each write. */
@@ -319,14 +241,14 @@ export class RequestSurvey {
     /** A request may have several limits, such as the stock of an item and the quota of a user. */
     const refusals = new Set<string | undefined>();
     // All values of the built-in `{key}` are alike, so only the other variables change.
-    const starts = this.#withOtherValues(first.walk).filter(
-      (walk) => valuesOf(walk.at(-1)!).key === valuesOf(move).key,
-    );
+    const starts = this.#preconditions
+      .withOtherValues(first.walk)
+      .filter((walk) => valuesOf(walk.at(-1)!).key === valuesOf(move).key);
     profile.otherValues = [];
     for (const [place, start] of [first.walk, ...starts].entries()) {
       let latest = start === first.walk ? first : (await attempt(start)).situation;
       if (latest !== undefined && latest !== first) profile.otherValues.push(latest);
-      const isSought = mayRunOut(first) && lasts.length === 0 && place < 2 * valuesMax;
+      const isSought = mayRunOut(first) && lasts.length === 0 && place < variantsMax;
       // The index of the kind of repetition that has worked last. Those before it have been refused, and are not tried again.
       let kind = 0;
       for (let count = 0; latest !== undefined; count += 1) {

@@ -1,0 +1,31 @@
+/** Guesses from its statements how likely a request is to have a race that matters. That only decides what is tried first. */
+
+import type { Access } from '../../../engine/world/programs/accesses.ts';
+import type { Footprint } from '../../../engine/world/programs/footprints.ts';
+import { intersect, kindOfData, writtenBy } from '../../../engine/world/programs/footprints.ts';
+import { guesses } from '../../guesses.ts';
+
+const excludesOthers = ({ syntax, isLease = false }: Access): boolean =>
+  isLease || (syntax?.takesLock === true && !syntax.sharesLock);
+
+/** Whether a request reads some data before it takes any exclusive lock, and writes that data later. */
+export function readsThenWrites(footprint: Footprint): boolean {
+  const lockedAt = footprint.findIndex(excludesOthers);
+  return footprint
+    .slice(0, lockedAt < 0 ? undefined : lockedAt)
+    .some(
+      ({ reads, writes }, at) =>
+        writes.length === 0 &&
+        intersect(reads.map(kindOfData), writtenBy(footprint.slice(at + 1)).map(kindOfData)),
+    );
+}
+
+/** Whether a request updates a balance, a count or a state. */
+export const hasStake = (footprint: Footprint): boolean =>
+  footprint.some(({ syntax }) =>
+    Object.keys(syntax?.assigned ?? {}).some((name) => guesses.stake.test(name)),
+  );
+
+/** From 0 to 3. Reading and then writing without protection counts for more than having something at stake. */
+export const promiseOf = (footprint: Footprint): number =>
+  2 * Number(readsThenWrites(footprint)) + Number(hasStake(footprint));
