@@ -231,6 +231,7 @@ export const guesses = {
   csrfCookie: words(/^[cx]srf ?token$/, 'XSRF-TOKEN'),
   code: words(/(token|code|hash|otp)$/, 'otp'),
   admin: words(/admin/, 'ADMIN'),
+  role: words(/\b(role( id)?|(user|account) type|access level)$|^type$/, 'role'),
   superAdmin: words(/super/, 'super_admin'),
 
   // Fields that identify things

@@ -66,7 +66,7 @@ Run it again whenever the service changes: it never changes machines that you ha
   run: initCommand,
 };
 
-async function initCommand(given: ParsedArgs, { terminal }: CommandContext): Promise<ExitCode> {
+async function initCommand(given: ParsedArgs, { terminal, signal }: CommandContext): Promise<ExitCode> {
   given.atMost(1);
   const [path] = given.positional;
   const source = given.text('record');
@@ -81,7 +81,7 @@ async function initCommand(given: ParsedArgs, { terminal }: CommandContext): Pro
   const learn = async (folder: string, file: string, findProject: () => ServiceProject) => {
     const { initService } = await import('./service.ts');
     const named = start ?? (/\.ya?ml$/.test(path ?? '') ? undefined : path);
-    return initService({ folder, file, findProject }, terminal, { budgetMs, record, start: named });
+    return initService({ folder, file, findProject }, terminal, { budgetMs, signal, record, start: named });
   };
   const single = (found: NodeCommand | UsageError) => {
     const isWatched = start === undefined ? isRecorded : found instanceof NeedsWatching;

@@ -75,6 +75,10 @@ export async function initService(
   const { trial, coverage, workload, isLate } = learnt;
   for (const line of summaryOf(learnt, file, terminal)) print(line);
   print('');
+  if (options.signal.aborted) {
+    print(`Interrupted. To go on from here: ${palette.command(`skerry init${argument}`)}`);
+    return exitCodes.interrupted;
+  }
   if (workload === 'unchanged') {
     print(`The requests in ${learntFile} were not changed.`);
     return exitCodes.inconclusive;
@@ -87,7 +91,7 @@ export async function initService(
     return exitCodes.ok;
   }
   const next =
-    trial.port === undefined || trial.trouble
+    (trial.port === undefined && !isLate) || trial.trouble
       ? `Correct the machines in ${file}`
       : isLate
         ? 'Raise --budget'

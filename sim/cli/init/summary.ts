@@ -11,8 +11,11 @@ import { mockText } from '../../init/draft/mocks.ts';
 import type { RouteCoverage } from '../../init/learn/coverage.ts';
 import type { LearntRequest, ServiceKnowledge, SignIn } from '../../init/learn/knowledge.ts';
 import { sourceText } from '../../init/learn/recording/vocabulary.ts';
+import { isBrokenWrite } from '../../init/learn/requests/broken-writes.ts';
 import { featureName } from '../../init/learn/requests/names.ts';
+import { effectsOf } from '../../init/learn/requests/reaction.ts';
 import { cureLines, listOf } from '../../init/learn/scenario/text.ts';
+import { isUsedBy } from '../../init/learn/scenario/workload.ts';
 import type { LearntService } from '../../init/learn/service.ts';
 import type { TrialResult } from '../../init/learn/trial.ts';
 import { isFile, workerScript } from '../../init/reading/scripts.ts';
@@ -26,6 +29,7 @@ import { companionLines, missingHostLines } from './other-services.ts';
 /** About this many left-out routes are shown with their responses. */
 const examplesMax = 8;
 const columnsDefault = 200;
+const goOn = 'run skerry init again to go on, or raise --budget';
 
 /** @param file the scenario, as the user would name it */
 export function summaryOf(
@@ -45,6 +49,17 @@ export function summaryOf(
       : [];
   const worker =
     Object.values(machines).filter(({ run }) => run !== undefined).length === 1 && workerScript();
+  const requests = [...(knowledge?.requests.values() ?? [])];
+  const lacking = requests.flatMap(({ lacks, isAuxiliary }) =>
+    lacks && !isAuxiliary ? `${lacks.capability}: ${lacks.instead}` : [],
+  );
+  const roles =
+    knowledge?.signIn?.roles?.filter((role) =>
+      isUsedBy(
+        role,
+        requests.map(({ step }) => step),
+      ),
+    ) ?? [];
   const gaps = [
     ...(worker
       ? [
@@ -60,10 +75,10 @@ export function summaryOf(
           'without migrations, Prisma can generate the schema as SQL: npx prisma migrate diff --from-empty --to-schema prisma/schema.prisma --script --output schema.sql',
         ]
       : []),
-    ...(trial.isLate && !coverage.leftOut.some(({ kind }) => kind === 'time')
-      ? ['the time ran out before all optional fields were tried: raise --budget']
+    ...(trial.isLate && !trouble && !coverage.leftOut.some(({ kind }) => kind === 'time')
+      ? [`the time ran out before all requests were refined and repeated: ${goOn}`]
       : []),
-    ...(trial.lacks ?? []).map(
+    ...[...new Set(lacking)].map(
       (lack) => `a request that works needs ${lack}; until then, skerry run stops there`,
     ),
     ...(trial.isThrottled
@@ -89,6 +104,10 @@ export function summaryOf(
     ...(project ? companionLines(project, trial, palette) : []),
     ...(trial.mocks ?? []).map((mock) => `${good} ${mockText(mock)}`),
     ...accountLines(knowledge?.signIn).map((line) => `${good} ${line}`),
+    ...roles.map(
+      ({ assignment }) =>
+        `${good} a user who gets ${assignment} in the database sends the requests that others may not send`,
+    ),
     // Crashes that a mistake in the machines explains are no bugs.
     ...(knowledge
       ? routeLines({ ...knowledge, ...(trial.trouble?.cure && { bugs: new Map() }) }, coverage, palette, cut)
@@ -224,6 +243,14 @@ function routeLines(
           ),
         ]
       : []),
+    ...[...requests.values()]
+      .filter(isBrokenWrite)
+      .flatMap((request) => [
+        cut(
+          `${palette.bad('✗')} ${titleOf(request.route)} changes ${[...new Set(effectsOf(request))].join(', ')} and then fails; it stays in the scenario`,
+        ),
+        palette.faint(cut(`    → ${obstacles.get(titleOf(request.route))?.detail ?? 500}`)),
+      ]),
     ...[...bugs]
       .slice(0, examplesMax)
       .flatMap(([title, { what, line, detail }]) => [
@@ -245,7 +272,7 @@ function routeLines(
       .map((group) => ({ ...group, routes: group.routes.filter((route) => !duplicates.includes(route)) }))
       .filter(({ kind, routes: some }) => kind !== 'no-data' && some.length > 0)
       .flatMap(({ kind, reason, routes: some }) => [
-        `${doubt} ${some.length} left out because ${reason}${kind === 'time' ? ': raise --budget' : some.length > shown ? ', such as' : ''}`,
+        `${doubt} ${some.length} left out because ${reason}${kind === 'time' ? `: ${goOn}` : some.length > shown ? ', such as' : ''}`,
         ...some.slice(0, kind === 'time' ? 0 : shown).map((route) => {
           const detail = obstacles.get(titleOf(route))?.detail;
           return palette.faint(cut(`    ${titleOf(route)}${detail ? ` → ${detail}` : ''}`));
@@ -269,11 +296,12 @@ function databaseLine(
   return `${palette.doubt('?')} ${line} has no tables${steps && ` after ${steps}`}: put your migrations under "init"`;
 }
 
-function startFailureOf({ port, unsupported, failure }: TrialResult): string | undefined {
+function startFailureOf({ port, unsupported, failure, isLate }: TrialResult): string | undefined {
   if (unsupported !== undefined) {
     const { capability, instead, package: asker } = unsupported;
     return `needs ${capability}${asker ? ` for ${asker}` : ''}, which is not simulated; ${instead}`;
   }
   if (failure !== undefined) return `has failed: ${failure}`;
-  return port === undefined ? 'does not accept requests' : undefined;
+  if (port !== undefined) return undefined;
+  return isLate ? 'had not started yet' : 'does not accept requests';
 }

@@ -1,22 +1,22 @@
 /** The programs that run beside the service in a draft: whether they stay up, and what happens to one that does not. */
 import type { Machine } from '../../engine/world/machines/machine.ts';
-import type { TestWorld } from '../../sweep/test-body/test-world.ts';
+import type { DirectedWorld } from '../../web/races/lab/directed-world.ts';
 import type { ServiceProject } from '../reading/project.ts';
 import type { TriedDraft } from './tried.ts';
 
 /** How long the other programs get to start. They may exit a few times while what they need is starting. */
-export const companionStartMs = 5_000;
+export const companionStartUs = 5_000_000;
 /** Client libraries try to connect for a while before they give up. */
-const watchMs = 15_000;
+const watchUs = 15_000_000;
 
 /** The first of these programs that keeps exiting, or that only listens where no other machine can reach it. */
 export async function failingCompanion(
-  world: Pick<TestWorld, 'sleep'>,
+  world: Pick<DirectedWorld, 'sleep'>,
   companions: readonly Machine[],
 ): Promise<Machine | undefined> {
   if (companions.length === 0) return undefined;
   const before = companions.map(({ boots }) => boots);
-  await world.sleep(watchMs);
+  await world.sleep(watchUs);
   return companions.find(
     ({ up, boots, listened }, at) =>
       !up ||

@@ -50,7 +50,7 @@ export class BehaviourSearch {
   async run(): Promise<void> {
     const [session, request] = [this.#session, this.#request];
     session.startAfresh();
-    session.save();
+    await session.save();
     // The first time, a request may also fill caches. It need not work again: a field may be what lets it create a second thing.
     await session.attempt(request);
     this.#found.push({ request, seen: await session.attempt(request) });
@@ -222,9 +222,12 @@ export class BehaviourSearch {
     );
   }
 
-  #extend(request: LearntRequest, { step, fields, missed, seen: { read, changed } }: RequestAttempt): void {
+  #extend(
+    request: LearntRequest,
+    { step, fields, missed, seen: { read, changed, promise, lacks } }: RequestAttempt,
+  ): void {
     request.plainStep ??= request.step;
-    Object.assign(request, { step, read, changed, fields: joined(request.fields, fields) });
+    Object.assign(request, { step, read, changed, promise, lacks, fields: joined(request.fields, fields) });
     request.missed.push(...missed.filter((path) => !this.#tried.has(path.join('.'))));
   }
 

@@ -1,6 +1,6 @@
 /** What has been learnt about a service. It is plain data, so learning can go on in another run or another worker. */
 import type { FullStep, SetUpStep } from '../../web/http/requests/notation.ts';
-import type { ServiceRoute } from '../../web/routes/route.ts';
+import type { RouteLink, ServiceRoute } from '../../web/routes/route.ts';
 
 export interface ServiceKnowledge {
   routes: ServiceRoute[];
@@ -19,6 +19,8 @@ export interface ServiceKnowledge {
   readonly pools: Map<string, readonly unknown[]>;
   /** Why the other routes are left out, by their titles. */
   readonly obstacles: Map<string, Obstacle>;
+  /** The routes among them that may still work once more is known. */
+  readonly setbacks: Map<string, Setback>;
   /** The first crash or leak of each route, by its title. */
   readonly bugs: Map<string, RouteBug>;
 }
@@ -32,6 +34,7 @@ export const noKnowledge = (): ServiceKnowledge => ({
   names: new Map(),
   pools: new Map(),
   obstacles: new Map(),
+  setbacks: new Map(),
   bugs: new Map(),
 });
 
@@ -50,6 +53,8 @@ export interface SignIn {
   adminHeaders?: HeaderTemplates;
   /** The headers for requests that must come from a second user, the guest. */
   guestHeaders?: HeaderTemplates;
+  /** The users whose roles were set in the database. Undefined until a route has been refused to all others. */
+  roles?: readonly RoleAccount[];
   /** The last steps of `setup` or `login`, which start a new session for the same account. */
   renewal: LearntRequest[];
   /** A request that is refused without a session. */
@@ -62,6 +67,36 @@ export interface SignIn {
   example?: readonly SetUpStep[];
   /** The service's responses to the failed attempts to sign in. */
   readonly refusals: string[];
+}
+
+/** A user with another role. Its steps are a part of `setup`, and only get into the scenario if a request has its headers. */
+export interface RoleAccount {
+  /** As SQL: `"role" = 'admin'`. */
+  readonly assignment: string;
+  readonly steps: readonly LearntRequest[];
+  readonly headers: HeaderTemplates;
+}
+
+/** A route that has not worked yet, with the request that has got furthest. */
+export interface Setback extends Pick<LearntRequest, 'step' | 'fields'> {
+  readonly references: readonly ReferringField[];
+  /** The best values that were known for it, serialised. The route is searched again when they change. */
+  readonly offer: string;
+  /** The attempts to prepare it that have failed, serialised. */
+  readonly tried: Set<string>;
+}
+
+/** A field that may refer to something. */
+export interface ReferringField {
+  readonly name: string;
+  /** What a plain `id` would be the id of. */
+  readonly subject: string;
+  /** The path or operation of its route; for a parameter, only the part before it. */
+  readonly path: string;
+  readonly isParameter: boolean;
+  /** The tables that its foreign key leads to, or in which the handler has searched in vain. */
+  readonly tables: readonly string[];
+  readonly link?: RouteLink | undefined;
 }
 
 export interface LearntRequest {
@@ -77,6 +112,10 @@ export interface LearntRequest {
   readonly read: readonly string[];
   /** The tables, keys and files that the request has changed. */
   readonly changed: readonly string[];
+  /** How likely it is to have a race that matters; see `promiseOf`. */
+  readonly promise: number;
+  /** What it needs that is not simulated, although it works without. */
+  readonly lacks?: Lack | undefined;
   /** What the learner has put into it. */
   readonly fields: readonly SentField[];
   /** The fields that the handler has looked for, or that its schema declares, and that the request lacks. */
@@ -91,10 +130,16 @@ export interface LearntRequest {
   isAuxiliary?: boolean;
 }
 
+export interface Lack {
+  readonly capability: string;
+  readonly instead: string;
+}
+
 export type RouteFeature = Pick<SentField, 'path'> & { readonly value?: unknown };
 
 /** The rest of a request whose effects do not matter. */
-export const unobserved = (): Pick<LearntRequest, 'read' | 'changed' | 'fields' | 'missed'> => ({
+export const unobserved = (): Pick<LearntRequest, 'read' | 'changed' | 'promise' | 'fields' | 'missed'> => ({
+  promise: 0,
   read: [],
   changed: [],
   fields: [],
@@ -158,4 +203,28 @@ export interface Obstacle {
     | 'time';
   /** What the service has said. It may be private, so it is never written to a file. */
   readonly detail?: string;
+}
+
+/** A request after the writes that must precede it. */
+export function chainOf(
+  { requests }: Pick<ServiceKnowledge, 'requests'>,
+  request: LearntRequest,
+): LearntRequest[] {
+  const before = requests.get(request.after ?? '');
+  return [...(before ? chainOf({ requests }, before) : []), request];
+}
+
+/** Leaves out a route, and the requests that need it. */
+export function forget(knowledge: ServiceKnowledge, id: string, obstacle: Obstacle): void {
+  const { requests, sources, obstacles } = knowledge;
+  obstacles.set(id, obstacle);
+  knowledge.setbacks.delete(id);
+  if (!requests.delete(id)) return;
+  for (const source of sources) source.isLost ||= source.request === id;
+  const placeholders = sources.flatMap(({ request, variable }) => (request === id ? `{${variable}}` : []));
+  for (const other of requests.values()) {
+    const text = JSON.stringify(other.step);
+    if (other.after === id || placeholders.some((placeholder) => text.includes(placeholder)))
+      forget(knowledge, other.id, { kind: 'missing', detail: `it needs ${id}` });
+  }
 }

@@ -4,21 +4,20 @@
  */
 
 import { guesses } from '../../web/guesses.ts';
-import { CookieJar } from '../../web/http/client/cookies.ts';
 import type { Received } from '../../web/http/messages.ts';
-import { staysOnClient } from '../../web/http/requests/local-steps.ts';
 import type { FullStep } from '../../web/http/requests/notation.ts';
 import { find } from '../../web/http/responses/captures.ts';
 import { fillJson, variablesIn } from '../../web/http/template.ts';
 import { shapeOf } from '../../web/routes/paths.ts';
 import { isWrite, type ServiceRoute, titleOf } from '../../web/routes/route.ts';
 import { BehaviourSearch } from './behaviours.ts';
-import type { LearntRequest } from './knowledge.ts';
-import { isLasting } from './rehearsal.ts';
+import type { HeaderTemplates, LearntRequest, Setback } from './knowledge.ts';
+import { brokenWriteIdOf, failsAfterWrite } from './requests/broken-writes.ts';
 import { complaintsIn } from './requests/complaints.ts';
 import { RequestFields } from './requests/fields.ts';
 import { isLogout, isRemoval, nounOf, routeSubject, routeWords } from './requests/names.ts';
-import { afterAnotherWrite, withOtherThings, writesIn } from './requests/preconditions.ts';
+import { Preparation, writesIn } from './requests/preparation.ts';
+import { idsFor, quotationIn } from './requests/quoted-values.ts';
 import {
   effectsOf,
   hasWorked,
@@ -32,12 +31,12 @@ import { type RequestAttempt, RequestSearch } from './requests/search.ts';
 import type { TrialSession } from './requests/session.ts';
 import {
   addMailSource,
+  addPartSources,
   addSources,
   capturableValues,
   isSessionToken,
   looksLikeReference,
   missedSource,
-  type ReferringField,
   sourcesFor,
 } from './requests/sources.ts';
 import { varyStoredValue } from './requests/stored-values.ts';
@@ -46,17 +45,7 @@ import { isRequestTo, routeOf, withSourceVariables } from './scenario/workload.t
 import { learntFrom, withCapture } from './sign-in/entry.ts';
 import { SessionGate, tokensIn } from './sign-in/gate.ts';
 import { fetchMail } from './sign-in/mail.ts';
-
-/** A route that has not worked yet. */
-interface Setback {
-  readonly attempt: RequestAttempt;
-  readonly references: readonly ReferringField[];
-  /** The best values that were known for `references`, serialised. The route is tried again when they change. */
-  readonly offer: string;
-  /** The ids of the writes that have already been tried as its precondition. */
-  readonly helpers: Set<string>;
-  hasTriedOtherThings?: boolean;
-}
+import { addRoleAccounts } from './sign-in/roles.ts';
 
 /** Requests that the learner has not found by itself. */
 export interface GivenRequests {
@@ -78,12 +67,19 @@ function rankOf(route: ServiceRoute): number {
   return isRemoval(route) ? 4_000 - depth : depth + (creates(route) ? 0 : isWrite(route) ? 2_000 : 1_000);
 }
 
+/** Whether the effects of a request must stay: it changes the session, or it may add to a list from which other requests choose. */
+const isLasting = ({ route, step, logsOut }: LearntRequest, seen: Reaction): boolean =>
+  !isWrite(route) ||
+  logsOut === true ||
+  step.capture !== undefined ||
+  (!isRemoval(route) && effectsOf(seen).some((table) => !seen.updated.includes(table)));
+
 export class Learner {
   readonly #session: TrialSession;
   readonly #given: GivenRequests;
   /** The reads that seem to show no stored data, with their answers. */
   readonly #mayBeCached = new Map<LearntRequest, string>();
-  readonly #setbacks = new Map<string, Setback>();
+  readonly #failures = new Map<Setback, RequestAttempt>();
 
   constructor(session: TrialSession, given: GivenRequests) {
     this.#given = given;
@@ -92,19 +88,19 @@ export class Learner {
 
   /** @throws Interrupted */
   async run(): Promise<void> {
-    const { routes, requests, obstacles } = this.#session.knowledge;
+    const { routes, requests, obstacles, setbacks } = this.#session.knowledge;
     const { setup, login } = this.#session.signIn;
     const entrances = [...setup, ...login].map(({ route }) => titleOf(route));
     // The router may not show these.
     for (const step of [...this.#given.written, ...this.#given.earlier])
       if (!routes.some((route) => isRequestTo(route, step, /./)))
         routes.push(...routeOf(step, this.#session.probe.mailboxes));
-    // Routes that an earlier run gave up on are not tried again, unless they only lacked a value from another request.
+    // Routes that an earlier run gave up on are not tried again, unless another request may help them.
     const open = routes
       .filter(
         (route) =>
           !entrances.includes(titleOf(route)) &&
-          (obstacles.get(titleOf(route))?.kind ?? 'missing') === 'missing',
+          (setbacks.has(titleOf(route)) || (obstacles.get(titleOf(route))?.kind ?? 'missing') === 'missing'),
       )
       .sort((left, right) => rankOf(left) - rankOf(right));
     await this.#session.probe.spreadIds();
@@ -131,7 +127,7 @@ export class Learner {
   /** Learns the other behaviours of the routes that work. Returns whether there were any such routes. */
   async #explore(): Promise<boolean> {
     const session = this.#session;
-    const { requests, obstacles } = session.knowledge;
+    const { requests, obstacles, setbacks } = session.knowledge;
     const nameOf = ({ id }: LearntRequest) => `${id} #optional`;
     const open = [...requests.values()]
       .filter(
@@ -139,7 +135,10 @@ export class Learner {
           !request.isExplored && request.id === titleOf(request.route) && !obstacles.has(nameOf(request)),
       )
       .filter(({ logsOut, step, isAuxiliary }) => !logsOut && !isAuxiliary && step.capture === undefined)
-      .sort((left, right) => Number(isWrite(right.route)) - Number(isWrite(left.route)));
+      .sort(
+        (left, right) =>
+          Number(isWrite(right.route)) - Number(isWrite(left.route)) || right.promise - left.promise,
+      );
     for (const request of open) {
       const { route, step } = request;
       session.onRoute(nameOf(request));
@@ -150,7 +149,7 @@ export class Learner {
         await new BehaviourSearch(session, request, (seen) => this.#isHarmless(route, seen)).run();
       if (isWrite(route) && !isRemoval(route)) {
         session.startAfresh();
-        session.save();
+        await session.save();
         const seen = await session.attempt(request);
         if (hasWorked(seen) && request.step !== step) await this.#keep(request, seen.response!);
         if (hasWorked(seen)) await varyStoredValue(session, request, seen);
@@ -159,14 +158,18 @@ export class Learner {
       request.isExplored = true;
     }
     // A field that has been added to one request may be what another has lacked.
-    for (const [title, { attempt }] of this.#setbacks) {
+    for (const [title, setback] of setbacks) {
+      const attempt = this.#failures.get(setback);
+      if (attempt === undefined) continue;
       const producers = session.sourcesIn(attempt.step).map(({ request }) => requests.get(request)!);
-      if (requests.has(title) || !producers.some((producer) => open.includes(producer) && producer.plainStep))
-        continue;
+      if (!producers.some((producer) => open.includes(producer) && producer.plainStep)) continue;
       session.onRoute(title);
       session.startAfresh();
       const seen = await session.attempt(attempt);
-      if (hasWorked(seen) || progressOf(seen) > progressOf(attempt.seen)) this.#setbacks.delete(title);
+      if (hasWorked(seen) || progressOf(seen) > progressOf(attempt.seen)) {
+        setbacks.delete(title);
+        obstacles.delete(title);
+      }
       session.undo();
     }
     return open.length > 0;
@@ -177,12 +180,12 @@ export class Learner {
     const session = this.#session;
     if (
       !isWrite(route) ||
-      ((await session.isSignedIn()) && (!this.#mayLockOut(route, seen) || (await session.renew())))
+      ((await session.isSignedIn()) && (!this.#mayLockOut(route, seen) || (await session.logInAgain())))
     )
       return true;
     session.undo();
     await this.#recover();
-    session.save();
+    await session.save();
     return false;
   }
 
@@ -209,7 +212,7 @@ export class Learner {
     const { capture: _, ...step } = replaced(signUp.step, 'client', '{key}');
     session.onRoute(titleOf(signUp.route));
     const jar = session.jar.copy();
-    session.save();
+    await session.save();
     const { seen, missed } = await new RequestSearch(signUp.route, session, { base: { step } }).attempt();
     session.jar = jar;
     // If signing up sets cookies, the client is now signed in as the new user.
@@ -224,9 +227,9 @@ export class Learner {
 
   /** @param isPatient whether a route waits until there are values for its references */
   async #consider(route: ServiceRoute, isPatient: boolean): Promise<void> {
-    const { obstacles } = this.#session.knowledge;
+    const { obstacles, setbacks } = this.#session.knowledge;
     const title = titleOf(route);
-    const setback = this.#setbacks.get(title);
+    const setback = setbacks.get(title);
     if (route.encoding?.kind === 'multipart') return void obstacles.set(title, { kind: 'upload' });
     if (obstacles.get(title)?.kind === 'locks-out') return;
     // Only if the first mount point has failed in a way for which its middleware may be to blame is this one worth trying.
@@ -235,8 +238,11 @@ export class Learner {
     if (setback === undefined) {
       const fields = new RequestFields(route, this.#session);
       if (!isPatient || !fields.sent.some(fields.isDangling)) await this.#learn(route);
-    } else if (setback.offer !== this.#offerFor(route, setback)) await this.#learn(route);
-    else if (!isPatient) await this.#tryCircumstances(route, setback);
+    } else if (
+      setback.offer !== this.#offerFor(route, await this.#failureOf(route, setback), setback.references)
+    )
+      await this.#learn(route);
+    else if (!isPatient) await this.#prepare(route, setback);
   }
 
   #actsOnNewThing(route: ServiceRoute): boolean {
@@ -245,7 +251,7 @@ export class Learner {
       .some(({ origin }) => origin === 'created');
   }
 
-  #offerFor(route: ServiceRoute, { attempt, references }: Pick<Setback, 'attempt' | 'references'>): string {
+  #offerFor(route: ServiceRoute, attempt: RequestAttempt, references: Setback['references']): string {
     const { sources, names } = this.#session.knowledge;
     const given = [...this.#given.written, ...this.#given.earlier].filter((step) => isRequestTo(route, step));
     const best = [
@@ -254,6 +260,7 @@ export class Learner {
     ];
     return JSON.stringify([
       best.map((source) => source?.variable),
+      attempt.quotation && idsFor(attempt.quotation, attempt.seen, sources),
       references.map(({ path }) => names.get(shapeOf(path))),
       given.map((step) => withSourceVariables(step, sources)),
     ]);
@@ -261,13 +268,11 @@ export class Learner {
 
   async #learn(route: ServiceRoute): Promise<void> {
     const session = this.#session;
-    const { adminHeaders } = session.signIn;
     const title = titleOf(route);
     session.onRoute(title);
     if (isWrite(route)) session.startAfresh();
-    const refreshes = guesses.refresh.test(routeWords(route));
     // An earlier attempt may have used up the tokens of the session.
-    if (refreshes || isLogout(route)) await session.renew();
+    if (guesses.refresh.test(routeWords(route)) || isLogout(route)) await session.logInAgain();
     if (await this.#tryGiven(route, this.#given.written)) return;
     let search = new RequestSearch(route, session);
     let attempt = await search.run();
@@ -280,17 +285,14 @@ export class Learner {
       search = new RequestSearch(route, session);
       attempt = await search.run();
     }
-    const refresh = session.knowledge.sources.find(
-      ({ origin, capture }) => origin === 'self' && guesses.refresh.test(capture),
-    );
-    for (const headers of [
-      refreshes && refresh && { authorization: `Bearer {${refresh.variable}}` },
-      adminHeaders,
-    ]) {
-      if (!headers || !isUnauthorized(attempt.seen) || isLogout(route)) continue;
-      search = new RequestSearch(route, session, { headers });
-      attempt = await search.run();
-    }
+    if (isUnauthorized(attempt.seen) && !isLogout(route))
+      for await (const headers of this.#otherCredentials(route, attempt.seen)) {
+        const asOther = new RequestSearch(route, session, { headers });
+        const next = await asOther.run();
+        if (isUnauthorized(next.seen) && progressOf(next.seen) <= progressOf(attempt.seen)) continue;
+        [search, attempt] = [asOther, next];
+        if (!isUnauthorized(next.seen)) break;
+      }
     const isRedirect = isLogout(route) && attempt.seen.response?.answer.kind === 'success';
     const { fields } = search;
     const readsNothing =
@@ -304,15 +306,53 @@ export class Learner {
     const references = fields.sent
       .map((field) => fields.referenceOf(field))
       .filter((reference) => looksLikeReference(reference) || obstacleIn(attempt.seen).kind === 'missing');
+    const offer = this.#offerFor(route, attempt, references);
     const setback = {
-      attempt,
+      step: attempt.step,
+      fields: attempt.fields,
       references,
-      offer: this.#offerFor(route, { attempt, references }),
-      helpers: new Set<string>(),
+      offer,
+      tried: new Set<string>(),
     };
-    this.#setbacks.set(title, setback);
-    session.knowledge.obstacles.set(title, obstacleIn(attempt.seen));
-    if (isRemoval(route)) await this.#tryCircumstances(route, setback);
+    const { setbacks, obstacles, requests } = session.knowledge;
+    this.#failures.set(setback, attempt);
+    setbacks.set(title, setback);
+    obstacles.set(title, obstacleIn(attempt.seen));
+    const id = brokenWriteIdOf(route);
+    if (isWrite(route) && failsAfterWrite(attempt.seen))
+      requests.set(id, { ...learntFrom(route, attempt), id });
+    else requests.delete(id);
+    if (isRemoval(route)) await this.#prepare(route, setback);
+  }
+
+  /** The headers with which a refused route is tried next. Users with other roles are only made once a route is refused to all others. */
+  async *#otherCredentials(route: ServiceRoute, refusal: Reaction): AsyncGenerator<HeaderTemplates> {
+    const session = this.#session;
+    const { signIn, knowledge } = session;
+    const refresh = knowledge.sources.find(
+      ({ origin, capture }) => origin === 'self' && guesses.refresh.test(capture),
+    );
+    if (refresh && guesses.refresh.test(routeWords(route)))
+      yield { authorization: `Bearer {${refresh.variable}}` };
+    if (signIn.adminHeaders) yield signIn.adminHeaders;
+    // Such a route answers a wrong password or code with 401.
+    if (refusal.response?.status !== 403 && guesses.aboutSessions.test(routeWords(route))) return;
+    signIn.roles ??= await addRoleAccounts(session);
+    yield* signIn.roles.map(({ headers }) => headers);
+  }
+
+  /** What the service does with the request of a setback. One from an earlier run is sent again. */
+  async #failureOf(route: ServiceRoute, setback: Setback): Promise<RequestAttempt> {
+    const session = this.#session;
+    if (!this.#failures.has(setback)) {
+      session.onRoute(titleOf(route));
+      const attempt = await new RequestSearch(route, session, { base: setback }).run(1);
+      const quotation = quotationIn(attempt.seen, setback.fields, { ...session.values, key: attempt.key });
+      session.undo();
+      session.knowledge.obstacles.set(titleOf(route), obstacleIn(attempt.seen));
+      this.#failures.set(setback, { ...attempt, fields: setback.fields, quotation });
+    }
+    return this.#failures.get(setback)!;
   }
 
   /** Where the client chooses the name of a thing, such as a key or a queue, all requests use the same one. */
@@ -336,9 +376,9 @@ export class Learner {
     };
   }
 
-  async #tryCircumstances(route: ServiceRoute, setback: Setback): Promise<void> {
+  async #prepare(route: ServiceRoute, setback: Setback): Promise<void> {
     const session = this.#session;
-    const { attempt, helpers } = setback;
+    const attempt = await this.#failureOf(route, setback);
     const { kind } = obstacleIn(attempt.seen);
     const isMalformed =
       complaintsIn(attempt.seen).some(({ subjects }) => subjects.length > 0) &&
@@ -346,11 +386,8 @@ export class Learner {
     const mayLackData = isWrite(route) ? !['upload', 'unsupported'].includes(kind) : kind === 'missing';
     if (!mayLackData || isMalformed || hasWorked(attempt.seen)) return;
     session.onRoute(titleOf(route));
-    session.save();
-    let found = await afterAnotherWrite(session, route, attempt, helpers);
-    if (!setback.hasTriedOtherThings && isWrite(route))
-      found ??= await withOtherThings(session, attempt.step);
-    setback.hasTriedOtherThings = true;
+    await session.save();
+    const found = await new Preparation(session, route, setback).find(attempt.seen);
     if (found === undefined) return session.undo();
     const missed = new RequestSearch(route, session, { base: found }).missedIn(found.seen, found.step);
     await this.#adopt(route, { ...attempt, ...found, missed }, found.after);
@@ -392,7 +429,7 @@ export class Learner {
     request.logsOut =
       isSignedOut || (canLogInAgain && signIn.guarded !== undefined && (isLogout(route) || revokesToken));
     const needsLogin = request.logsOut || this.#mayLockOut(route, attempt.seen);
-    if ((canLogInAgain || !isSignedOut) && (!needsLogin || (await session.renew()))) {
+    if ((canLogInAgain || !isSignedOut) && (!needsLogin || (await session.logInAgain()))) {
       session.values.key = key;
       await this.#keep(request, response);
       return isLasting(request, attempt.seen) || response.changesCookies ? session.save() : session.undo();
@@ -404,14 +441,7 @@ export class Learner {
 
   async #recover(): Promise<void> {
     const session = this.#session;
-    const { account, setup } = session.signIn;
-    // If the client's session has expired, so has the administrator's. Repeat the set-up steps that capture tokens.
-    const { jar } = session;
-    session.jar = new CookieJar();
-    for (const request of account === 'own' ? setup : [])
-      if (request.step.capture && !staysOnClient(request.step)) await session.perform(request);
-    session.jar = jar;
-    if (await session.renew()) return;
+    if ((await session.renewSessions()) && (await session.isSignedIn())) return;
     if (
       session.signIn.login.length === 0 ||
       (await session.logIn()) !== undefined ||
@@ -448,7 +478,9 @@ export class Learner {
     const { knowledge, signIn } = session;
     const { id, route, step } = request;
     knowledge.requests.set(id, request);
+    knowledge.requests.delete(brokenWriteIdOf(route));
     knowledge.obstacles.delete(id);
+    knowledge.setbacks.delete(id);
     this.#addGivenSources(request, response);
     if (!isWrite(route)) return this.#noteRead(request, response);
     // Whatever a route is called, this status says that it has created something.
@@ -527,8 +559,10 @@ export class Learner {
     const isAboutSelf =
       guesses.ownAccount.test(routeWords(request.route)) && !request.route.path.includes('{');
     const isData = !/^\s*</.test(response.text) && response.text !== 'OK' && response.text.length < 50_000;
-    if (isData && typeof response.body === 'object' && !request.route.path.endsWith('}'))
-      addSources(session.knowledge, request, response, isAboutSelf ? 'self' : 'listed');
+    if (isData && typeof response.body === 'object') {
+      if (request.route.path.endsWith('}')) addPartSources(session.knowledge, request, response);
+      else addSources(session.knowledge, request, response, isAboutSelf ? 'self' : 'listed');
+    }
     session.capture(request, response);
     // Health checks, metrics and documentation show nothing of what the writes do.
     const writes = writesIn(session);

@@ -1,95 +1,212 @@
-/** Repeats what was learnt in a new run, without watching the program. A request may have owed its success to an earlier attempt, or to the seed. */
-import { find } from '../../web/http/responses/captures.ts';
-import { isWrite, titleOf } from '../../web/routes/route.ts';
-import type { LearntRequest, Obstacle } from './knowledge.ts';
-import { isLogout, isRemoval } from './requests/names.ts';
-import { afterAnotherWrite } from './requests/preconditions.ts';
-import { effectsOf, hasWorked, obstacleIn, type Reaction } from './requests/reaction.ts';
-import type { TrialSession } from './requests/session.ts';
-import { isSessionToken } from './requests/sources.ts';
-import { replaced } from './requests/values.ts';
-import { neededRequests } from './scenario/workload.ts';
+/**
+ * Sends what was learnt as a run will: from a scenario, with the race finder's clients, lab and search for preconditions, and with
+ * another seed. A request may have owed its success to an earlier attempt, or to the seed.
+ */
 
-/** Forgets the requests that fail, and those that depend on them. */
-export async function rehearse(session: TrialSession): Promise<void> {
-  const { knowledge, signIn } = session;
-  const failure =
-    (await session.setUp()) ??
-    (await session.logIn('c1')) ??
-    (await session.logIn('c2')) ??
-    (await session.logIn('c3'));
-  if (failure !== undefined) {
-    signIn.refusals.unshift(
-      `${titleOf(failure.request.route)} got ${obstacleIn(failure.seen).detail} when it was repeated for three clients`,
-    );
-    signIn.isUnrepeatable = true;
-    return;
-  }
-  const { requests, sources } = neededRequests(knowledge);
-  let last: Reaction | undefined;
-  const problemOf = async (request: LearntRequest): Promise<string | undefined> => {
-    session.undo();
-    if (isWrite(request.route)) session.startAfresh();
-    if (session.sourcesIn(request.step).some(isSessionToken)) await session.renew();
-    const seen = await session.perform(request);
-    last = seen;
-    if (request.logsOut) await session.renew();
-    if (!hasWorked(seen) && !(isLogout(request.route) && seen.response?.answer.kind === 'success'))
-      return obstacleIn(seen).detail;
-    if (isLasting(request, seen)) session.save();
-    // The request works, but its response may lack some values. Forget only the requests that need those.
-    const lost = sources.filter(
-      (source) => source.request === request.id && find(source.capture, seen.response!) === undefined,
-    );
-    for (const { id, step } of requests) {
-      const source = lost.length > 0 && session.sourcesIn(step).find((other) => lost.includes(other));
-      if (source)
-        forget(knowledge, id, { kind: 'unrepeatable', detail: `${request.id} has no ${source.capture}` });
-    }
-    return undefined;
-  };
-  session.save();
-  for (const request of requests) {
-    if (!knowledge.requests.has(request.id)) continue;
-    session.onRoute(request.id);
-    if ((await problemOf(request)) === undefined) continue;
-    session.undo();
-    await session.renew();
-    session.save();
-    const detail = await problemOf(request);
-    if (detail === undefined) continue;
-    // During learning, keys were longer, and other requests may have left data that this one needs. Or an optional field is to blame.
-    const { route, step } = request;
-    const failed = { step, seen: last! };
-    request.step = replaced(step, 'key', '{key}xx');
-    if ((await problemOf(request)) === undefined) continue;
-    request.step = request.plainStep ?? step;
-    if (request.step !== step && (await problemOf(request)) === undefined) continue;
-    request.step = step;
-    const later = new Set(requests.slice(requests.indexOf(request)).map(({ id }) => id));
-    const helped = !hasWorked(failed.seen) && (await afterAnotherWrite(session, route, failed, later));
-    if (helped) [request.step, request.after] = [helped.step, helped.after];
-    else forget(knowledge, request.id, { kind: 'unrepeatable', detail });
-  }
+import { isDeepStrictEqual } from 'node:util';
+import { isThrottled, isWorking } from '../../check/index.ts';
+import { changedBy } from '../../engine/world/programs/footprints.ts';
+import { variablesIn } from '../../web/http/template.ts';
+import { sequenceOf } from '../../web/races/experiment.ts';
+import { WorldEnded } from '../../web/races/lab/bench.ts';
+import { Lab, unlessAbandoned } from '../../web/races/lab/lab.ts';
+import { type MoveSequence, Moves } from '../../web/races/moves.ts';
+import { type Call, hasSucceeded, statusOf } from '../../web/races/observation.ts';
+import { PreconditionSearch, type WorkingRequest } from '../../web/races/survey/preconditions.ts';
+import type { TestedSystem } from '../../web/races/system.ts';
+import { isWrite } from '../../web/routes/route.ts';
+import type { ListedRequest } from '../../web/serial-support.ts';
+import { chainOf, forget, type LearntRequest, type ServiceKnowledge } from './knowledge.ts';
+import { logAttempt } from './probe.ts';
+import { isBrokenWrite } from './requests/broken-writes.ts';
+import { plainText } from './requests/reaction.ts';
+import { replaced } from './requests/values.ts';
+import { type LearntWorkload, workloadOf } from './scenario/workload.ts';
+
+/** Where a rehearsal takes place. */
+export interface Stage {
+  /** Performs a task with the system of a scenario that has this workload. */
+  withSystem(workload: LearntWorkload, task: (system: TestedSystem) => Promise<void>): Promise<void>;
+  /** Is called before a request is sent. */
+  onRequest(id: string): void;
 }
 
-/** Whether the effects of a request must stay: it changes the session, or it may add to a list from which other requests choose. */
-export const isLasting = ({ route, step, logsOut }: LearntRequest, seen: Reaction): boolean =>
-  !isWrite(route) ||
-  logsOut === true ||
-  step.capture !== undefined ||
-  (!isRemoval(route) && effectsOf(seen).some((table) => !seen.updated.includes(table)));
+const seed = '2';
+/** Fewer than in a run, so that a run finds whatever is found here. */
+const walksMax = 20;
 
-/** Leaves out a route, and the requests that need it. */
-export function forget(knowledge: TrialSession['knowledge'], id: string, obstacle: Obstacle): void {
-  const { requests, sources, obstacles } = knowledge;
-  obstacles.set(id, obstacle);
-  if (!requests.delete(id)) return;
-  for (const source of sources) source.isLost ||= source.request === id;
-  const placeholders = sources.flatMap(({ request, variable }) => (request === id ? `{${variable}}` : []));
-  for (const other of requests.values()) {
-    const text = JSON.stringify(other.step);
-    if (other.after === id || placeholders.some((placeholder) => text.includes(placeholder)))
-      forget(knowledge, other.id, { kind: 'missing', detail: `it needs ${id}` });
+/** What a request that fails is changed to. During learning, keys were longer. Or an optional field is to blame. */
+const fallbacks: readonly ((request: LearntRequest) => LearntRequest['step'])[] = [
+  ({ step }) => replaced(step, 'key', '{key}xx'),
+  ({ step, plainStep = step }) => plainStep,
+];
+
+const hasWorked = (call: Call): boolean =>
+  hasSucceeded(call) &&
+  (call.isRead || isWorking(call.operation.answer!, changedBy(call.footprint).length > 0));
+
+const answerTextOf = (call: Call | undefined): string =>
+  call
+    ? `${statusOf(call)} ${plainText(JSON.stringify(call.operation.output) ?? '')}`.trim()
+    : 'it ends the run';
+
+export class Rehearsal {
+  /** Whether a request has run into a rate limit. */
+  isThrottled = false;
+  readonly #knowledge: ServiceKnowledge;
+  readonly #stage: Stage;
+  /** The requests as they are rehearsed. What is found out goes into the knowledge, so that names and walks stay valid here. */
+  readonly #requests: Map<string, LearntRequest>;
+  /** By the names of the listed requests. */
+  readonly #working = new Map<string, WorkingRequest>();
+  readonly #tried = new Set<string>();
+  /** The first answer to each listed request that has not worked. */
+  readonly #failures = new Map<string, string>();
+  #subjects: LearntWorkload['subjects'] = new Map();
+
+  constructor(knowledge: ServiceKnowledge, stage: Stage) {
+    this.#knowledge = knowledge;
+    this.#stage = stage;
+    this.#requests = new Map([...knowledge.requests].map(([id, request]) => [id, { ...request }]));
+  }
+
+  /** Forgets the requests that fail, and those that depend on them. */
+  async run(): Promise<void> {
+    const knowledge = this.#knowledge;
+    await this.#sendAll();
+    for (const fallback of fallbacks) {
+      const changes = this.#failed.flatMap(({ id }) => {
+        const [learnt, request] = [knowledge.requests.get(id), this.#requests.get(id)!];
+        return learnt && !isDeepStrictEqual(fallback(learnt), learnt.step)
+          ? { request, step: fallback(learnt) }
+          : [];
+      });
+      for (const { request, step } of changes) request.step = step;
+      if (changes.length > 0) await this.#sendAll();
+    }
+    for (const { id, detail } of this.#failed) forget(knowledge, id, { kind: 'unrepeatable', detail });
+  }
+
+  /** The requests that have worked under none of their names. */
+  get #failed(): { readonly id: string; readonly detail: string }[] {
+    const subjects = [...this.#subjects];
+    const working = subjects.flatMap(([name, { id }]) => (this.#working.has(name) ? id : []));
+    return subjects.flatMap(([name, { id }]) => {
+      const detail = this.#failures.get(name);
+      return detail === undefined || working.includes(id) ? [] : { id, detail };
+    });
+  }
+
+  async #sendAll(): Promise<void> {
+    const workload = workloadOf({ ...this.#knowledge, requests: this.#requests }, {}, {});
+    this.#subjects = workload.subjects;
+    await this.#stage.withSystem(workload, (system) =>
+      new Lab(system, seed)
+        .during((lab) => this.#survey(system, lab))
+        .catch((error) => {
+          if (!(error instanceof WorldEnded)) throw error;
+          // Whatever else ends a world is reported by the run.
+          for (const reason of error.outcome.reasons ?? []) {
+            if (reason.type !== 'set-up') continue;
+            this.#knowledge.signIn!.refusals.unshift(
+              `${reason.failure.message} when it was repeated for all clients`,
+            );
+            this.#knowledge.signIn!.isUnrepeatable = true;
+          }
+        }),
+    );
+  }
+
+  /** Goes over the requests in the order in which they were learnt, until no more of them work. */
+  async #survey(system: TestedSystem, lab: Lab): Promise<void> {
+    const { requests } = system.support;
+    const search = new PreconditionSearch(
+      { system, lab, profiles: this.#working },
+      new Moves(requests, system.scenario.workload.clients),
+    );
+    const open = [...this.#requests.values()]
+      .filter((request) => !isBrokenWrite(request))
+      .flatMap((request) => requests.filter(({ name }) => this.#subjects.get(name) === request))
+      .flatMap((last) =>
+        [...requests.filter(({ name }) => last.predecessors.includes(name)), last].map((listed) => ({
+          listed,
+          last,
+        })),
+      );
+    for (let count = -1; count < this.#working.size; ) {
+      count = this.#working.size;
+      for (const { listed, last } of open) {
+        if (this.#working.has(listed.name)) continue;
+        this.#stage.onRequest(this.#subjects.get(last.name)!.id);
+        const failure = await this.#introduce(listed, search, lab);
+        if (failure !== undefined && !this.#failures.has(last.name)) this.#failures.set(last.name, failure);
+      }
+    }
+  }
+
+  /** Looks for a walk with which a request works. If none does, returns the answer to the first. */
+  async #introduce(listed: ListedRequest, search: PreconditionSearch, lab: Lab): Promise<string | undefined> {
+    const walks = new Map<string, MoveSequence>();
+    let failure: string | undefined;
+    let best: { readonly walk: MoveSequence; readonly call: Call } | undefined;
+    for (const walk of search.walksTo(listed, () => false)) {
+      const name = JSON.stringify([listed.signature, walk]);
+      if (walks.set(name, walk).size > walksMax) break;
+      if (this.#tried.has(name)) continue;
+      const call = await this.#attempt(walk, lab, walks.size === 1);
+      const isComplete = call?.captured?.includes(undefined) === false;
+      if (call && hasWorked(call) && (isComplete || best === undefined)) best = { walk, call };
+      if (best?.walk === walk && isComplete) break;
+      this.#tried.add(name);
+      failure ??= answerTextOf(call);
+    }
+    if (best === undefined) return failure;
+    const { walk, call } = best;
+    this.#working.set(listed.name, {
+      hasEffect: !listed.isRead,
+      situations: [{ walk, changed: changedBy(call.footprint) }],
+    });
+    const [plainWalk] = walks.values();
+    this.#approve(listed, call, walk.length > plainWalk!.length ? walk.at(-2)!.f : undefined);
+    return undefined;
+  }
+
+  /** A refusal for which no store was asked may be due to what programs remember of earlier walks, so a fresh start decides. */
+  async #attempt(walk: MoveSequence, lab: Lab, isFirst: boolean): Promise<Call | undefined> {
+    const { isFresh } = lab;
+    const seen = await unlessAbandoned(
+      lab.observe(sequenceOf(walk.map((move) => [move])), undefined, 'approximate'),
+    );
+    const call = seen?.calls[0];
+    logAttempt(() => `${walk.map(({ f }) => f).join(', ')}\n  → ${answerTextOf(call).slice(0, 400)}\n`);
+    if (seen === undefined || call === undefined || hasWorked(call)) return call;
+    const isLimited = [...seen.earlier, call].some(({ operation }) => isThrottled(operation));
+    const isRemembered = (other: Call) =>
+      !hasWorked(other) && !other.isUnsent && other.footprint.length === 0;
+    this.isThrottled ||= isLimited;
+    if (isFresh || !(isLimited || seen.earlier.some(isRemembered) || (isFirst && isRemembered(call))))
+      return call;
+    lab.noteLastingEffects();
+    return this.#attempt(walk, lab, false);
+  }
+
+  /** @param helper the listed write that had to come first. Naming it in the scenario saves each run the search */
+  #approve({ name, captures }: ListedRequest, { captured = [] }: Call, helper = ''): void {
+    const knowledge = this.#knowledge;
+    const [request, before] = [name, helper].map((each) =>
+      knowledge.requests.get(this.#subjects.get(each)?.id ?? ''),
+    );
+    if (request === undefined) return;
+    request.step = this.#subjects.get(name)!.step;
+    if (before && !before.logsOut && isWrite(request.route) && !chainOf(knowledge, before).includes(request))
+      request.after ??= before.id;
+    // The response may lack some values. Only the requests that need those are forgotten.
+    const lost = Object.values(captures).filter((_, at) => captured[at] === undefined);
+    for (const { variable, capture } of knowledge.sources.filter(
+      (source) => source.request === request.id && lost.includes(source.capture),
+    ))
+      for (const { id, step } of knowledge.requests.values())
+        if (variablesIn(step).includes(variable))
+          forget(knowledge, id, { kind: 'unrepeatable', detail: `${request.id} has no ${capture}` });
   }
 }

@@ -4,7 +4,7 @@ import { isMap } from '../../check/plain.ts';
 import type { DataMap } from '../../engine/scenario/notation/source.ts';
 import type { Problem } from '../../engine/scenario/problem.ts';
 import { badScenarios, UsageError } from '../../platform/usage-error.ts';
-import { performWatched } from '../../sandbox/harness/watched.ts';
+import { WatchedWorker } from '../../sandbox/harness/watched.ts';
 import { type Loaded, loadScenario } from '../../sweep/load/load.ts';
 import type { RequestSettings } from '../../web/http/requests/notation.ts';
 import { titleOf } from '../../web/routes/route.ts';
@@ -20,7 +20,7 @@ import { missedAmong, usualDatabases } from '../reading/environment.ts';
 import { programsOf, type ServiceProject } from '../reading/project.ts';
 import { migrationsIn } from '../stack/schemas.ts';
 import { coverageOf, type RouteCoverage, testsWrite } from './coverage.ts';
-import { noKnowledge, type ServiceKnowledge } from './knowledge.ts';
+import { forget, noKnowledge, type ServiceKnowledge } from './knowledge.ts';
 import type { Say } from './recording/command.ts';
 import { isTracked, projectOf } from './recording/programs.ts';
 import { record } from './recording/record.ts';
@@ -31,8 +31,9 @@ import { machinesText, workloadText } from './scenario/text.ts';
 import { workloadOf } from './scenario/workload.ts';
 import { changedRequests, earlierSteps, flowsIn, settingsOf, writtenSignIn } from './scenario/written.ts';
 import { passwordsInProject } from './sign-in/seeded-accounts.ts';
-import type { TrialResult } from './trial.ts';
+import type { TrialProgress, TrialResult } from './trial.ts';
 import type { TrialJob } from './trial-job.ts';
+import { dropUnfinished, loadUnfinished, saveUnfinished } from './unfinished.ts';
 
 export interface ServiceDraft {
   readonly files: ScenarioFiles;
@@ -44,8 +45,10 @@ export interface ServiceDraft {
 }
 
 export interface LearningOptions {
-  /** The real time after which learning stops. */
+  /** The real time for everything but a recording. */
   readonly budgetMs: number;
+  /** Stops it like the end of the budget. */
+  readonly signal: AbortSignal;
   /** A command, or the absolute path of a HAR file. */
   readonly record: string | undefined;
   /** The command or file that the user has named as the start of the service. A command is watched if it cannot be simulated. */
@@ -74,11 +77,22 @@ export interface LearntService {
   >;
   /** `ready` if the scenario tests a write, and `unchanged` if its earlier requests were better than the new ones. */
   readonly workload: 'ready' | 'unchanged' | 'no write';
-  /** Whether the time ran out before all routes were tried. */
+  /** Whether it was stopped before it was complete. */
   readonly isLate: boolean;
 }
 
 type SharedJob = Pick<TrialJob, 'recorded' | 'deadlineMs' | 'channel'>;
+
+/** How a trial is stopped, and what is left of it then. */
+interface Stopping {
+  readonly signal: AbortSignal;
+  onCheckpoint(trial: TrialResult): void;
+}
+
+/** The rest of the budget is for the rehearsal. */
+const learningShare = 0.8;
+/** Node's timers cannot wait longer. */
+const timerMsMax = 2 ** 31 - 1;
 
 /**
  * @param file the scenario in the working directory, which need not exist
@@ -140,11 +154,18 @@ export async function learnService(
 ): Promise<LearntService | { readonly problems: readonly Problem[] }> {
   const { files, written, earlier } = guessed;
   const { draft, recorded } = await withRecording(guessed, options, listener);
-  const { project, trial, problems, notes } = await tryDrafts(draft, listener, {
-    recorded,
-    deadlineMs: Date.now() + options.budgetMs,
-  });
+  const budget = new AbortController();
+  const timer = setTimeout(() => budget.abort(), Math.min(options.budgetMs, timerMsMax));
+  const job = { recorded, deadlineMs: Date.now() + learningShare * options.budgetMs };
+  const { project, trial, problems, notes } = await tryDrafts(
+    draft,
+    listener,
+    job,
+    AbortSignal.any([options.signal, budget.signal]),
+  ).finally(() => clearTimeout(timer));
   if (trial === undefined) return { problems };
+  if (!trial.isLate) dropUnfinished(files);
+  else if (trial.knowledge !== undefined) await saveUnfinished(files, trial.knowledge);
   const { knowledge = noKnowledge() } = trial;
   const flows = flowsIn(written);
   const changed = changedRequests(files.written, earlier);
@@ -163,7 +184,9 @@ export async function learnService(
     (knowledge.signIn === undefined || knowledge.signIn.isUnrepeatable || (isLate && before > now));
   const keepsAll = keepsWorkload || trial.port === undefined;
   // The owner may have changed a part of a learnt mock, which then needs the rest.
-  const kept = files.earlierMocks.filter(({ name }) => keepsAll || name in Object(files.written.machines));
+  const kept = files.earlierMocks.filter(
+    ({ name }) => keepsAll || isLate || name in Object(files.written.machines),
+  );
   await files.writeLearnt(
     [...new Map([...kept, ...(trial.mocks ?? [])].map((mock) => [mock.name, mock])).values()],
     keepsAll ? undefined : workloadText(`http://${trial.entry}:${trial.port}`, workload, coverage, written),
@@ -181,7 +204,7 @@ export async function learnService(
 /** Makes the recording, if one is needed. What its command has started takes the place of a guessed draft. */
 async function withRecording(
   draft: ServiceDraft,
-  { record: source, start: named }: LearningOptions,
+  { record: source, start: named, signal }: LearningOptions,
   listener: LearningListener,
 ): Promise<{ readonly draft: ServiceDraft; readonly recorded?: ServiceRecording | undefined }> {
   const { files, project: guess } = draft;
@@ -194,7 +217,7 @@ async function withRecording(
     const { recorded, start } = await record(
       command,
       purpose,
-      () => loadDraft(draft, listener),
+      () => loadDraft(draft, listener, signal),
       listener.say,
     );
     watched = guess && start && projectOf(start, guess, files.schemaFile, (text) => isTracked(text, command));
@@ -208,7 +231,7 @@ async function withRecording(
     if (start?.schema !== undefined) await files.writeSchema(start.schema);
     const next = { ...draft, project: withEngines(watched, machinesIn(files)) };
     return purpose === 'start'
-      ? withRecording(next, { record: source, start: named, budgetMs: 0 }, listener)
+      ? withRecording(next, { record: source, start: named, budgetMs: 0, signal }, listener)
       : { draft: next, recorded };
   } finally {
     // The stand-in for the program must not stay in the file.
@@ -219,18 +242,31 @@ async function withRecording(
   }
 }
 
-/** Tries the scenario's own machines once, or else changes the draft until the service starts, and leaves the best one in the file. */
+/**
+ * Tries the scenario's own machines once, or else changes the draft until the service starts, and leaves the best one in the file.
+ * If the signal ends that, the result is the last checkpoint of the present draft.
+ */
 async function tryDrafts(
   draft: ServiceDraft,
   listener: LearningListener,
   job: Omit<SharedJob, 'channel'>,
+  signal: AbortSignal,
 ): Promise<Omit<TriedDraft<TrialResult>, 'project'> & Pick<LearntService, 'project' | 'notes'>> {
   const channel = new BroadcastChannel('skerry init');
   const progress = listener.trying();
   channel.onmessage = (event) => progress.show((event as MessageEvent).data.line);
+  let latest: Pick<LearntService, 'project' | 'trial'> = { project: draft.project, trial: {} };
   const attempt = async <Project extends ServiceProject | undefined>(project: Project) => {
+    signal.throwIfAborted();
+    const onCheckpoint = (trial: TrialResult) => {
+      latest = { project, trial };
+    };
+    onCheckpoint({});
     progress.show('preparing the databases');
-    return { project, ...(await tryDraft({ ...draft, project }, { ...job, channel: channel.name })) };
+    return {
+      project,
+      ...(await tryDraft({ ...draft, project }, { ...job, channel: channel.name }, { signal, onCheckpoint })),
+    };
   };
   try {
     if (draft.project === undefined) return { ...(await attempt(undefined)), notes: [] };
@@ -244,6 +280,9 @@ async function tryDrafts(
     if (madeUp && !databases.some(({ init }) => init.includes(draft.files.schemaFile)))
       await draft.files.writeSchema(undefined);
     return chosen;
+  } catch (error) {
+    if (!signal.aborted) throw error;
+    return { project: latest.project, trial: { ...latest.trial, isLate: true }, problems: [], notes: [] };
   } finally {
     channel.close();
     progress.stop();
@@ -251,11 +290,16 @@ async function tryDrafts(
 }
 
 /** Finds migrations with which the service starts, and loads that draft with every database that the command may need. Learns no requests. */
-async function loadDraft(draft: ServiceDraft, listener: LearningListener): Promise<Loaded> {
+async function loadDraft(
+  draft: ServiceDraft,
+  listener: LearningListener,
+  signal: AbortSignal,
+): Promise<Loaded> {
   const { project } = draft;
   const tried = project?.databases.some(({ init }) => init.length > 0)
-    ? await tryDrafts(draft, listener, { recorded: undefined, deadlineMs: 0 })
+    ? await tryDrafts(draft, listener, { recorded: undefined, deadlineMs: 0 }, signal)
     : undefined;
+  if (signal.aborted) throw new UsageError('interrupted before the recording had begun');
   if (project !== undefined) {
     // If no migration works, the command may know better.
     const databases = tried?.trial
@@ -288,16 +332,27 @@ function settingsForTrial(files: ScenarioFiles): string[] {
   ];
 }
 
-/** @throws WorkerError */
+/** Stops waiting for a task that cannot be stopped itself. */
+function unlessAborted<T>(task: Promise<T>, signal: AbortSignal): Promise<T> {
+  return new Promise((resolve, reject) => {
+    const abort = () => reject(signal.reason);
+    if (signal.aborted) abort();
+    signal.addEventListener('abort', abort);
+    task.then(resolve, reject).finally(() => signal.removeEventListener('abort', abort));
+  });
+}
+
+/** @throws WorkerError, or the reason of the signal */
 async function tryDraft(
   draft: ServiceDraft,
   shared: SharedJob,
+  { signal, onCheckpoint }: Stopping,
 ): Promise<Omit<TriedDraft<TrialResult>, 'project'>> {
   const { files, written, earlier } = draft;
   await writeDraft(draft);
   await files.writeLearnt();
   const set = settingsForTrial(files);
-  const loading = await loadScenario(files.file, { set });
+  const loading = await unlessAborted(loadScenario(files.file, { set }), signal);
   if (!loading.ok) return { problems: loading.problems };
   const given = {
     ...{ ...shared, set, file: files.file },
@@ -307,19 +362,23 @@ async function tryDraft(
     written: Object.values(flowsIn(written)).flat(),
     earlier: earlierSteps(files.written, earlier),
     pools: earlier.variables ?? {},
+    settings: written,
     passwords: passwordsInProject(),
   };
-  let knowledge = noKnowledge();
+  let knowledge = (shared.recorded ? undefined : loadUnfinished(files)) ?? noKnowledge();
+  const worker = new WatchedWorker('trial-job', import.meta.url);
   const tried = await tryWithMocks(
     Object.keys(loading.loaded.scenario.machines),
     files.earlierMocks,
     async (mocks, knownHosts) => {
       await files.writeLearnt(mocks);
-      const result = await tryInWorker({ ...given, knowledge, knownHosts });
+      const stopping = { signal, onCheckpoint: (trial: TrialResult) => onCheckpoint({ ...trial, mocks }) };
+      const result = await tryInWorker(worker, { ...given, knowledge, knownHosts }, stopping);
+      stopping.onCheckpoint(result);
       knowledge = result.knowledge ?? knowledge;
       return result;
     },
-  );
+  ).finally(() => worker.close());
   const { health } = tried;
   const trial = health?.unset
     ? { ...tried, health: { ...health, unset: missedAmong(health.unset, sourceText('.')) } }
@@ -355,16 +414,19 @@ function fatesOf(knowledge: ServiceKnowledge): RouteFates {
 }
 
 /** If a request makes the service hang, its worker is lost, and another one begins without that route. */
-async function tryInWorker(job: TrialJob): Promise<TrialResult> {
+async function tryInWorker(worker: WatchedWorker, job: TrialJob, stopping: Stopping): Promise<TrialResult> {
   const channel = new BroadcastChannel(job.channel);
   let route: string | undefined;
-  channel.onmessage = (event) => ({ route } = (event as MessageEvent).data);
-  const watched = await performWatched<TrialResult>('trial-job', import.meta.url, job).finally(() =>
-    channel.close(),
-  );
+  channel.onmessage = (event) => {
+    const progress: TrialProgress = (event as MessageEvent).data;
+    route = progress.route;
+    if (progress.checkpoint) stopping.onCheckpoint(progress.checkpoint);
+  };
+  const watched = await worker.perform<TrialResult>(job, stopping.signal).finally(() => channel.close());
   if ('result' in watched) return watched.result;
-  const { obstacles } = job.knowledge;
-  if (route === undefined || obstacles.has(route)) return { failure: watched.reason };
-  obstacles.set(route, { kind: 'error', detail: watched.reason });
-  return tryInWorker(job);
+  const { obstacles, setbacks } = job.knowledge;
+  if (route === undefined || (obstacles.has(route) && !setbacks.has(route)))
+    return { failure: watched.reason };
+  forget(job.knowledge, route, { kind: 'error', detail: watched.reason });
+  return tryInWorker(worker, job, stopping);
 }

@@ -1,8 +1,10 @@
 /** The job of the worker in which `skerry init` tries the service of a draft. */
 
+import { problemLines } from '../../engine/scenario/problem.ts';
 import { ModuleError } from '../../sandbox/modules/module-error.ts';
 import type { JobContext } from '../../sandbox/threads/job.ts';
 import { loadScenario } from '../../sweep/load/load.ts';
+import { logAttempt } from './probe.ts';
 import { ServiceTrial, type TrialPlan, type TrialResult } from './trial.ts';
 
 export interface TrialJob extends TrialPlan {
@@ -17,7 +19,17 @@ export async function work(job: TrialJob, { heartbeat }: JobContext): Promise<Tr
   const loading = await loadScenario(job.file, { set: job.set });
   if (!loading.ok) throw new ModuleError(loading.problems);
   const channel = new BroadcastChannel(job.channel);
-  return new ServiceTrial(loading.loaded, job, heartbeat, (progress) => channel.postMessage(progress))
+  return new ServiceTrial(loading.loaded, job, {
+    heartbeat,
+    onProgress: (progress) => channel.postMessage(progress),
+    async load(workload) {
+      const next = await loadScenario(job.file, {
+        set: [...job.set, `workload=${JSON.stringify(workload)}`],
+      });
+      if (!next.ok) logAttempt(() => `${next.problems.flatMap(problemLines).join('\n')}\n`);
+      return next.ok ? next.loaded : undefined;
+    },
+  })
     .run()
     .finally(() => channel.close());
 }

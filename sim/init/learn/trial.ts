@@ -1,33 +1,36 @@
 /** Runs a service, simulated and without faults, to find its port and to learn its requests. */
 
 import type { Heartbeat } from '../../engine/kernel/heartbeat.ts';
-import type { Driver } from '../../engine/run/driver.ts';
+import type { Run } from '../../engine/run/build.ts';
 import { healthOf } from '../../engine/run/judging/unhealthy.ts';
 import { faultFreeScenario } from '../../engine/scenario/fault-free.ts';
 import { postgresPrimaries } from '../../engine/scenario/invariants.ts';
 import { entriesOf, type Machines, type ProgramSpec } from '../../engine/scenario/machines/spec.ts';
 import type { Machine } from '../../engine/world/machines/machine.ts';
-import type { World } from '../../engine/world/world.ts';
 import { unguarded } from '../../sandbox/guards/guards.ts';
-import { runGuarded } from '../../sandbox/harness/guarded.ts';
+import { withGuards } from '../../sandbox/harness/guarded.ts';
 import type { Loaded } from '../../sweep/load/load.ts';
-import { bodyDriver } from '../../sweep/test-body/body-driver.ts';
-import type { TestWorld } from '../../sweep/test-body/test-world.ts';
 import { bodyText, type Outgoing } from '../../web/http/messages.ts';
+import { asWritten } from '../../web/http/requests/local-steps.ts';
 import type { RequestSettings } from '../../web/http/requests/notation.ts';
 import { providersIn } from '../../web/http/servers/openid.ts';
 import { variablesIn } from '../../web/http/template.ts';
+import { type LaunchWorld, WorldEnded } from '../../web/races/lab/bench.ts';
+import { DirectedWorld, launcherOf } from '../../web/races/lab/directed-world.ts';
+import { testedSystem } from '../../web/races/run.ts';
+import { steadyScenario } from '../../web/races/system.ts';
 import { RouteFinder } from '../../web/routes/finder.ts';
 import { programAt } from '../../web/routes/programs.ts';
 import { titleOf } from '../../web/routes/route.ts';
-import { companionStartMs, failingCompanion } from '../draft/companions.ts';
+import { companionStartUs, failingCompanion } from '../draft/companions.ts';
 import { type DraftMock, needsMock, type OutsideCalls, watchOutsideCalls } from '../draft/mocks.ts';
 import { type Symptoms, watchSymptoms } from '../draft/symptoms.ts';
 import type { StartResult } from '../draft/tried.ts';
-import type { ServiceKnowledge, SignIn } from './knowledge.ts';
+import { forget, type ServiceKnowledge, type SignIn } from './knowledge.ts';
 import { type GivenRequests, Learner } from './learner.ts';
+import { savedStateOf, WatchedService } from './probe.ts';
 import { type ServiceRecording, withRecording } from './recording/routes.ts';
-import { forget, rehearse } from './rehearsal.ts';
+import { Rehearsal } from './rehearsal.ts';
 import { hasWorked, Interrupted, obstacleIn, type Reaction, type ServiceProbe } from './requests/reaction.ts';
 import { ReadWatcher } from './requests/reads.ts';
 import { TrialSession } from './requests/session.ts';
@@ -39,7 +42,6 @@ import {
   tableCount,
 } from './requests/tables.ts';
 import { isRequestTo } from './scenario/workload.ts';
-import { RequestSender } from './sender.ts';
 import { SessionGate } from './sign-in/gate.ts';
 import type { ProjectPasswords } from './sign-in/seeded-accounts.ts';
 import { SignInSearch } from './sign-in/sign-in.ts';
@@ -56,6 +58,8 @@ export interface TrialPlan extends GivenRequests {
   readonly signIn: SignIn;
   /** The variables that were learnt before. The owner's requests may use them. */
   readonly pools: NonNullable<RequestSettings['variables']>;
+  /** The keys of the owner's workload on which signing in depends. */
+  readonly settings: Pick<RequestSettings, 'variables'> & { readonly clients?: unknown };
   readonly passwords: ProjectPasswords;
   /** A call to an outside host that is not among these ends the trial, so that it can get a mock. */
   readonly knownHosts: readonly string[] | undefined;
@@ -74,230 +78,275 @@ export interface TrialResult extends StartResult {
   readonly knowledge?: ServiceKnowledge;
   /** Whether the requests that were learnt have run into a rate limit. */
   readonly isThrottled?: boolean;
-  /** Whether the time ran out before learning was complete. */
+  /** Whether the time ran out, or the user interrupted, before the trial was complete. */
   readonly isLate?: boolean;
-  /** What the learnt requests need that is not simulated, and how to supply it. */
-  readonly lacks?: readonly string[];
 }
 
 export interface TrialProgress {
   readonly line: string;
   /** The title of the route that is being tried. */
   readonly route?: string;
+  /** What has been found so far, in case the trial is stopped. */
+  readonly checkpoint?: TrialResult;
 }
 
-const startMs = 60_000;
+const startUs = 60_000_000;
 /** A service that listens may still be creating its tables, or restarting. */
-const settleMs = 1_000;
+const settleUs = 1_000_000;
 /** Each request that ends a run forces a restart. This many runs are allowed even if the time is up. */
 const runsMin = 3;
+const checkpointEveryMs = 250;
 
-const letterOf = (count: number): string => String.fromCharCode(97 + (count % 26));
-/** In a scenario, keys have one to three characters. The rehearsal uses the shortest ones, in case the service rejects them. */
-const keysOf = {
-  learning: (count: number) => letterOf(3 + (count % 23)) + Math.floor(count / 23),
-  rehearsal: (count: number) => (count < 26 ? letterOf(count) : `k${count}`),
-};
+/** What a trial needs from its worker. */
+export interface TrialHost {
+  readonly heartbeat: Heartbeat;
+  /** Loads the draft with another workload. Undefined if that is invalid. */
+  load(workload: object): Promise<Loaded | undefined>;
+  onProgress(progress: TrialProgress): void;
+}
 
 export class ServiceTrial {
   readonly #loaded: Loaded;
   readonly #plan: TrialPlan;
-  readonly #heartbeat: Heartbeat;
-  readonly #onProgress: (progress: TrialProgress) => void;
+  readonly #host: TrialHost;
   readonly #outside: OutsideCalls = { absences: [], inRequests: [], active: [] };
+  readonly #symptoms: Symptoms = { unreached: [] };
+  readonly #called = new Set<string>();
+  /** What the latest run has shown. */
+  #found: { -readonly [Key in keyof TrialResult]: TrialResult[Key] } = {};
   /** The route that is being tried. */
   #route: string | undefined;
   /** Why the last run was abandoned. */
   #interruption: Interrupted['reason'] | undefined;
   #isSigningIn = false;
-  readonly #lacks = new Set<string>();
-  readonly #symptoms: Symptoms = { unreached: [] };
+  /** The real time of the last checkpoint. */
+  #checkpointMs = 0;
 
-  constructor(
-    loaded: Loaded,
-    plan: TrialPlan,
-    heartbeat: Heartbeat,
-    onProgress: (progress: TrialProgress) => void,
-  ) {
+  constructor(loaded: Loaded, plan: TrialPlan, host: TrialHost) {
     this.#loaded = loaded;
     this.#plan = plan;
-    this.#heartbeat = heartbeat;
-    this.#onProgress = onProgress;
+    this.#host = host;
   }
 
   async run(): Promise<TrialResult> {
+    await this.#persist();
+    const hasRequests = this.#found.port !== undefined && this.#plan.knowledge.requests.size > 0;
+    if (hasRequests && this.#interruption !== 'mock') await this.#rehearse();
+    return this.#result;
+  }
+
+  get #result(): TrialResult {
     const { knowledge } = this.#plan;
-    const learnt = await this.#persist('learning');
-    if (this.#isSigningIn) knowledge.signIn = undefined;
-    const isLate = this.#interruption === 'time';
-    const isRehearsed = knowledge.requests.size > 0 && this.#interruption !== 'mock';
-    const result = isRehearsed ? await this.#persist('rehearsal') : learnt;
     return {
-      ...result,
-      isLate,
-      lacks: [...this.#lacks],
+      ...this.#found,
+      isLate: this.#interruption === 'time',
+      called: [...this.#called],
       outside: this.#outside,
       symptoms: this.#symptoms,
-      ...(result.port !== undefined && { knowledge }),
+      ...(this.#found.port !== undefined && {
+        knowledge: this.#isSigningIn ? { ...knowledge, signIn: undefined } : knowledge,
+      }),
     };
   }
 
   /** Starts the service again whenever a request has ended the run. */
-  async #persist(stage: keyof typeof keysOf): Promise<TrialResult> {
+  async #persist(): Promise<void> {
+    const { knowledge, deadlineMs } = this.#plan;
     let lastRoute: string | undefined;
     for (let runs = 1; ; runs += 1) {
-      const result = await this.#runOnce(stage);
-      const { unsupported, failure } = result;
+      await this.#withLauncher(this.#loaded, (launch) => this.#runOnce(launch));
+      const { unsupported, failure } = this.#found;
       if (this.#route !== undefined && (unsupported ?? failure)) {
-        if (lastRoute === this.#route) return result;
+        if (lastRoute === this.#route) return;
         const detail = unsupported ? `it needs ${unsupported.capability}` : failure!;
-        forget(this.#plan.knowledge, this.#route, { kind: unsupported ? 'unsupported' : 'error', detail });
-      } else if (this.#interruption !== 'damage') return result;
-      else if (
-        this.#route !== undefined &&
-        !this.#plan.knowledge.obstacles.has(this.#route) &&
-        lastRoute === this.#route
-      )
-        forget(this.#plan.knowledge, this.#route, { kind: 'locks-out' });
+        forget(knowledge, this.#route, { kind: unsupported ? 'unsupported' : 'error', detail });
+      } else if (this.#interruption !== 'damage') return;
+      else if (this.#route !== undefined && lastRoute === this.#route)
+        forget(knowledge, this.#route, knowledge.obstacles.get(this.#route) ?? { kind: 'locks-out' });
       lastRoute = this.#route;
-      if (runs >= runsMin && Date.now() > this.#plan.deadlineMs) return result;
+      if (runs >= runsMin && Date.now() > deadlineMs) {
+        this.#interruption = 'time';
+        return;
+      }
     }
   }
 
-  async #runOnce(stage: keyof typeof keysOf): Promise<TrialResult> {
-    const { scenario, catalogue } = this.#loaded;
-    const { knowledge, drafted, target = '' } = this.#plan;
-    const envOf = ({ entry }: Machine) => (scenario.machines[entry] as ProgramSpec).env;
-    // A run may start again, so these variables belong to its last attempt.
-    let current:
-      | {
-          machine: Machine;
-          simulated: World;
-          candidates: Machine[];
-          watcher: ReadWatcher;
-          finder: RouteFinder;
-        }
-      | undefined;
-    let found: { -readonly [Key in keyof TrialResult]: TrialResult[Key] } = {};
-    const body = async (world: TestWorld) => {
-      const { simulated, candidates, watcher, finder } = current!;
-      const machine = await awaitListener(world, candidates);
-      if (machine === undefined) return;
-      if (entriesOf(scenario.machines, 'program').length > 1) await world.sleep(companionStartMs);
-      const companions = simulated.serverMachines.filter(
-        (other) => other !== machine && drafted.includes(other.entry),
-      );
-      const failing = await failingCompanion(world, companions);
-      current!.machine = failing ?? machine;
-      if (failing !== undefined) return;
-      found.companionPorts = Object.fromEntries(companions.map((other) => [other.entry, portsOf(other)[0]]));
-      const [env, ports] = [envOf(machine), portsOf(machine)];
-      const named = [URL.canParse(target) && new URL(target).port, env.PORT].map(Number);
-      const port = named.find((wanted) => ports.includes(wanted)) ?? ports[0]!;
-      found.port = port;
-      // From now on, passwords are hashed cheaply.
-      machine.world.programs.setUp.isUnderWay = false;
-      const servers = postgresPrimaries(scenario.machines);
-      const columns: Column[] = [];
-      for (const service of servers) {
-        const ofServer = await postgresColumns((text) => world.query(service, text));
-        columns.push(...(servers.length > 1 ? ofServer.map((column) => ({ ...column, service })) : ofServer));
-        found.tables = tableCount(columns);
-        if (tableCount(ofServer) === 0) found.emptyDatabases = [...(found.emptyDatabases ?? []), service];
-      }
-      for (const database of machine.world.programs.sqlite.all)
-        columns.push(...(await sqliteColumns(database)));
-      const mailboxes = entriesOf(scenario.machines, 'mock').map(([name]) => name);
-      const origin = `http://${machine.id}:${port}`;
-      const sender = new RequestSender(world, current!, origin, watcher, mailboxes);
-      const probe: ServiceProbe = {
-        ...{ env, columns, target: origin, banner: machine.output.stdout.join('\n') },
-        mailboxes,
-        providers: providersIn(scenario.machines),
-        startMs: machine.world.programs.startUs / 1000,
-        spreadIds: async () => {
-          for (const [at, service] of servers.entries())
-            await world.query(service, spreadSequences(at)).catch(() => {});
-        },
-        save: () => sender.save(),
-        undo: () => sender.undo(),
-        send: async (request, jar) => {
-          const seen = await sender.send(request, jar);
-          if (seen.bug !== undefined) this.#noteBug(request, seen);
-          if (stage === 'learning') this.#checkInterruptions(machine);
-          else if (seen.lacks && hasWorked(seen))
-            this.#lacks.add(`${seen.lacks.capability}: ${seen.lacks.instead}`);
-          return seen;
-        },
-      };
-      const session = new TrialSession(probe, knowledge, keysOf[stage], (title) =>
-        this.#turnTo(title, stage),
-      );
-      await (stage === 'learning' ? this.#learn(session, finder) : rehearse(session));
-      found.isThrottled = sender.wasThrottled;
+  /** Performs a task that launches worlds, and notes whom the programs call in each. */
+  #withLauncher(
+    loaded: Loaded,
+    task: (launch: LaunchWorld) => Promise<void>,
+    watchEach?: (run: Run) => void,
+  ): Promise<void> {
+    const noteCalls = ({ world }: Run) => {
+      watchOutsideCalls(world, this.#outside);
+      world.programs.cleanUps.push(() => {
+        for (const receiver of world.programs.accesses.receivers) this.#called.add(receiver);
+      });
     };
-    let defect: unknown;
-    const usual = bodyDriver(
-      (world) =>
-        body(world).catch((error) => {
-          if (error instanceof Interrupted) this.#interruption = error.reason;
-          else defect = error;
+    return withGuards((pump, hooks) => {
+      const launch = launcherOf(loaded.catalogue, pump, hooks);
+      return task((scenario, seed, driver, watch) =>
+        launch(scenario, seed, driver, (run) => {
+          for (const each of [noteCalls, watchEach, watch]) each?.(run);
         }),
-      () => {},
-    );
-    const driver: Driver = {
-      ...usual,
-      start: (run) => {
-        const candidates = programsBehind(target, scenario.machines).map(
-          (name) => run.world.serverMachines.find(({ entry }) => entry === name)!,
-        );
-        const watcher = new ReadWatcher(candidates.map(({ id }) => id));
-        current = {
-          machine: candidates[0]!,
-          simulated: run.world,
-          candidates,
-          watcher,
-          finder: new RouteFinder(),
-        };
-        [found, this.#route, this.#interruption] = [{}, undefined, undefined];
-        if (stage === 'learning') run.world.programs.inspectors.push(current.watcher, current.finder);
-        run.world.programs.accesses.isFollowing = true;
-        if (stage === 'learning') watchSymptoms(run.world, this.#symptoms);
-        watchOutsideCalls(run.world, this.#outside);
-        return usual.start(run);
-      },
+      );
+    }, this.#host.heartbeat);
+  }
+
+  async #rehearse(): Promise<void> {
+    const { knowledge, settings } = this.#plan;
+    const target = `http://${this.#found.entry}:${this.#found.port}`;
+    // The summary says what a request lacks, and the other requests must still be repeated.
+    const tolerateLacks = ({ world }: Run) => {
+      world.at(0, () => {
+ world.programs.absences.onFailure = undefined;
+});
     };
-    this.#onProgress({ line: 'starting the service' });
-    const seed = stage === 'learning' ? '1' : '2';
-    const { unsupported, violations } = await runGuarded(
-      faultFreeScenario(scenario),
-      seed,
-      catalogue,
-      { driver },
-      this.#heartbeat,
-    );
+    const rehearsal = new Rehearsal(knowledge, {
+      onRequest: (id) => this.#turnTo(id, 'repeating'),
+      withSystem: async ({ keys, headers, variables, setup, login, requests }, task) => {
+        const loaded = await this.#host.load({
+          ...{ model: 'self', target, keys, headers, clients: settings.clients },
+          variables: { ...variables, ...settings.variables },
+          ...(setup.length > 0 && { setup: setup.map(asWritten) }),
+          ...(login.length > 0 && { login: login.map(asWritten) }),
+          requests: Object.fromEntries(
+            Object.entries(requests).map(([name, steps]) => [name, steps.length > 1 ? steps : steps[0]]),
+          ),
+        });
+        if (loaded === undefined) return;
+        const scenario = steadyScenario(faultFreeScenario(loaded.scenario));
+        await this.#withLauncher(
+          loaded,
+          (launch) => task(testedSystem(scenario, loaded.catalogue, { launch, announce() {} })),
+          tolerateLacks,
+        );
+      },
+    });
+    await rehearsal.run();
+    this.#found.isThrottled = rehearsal.isThrottled;
+  }
+
+  async #runOnce(launch: LaunchWorld): Promise<void> {
+    const { scenario } = this.#loaded;
+    const { knowledge, drafted, target = '' } = this.#plan;
+    const finder = new RouteFinder();
+    let [candidates, watcher]: [Machine[], ReadWatcher?] = [[]];
+    [this.#found, this.#route, this.#interruption] = [{}, undefined, undefined];
+    this.#host.onProgress({ line: 'starting the service' });
+    const directed = new DirectedWorld({ launch, scenario: faultFreeScenario(scenario) }, '1', {
+      usesWorkload: false,
+      isJudged: false,
+      watch: ({ world }) => {
+        candidates = programsBehind(target, scenario.machines).map(
+          (name) => world.serverMachines.find(({ entry }) => entry === name)!,
+        );
+        watcher = new ReadWatcher(candidates.map(({ id }) => id));
+        world.programs.inspectors.push(watcher, finder);
+        world.programs.accesses.isFollowing = true;
+        watchSymptoms(world, this.#symptoms);
+      },
+    });
+    let defect: unknown;
+    try {
+      await directed.guarded(async () => {
+        await directed.ready;
+        const machine = await this.#awaitService(directed, candidates);
+        if (machine === undefined) return;
+        const probe = await this.#probeOf(directed, machine, watcher!);
+        await this.#learn(
+          new TrialSession(probe, knowledge, (title) => this.#turnTo(title, 'trying')),
+          finder,
+        );
+      });
+    } catch (error) {
+      if (error instanceof Interrupted) this.#interruption = error.reason;
+      else if (!(error instanceof WorldEnded)) defect = error;
+      else
+        for (const reason of error.outcome.reasons ?? [])
+          if (reason.type === 'check') this.#found.failure = reason.text;
+    }
+    const { unsupported, violations } = await directed.close();
     if (defect !== undefined && this.#route === undefined) throw defect;
-    // Blame skerry's own error on the current route instead of throwing, to keep what was learnt about the others.
-    if (defect !== undefined)
-      return {
-        ...found,
-        unsupported: { capability: `a fix in skerry (${defect})`, instead: 'please report this' },
-      };
+    const machines = directed.run.world.serverMachines;
     // Before the first request, it may be a companion that needs what is not simulated.
-    const asker = current?.simulated.serverMachines.find(
-      ({ id }) => id === unsupported?.host && drafted.includes(id),
-    );
-    const subject = (found.port === undefined && asker) || current?.machine;
-    return {
-      ...found,
-      ...(subject && {
-        entry: subject.entry,
-        health: healthOf(subject, violations),
-        unset: [...subject.unsetVariables.keys()],
-        called: [...subject.world.programs.accesses.receivers],
-      }),
+    const asker = machines.find(({ id }) => id === unsupported?.host && drafted.includes(id));
+    const subject =
+      (this.#found.port === undefined && asker) ||
+      (machines.find(({ entry }) => entry === this.#found.entry) ?? candidates[0]!);
+    this.#found = {
+      ...this.#found,
+      entry: subject.entry,
+      health: healthOf(subject, violations),
+      unset: [...subject.unsetVariables.keys()],
       ...(unsupported && { unsupported }),
       ...(violations[0] && { failure: violations[0].message }),
+      // skerry's own error is blamed on the current route instead of thrown, to keep what was learnt about the others.
+      ...(defect !== undefined && {
+        unsupported: { capability: `a fix in skerry (${defect})`, instead: 'please report this' },
+      }),
+    };
+  }
+
+  /** The machine that serves requests. Undefined unless it listens, and its companions keep running. */
+  async #awaitService(directed: DirectedWorld, candidates: readonly Machine[]): Promise<Machine | undefined> {
+    const machine = await awaitListener(directed, candidates);
+    if (machine === undefined) return undefined;
+    if (entriesOf(this.#loaded.scenario.machines, 'program').length > 1)
+      await directed.sleep(companionStartUs);
+    const companions = directed.run.world.serverMachines.filter(
+      (other) => other !== machine && this.#plan.drafted.includes(other.entry),
+    );
+    const failing = await failingCompanion(directed, companions);
+    this.#found.entry = (failing ?? machine).entry;
+    if (failing !== undefined) return undefined;
+    this.#found.companionPorts = Object.fromEntries(
+      companions.map((other) => [other.entry, portsOf(other)[0]]),
+    );
+    return machine;
+  }
+
+  async #probeOf(directed: DirectedWorld, machine: Machine, watcher: ReadWatcher): Promise<ServiceProbe> {
+    const [found, { machines }, { world }] = [this.#found, this.#loaded.scenario, directed.run];
+    const { target = '' } = this.#plan;
+    const [{ env }, ports] = [machines[machine.entry] as ProgramSpec, portsOf(machine)];
+    const named = [URL.canParse(target) && new URL(target).port, env.PORT].map(Number);
+    found.port = named.find((wanted) => ports.includes(wanted)) ?? ports[0]!;
+    // The result arrives in a turn of the database, in which the trial must not go on.
+    const query = (service: string, text: string) =>
+      world
+        .machine(service)
+        .database!.query(text)
+        .finally(() => directed.sleep(0));
+    const servers = postgresPrimaries(machines);
+    const columns: Column[] = [];
+    for (const service of servers) {
+      const ofServer = await postgresColumns((text) => query(service, text));
+      columns.push(...(servers.length > 1 ? ofServer.map((column) => ({ ...column, service })) : ofServer));
+      found.tables = tableCount(columns);
+      if (tableCount(ofServer) === 0) found.emptyDatabases = [...(found.emptyDatabases ?? []), service];
+    }
+    for (const database of world.programs.sqlite.all) columns.push(...(await sqliteColumns(database)));
+    const mailboxes = entriesOf(machines, 'mock').map(([name]) => name);
+    const origin = `http://${machine.id}:${found.port}`;
+    const service = new WatchedService(directed, machine, origin, watcher, mailboxes);
+    return {
+      ...{ env, columns, mailboxes, target: origin, banner: machine.output.stdout.join('\n') },
+      ...savedStateOf(directed),
+      providers: providersIn(machines),
+      startMs: world.programs.startUs / 1000,
+      elapsedMs: () => world.nowUs / 1000,
+      sleep: (ms) => directed.sleep(1000 * ms),
+      spreadIds: async () => {
+        for (const [at, server] of servers.entries())
+          await query(server, spreadSequences(at)).catch(() => {});
+      },
+      send: async (request, jar) => {
+        const seen = await service.send(request, jar);
+        if (seen.bug !== undefined) this.#noteBug(request, seen);
+        this.#checkInterruptions(machine);
+        return seen;
+      },
     };
   }
 
@@ -334,14 +383,17 @@ export class ServiceTrial {
     await new Learner(session, this.#plan).run();
   }
 
-  #turnTo(requestId: string, stage: keyof typeof keysOf): void {
-    const activity = stage === 'learning' ? 'trying' : 'repeating';
+  #turnTo(requestId: string, activity: 'trying' | 'repeating'): void {
     const { requests, routes } = this.#plan.knowledge;
     const working = new Set([...requests.keys()].map((id) => id.split(' #')[0])).size;
+    const nowMs = unguarded(() => Date.now());
+    const isDue = nowMs >= this.#checkpointMs + checkpointEveryMs;
+    if (isDue) this.#checkpointMs = nowMs;
     this.#route = requestId;
     unguarded(() =>
-      this.#onProgress({
+      this.#host.onProgress({
         route: requestId,
+        ...(isDue && { checkpoint: this.#result }),
         line: `${working} of ${routes.length} routes work; ${activity} ${requestId.split(' #')[0]}`,
       }),
     );
@@ -376,13 +428,16 @@ const portsOf = ({ listened }: Machine): number[] =>
   listened.flatMap(({ port, address }) => (address === undefined ? [port] : []));
 
 /** The first of these machines that others can reach, and that does not keep restarting. */
-async function awaitListener(world: TestWorld, candidates: readonly Machine[]): Promise<Machine | undefined> {
+async function awaitListener(
+  world: DirectedWorld,
+  candidates: readonly Machine[],
+): Promise<Machine | undefined> {
   const isSettled = () =>
     candidates.some(({ listened }) => listened.length > 0) ||
     candidates.every(({ output }) => output.exitStatus !== undefined);
-  await world.until(isSettled, { within: startMs }).catch(() => {});
+  await world.until(isSettled, startUs);
   if (candidates.every(({ listened }) => listened.length === 0)) return undefined;
   const boots = candidates.map((machine) => machine.boots);
-  await world.sleep(settleMs);
+  await world.sleep(settleUs);
   return candidates.find((machine, at) => portsOf(machine).length > 0 && machine.boots <= boots[at]! + 1);
 }

@@ -1,4 +1,4 @@
-/** Performs a single job in a worker of its own, so that a program which never returns cannot block the calling thread. */
+/** Performs jobs in a worker, so that a program which never returns cannot block the calling thread. */
 
 import { locationText } from '../../engine/source-location.ts';
 import { runsFromSource } from '../../platform/installation.ts';
@@ -8,22 +8,25 @@ import { type AbortedJob, WorkerError, Workers } from '../threads/workers.ts';
 /** `reason` says in words why there is no result. */
 export type Watched<Result> = { readonly result: Result } | { readonly reason: string };
 
-/**
- * @param name of the module that exports `work`, without its ending
- * @param base the URL of a module in the same folder
- * @throws WorkerError the job has thrown an error
- */
-export async function performWatched<Result>(
-  name: string,
-  base: string,
-  job: unknown,
-): Promise<Watched<Result>> {
-  const workers = new Workers(new URL(`./${name}.${runsFromSource ? 'ts' : 'js'}`, base));
-  let watched: Watched<Result> | undefined;
-  try {
-    await workers.run<unknown, Result | undefined>({
+/** A worker that keeps what it has loaded for further jobs. */
+export class WatchedWorker {
+  readonly #workers: Workers;
+
+  /**
+   * @param name of the module that exports `work`, without its ending
+   * @param base the URL of a module in the same folder
+   */
+  constructor(name: string, base: string) {
+    this.#workers = new Workers(new URL(`./${name}.${runsFromSource ? 'ts' : 'js'}`, base));
+  }
+
+  /** @throws WorkerError the job has thrown an error; the reason of the signal if that has ended the job */
+  async perform<Result>(job: unknown, signal?: AbortSignal): Promise<Watched<Result>> {
+    let watched: Watched<Result> | undefined;
+    await this.#workers.run<unknown, Result | undefined>({
       jobs: [job],
       workers: 1,
+      signal,
       onResult(_, result) {
         watched ??= { result: result! };
       },
@@ -32,10 +35,19 @@ export async function performWatched<Result>(
         return undefined;
       },
     });
-  } finally {
-    await workers.close();
+    if (watched === undefined) throw signal!.reason;
+    return watched;
   }
-  return watched!;
+
+  close(): Promise<void> {
+    return this.#workers.close();
+  }
+}
+
+/** Performs one job in a new `WatchedWorker`. */
+export function performWatched<Result>(name: string, base: string, job: unknown): Promise<Watched<Result>> {
+  const worker = new WatchedWorker(name, base);
+  return worker.perform<Result>(job).finally(() => worker.close());
 }
 
 export function reasonOf({ cause, error }: Pick<AbortedJob, 'cause' | 'error'>): string {

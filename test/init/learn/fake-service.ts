@@ -39,7 +39,7 @@ export function reactionOf(
     response: { status, headers, text, body, answer, bytes: new Uint8Array(), changesCookies: false },
     ...{ read: [], written: [], changed: [], updated: [], statements: [], errors: [], printed: [] },
     ...{ lookups: [], missed: [], mismatches: new Map(), issues: [] },
-    ...{ isParsed: true, isEnumerated: false, claims: undefined },
+    ...{ isParsed: true, isEnumerated: false, claims: undefined, promise: 0, callsMock: false },
   };
 }
 
@@ -87,7 +87,9 @@ export function sessionWith(handlers: FakeHandlers, facts: Partial<ServiceProbe>
     ...{ target: 'http://app:3000', env: {}, columns: [], mailboxes: [], providers: [], banner: '' },
     startMs: Date.UTC(2026, 0, 1),
     spreadIds: async () => {},
-    save() {},
+    elapsedMs: () => 0,
+    sleep: async () => {},
+    save: async () => {},
     undo: () => false,
     send: async (request) => respond(handlers, request),
     ...facts,
@@ -97,12 +99,7 @@ export function sessionWith(handlers: FakeHandlers, facts: Partial<ServiceProbe>
     routes: Object.keys(handlers).map(routeNamed),
     signIn: writtenSignIn({}, {}),
   };
-  return new TrialSession(
-    probe,
-    knowledge,
-    (count) => `k${count}`,
-    () => {},
-  );
+  return new TrialSession(probe, knowledge, () => {});
 }
 
 /** Signs in, and works out the requests. */

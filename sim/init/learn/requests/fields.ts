@@ -6,11 +6,11 @@ import { asText, escapeTemplate, variablesIn } from '../../../web/http/template.
 import { flattened, type Schema } from '../../../web/routes/json-schema.ts';
 import { parametersIn, shapeOf } from '../../../web/routes/paths.ts';
 import type { ServiceRoute } from '../../../web/routes/route.ts';
-import type { LearntRequest, SentField } from '../knowledge.ts';
+import type { LearntRequest, ReferringField, SentField } from '../knowledge.ts';
 import { isRemoval, nounOf, routeSubject, routeWords, stemOf, subjectOf, usualHeader } from './names.ts';
 import type { RequestPlace } from './reads.ts';
 import type { TrialSession } from './session.ts';
-import { looksLikeReference, type ReferringField, sourcesFor, twinOf } from './sources.ts';
+import { looksLikeReference, sourcesFor, twinOf } from './sources.ts';
 import type { Column } from './tables.ts';
 import { literal, replaced, type ValueClues, valuesFor } from './values.ts';
 
@@ -454,7 +454,7 @@ export class RequestFields {
 /** A request with these fields added or changed. */
 export function withFields(
   session: TrialSession,
-  { route, step }: LearntRequest,
+  { route, step }: Pick<LearntRequest, 'route' | 'step'>,
   sent: readonly SentField[],
 ): FullStep {
   const fields = new RequestFields(route, session, undefined, step);

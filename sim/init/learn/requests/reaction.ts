@@ -3,7 +3,7 @@ import { isWorking } from '../../../check/index.ts';
 import { guesses } from '../../../web/guesses.ts';
 import type { CookieJar } from '../../../web/http/client/cookies.ts';
 import type { Outgoing, Received } from '../../../web/http/messages.ts';
-import type { Obstacle } from '../knowledge.ts';
+import type { Lack, Obstacle } from '../knowledge.ts';
 import type { WatchedReads } from './reads.ts';
 import type { Column } from './tables.ts';
 
@@ -18,12 +18,16 @@ export interface Reaction extends WatchedReads {
   readonly updated: readonly string[];
   /** Its statements and outgoing calls, by kind and table, and sorted. Requests that take the same path through a handler have the same. */
   readonly statements: readonly string[];
+  /** See `LearntRequest.promise`. */
+  readonly promise: number;
+  /** Whether it has called a mock, whose answer may not be what the service expects. */
+  readonly callsMock: boolean;
   /** The errors of its statements. */
   readonly errors: readonly string[];
   /** What the program has printed or thrown. */
   readonly printed: readonly string[];
   /** What it has needed that is not simulated. */
-  readonly lacks?: { readonly capability: string; readonly instead: string } | undefined;
+  readonly lacks?: Lack | undefined;
   /** See `RouteBug.what`. */
   readonly bug?: string | undefined;
 }
@@ -42,10 +46,13 @@ export interface ServiceProbe {
   readonly startMs: number;
   /** What it has printed while it started. */
   readonly banner: string;
+  /** The virtual time since its run has begun. */
+  elapsedMs(): number;
+  sleep(ms: number): Promise<void>;
   /** Starts each table's ids at a different number, so that an id from one table is not valid in another by accident. */
   spreadIds(): Promise<unknown>;
   /** Makes the present state of its databases, files and mocks the saved one. */
-  save(): void;
+  save(): Promise<void>;
   /** Returns them to the saved state, as far as that is possible, and says whether they had changed. What the program has in memory stays. */
   undo(): boolean;
   /** @throws Interrupted */

@@ -12,6 +12,7 @@ import type { HeaderTemplates, LearntRequest } from '../knowledge.ts';
 import { complaintsIn, type FieldComplaint } from './complaints.ts';
 import { holdsFields, type Preferences, type RequestField, RequestFields } from './fields.ts';
 import { nounOf, routeSubject } from './names.ts';
+import { idsFor, type Quotation, quotationIn } from './quoted-values.ts';
 import { effectsOf, hasWorked, isUnauthorized, obstacleIn, progressOf, type Reaction } from './reaction.ts';
 import type { RequestPlace } from './reads.ts';
 import type { TrialSession } from './session.ts';
@@ -24,6 +25,7 @@ export interface RequestAttempt extends Pick<LearntRequest, 'fields' | 'missed'>
   readonly works: boolean;
   /** The `{key}` with which it was sent. */
   readonly key: string;
+  readonly quotation: Quotation | undefined;
 }
 
 export interface RequestSearchOptions {
@@ -52,6 +54,8 @@ export class RequestSearch {
   readonly fields: RequestFields;
   readonly #session: TrialSession;
   readonly #options: RequestSearchOptions;
+  /** The fields in which captured ids have been tried. */
+  readonly #quoted = new Set<RequestField>();
   #hasTriedForm = false;
 
   constructor(route: ServiceRoute, session: TrialSession, options: RequestSearchOptions = {}) {
@@ -66,7 +70,7 @@ export class RequestSearch {
    */
   async run(limit?: number): Promise<RequestAttempt> {
     const { route } = this.fields;
-    this.#session.save();
+    await this.#session.save();
     const found = await this.repair(limit ?? attemptsMax[isWrite(route) ? 'write' : 'read']);
     if (!found.works) this.#session.undo();
     return found.works && isWrite(route) && !this.#options.accepts ? this.#withoutNeedless(found) : found;
@@ -96,6 +100,7 @@ export class RequestSearch {
     const step = { ...fields.step, ...(headers && { headers: { ...fields.step.headers, ...headers } }) };
     const seen = await this.#session.attempt({ step, after: base?.after });
     const key = String(values.key);
+    const quotation = hasWorked(seen) ? undefined : quotationIn(seen, fields.sent, values);
     for (const { value, mismatches } of fields.sent)
       if (typeof value === 'string') mismatches.push(...(seen.mismatches.get(fillText(value, values)) ?? []));
     if (base === undefined && (await this.#switchesToForm(step, seen))) return this.attempt();
@@ -112,7 +117,7 @@ export class RequestSearch {
         ) ||
         (seen.read.length + seen.written.length > 0 && fields.sent.some(fields.isDangling)));
     const works = accepts ? await accepts(seen, step) : hasWorked(seen) && !isIdle;
-    return { step, seen, key, works, fields: fields.described, missed: this.missedIn(seen, step) };
+    return { step, seen, key, works, quotation, fields: fields.described, missed: this.missedIn(seen, step) };
   }
 
   /** See `LearntRequest.missed`. If a handler takes the body as a whole, the columns of its table stand in for a schema. */
@@ -151,6 +156,11 @@ export class RequestSearch {
     for (let count = 1, futile = 0; count < limit && futile < futileMax && !current.works; count += 1) {
       const { seen } = current;
       if (this.#isHopeless(seen)) break;
+      const referring = await this.#withCapturedId(current);
+      if (referring !== undefined) {
+        [current, best, futile] = [referring, referring, 0];
+        continue;
+      }
       const hinted = this.#followHint(seen);
       const isInformed =
         hinted === undefined &&
@@ -180,6 +190,24 @@ export class RequestSearch {
         best = current;
     }
     return best;
+  }
+
+  /** Tries the captured ids in a field whose made-up value the service has quoted. Returns the attempt with the first that it accepts. */
+  async #withCapturedId({ quotation, seen }: RequestAttempt): Promise<RequestAttempt | undefined> {
+    const field = quotation && this.fields.at(quotation.path);
+    if (quotation === undefined || field === undefined || this.#quoted.has(field)) return undefined;
+    this.#quoted.add(field);
+    const { value: madeUp } = field;
+    const { knowledge, values } = this.#session;
+    for (const id of idsFor(quotation, seen, knowledge.sources)) {
+      field.value = id;
+      const next = await this.attempt();
+      const gain = progressOf(next.seen) - progressOf(seen);
+      const isQuoted = next.seen.response?.text.includes(fillText(id, values));
+      if (next.works || gain > 0 || (gain === 0 && next.quotation !== undefined && !isQuoted)) return next;
+    }
+    field.value = madeUp;
+    return undefined;
   }
 
   /** Whether the response shows that no change to the fields will help. */

@@ -1,14 +1,24 @@
 /** One client of the service in one run. Before it sends a template, it sends the requests that produce the template's variables. */
+
 import { CookieJar } from '../../../web/http/client/cookies.ts';
+import { outlastingRateLimit } from '../../../web/http/client/rate-limits.ts';
 import type { Received } from '../../../web/http/messages.ts';
 import { fill } from '../../../web/http/requests/fill.ts';
+import { asWritten } from '../../../web/http/requests/local-steps.ts';
 import type { FullStep } from '../../../web/http/requests/notation.ts';
-import { planRequests } from '../../../web/http/requests/plan.ts';
+import { planRequests, type RequestTemplate } from '../../../web/http/requests/plan.ts';
 import { find } from '../../../web/http/responses/captures.ts';
 import { variablesIn } from '../../../web/http/template.ts';
-import type { LearntRequest, ServiceKnowledge, SignIn, ValueSource } from '../knowledge.ts';
+import { renewSessions, type SentStep } from '../../../web/http/workload/renewal.ts';
+import type { HeaderTemplates, LearntRequest, ServiceKnowledge, SignIn, ValueSource } from '../knowledge.ts';
 import { hasPassed, hasWorked, isUnauthorized, type Reaction, type ServiceProbe } from './reaction.ts';
 import { literal } from './values.ts';
+
+/** No session is taken to expire sooner. */
+const sessionMsMin = 10_000;
+
+/** Each attempt gets a new `{key}`, so that it conflicts with no earlier one. None is the name of a client, such as `c1`. */
+const keyOf = (count: number): string => String.fromCharCode(100 + (count % 23)) + Math.floor(count / 23);
 
 export class TrialSession {
   readonly probe: ServiceProbe;
@@ -20,27 +30,24 @@ export class TrialSession {
   readonly values: Record<string, unknown> = { client: 'c1' };
   /** The emails that have already been read. */
   readonly mails = new Set<string>();
-  readonly #keyOf: (count: number) => string;
   /** The requests whose latest responses are still good to use. */
   readonly #fresh = new Set<string>();
   /** What the client had in the saved state of the service. */
-  #saved = { jar: new CookieJar(), values: {}, fresh: [] as string[] };
+  #saved = { jar: new CookieJar(), values: {}, fresh: [] as string[], signedInMs: 0 };
+  /** How each request was last answered with a success, by its id. */
+  readonly #answered = new Map<string, Omit<SentStep, 'request'>>();
+  /** When all users have last got new sessions. */
+  #signedInMs = 0;
   /** Whether a write has worked since then that no undo can take back. */
   #hasChangedMemory = false;
+  #isStranger = false;
   #count = 0;
   #keys = 0;
 
-  /** @param keyOf gives a new `{key}` for each number, so that no attempt conflicts with an earlier one */
-  constructor(
-    probe: ServiceProbe,
-    knowledge: ServiceKnowledge,
-    keyOf: (count: number) => string,
-    onRoute: (title: string) => void,
-  ) {
+  constructor(probe: ServiceProbe, knowledge: ServiceKnowledge, onRoute: (title: string) => void) {
     this.onRoute = onRoute;
     this.probe = probe;
     this.knowledge = knowledge;
-    this.#keyOf = keyOf;
   }
 
   get signIn(): SignIn {
@@ -58,15 +65,21 @@ export class TrialSession {
   }
 
   /** Makes the present state of the service and of this client the saved one. */
-  save(): void {
-    this.probe.save();
-    this.#saved = { jar: this.jar.copy(), values: { ...this.values }, fresh: [...this.#fresh] };
+  async save(): Promise<void> {
+    await this.probe.save();
+    this.#saved = {
+      jar: this.jar.copy(),
+      values: { ...this.values },
+      fresh: [...this.#fresh],
+      signedInMs: this.#signedInMs,
+    };
   }
 
   /** Returns to the saved state. If the service keeps its data in memory, the next request gets new resources instead. */
   undo(): void {
     if (this.probe.undo()) {
-      const { jar, values, fresh } = this.#saved;
+      const { jar, values, fresh, signedInMs } = this.#saved;
+      this.#signedInMs = signedInMs;
       this.jar = jar.copy();
       Object.assign(this.values, values);
       this.#fresh.clear();
@@ -79,7 +92,7 @@ export class TrialSession {
   /** Sends a request from the saved state, to which the resources that it needs are added. Its effects stay until the next undo. */
   async attempt({ step, after = '' }: Pick<LearntRequest, 'step' | 'after'>): Promise<Reaction> {
     this.undo();
-    if (await this.#produce(step)) this.save();
+    if (await this.#produce(step)) await this.save();
     const before = this.knowledge.requests.get(after);
     if (before !== undefined) await this.perform(before);
     const seen = await this.send(step, before !== undefined);
@@ -99,20 +112,36 @@ export class TrialSession {
 
   /** @param keepsKey whether it continues the flow of the request before it */
   async send(step: FullStep, keepsKey = false): Promise<Reaction> {
-    const { values, probe, knowledge } = this;
     await this.#produce(step);
+    const seen = await this.#sendPatiently(step, keepsKey);
+    return isUnauthorized(seen) && (await this.#renewIfExpired(step))
+      ? this.#sendPatiently(step, true)
+      : seen;
+  }
+
+  #sendPatiently(step: FullStep, keepsKey: boolean): Promise<Reaction> {
+    const { values, probe, knowledge } = this;
     Object.assign(values, knowledge.signIn?.variables);
     for (const [name, [first]] of knowledge.pools) values[name] = first;
     this.#count += 1;
     if (!keepsKey && (variablesIn(step).includes('key') || !('key' in values)))
-      values.key = this.#keyOf(this.#keys++);
+      values.key = keyOf(this.#keys++);
     values.uuid = `00000000-0000-4000-8000-${String(this.#count).padStart(12, '0')}`;
     values.value = this.#count;
-    const known = Object.entries(knowledge.signIn?.headers ?? {}).filter(([, value]) =>
-      variablesIn(value).every((name) => name in values),
+    const send = () => probe.send(fill(this.#templateOf(step), values, probe.target), this.jar);
+    return outlastingRateLimit(send, async (ms) => {
+      await probe.sleep(ms);
+      // Otherwise the request would be blamed for a session that has ended during the wait.
+      if (ms > sessionMsMin && step.request !== this.signIn.guarded?.request)
+        await this.#renewIfExpired(step);
+    });
+  }
+
+  #templateOf(step: FullStep): RequestTemplate {
+    const known = Object.entries(this.signIn.headers).filter(([, value]) =>
+      variablesIn(value).every((name) => name in this.values),
     );
-    const [template] = planRequests({ headers: Object.fromEntries(known), observe: [step] }).observe;
-    return probe.send(fill(template!, values, probe.target), this.jar);
+    return planRequests({ headers: Object.fromEntries(known), observe: [step] }).observe[0]!;
   }
 
   /** Sends a request literally, without filling in variables. */
@@ -131,6 +160,8 @@ export class TrialSession {
   }
 
   capture({ id, step }: LearntRequest, response: Received): void {
+    if (this.#answered.get(id)?.response !== response)
+      this.#answered.set(id, { response, values: { ...this.values } });
     const sources = this.knowledge.sources.filter(({ request }) => request === id);
     for (const [name, query] of [
       ...sources.map(({ variable, capture }) => [variable, capture] as const),
@@ -156,22 +187,83 @@ export class TrialSession {
   }
 
   /** Becomes a new client, and sends `login` as a scenario does. */
-  logIn(client = this.#keyOf(this.#keys++)) {
+  logIn() {
     const { login } = this.signIn;
     if (login.length > 0) this.jar = new CookieJar();
     for (const name of login.flatMap(({ step }) => Object.keys(step.capture ?? {}))) delete this.values[name];
-    this.values.client = client;
+    this.values.client = keyOf(this.#keys++);
     this.startAfresh();
     return this.performAll(login);
   }
 
-  async isSignedIn(): Promise<boolean> {
+  /** @param headers those of another user than the client */
+  async isSignedIn(headers?: HeaderTemplates): Promise<boolean> {
     const { guarded } = this.signIn;
-    return guarded === undefined || !isUnauthorized(await this.send(guarded));
+    if (guarded === undefined) return true;
+    const step = headers ? { ...guarded, headers: { ...guarded.headers, ...headers } } : guarded;
+    const { key } = this.values;
+    const seen = await this.#sendPatiently(step, false);
+    this.values.key = key ?? this.values.key;
+    return !isUnauthorized(seen);
   }
 
-  /** Logs in again with the same account. Returns whether that has worked. */
-  async renew(): Promise<boolean> {
+  /** Sends the steps that follow a logout in the scenario. Returns whether the client is signed in after them. */
+  async logInAgain(): Promise<boolean> {
     return (await this.performAll(this.signIn.renewal)) === undefined && this.isSignedIn();
   }
+
+  /** Gives all users new sessions, as a run does. Returns whether that has worked. */
+  async renewSessions(): Promise<boolean> {
+    const { probe, signIn, values } = this;
+    const plan = planRequests({
+      headers: signIn.headers,
+      variables: Object.fromEntries(Object.keys(signIn.variables ?? {}).map((name) => [name, []])),
+      setup: signIn.setup.map(({ step }) => asWritten(step)),
+      login: signIn.login.map(({ step }) => asWritten(step)),
+    });
+    const sentIn = (stage: 'setup' | 'login') =>
+      plan[stage].map((request, at) => ({
+        request,
+        values,
+        response: undefined,
+        ...this.#answered.get(signIn[stage][at]!.id),
+      }));
+    const tokens = variablesIn([signIn.headers, otherUsersOf(signIn)]);
+    const secrets = await renewSessions(
+      { target: probe.target, setup: sentIn('setup'), login: sentIn('login'), tokens, known: values },
+      async (request, jar) =>
+        (await outlastingRateLimit(() => probe.send(request, jar), probe.sleep)).response,
+    );
+    this.#signedInMs = probe.elapsedMs();
+    if (typeof secrets === 'string') return false;
+    Object.assign(values, secrets.values);
+    this.jar = secrets.jar;
+    return true;
+  }
+
+  /** Renews all sessions if that of a step's sender no longer opens what it has opened before. Returns whether it has done so. */
+  async #renewIfExpired(step: FullStep): Promise<boolean> {
+    const { signIn, probe } = this;
+    const isSigningIn =
+      this.#isStranger || [...signIn.setup, ...signIn.login].some((request) => request.step === step);
+    if (isSigningIn || probe.elapsedMs() < this.#signedInMs + sessionMsMin) return false;
+    const sender = otherUsersOf(signIn).find((headers) =>
+      Object.entries(headers).every(([name, value]) => step.headers?.[name] === value),
+    );
+    return !(await this.isSignedIn(sender)) && this.renewSessions();
+  }
+
+  /** Performs a task as a new client with cookies of its own. */
+  async asStranger<T>(task: () => Promise<T>): Promise<T> {
+    const [{ jar }, { csrf, id_token }] = [this, this.values];
+    [this.jar, this.#isStranger] = [new CookieJar(), true];
+    const result = await task();
+    [this.jar, this.#isStranger] = [jar, false];
+    Object.assign(this.values, csrf && { csrf }, id_token && { id_token });
+    return result;
+  }
 }
+
+/** The headers with which a client acts as each user of the set-up. */
+const otherUsersOf = ({ adminHeaders, guestHeaders, roles = [] }: SignIn): HeaderTemplates[] =>
+  [adminHeaders ?? [], guestHeaders ?? [], roles.map(({ headers }) => headers)].flat();

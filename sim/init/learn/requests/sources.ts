@@ -4,8 +4,7 @@ import { formatJsonPath } from '../../../engine/scenario/json-path.ts';
 import { guesses, wordsOf } from '../../../web/guesses.ts';
 import type { Received } from '../../../web/http/messages.ts';
 import { shapeOf } from '../../../web/routes/paths.ts';
-import type { RouteLink } from '../../../web/routes/route.ts';
-import type { LearntRequest, ServiceKnowledge, ValueSource } from '../knowledge.ts';
+import type { LearntRequest, ReferringField, ServiceKnowledge, ValueSource } from '../knowledge.ts';
 import { nounOf, routeSubject, stemOf, subjectOf } from './names.ts';
 import { effectsOf, obstacleIn, type Reaction } from './reaction.ts';
 import { replaced } from './values.ts';
@@ -116,6 +115,18 @@ export function addSources(
     });
 }
 
+/** Like `addSources`, for a read of one thing. Its own keys are known already, so only the ids of the parts that it lists are noted. */
+export function addPartSources(
+  knowledge: ServiceKnowledge,
+  request: LearntRequest,
+  response: Received,
+): void {
+  const sources: ValueSource[] = [];
+  addSources({ ...knowledge, sources }, request, response, 'listed');
+  for (const source of sources)
+    if (source.field === 'id' && source.capture.includes('[*]')) add(knowledge, { ...source, isMain: false });
+}
+
 /** Like `addSources`, but only for the values that a step captures already, and under their names. */
 export function addWrittenSources(
   knowledge: ServiceKnowledge,
@@ -161,22 +172,13 @@ export function twinOf(knowledge: ServiceKnowledge, source: ValueSource): ValueS
   return add(knowledge, { ...source, request: id });
 }
 
-/** A field that may refer to something. */
-export interface ReferringField {
-  readonly name: string;
-  /** What a plain `id` would be the id of. */
-  readonly subject: string;
-  /** The path or operation of its route; for a parameter, only the part before it. */
-  readonly path: string;
-  readonly isParameter: boolean;
-  /** The tables that its foreign key leads to, or in which the handler has searched in vain. */
-  readonly tables: readonly string[];
-  readonly link?: RouteLink | undefined;
-}
-
 /** Whether a field seems to refer to something that must exist, so that a made-up value is unlikely to work. */
 export const looksLikeReference = ({ name, isParameter, link }: ReferringField): boolean =>
   isParameter || link !== undefined || guesses.id.test(name) || guesses.issuedValue.test(name);
+
+/** Twins and variants only serve the request for which they were made. */
+export const isOffered = ({ request, capture, isLost }: ValueSource): boolean =>
+  !isLost && !/ #(2|variant\d+)$/.test(request) && !capture.includes('[1]');
 
 const originScores = { created: 2, mail: 2, guest: 1.2, self: 1, listed: 0 };
 
@@ -244,10 +246,7 @@ export function sourcesFor(reference: ReferringField, sources: readonly ValueSou
       : 0;
   };
   return sources
-    .filter(
-      ({ request, capture, isLost }) =>
-        !isLost && !/ #(2|variant\d+)$/.test(request) && !capture.includes('[1]'),
-    )
+    .filter(isOffered)
     .map((source) => ({ source, score: scoreOf(source) }))
     .filter(({ score }) => score > 0)
     .map(({ source, score }) => ({

@@ -50,7 +50,7 @@ export const cureLines = (machines: Readonly<Record<string, object>>): string[] 
 /** @param written the owner's keys, which are not repeated */
 export function workloadText(
   target: string,
-  { requests, setup, login, headers, variables }: LearntWorkload,
+  { requests, setup, login, headers, variables, keys }: Omit<LearntWorkload, 'subjects'>,
   { leftOut, unsent }: RouteCoverage,
   written: RequestSettings,
 ): string {
@@ -61,8 +61,6 @@ export function workloadText(
     const lines = steps.length > 1 ? listOf(steps) : stepLines(steps[0]!);
     return lines.length > 1 ? section(`${inLine(name)}:`, lines) : `${inLine(name)}: ${lines[0]}`;
   });
-  // A workload that creates resources needs many keys, or it would run out of unused names during a run.
-  const keys = Object.values(requests).some((steps) => steps.some(({ capture }) => capture)) ? 200 : 8;
   const ofLearner = Object.entries(headers).filter(([name]) => written.headers?.[name] === undefined);
   return textOf(
     section('workload:', [

@@ -9,10 +9,12 @@ import { isWrite, type ServiceRoute } from '../../../web/routes/route.ts';
 import type {
   HeaderTemplates,
   LearntRequest,
+  RoleAccount,
   RouteFeature,
   ServiceKnowledge,
   ValueSource,
 } from '../knowledge.ts';
+import { chainOf } from '../knowledge.ts';
 import { featureName, freeName, routeSubject } from '../requests/names.ts';
 import { valuesSent } from '../requests/sent.ts';
 
@@ -21,8 +23,12 @@ export interface LearntWorkload {
   readonly variables: Readonly<Record<string, readonly unknown[]>>;
   readonly setup: readonly FullStep[];
   readonly login: readonly FullStep[];
-  /** Each is a single step or a flow. */
+  /** Each is a single step or a flow. A run surveys them in this order, so the most promising come first. */
   readonly requests: Readonly<Record<string, readonly FullStep[]>>;
+  /** The request for which each of them is there, by the name that a run gives to its step. */
+  readonly subjects: ReadonlyMap<string, LearntRequest>;
+  /** The number of different values for `{key}`. */
+  readonly keys: number;
 }
 
 /** The learnt requests that the owner changes, by name: as they were learnt, and as they are sent. A removed one has no `steps`. */
@@ -82,8 +88,8 @@ export function neededRequests({ requests, sources }: ServiceKnowledge, wanted: 
     if (requests.has(source.request)) needed.add(requests.get(source.request)!);
   };
   const complete = () => {
-    for (const { step, after = '' } of needed)
-      for (const name of variablesIn([step, requests.get(after)?.step]))
+    for (const request of needed)
+      for (const name of variablesIn(chainOf({ requests }, request).map(({ step }) => step)))
         use(sources.find(({ variable }) => variable === name));
   };
   complete();
@@ -94,6 +100,10 @@ export function neededRequests({ requests, sources }: ServiceKnowledge, wanted: 
     sources: sources.filter((source) => used.has(source)),
   };
 }
+
+/** Whether one of some steps is sent as a user with another role. */
+export const isUsedBy = ({ headers }: RoleAccount, steps: unknown): boolean =>
+  variablesIn(steps).some((name) => variablesIn(headers).includes(name));
 
 /** `post-show-seats` for `POST /api/shows/{id}/seats`. */
 function requestName({ route, feature }: LearntRequest): string {
@@ -125,7 +135,7 @@ export function workloadOf(
 ): LearntWorkload {
   const writtenSteps = Object.values(written).flat();
   const wanted = variablesIn([writtenSteps, Object.values(changed).flatMap(({ steps }) => steps)]);
-  const { setup = [], login = [], renewal = [], headers = {} } = knowledge.signIn ?? {};
+  const { setup = [], login = [], renewal = [], roles = [], headers = {} } = knowledge.signIn ?? {};
   const { requests, sources } = neededRequests(knowledge, wanted);
   const names = new Map<string, string>();
   for (const source of sources) names.set(source.variable, freeName(nameOf(source), names.values()));
@@ -143,14 +153,14 @@ export function workloadOf(
     );
     return { ...JSON.parse(text), ...(captures.length > 0 && { capture }) };
   };
-  const chainOf = (request: LearntRequest | undefined): LearntRequest[] =>
-    request === undefined ? [] : [...chainOf(knowledge.requests.get(request.after ?? '')), request];
-  // List each write right after its precondition: when a write is refused, a run first tries the one listed before it.
+  // A write is listed after its precondition, which therefore inherits its promise: a run first tries the nearest writes before a refused one.
   const withFollowers = (request: LearntRequest): LearntRequest[] => [
     request,
     ...requests.filter(({ after }) => after === request.id).flatMap(withFollowers),
   ];
   const flows: Record<string, FullStep[]> = {};
+  const subjects = new Map<string, LearntRequest>();
+  const promises = new Map<string, number>();
   const logsIn = login.length > 0 ? renewal.find(({ route }) => isWrite(route)) : undefined;
   if (logsIn !== undefined && requests.length > 0) flows[requestName(logsIn)] = renewal.map(stepOf);
   for (const request of requests
@@ -160,12 +170,12 @@ export function workloadOf(
     const replaces = (step: FullStep) =>
       covers(step, request) && Object.keys(capture ?? {}).every((name) => step.capture?.[name]);
     if (writtenSteps.some(replaces)) continue;
-    const chain = chainOf(request);
+    const chain = chainOf(knowledge, request);
     const add = (stem: string, steps: readonly FullStep[]) => {
-      flows[freeName(stem, Object.keys({ ...flows, ...written }))] = [
-        ...steps,
-        ...(request.logsOut ? renewal.map(stepOf) : []),
-      ];
+      const name = freeName(stem, Object.keys({ ...flows, ...written }));
+      flows[name] = [...steps, ...(request.logsOut ? renewal.map(stepOf) : [])];
+      subjects.set(flows[name].length > 1 ? `${name}/${steps.length}` : name, request);
+      promises.set(name, Math.max(...withFollowers(request).map(({ promise }) => promise)));
     };
     // Also list the write by itself, where it collides with more requests than inside a flow. The flow is still needed if the write
     // captures values: a run would find the precondition too late for other requests to use them.
@@ -194,13 +204,23 @@ export function workloadOf(
     );
     for (const name of doomed) delete flows[name];
   }
-  const { requests: named, pools } = withOtherClients(flows, knowledge);
+  const sorted = Object.entries(flows).sort(
+    ([left], [right]) => (promises.get(right) ?? 0) - (promises.get(left) ?? 0),
+  );
+  const { requests: named, pools } = withOtherClients(Object.fromEntries(sorted), knowledge);
   const hasGuest = JSON.stringify([flows, written]).includes('guest');
   const used = variablesIn([named, written]);
+  const isNeeded = (request: LearntRequest) => {
+    const role = roles.find(({ steps }) => steps.includes(request));
+    return role ? isUsedBy(role, [named, written]) : hasGuest || !request.isAuxiliary;
+  };
   return {
+    subjects,
+    // A workload that creates resources needs many keys, or it would run out of unused names during a run.
+    keys: capturedBy(Object.values(named).flat()).length > 0 ? 200 : 8,
     headers,
     variables: Object.fromEntries([...knowledge.pools, ...pools].filter(([name]) => used.includes(name))),
-    setup: setup.filter(({ isAuxiliary }) => hasGuest || !isAuxiliary).map(stepOf),
+    setup: setup.filter(isNeeded).map(stepOf),
     login: login.map(stepOf),
     requests: named,
   };

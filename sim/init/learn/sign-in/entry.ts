@@ -23,6 +23,8 @@ export const learntFrom = (
   step,
   read: seen.read,
   changed: seen.changed,
+  promise: seen.promise,
+  lacks: seen.lacks,
   fields,
   missed: [...missed],
 });

@@ -8,14 +8,15 @@ import { escapeTemplate } from '../../../web/http/template.ts';
 import { isWrite, type ServiceRoute, titleOf } from '../../../web/routes/route.ts';
 import type { LearntRequest, SignIn } from '../knowledge.ts';
 import { routeWords } from '../requests/names.ts';
-import { effectsOf, hasPassed, hasWorked, obstacleIn, type Reaction } from '../requests/reaction.ts';
+import { effectsOf, hasWorked, obstacleIn, type Reaction } from '../requests/reaction.ts';
 import { type RequestAttempt, RequestSearch, type RequestSearchOptions } from '../requests/search.ts';
 import type { TrialSession } from '../requests/session.ts';
 import { addSources, addWrittenSources, capturableValues } from '../requests/sources.ts';
 import { replaced } from '../requests/values.ts';
 import { type Entry, learntFrom, withCapture } from './entry.ts';
-import { type Credential, cookiesOf, type SessionGate } from './gate.ts';
+import type { Credential, SessionGate } from './gate.ts';
 import { fetchMail, isCode } from './mail.ts';
+import { OtherUsers, stepsFor } from './other-users.ts';
 import { PasswordlessSearch } from './passwordless.ts';
 import { type ProjectPasswords, seededAccounts } from './seeded-accounts.ts';
 
@@ -65,7 +66,8 @@ export class SignInSearch {
       const found = await new PasswordlessSearch(session, gate, this.#responses).run();
       [user, admin] = [found.user, admin ?? found.admin];
     }
-    const guest = user && (await this.#signUpGuest(user));
+    const others = new OtherUsers(session, this.#responses);
+    const guest = user && (await others.send(stepsFor('guest', user.steps)));
     if (user !== undefined && guest === undefined) {
       // Many products let only their first user sign up.
       const name = String(session.values.client);
@@ -79,17 +81,14 @@ export class SignInSearch {
     signIn.setup = admin?.steps ?? (user ? [] : await gate.fetchCsrf());
     this.#addSources(entry?.steps ?? [], 'self');
     if (user !== undefined && guest !== undefined) {
-      const login = (admin && (await this.#repeat(admin.renewal))) ?? [];
+      const login = (admin && (await others.send(admin.renewal))) ?? [];
       signIn.setup = [...signIn.setup.slice(0, signIn.setup.length - login.length), ...login];
       if (admin ?? key)
-        signIn.adminHeaders = admin ? this.#headersOf('admin', signIn.setup, admin.credential) : key!.headers;
-      signIn.guestHeaders = this.#headersOf('guest', guest, user.credential);
-      // The set-up has one set of cookies, and the guest must not take over the session of the administrator.
-      const cookie = signIn.adminHeaders?.cookie?.replace(/\{\w+\}/g, 'none');
-      const first = guest.findIndex((request) => this.#responses.get(request)!.changesCookies);
-      for (const request of cookie === undefined ? [] : guest.slice(0, first + 1))
-        request.step = { ...request.step, headers: { ...request.step.headers, cookie: cookie! } };
-      signIn.setup.push(...guest);
+        signIn.adminHeaders = admin
+          ? others.headersOf('admin', signIn.setup, admin.credential.headers)
+          : key!.headers;
+      signIn.guestHeaders = others.headersOf('guest', guest, user.credential.headers);
+      others.addToSetUp(guest, signIn.adminHeaders);
       this.#addSources(guest, 'guest');
     }
     Object.assign(signIn, {
@@ -312,75 +311,6 @@ export class SignInSearch {
       credential ??= await this.#gate.credentialOf(escapeTemplate(key));
     session.jar = jar;
     return credential;
-  }
-
-  /**
-   * The headers with which any client can act as an account of the set-up, whose steps then capture them under names of their own.
-   * Clients have their own cookies, so those of the account travel in a header.
-   */
-  #headersOf(
-    role: 'admin' | 'guest',
-    steps: readonly LearntRequest[],
-    { headers }: Credential,
-  ): SignIn['headers'] {
-    const session = this.#session;
-    const usesCookies = Object.keys(headers).length === 0;
-    const cookies = new Map<string, string>();
-    for (const request of steps) {
-      const response = this.#responses.get(request);
-      const { csrf } = request.step.capture ?? {};
-      const names = usesCookies && response ? cookiesOf(response) : [];
-      for (const name of names) cookies.set(name, cookies.get(name) ?? `${role}_cookie${cookies.size || ''}`);
-      const capture = {
-        ...Object.fromEntries(names.map((name) => [cookies.get(name), `cookie ${name}`])),
-        ...(csrf && usesCookies && { [`${role}_csrf`]: csrf }),
-      };
-      request.step = withCapture(request.step, capture);
-      if (response !== undefined)
-        session.capture({ ...request, step: { ...request.step, capture } }, response);
-    }
-    if (!usesCookies) return replaced(headers, 'token', `{${role}_token}`);
-    const csrf = Object.entries(session.signIn.headers).filter(
-      ([, value]) => value === '{csrf}' && `${role}_csrf` in session.values,
-    );
-    const cookie = [...cookies].map(([name, variable]) => `${name}={${variable}}`).join('; ');
-    return { cookie, ...replaced(Object.fromEntries(csrf), 'csrf', `{${role}_csrf}`) };
-  }
-
-  /** Sends copies of steps as a new client, and keeps their responses. Undefined if one fails. */
-  async #repeat(steps: readonly LearntRequest[]): Promise<LearntRequest[] | undefined> {
-    const session = this.#session;
-    const [{ jar }, { csrf }] = [session, session.values];
-    const done: LearntRequest[] = [];
-    session.jar = new CookieJar();
-    for (const request of steps) {
-      const seen = await session.perform(request);
-      if (!hasPassed(seen)) break;
-      done.push({ ...request });
-      this.#responses.set(done.at(-1)!, seen.response!);
-    }
-    session.jar = jar;
-    if (csrf !== undefined) session.values.csrf = csrf;
-    return done.length === steps.length ? done : undefined;
-  }
-
-  /** The steps that make a further account, which clients can follow, invite or pay. Undefined if there can be none. */
-  async #signUpGuest({ steps }: Entry): Promise<LearntRequest[] | undefined> {
-    const { values } = this.#session;
-    const { id_token = '' } = values;
-    const guest = await this.#repeat(
-      steps.map((request) => {
-        const { capture: { token, ...capture } = {}, ...step } = replaced(request.step, 'client', 'guest');
-        return {
-          ...request,
-          id: `${request.id} #guest`,
-          step: withCapture(step, { ...capture, ...(token && { guest_token: token }) }),
-          isAuxiliary: true,
-        };
-      }),
-    );
-    if (id_token) values.id_token = id_token;
-    return guest;
   }
 
   /** Adds the last step first: among equal sources the first is chosen, and the tokens from the login are the valid ones. */

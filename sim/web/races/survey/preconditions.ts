@@ -1,23 +1,31 @@
 /** Suggests the states, values and clients with which a request may succeed. */
 
 import { distinctBy } from '../../../check/collections.ts';
+import { writtenBy } from '../../../engine/world/programs/footprints.ts';
 import type { ListedRequest } from '../../serial-support.ts';
 import { type MoveSequence, type Moves, valuesOf } from '../moves.ts';
-import type { Profiler } from './profiles.ts';
+import type { Profiler, Situation } from './profiles.ts';
+import { bearsOn, remediesAmong } from './remedies.ts';
 
 /** The number of values of a range that are tried. */
 const valuesMax = 4;
-/** The number of preceding writes after which a refused request gets further attempts. */
-const statesMax = 4;
-/** The most writes that are sent in a row to prepare a request. Twice as many are tried by themselves. */
-const neighboursMax = 8;
+
+/** The part of a profile that the search needs. */
+export interface WorkingRequest {
+  readonly hasEffect: boolean;
+  readonly situations: readonly Pick<Situation, 'walk' | 'changed'>[];
+}
+
+interface WorkingRequests extends Pick<Profiler, 'system' | 'lab'> {
+  readonly profiles: ReadonlyMap<string, WorkingRequest>;
+}
 
 export class PreconditionSearch {
-  readonly #profiler: Profiler;
+  readonly #profiler: WorkingRequests;
   readonly #moves: Moves;
   readonly #requests: readonly ListedRequest[];
 
-  constructor(profiler: Profiler, moves: Moves) {
+  constructor(profiler: WorkingRequests, moves: Moves) {
     this.#profiler = profiler;
     this.#moves = moves;
     this.#requests = profiler.system.support.requests;
@@ -61,30 +69,45 @@ export class PreconditionSearch {
       return [moves.shifted(move, stored), move].map((last) => [...state, last]);
     };
     yield* after(base);
-    yield* this.withOtherValues(after(base)[1]!);
-    for (const places of [1, 2]) yield* after(base, moves.clientAfter(client, places));
-    yield* this.#withOtherPairsOfValues(after(base)[1]!);
-    // The first `{value}` may happen to be the one that is there.
-    if (request.variables.some(({ source }) => source === 'fresh') && isIdle()) yield* after(after(base)[1]!);
-
-    const at = this.#requests.indexOf(request);
-    const nearest = [...this.#requests.slice(0, at).reverse(), ...this.#requests.slice(at + 1)];
-    const writes = nearest
-      .filter(({ name }) => this.#profiler.profiles.get(name)?.hasEffect)
-      .map(({ name }) => this.walkOf(name)!);
-    const states = writes.slice(0, 2 * neighboursMax).map((walk) => moves.joined(base, walk));
-    for (const state of states) yield* after(state);
-    for (const state of states.slice(0, statesMax)) yield* after(state, moves.clientAfter(client));
-    // The request may only succeed after the same write several times, or after several different ones.
-    for (let state of states.slice(0, statesMax)) {
-      for (let count = 1; count < statesMax; count += 1) {
-        state = [...state, moves.placed(state, moves.shifted(state.at(-1)!))];
-        yield* after(state);
-      }
+    for (const { writes, varies } of remediesAmong(this.#writesNear(request))) {
+      const state = this.#stateAfter(base, writes);
+      if (varies === 'nothing') yield* after(state);
+      if (varies === 'values') yield* this.withOtherValues(after(state)[1]!);
+      if (varies === 'earlier values' && state.length > 0)
+        for (const move of moves.withOtherValues(state.at(-1)!)) yield* after(state.with(-1, move));
+      if (varies === 'sender') yield* after(state, moves.clientAfter(client));
+      if (varies !== 'sender' || writes.length > 0) continue;
+      // These need no other state either, so they are cheaper than the remedies that follow.
+      yield* after(base, moves.clientAfter(client, 2));
+      yield* this.#withOtherPairsOfValues(after(base)[1]!);
+      // The first `{value}` may happen to be the one that is there.
+      if (request.variables.some(({ source }) => source === 'fresh') && isIdle())
+        yield* after(after(base)[1]!);
     }
-    for (let count = 2; count <= Math.min(writes.length, neighboursMax); count += 1)
-      yield* after(writes.slice(0, count).reduceRight((state, walk) => moves.joined(state, walk), base));
-    for (const state of states.slice(0, statesMax)) yield* this.withOtherValues(after(state)[1]!);
+  }
+
+  /** The walks of the writes that work: first those that bear on the last attempt of a request, and among equals the nearest in the list. */
+  #writesNear(request: ListedRequest): MoveSequence[] {
+    const { profiles, lab } = this.#profiler;
+    const footprint = lab.lastFootprintOf(request.name);
+    const refused = { read: footprint.flatMap(({ reads }) => reads), written: writtenBy(footprint) };
+    const at = this.#requests.indexOf(request);
+    return [...this.#requests.slice(0, at).reverse(), ...this.#requests.slice(at + 1)]
+      .flatMap(({ name }) => (profiles.get(name)?.hasEffect ? profiles.get(name)!.situations[0]! : []))
+      .sort((left, right) => Number(bearsOn(right.changed, refused)) - Number(bearsOn(left.changed, refused)))
+      .map(({ walk }) => walk);
+  }
+
+  /** A write that is repeated gets other values each time. */
+  #stateAfter(base: MoveSequence, writes: readonly MoveSequence[]): MoveSequence {
+    const moves = this.#moves;
+    return writes.reduce(
+      (state, walk, at) =>
+        walk === writes[at - 1]
+          ? state.concat(moves.placed(state, moves.shifted(state.at(-1)!)))
+          : moves.joined(state, walk),
+      base,
+    );
   }
 
   /** The walk with other values for one variable: all that the scenario lists, and a few of a range. */

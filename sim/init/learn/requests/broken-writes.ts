@@ -1,0 +1,14 @@
+/** A request that commits data and then fails on the server has a bug. It stays in the scenario, where a run can report it. */
+
+import { type ServiceRoute, titleOf } from '../../../web/routes/route.ts';
+import type { LearntRequest } from '../knowledge.ts';
+import { effectsOf, type Reaction } from './reaction.ts';
+
+/** The id under which it is kept, until a request to its route works. */
+export const brokenWriteIdOf = (route: ServiceRoute): string => `${titleOf(route)} #broken`;
+
+export const isBrokenWrite = ({ id, route }: LearntRequest): boolean => id === brokenWriteIdOf(route);
+
+/** If the request has called a mock, or needs something that is not simulated, the scenario may be to blame instead. */
+export const failsAfterWrite = (seen: Reaction): boolean =>
+  seen.response?.status === 500 && effectsOf(seen).length > 0 && !seen.callsMock && seen.lacks === undefined;

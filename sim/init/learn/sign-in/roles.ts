@@ -1,0 +1,75 @@
+/** Gives further users the other values of a user's role in the database, for routes that are refused to everybody who can sign in. */
+
+import { guesses, wordsOf } from '../../../web/guesses.ts';
+import { asRequest } from '../../../web/http/requests/local-steps.ts';
+import { variablesIn } from '../../../web/http/template.ts';
+import type { RoleAccount } from '../knowledge.ts';
+import { freeName, nounOf } from '../requests/names.ts';
+import type { TrialSession } from '../requests/session.ts';
+import type { Column } from '../requests/tables.ts';
+import { learntStep } from './entry.ts';
+import { OtherUsers, stepsFor } from './other-users.ts';
+import { adminValue, userTables } from './user-rows.ts';
+
+const rolesMax = 5;
+
+/** The SQL for the values with which a column may give a user other rights, the mightiest first. */
+function rolesIn(column: Column, columns: readonly Column[]): string[] {
+  const { name, options, samples, references, isRequired } = column;
+  const ids = columns.find((other) => other.table === references && other.name === 'id')?.samples ?? [];
+  // The default is the last of the options, and a member of the enum as well.
+  const isDefault = (value: unknown) =>
+    !isRequired &&
+    value === options.at(-1) &&
+    (options.length === 1 || options.indexOf(value as string) < options.length - 1);
+  const others = (guesses.role.test(name) ? [...options, ...ids, ...samples] : [])
+    .filter(
+      (value) =>
+        ['string', 'number'].includes(typeof value) && /^[\w -]+$/.test(String(value)) && !isDefault(value),
+    )
+    .map((value) => `'${value}'`);
+  return [...new Set([adminValue(column) ?? [], others].flat())];
+}
+
+/** Signs up a user for each role, and adds the steps to the set-up. The role is set before the login, since a token may contain it. */
+export async function addRoleAccounts(session: TrialSession): Promise<RoleAccount[]> {
+  const { signIn, probe } = session;
+  const [table] = userTables(probe.columns);
+  const columns = probe.columns.filter((column) => column.store === 'postgres' && column.table === table);
+  const [key] = Object.entries(signIn.identity).flatMap(([field, template]) => {
+    const column = columns.find(({ name }) => nounOf(name) === nounOf(field));
+    return column && variablesIn(template).includes('client') && !guesses.password.test(field)
+      ? { column, template: String(template) }
+      : [];
+  });
+  if (signIn.account !== 'own' || key === undefined) return [];
+  const { relation, service, name: keyName } = key.column;
+  const credential = Object.entries(signIn.headers).filter(([, value]) =>
+    variablesIn(value).includes('token'),
+  );
+  const others = new OtherUsers(session);
+  const names = ['guest', ...(signIn.adminHeaders ? ['admin'] : [])];
+  const accounts: RoleAccount[] = [];
+  const roles = columns.flatMap((column) =>
+    rolesIn(column, probe.columns).map((value) => ({ column, value })),
+  );
+  for (const { column, value } of roles.slice(0, rolesMax)) {
+    const stem = wordsOf(/^'[a-z_ -]+'$/i.test(value) ? value : column.name).replaceAll(' ', '');
+    names.push(freeName(stem, names));
+    const name = names.at(-1)!.replace('-', '');
+    const assignment = `"${column.name}" = ${value}`;
+    const sql = `update ${relation} set ${assignment} where "${keyName}" = '${key.template.replaceAll('{client}', name)}'`;
+    const update = learntStep(asRequest({ sql, ...(service && { service }) }), name);
+    const steps = await others.send(
+      stepsFor(name, signIn.login).toSpliced(signIn.login.length - signIn.renewal.length, 0, update),
+    );
+    if (steps === undefined) continue;
+    accounts.push({
+      assignment,
+      steps,
+      headers: others.headersOf(name, steps, Object.fromEntries(credential)),
+    });
+  }
+  for (const { steps } of accounts) others.addToSetUp(steps, signIn.guestHeaders);
+  return accounts;
+}

@@ -1,0 +1,55 @@
+/** Keeps the knowledge of an unfinished `skerry init`, so that the next one can go on from there. */
+
+import { createHash } from 'node:crypto';
+import { rmSync } from 'node:fs';
+import { deserialize, serialize } from 'node:v8';
+import { version } from '../../platform/installation.ts';
+import { unwritable } from '../../platform/usage-error.ts';
+import { textIn } from '../../programs/commands/files.ts';
+import { maskedExcept } from '../../programs/secrets/secrets.ts';
+import { writeWithFolder } from '../../sandbox/modules/whole-file.ts';
+import type { ServiceKnowledge } from './knowledge.ts';
+import { sourceText } from './recording/vocabulary.ts';
+import type { ScenarioFiles } from './scenario/files.ts';
+
+type Scenario = Pick<ScenarioFiles, 'file' | 'written'>;
+
+const pathOf = ({ file }: Scenario): string => `.skerry/${file}.unfinished`;
+
+/** Knowledge only holds for the code and the scenario with which it was gained. */
+const fingerprintOf = ({ written }: Scenario, data: string): string =>
+  createHash('sha256')
+    .update(JSON.stringify([version(), process.version, written, sourceText('.'), data]))
+    .digest('hex');
+
+/** What the service has said may be private, and is left out. If the rest has a secret from an env file, nothing is kept. */
+export async function saveUnfinished(scenario: Scenario, knowledge: ServiceKnowledge): Promise<void> {
+  const { signIn, obstacles, bugs } = knowledge;
+  if (signIn === undefined || signIn.isUnrepeatable) return dropUnfinished(scenario);
+  const bytes = serialize({
+    ...knowledge,
+    signIn: { ...signIn, refusals: [] },
+    obstacles: new Map([...obstacles].map(([title, { kind }]) => [title, { kind }])),
+    bugs: new Map([...bugs].map(([title, bug]) => [title, { ...bug, detail: undefined }])),
+  } satisfies ServiceKnowledge);
+  const sent = JSON.stringify([
+    [...knowledge.requests.values(), ...knowledge.setbacks.values(), ...signIn.setup, ...signIn.login].map(
+      ({ step, fields }) => [step, fields],
+    ),
+    [...knowledge.pools],
+    [...bugs.values()].map(({ what, line }) => [what, line]),
+  ]);
+  if (maskedExcept(sent, JSON.stringify(scenario.written)) !== sent) return dropUnfinished(scenario);
+  const [path, data] = [pathOf(scenario), bytes.toString('base64')];
+  await writeWithFolder(path, `${fingerprintOf(scenario, data)}\n${data}`).catch(unwritable(path));
+}
+
+/** Undefined if there is none, or if the code or the scenario has changed since. */
+export function loadUnfinished(scenario: Scenario): ServiceKnowledge | undefined {
+  const [fingerprint, data] = textIn(pathOf(scenario)).split('\n');
+  return data && fingerprint === fingerprintOf(scenario, data)
+    ? deserialize(Buffer.from(data, 'base64'))
+    : undefined;
+}
+
+export const dropUnfinished = (scenario: Scenario): void => rmSync(pathOf(scenario), { force: true });
