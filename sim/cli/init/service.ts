@@ -18,7 +18,6 @@ import { badScenarios } from '../../platform/usage-error.ts';
 import { containerCommands } from '../../programs/databases/container.ts';
 import { commandsToInstall } from '../../programs/databases/embedded/engine.ts';
 import { noteProject } from '../../programs/secrets/secrets.ts';
-import { loadScenario } from '../../sweep/load/load.ts';
 import { defaultScenario } from '../../sweep/load/scenario-files.ts';
 import { isWrite } from '../../web/routes/route.ts';
 import { type ExitCode, exitCodes } from '../exit.ts';
@@ -85,8 +84,7 @@ export async function initService(
   }
   const wrote = `Wrote ${draft.project ? `${file} and ` : ''}${learntFile}`;
   if (workload === 'ready') {
-    const loading = await loadScenario(place.file);
-    if (!loading.ok) throw badScenarios(loading.problems);
+    if (learnt.mistakes.length > 0) throw badScenarios(learnt.mistakes);
     print(`${wrote}. Next: ${palette.command(`skerry run${argument} --bail`)}`);
     return exitCodes.ok;
   }

@@ -6,6 +6,8 @@ export interface ServiceKnowledge {
   routes: ServiceRoute[];
   /** Where the routes were found, as text for the user. */
   origins: string[];
+  /** Whether a request for the API's documentation was refused, so that a session may show more routes. */
+  mayHideRoutes: boolean;
   /** Undefined until signing in has been tried. */
   signIn?: SignIn | undefined;
   /** The requests that work, by their ids, in the order in which they were learnt. */
@@ -28,6 +30,7 @@ export interface ServiceKnowledge {
 export const noKnowledge = (): ServiceKnowledge => ({
   routes: [],
   origins: [],
+  mayHideRoutes: false,
   requests: new Map(),
   sources: [],
   ambient: new Set(),

@@ -146,7 +146,7 @@ export class Learner {
         request.missed.length > 0 ||
         (isWrite(route) && request.fields.some(({ choices }) => choices.length > 0))
       )
-        await new BehaviourSearch(session, request, (seen) => this.#isHarmless(route, seen)).run();
+        await new BehaviourSearch(session, request, (seen) => this.#isHarmless(request, seen)).run();
       if (isWrite(route) && !isRemoval(route)) {
         session.startAfresh();
         await session.save();
@@ -176,8 +176,10 @@ export class Learner {
   }
 
   /** Whether the client can still sign in after a request. If not, the service is brought back to a state in which it can. */
-  async #isHarmless(route: ServiceRoute, seen: Reaction): Promise<boolean> {
+  async #isHarmless({ route, changed }: LearntRequest, seen: Reaction): Promise<boolean> {
     const session = this.#session;
+    const isAsUsual = seen.changed.length > 0 && seen.changed.every((place) => changed.includes(place));
+    if (isAsUsual && !seen.response?.changesCookies && !this.#mayLockOut(route, seen)) return true;
     if (
       !isWrite(route) ||
       ((await session.isSignedIn()) && (!this.#mayLockOut(route, seen) || (await session.logInAgain())))
@@ -387,7 +389,7 @@ export class Learner {
     if (!mayLackData || isMalformed || hasWorked(attempt.seen)) return;
     session.onRoute(titleOf(route));
     await session.save();
-    const found = await new Preparation(session, route, setback).find(attempt.seen);
+    const found = await new Preparation(session, route, setback).find(attempt.seen, setback.tried);
     if (found === undefined) return session.undo();
     const missed = new RequestSearch(route, session, { base: found }).missedIn(found.seen, found.step);
     await this.#adopt(route, { ...attempt, ...found, missed }, found.after);
@@ -432,11 +434,29 @@ export class Learner {
     if ((canLogInAgain || !isSignedOut) && (!needsLogin || (await session.logInAgain()))) {
       session.values.key = key;
       await this.#keep(request, response);
-      return isLasting(request, attempt.seen) || response.changesCookies ? session.save() : session.undo();
+      if (!isLasting(request, attempt.seen) && !response.changesCookies) return session.undo();
+      await session.save();
+      if (attempt.seen.updated.length > 0) await this.#findRefill(request);
+      return;
     }
     knowledge.obstacles.set(request.id, { kind: 'locks-out' });
     session.undo();
     await this.#recover();
+  }
+
+  /** A write that makes things for others may have used up what an earlier one left, as an order empties a cart. That one must then precede it. */
+  async #findRefill(request: LearntRequest): Promise<void> {
+    const session = this.#session;
+    if (
+      request.after !== undefined ||
+      !session.knowledge.sources.some((source) => source.request === request.id)
+    )
+      return;
+    session.startAfresh();
+    const again = await session.send(request.step);
+    if (!hasWorked(again))
+      request.after = await new Preparation(session, request.route, request).findWrite(again);
+    session.undo();
   }
 
   async #recover(): Promise<void> {

@@ -77,6 +77,8 @@ export interface LearntService {
   >;
   /** `ready` if the scenario tests a write, and `unchanged` if its earlier requests were better than the new ones. */
   readonly workload: 'ready' | 'unchanged' | 'no write';
+  /** Why the scenario cannot be loaded although it is ready, as when the owner's requests use a variable that nothing captures. */
+  readonly mistakes: readonly Problem[];
   /** Whether it was stopped before it was complete. */
   readonly isLate: boolean;
 }
@@ -155,14 +157,10 @@ export async function learnService(
   const { files, written, earlier } = guessed;
   const { draft, recorded } = await withRecording(guessed, options, listener);
   const budget = new AbortController();
-  const timer = setTimeout(() => budget.abort(), Math.min(options.budgetMs, timerMsMax));
+  setTimeout(() => budget.abort(), Math.min(options.budgetMs, timerMsMax)).unref();
+  const signal = AbortSignal.any([options.signal, budget.signal]);
   const job = { recorded, deadlineMs: Date.now() + learningShare * options.budgetMs };
-  const { project, trial, problems, notes } = await tryDrafts(
-    draft,
-    listener,
-    job,
-    AbortSignal.any([options.signal, budget.signal]),
-  ).finally(() => clearTimeout(timer));
+  const { project, trial, problems, notes } = await tryDrafts(draft, listener, job, signal);
   if (trial === undefined) return { problems };
   if (!trial.isLate) dropUnfinished(files);
   else if (trial.knowledge !== undefined) await saveUnfinished(files, trial.knowledge);
@@ -196,9 +194,21 @@ export async function learnService(
   if (isReady || (project?.isWatched && trial.port !== undefined)) files.acceptMachines();
   return {
     ...{ project, trial, coverage, notes, isLate },
+    mistakes: isReady && !keepsWorkload ? await mistakesIn(files, signal) : [],
     machines: machinesIn(files),
     workload: keepsWorkload ? 'unchanged' : isReady ? 'ready' : 'no write',
   };
+}
+
+/** Loading may run the migrations again. If there is no time for that, the first run reports the mistakes. */
+async function mistakesIn({ file }: ScenarioFiles, signal: AbortSignal): Promise<readonly Problem[]> {
+  try {
+    const loading = await unlessAborted(() => loadScenario(file), signal);
+    return loading.ok ? [] : loading.problems;
+  } catch (error) {
+    if (signal.aborted) return [];
+    throw error;
+  }
 }
 
 /** Makes the recording, if one is needed. What its command has started takes the place of a guessed draft. */
@@ -333,12 +343,14 @@ function settingsForTrial(files: ScenarioFiles): string[] {
 }
 
 /** Stops waiting for a task that cannot be stopped itself. */
-function unlessAborted<T>(task: Promise<T>, signal: AbortSignal): Promise<T> {
+function unlessAborted<T>(task: () => Promise<T>, signal: AbortSignal): Promise<T> {
   return new Promise((resolve, reject) => {
     const abort = () => reject(signal.reason);
-    if (signal.aborted) abort();
+    signal.throwIfAborted();
     signal.addEventListener('abort', abort);
-    task.then(resolve, reject).finally(() => signal.removeEventListener('abort', abort));
+    task()
+      .then(resolve, reject)
+      .finally(() => signal.removeEventListener('abort', abort));
   });
 }
 
@@ -352,7 +364,7 @@ async function tryDraft(
   await writeDraft(draft);
   await files.writeLearnt();
   const set = settingsForTrial(files);
-  const loading = await unlessAborted(loadScenario(files.file, { set }), signal);
+  const loading = await unlessAborted(() => loadScenario(files.file, { set }), signal);
   if (!loading.ok) return { problems: loading.problems };
   const given = {
     ...{ ...shared, set, file: files.file },

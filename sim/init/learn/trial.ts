@@ -31,7 +31,14 @@ import { type GivenRequests, Learner } from './learner.ts';
 import { savedStateOf, WatchedService } from './probe.ts';
 import { type ServiceRecording, withRecording } from './recording/routes.ts';
 import { Rehearsal } from './rehearsal.ts';
-import { hasWorked, Interrupted, obstacleIn, type Reaction, type ServiceProbe } from './requests/reaction.ts';
+import {
+  hasWorked,
+  Interrupted,
+  isUnauthorized,
+  obstacleIn,
+  type Reaction,
+  type ServiceProbe,
+} from './requests/reaction.ts';
 import { ReadWatcher } from './requests/reads.ts';
 import { TrialSession } from './requests/session.ts';
 import {
@@ -199,8 +206,8 @@ export class ServiceTrial {
     // The summary says what a request lacks, and the other requests must still be repeated.
     const tolerateLacks = ({ world }: Run) => {
       world.at(0, () => {
- world.programs.absences.onFailure = undefined;
-});
+        world.programs.absences.onFailure = undefined;
+      });
     };
     const rehearsal = new Rehearsal(knowledge, {
       onRequest: (id) => this.#turnTo(id, 'repeating'),
@@ -353,9 +360,11 @@ export class ServiceTrial {
   async #learn(session: TrialSession, finder: RouteFinder): Promise<void> {
     const { knowledge, recorded, signIn, passwords } = this.#plan;
     const findRoutes = async () => {
-      const { routes, sources } = await finder.find(
-        async (method, url, json) => (await session.sendExactly(method, url, json)).response,
-      );
+      const { routes, sources } = await finder.find(async (method, url, json) => {
+        const seen = await session.sendExactly(method, url, json);
+        knowledge.mayHideRoutes ||= isUnauthorized(seen);
+        return seen.response;
+      });
       knowledge.routes = recorded ? withRecording(routes, recorded) : routes;
       knowledge.origins = [...sources, ...(recorded ? ['the recording'] : [])];
     };
@@ -363,13 +372,12 @@ export class ServiceTrial {
       this.#isSigningIn = true;
       knowledge.signIn = structuredClone(signIn);
       knowledge.sources.length = 0;
-      await findRoutes();
+      if (knowledge.routes.length === 0) await findRoutes();
       const gate = new SessionGate(session);
       const hasWritten = await gate.survey();
       await new SignInSearch(session, gate).run(passwords);
       this.#route = undefined;
-      // Look again, since the API's documentation may require signing in.
-      if (knowledge.signIn.guarded !== undefined) await findRoutes();
+      if (knowledge.signIn.guarded !== undefined && knowledge.mayHideRoutes) await findRoutes();
       this.#isSigningIn = false;
       // Start a new run, or the data that the survey created would be mistaken for seed data.
       if (hasWritten) throw new Interrupted('damage');

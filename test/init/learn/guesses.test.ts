@@ -1,4 +1,5 @@
 /** Each row of the table of guesses is useful: the code that uses it does the right thing with its example, and does not without the row. */
+
 import { describe, expect, test } from 'vitest';
 import { rateLimitAdvice } from '../../../sim/cli/init/advice.ts';
 import type { Access } from '../../../sim/engine/world/programs/accesses.ts';
@@ -15,6 +16,7 @@ import { addSources, missedSource, sourcesFor } from '../../../sim/init/learn/re
 import { type Column, tableCount } from '../../../sim/init/learn/requests/tables.ts';
 import { hintedValues, type ValueClues, valuesFor } from '../../../sim/init/learn/requests/values.ts';
 import { SessionGate, tokensIn } from '../../../sim/init/learn/sign-in/gate.ts';
+import { rolesIn } from '../../../sim/init/learn/sign-in/roles.ts';
 import { passwordsInProject, seededAccounts } from '../../../sim/init/learn/sign-in/seeded-accounts.ts';
 import { adminValue, claimsFor, insertion } from '../../../sim/init/learn/sign-in/user-rows.ts';
 import { exampleVariables } from '../../../sim/init/reading/compose.ts';
@@ -356,6 +358,7 @@ const cases: Record<keyof typeof guesses, Case> = {
   csrfCookie: [(name) => new SessionGate(sessionWith({})).csrfCaptureIn(reactionOf(204, null, { 'set-cookie': `${name}=x7` })), { csrf: 'cookie XSRF-TOKEN' }],
   code: [(name) => linked(name, { resetToken: 'x7' }), '$.resetToken'],
   admin: [(role) => first('role', { schema: { enum: ['USER', role] } }), 'ADMIN'],
+  role: [(name) => rolesIn(column(name, { options: ['buyer', 'seller', 'buyer'] }), []), ["'seller'"]],
   superAdmin: [(role) => adminValue(column('role', { options: ['user', 'admin', role] })), "'super_admin'"],
 
   id: [(name) => linked(name, { id: 7 }), '$.id'],

@@ -376,14 +376,53 @@ workload: { requests: { post-likes: null } }
     expect(Object.keys(workload.requests).sort()).toEqual(['get-motto', 'get-tone', 'put-motto', 'put-tone']);
   });
 
-  test('stops when its time is up', async () => {
-    const { code, out } = await service('hurry', `app.post('/likes', (_, res) => res.json({}));`).init(
-      '--budget',
-      '1ms',
-    );
-    expect(out).toContain('1 left out because the time ran out');
+  test('stops when its time is up, even before the service has started', async () => {
+    service('hurry', `app.post('/likes', (_, res) => res.json({}));`);
+    const { code, out } = await start(['init', '--budget', '1ms'], {}, 'hurry').ended;
+    expect(out).toContain('--budget');
     expect(code).toBe(2);
   });
+
+  test.skipIf(!hasServers)(
+    'sets a role in the database, and writes a scenario that gets past a rate limit',
+    async () => {
+      const { init, run } = service(
+        'roles',
+        `import pg from 'pg';
+      const db = new pg.Pool({ connectionString: process.env.DATABASE_URL });
+      const row = async (sql, ...values) => (await db.query(sql, values)).rows[0];
+      const sessions = [];
+      let times = [];
+      app.use(express.json());
+      app.post('/register', async ({ body }, res) => {
+        times = times.filter((time) => time > Date.now() - 900_000);
+        if (times.length === 3) return res.set('retry-after', '900').sendStatus(429);
+        if (!body.email || !body.password) return res.sendStatus(400);
+        times.push(Date.now());
+        res.status(201).json(await row('insert into users (email) values ($1) returning email', body.email));
+      });
+      app.post('/login', async ({ body }, res) => {
+        const user = body.password && (await row('select * from users where email = $1', body.email));
+        user ? res.json({ token: 'session-' + sessions.push({ ...user, end: Date.now() + 600_000 }) }) : res.sendStatus(401);
+      });
+      app.use((req, res, next) => (req.user = sessions[req.get('authorization')?.split('-')[1] - 1])?.end > Date.now() ? next() : res.sendStatus(401));
+      app.get('/me', ({ user }, res) => res.json({ email: user.email }));
+      app.post('/deliveries', async ({ user }, res) => user.role === 'clerk' ? res.json(await row('insert into delivery values (1) returning *')) : res.sendStatus(403));`,
+        {
+          'schema.sql': `create type role as enum ('buyer', 'clerk', 'admin');
+        create table users (email text, role role not null default 'buyer');
+        create table delivery (units int);`,
+        },
+      );
+      const { out, error, workload } = await init();
+      expect(workload.leftOut?.['access was denied'], out + error).toBeUndefined();
+      expect(workload.setup.filter((step: object) => 'sql' in step)).toEqual([
+        { sql: `update users set "role" = 'clerk' where "email" = 'userclerk@example.com'` },
+      ]);
+      const ran = await run(['--seeds', '1', '--route', 'POST /deliveries']);
+      expect(ran.code, ran.out + ran.error).toBe(0);
+    },
+  );
 });
 
 test('a password from .env is not used, even if the service prints it', () => {

@@ -129,6 +129,7 @@ test('a target with a path applies to the requests of the owner, but not to lear
   const written = { target: 'http://lb:80/api/', requests: { mine: 'GET /a' } };
   expect(flowsIn(written)).toEqual({ mine: [{ request: 'GET /api/a' }] });
   const learnt = {
+    keys: 8,
     headers: {},
     variables: {},
     setup: [],

@@ -419,8 +419,8 @@ export class RequestFields {
       ({ origin }) => !(deletesIt && origin === 'guest'),
     );
     // Sources of the same kind probably hold the same value, so skip the duplicates (except the runner-up).
-    const kinds = ranked.map(({ origin, resource, field, request }) =>
-      [origin, resource, field, origin === 'mail' && request].join(),
+    const kinds = ranked.map(({ origin, resource, field, isMain, request }) =>
+      [origin, resource, field, isMain, origin === 'mail' && request].join(),
     );
     const captured = ranked
       .filter((_, at) => kinds.indexOf(kinds[at]!) === at || at === 1)

@@ -15,6 +15,8 @@ interface Candidate extends Pick<LearntRequest, 'step' | 'after'> {
   readonly sources?: readonly ValueSource[];
 }
 
+type Refused = Pick<LearntRequest, 'step' | 'fields'>;
+
 const helpersMax = 4;
 const variantsMax = 6;
 /** Once a route has had this many attempts, it is only tried after single writes that are new. */
@@ -36,12 +38,12 @@ const copyOf = (request: LearntRequest, suffix: string): LearntRequest => ({
 export class Preparation {
   readonly #session: TrialSession;
   readonly #route: ServiceRoute;
-  readonly #setback: Setback;
+  readonly #request: Refused;
 
-  constructor(session: TrialSession, route: ServiceRoute, setback: Setback) {
+  constructor(session: TrialSession, route: ServiceRoute, request: Refused) {
     this.#session = session;
     this.#route = route;
-    this.#setback = setback;
+    this.#request = request;
   }
 
   /**
@@ -50,8 +52,8 @@ export class Preparation {
    */
   async find(
     refusal: Reaction,
+    tried: Setback['tried'],
   ): Promise<(Pick<Candidate, 'step' | 'after'> & { readonly seen: Reaction }) | undefined> {
-    const { tried } = this.#setback;
     for (const remedy of remediesAmong(this.#helpersFor(refusal))) {
       const isPlain = remedy.writes.length === 1 && remedy.varies === 'nothing';
       for (const [at, candidate] of this.#candidatesFor(remedy).entries()) {
@@ -65,22 +67,34 @@ export class Preparation {
     return undefined;
   }
 
+  /** Like `find`, but only tries single writes, and returns the id of the one that helps. */
+  async findWrite(refusal: Reaction): Promise<string | undefined> {
+    for (const { id } of this.#helpersFor(refusal))
+      if (hasWorked(await this.#attempt({ step: this.#request.step, after: id, added: [] }))) return id;
+    return undefined;
+  }
+
   /** The writes that are most closely related to the request. */
   #helpersFor(refusal: Reaction): LearntRequest[] {
     const [session, route] = [this.#session, this.#route];
-    const needed = session.sourcesIn(this.#setback.step);
+    const needed = session.sourcesIn(this.#request.step);
     const scoreOf = (other: LearntRequest) =>
       Number(session.sourcesIn(other.step).some((source) => needed.includes(source))) +
       Number(bearsOn(effectsOf(other), refusal)) +
       Number(route.operation === undefined && route.path.startsWith(other.route.path));
     return writesIn(session)
-      .filter((other) => scoreOf(other) > 0 && !needed.some(({ request }) => request === other.id))
+      .filter(
+        (other) =>
+          scoreOf(other) > 0 &&
+          other !== this.#request &&
+          !needed.some(({ request }) => request === other.id),
+      )
       .sort((left, right) => scoreOf(right) - scoreOf(left))
       .slice(0, helpersMax);
   }
 
   #candidatesFor({ writes, varies }: Remedy<LearntRequest>): Candidate[] {
-    const [{ step }, [first, ...later]] = [this.#setback, writes];
+    const [{ step }, [first, ...later]] = [this.#request, writes];
     const suffix = `before ${titleOf(this.#route)}`;
     const added: LearntRequest[] = [];
     for (const write of later)
@@ -90,7 +104,7 @@ export class Preparation {
       case 'nothing':
         return [plain];
       case 'values':
-        return this.#variantsOf({ ...this.#setback, route: this.#route }).map((other) => ({
+        return this.#variantsOf({ ...this.#request, route: this.#route }).map((other) => ({
           ...plain,
           step: other,
         }));
@@ -126,7 +140,7 @@ export class Preparation {
   /** The sources of what other requests make for this one. */
   get #things(): ValueSource[] {
     return this.#session
-      .sourcesIn(this.#setback.step)
+      .sourcesIn(this.#request.step)
       .filter(({ origin }) => origin === 'created' || origin === 'mail');
   }
 
@@ -142,7 +156,7 @@ export class Preparation {
         const needed = this.#things.filter(({ request }) => request === producer.id);
         const step = needed.reduce(
           (sent, { variable }, at) => replaced(sent, variable, `{v${count + at}}`),
-          this.#setback.step,
+          this.#request.step,
         );
         return this.#variantsOf(write).flatMap((variant) => {
           const isForGuest = JSON.stringify(variant).includes('guest');

@@ -14,7 +14,7 @@ import { adminValue, userTables } from './user-rows.ts';
 const rolesMax = 5;
 
 /** The SQL for the values with which a column may give a user other rights, the mightiest first. */
-function rolesIn(column: Column, columns: readonly Column[]): string[] {
+export function rolesIn(column: Column, columns: readonly Column[]): string[] {
   const { name, options, samples, references, isRequired } = column;
   const ids = columns.find((other) => other.table === references && other.name === 'id')?.samples ?? [];
   // The default is the last of the options, and a member of the enum as well.
