@@ -126,8 +126,8 @@ export class ServiceTrial {
   /** Why the last run was abandoned. */
   #interruption: Interrupted['reason'] | undefined;
   #isSigningIn = false;
-  /** The real time of the last checkpoint. */
-  #checkpointMs = 0;
+  /** The real time of the last checkpoint, and how many routes worked then. */
+  #checkpoint = { atMs: 0, working: 0 };
 
   constructor(loaded: Loaded, plan: TrialPlan, host: TrialHost) {
     this.#loaded = loaded;
@@ -395,8 +395,8 @@ export class ServiceTrial {
     const { requests, routes } = this.#plan.knowledge;
     const working = new Set([...requests.keys()].map((id) => id.split(' #')[0])).size;
     const nowMs = unguarded(() => Date.now());
-    const isDue = nowMs >= this.#checkpointMs + checkpointEveryMs;
-    if (isDue) this.#checkpointMs = nowMs;
+    const isDue = working !== this.#checkpoint.working || nowMs >= this.#checkpoint.atMs + checkpointEveryMs;
+    if (isDue) this.#checkpoint = { atMs: nowMs, working };
     this.#route = requestId;
     unguarded(() =>
       this.#host.onProgress({

@@ -376,6 +376,31 @@ workload: { requests: { post-likes: null } }
     expect(Object.keys(workload.requests).sort()).toEqual(['get-motto', 'get-tone', 'put-motto', 'put-tone']);
   });
 
+  test('keeps what it has learnt when it is interrupted, and goes on from there', async () => {
+    const { text } = service(
+      'interrupted',
+      `app.post('/likes', (_, res) => res.json({}));
+      app.get('/likes', (_, res) => res.json({ count: 1 }));
+      app.delete('/likes', (_, res) => res.sendStatus(400));
+      app.delete('/spin', () => { for (;;); });`,
+    );
+    const initUntilRemoval = () => {
+      const { child, ended } = start(['init'], { NODE_DEBUG: 'skerry' }, 'interrupted');
+      child.stderr!.on(
+        'data',
+        (bytes) => bytes.includes('DELETE http') && !child.killed && child.kill('SIGINT'),
+      );
+      return ended;
+    };
+    expect(await initUntilRemoval()).toMatchObject({
+      code: 130,
+      error: expect.stringContaining('GET http://app:3000/likes'),
+    });
+    expect(parse(text('skerry.learnt.yaml')).workload.requests).toHaveProperty('get-likes');
+    expect((await initUntilRemoval()).error).not.toContain('favicon');
+    expect(parse(text('skerry.learnt.yaml')).workload.requests).toHaveProperty('get-likes');
+  });
+
   test('stops when its time is up, even before the service has started', async () => {
     service('hurry', `app.post('/likes', (_, res) => res.json({}));`);
     const { code, out } = await start(['init', '--budget', '1ms'], {}, 'hurry').ended;

@@ -31,9 +31,10 @@ export function quotationIn(
       typeof value === 'string' &&
       variablesIn(value).some((name) => ['key', 'uuid'].includes(name)),
   );
+  const isSent = (end: readonly string[]) => fields.some(({ path }) => path.at(-1) === end.at(-1));
   const messages = [
     ...complaintsIn(seen).flatMap(({ text, subjects }) =>
-      seen.read.length > 0 || subjects.length === 0 || guesses.unknownThing.test(text) ? text : [],
+      seen.read.length > 0 || !subjects.some(isSent) || guesses.unknownThing.test(text) ? text : [],
     ),
     ...seen.printed.filter((line) => /^\W*\w*Error\b/.test(line)),
   ];

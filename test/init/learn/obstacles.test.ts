@@ -1,0 +1,102 @@
+/** How the learner gets past what a service puts in its way. */
+
+import { expect, test } from 'vitest';
+import { Learner } from '../../../sim/init/learn/learner.ts';
+import { workloadOf } from '../../../sim/init/learn/scenario/workload.ts';
+import { type FakeHandler, type FakeHandlers, learnt, sessionWith } from './fake-service.ts';
+
+const flowsOf = async (...given: Parameters<typeof learnt>) =>
+  workloadOf(await learnt(...given), {}, {}).requests;
+
+/** A handler that is seen to do something, whatever it answers. */
+const doing =
+  (facts: object, handler: FakeHandler = () => 204): FakeHandler =>
+  (request) => {
+    Object.assign(request.seen, facts);
+    return handler(request);
+  };
+
+test('captured ids are tried in each field whose made-up value an error quotes', async () => {
+  const flows = await flowsOf({
+    'POST /trips': () => ({ id: 't7' }),
+    'GET /trips/{id}': ({ id }) => (id === 't7' ? { people: [{ id: 'p9' }] } : 404),
+    'POST /trips/{id}/expenses': ({ body: { paidBy, paidFor } }) => {
+      const stranger = [paidBy, paidFor].findIndex((value) => value !== 'p9');
+      return stranger < 0 ? 201 : [500, { error: `who is ${[paidBy, paidFor][stranger]}?` }];
+    },
+  });
+  expect(flows['post-trip-expenses']).toMatchObject([
+    { json: { paidBy: '{people_id}', paidFor: '{people_id}' } },
+  ]);
+});
+
+test('a request that commits and then fails stays, unless a mock may be to blame', async () => {
+  const flows = await flowsOf({
+    'POST /bookings': doing({ changed: ['booking'] }, () => 500),
+    'POST /payments': doing({ changed: ['payment'], callsMock: true }, () => 500),
+    'POST /reports': () => 500,
+  });
+  expect(Object.keys(flows)).toEqual(['post-bookings']);
+});
+
+test('the most promising requests are listed first', async () => {
+  const flows = await flowsOf({
+    'POST /notes': doing({ promise: 0 }),
+    'PUT /stock': doing({ promise: 3 }),
+    'PUT /name': doing({ promise: 2 }),
+  });
+  expect(Object.keys(flows)).toEqual(['put-stock', 'put-name', 'post-notes']);
+});
+
+test('a write that uses up what another has left comes after that one', async () => {
+  let items = 0;
+  const { requests } = await learnt({
+    'POST /cart': doing({ changed: ['cart'] }, () => ({ count: ++items })),
+    'POST /orders': doing({ read: ['cart'] }, ({ seen }) => {
+      if (items === 0) return 409;
+      items = 0;
+      Object.assign(seen, { changed: ['order', 'cart'], updated: ['cart'] });
+      return { id: 'o1' };
+    }),
+  });
+  expect(requests.get('POST /orders')?.after).toBe('POST /cart');
+});
+
+test('a route that was refused in one run is prepared in the next', async () => {
+  let isOpen = false;
+  const enter: FakeHandlers = { 'POST /enter': doing({ read: ['door'] }, () => (isOpen ? 204 : 409)) };
+  const { setbacks, obstacles } = await learnt(enter);
+  const session = sessionWith({
+    ...enter,
+    'PUT /door': doing({ changed: ['door'] }, () => { isOpen = true; return 204; }),
+  });
+  Object.assign(session.knowledge, structuredClone({ setbacks, obstacles }));
+  await new Learner(session, { written: [], earlier: [] }).run();
+  expect(session.knowledge.requests.get('POST /enter')?.after).toBe('PUT /door');
+});
+
+test('all sessions are renewed when they expire during the wait for a rate limit', async () => {
+  let nowMs = 0;
+  const userOf = (authorization = '') => {
+    const [, email, sinceMs] = authorization.split(/[ /]/);
+    return nowMs < Number(sinceMs) + 600_000 ? email : undefined;
+  };
+  const flows = await flowsOf(
+    {
+      'POST /register': ({ body }) => (body.email && body.password ? 201 : 400),
+      'POST /login': ({ body }) => (body.email && body.password ? { token: `${body.email}/${nowMs}` } : 400),
+      'GET /me': ({ headers }) => (userOf(headers.authorization) ? {} : 401),
+      'POST /notes': ({ headers }) => (!userOf(headers.authorization) ? 401 : nowMs < 900_000 ? 429 : 201),
+      'PUT /stock': ({ headers }) => (userOf(headers.authorization) === 'boss@example.com' ? 204 : 403),
+    },
+    {
+      env: { ADMIN_EMAIL: 'boss@example.com' },
+      elapsedMs: () => nowMs,
+      async sleep(ms) {
+        nowMs += ms;
+      },
+    },
+  );
+  expect(flows['post-notes']).toHaveLength(1);
+  expect(flows['put-stock']).toMatchObject([{ headers: { authorization: 'Bearer {admin_token}' } }]);
+});
