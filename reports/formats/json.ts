@@ -76,7 +76,7 @@ type Unreported = 'record' | 'observed' | 'methodResults' | 'violations' | 'reas
 
 interface JsonResult
   extends Omit<Outcome, Unreported>,
-    Pick<RaceResults, 'raceCoverage' | 'schedules' | 'notCompared' | 'excused' | 'endStates'> {
+    Pick<RaceResults, 'raceCoverage' | 'schedules' | 'notCompared' | 'excused' | 'endStates' | 'progress'> {
   readonly scenario: string;
   /** False for the seeds that made the scenario miss its `expect`. */
   readonly expected: boolean;
@@ -169,7 +169,15 @@ function jsonResult(scenario: string, outcome: Outcome, expected: boolean): Json
     violations: outcome.violations.map((violation) => pick(violation, 'check', 'message', 'atUs', 'cause')),
     reasons: outcome.reasons.map(withMessage),
     ...pick(outcome, 'operations', 'exercised'),
-    ...pick(outcome.methodResults ?? {}, 'raceCoverage', 'schedules', 'notCompared', 'excused', 'endStates'),
+    ...pick(
+      outcome.methodResults ?? {},
+      'raceCoverage',
+      'schedules',
+      'notCompared',
+      'excused',
+      'endStates',
+      'progress',
+    ),
     ...pick(outcome, 'idleFault', 'absences', 'availability', 'messages', 'syncs', 'figures', 'exposed'),
     ...pick(
       outcome,
@@ -183,6 +191,7 @@ function jsonResult(scenario: string, outcome: Outcome, expected: boolean): Json
       'joinedChecks',
       'reportedFacts',
       'isAborted',
+      'isCutShort',
     ),
   };
 }

@@ -31,13 +31,14 @@ export function storedSweeps(
     schedules,
     notCompared,
     endStates,
+    progress,
     ...outcome
   } of results) {
     const facts: Outcome = {
       ...outcome,
       violations: violations.map((violation) => ({ ...violation, about: {} })),
-      ...((raceCoverage ?? schedules ?? notCompared) !== undefined && {
-        methodResults: { raceCoverage, schedules, notCompared, endStates },
+      ...((raceCoverage ?? schedules ?? notCompared ?? progress) !== undefined && {
+        methodResults: { raceCoverage, schedules, notCompared, endStates, progress },
       }),
     };
     stored.get(scenario)?.outcomes.push(keep(facts));

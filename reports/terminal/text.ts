@@ -2,6 +2,7 @@
 
 import type { Explored, Nondeterminism, Outcome } from '../../sim/engine/index.ts';
 import { isMaelstromNode, protocolsOf } from '../../sim/engine/scenario/machines/spec.ts';
+import { finishedAmong } from '../../sim/engine/search/batches.ts';
 import { neverDelivered } from '../../sim/engine/search/undelivered.ts';
 import { locationText } from '../../sim/engine/source-location.ts';
 import { raceCoveragesOf } from '../../sim/web/races/results.ts';
@@ -27,6 +28,7 @@ import { engineLimits } from '../words/engines.ts';
 import { cureOf, leaseHint, leaseLines } from '../words/leases.ts';
 import { gradingText } from '../words/maelstrom.ts';
 import { omissionLines, unusedIgnoreLines } from '../words/omissions.ts';
+import { progressLines } from '../words/progress.ts';
 import { idleFaultText, reasonText, undeliveredText } from '../words/reasons.ts';
 import { shownLines } from '../words/shown.ts';
 import { unsupportedText } from '../words/unsupported.ts';
@@ -164,7 +166,12 @@ function failed(result: Result, style: Style): string {
     const { seed } = finding.outcome;
     const of = `of ${grouped(result.seedsAsked)}`;
     // Say "one of" if the seed exceeds the count, as it may in a range or a shard that does not start at 1.
-    const all = result.seedsAsked === 1 ? '' : Number(seed) <= result.seedsAsked ? ` ${of}` : ` (one ${of})`;
+    const all =
+      result.seedsAsked === 1 || !isCountKnown(result)
+        ? ''
+        : Number(seed) <= result.seedsAsked
+          ? ` ${of}`
+          : ` (one ${of})`;
     const head = `${index === 0 ? '' : '\n'}${sign} ${name(result, style)}  ${palette.strong(`seed ${seed}`)}${all}`;
     // One mistake leads to several end states, and the table below shows how they differ.
     const isAlike = shown.slice(0, index).some((earlier) => areAlikeEndStates(earlier, finding));
@@ -363,21 +370,32 @@ function others({ sweep, findings }: Result, style: Style): string[] {
   return [indented(text, style, style.palette.faint)];
 }
 
-function cutShort({ stopped, sweep, seedsAsked }: Result, style: Style): string {
-  if (stopped === undefined || sweep.outcomes.length >= seedsAsked) return '';
+function cutShort(result: Result, style: Style): string {
+  const { stopped, sweep, seedsAsked } = result;
+  const finished = finishedAmong(sweep.outcomes).length;
+  if (stopped === undefined || finished >= seedsAsked) return '';
   const why = {
     bail: sweep.verdict === 'inconclusive' ? 'stopped' : 'stopped at the first failure',
     budget: 'the time budget ran out',
     interrupt: 'interrupted',
   }[stopped];
-  const text = `${why} after ${grouped(sweep.outcomes.length)} of ${counted(seedsAsked, 'seed')}`;
+  const text = isCountKnown(result)
+    ? `${why} after ${grouped(finished)} of ${counted(seedsAsked, 'seed')}`
+    : why;
   const { abandoned } = sweep;
   const unjudged =
     abandoned &&
     `; seed ${abandoned.seed} was still running after ${duration(abandoned.wallMs)}, and has not been judged. To see what keeps it busy, ` +
       `run it with --seed ${abandoned.seed} --set limits.events=20000`;
-  return indented(text + (unjudged ?? ''), style, style.palette.doubt);
+  return lines(
+    indented(text + (unjudged ?? ''), style, style.palette.doubt),
+    ...progressLines(result).map((line) => indented(line, style)),
+  );
 }
+
+/** Only a whole part of an agenda tells how many seeds there are. */
+const isCountKnown = ({ sweep: { outcomes } }: Result): boolean =>
+  outcomes.length === 0 || outcomes.some(({ methodResults }) => methodResults?.progress === undefined);
 
 function endText(report: Report, style: Style): string {
   const { results, wallMs, isMerged, interruption } = report;

@@ -51,6 +51,11 @@ export const remedies: Readonly<Record<Pattern, Remedy>> = {
       memory: "Store all of a request's changes in one step, before sending the response.",
     },
   },
+  'error after a write': {
+    about:
+      'The client is told that its request has failed, but the data has changed. If it tries again, the change happens twice.',
+    fix: 'Fix the exception. Make the writes in one transaction, and commit it after everything that can fail.',
+  },
   deadlock: {
     about: 'Each of two transactions holds a lock that the other needs, so the database aborts one of them.',
     fix: 'Take the locks in the same order everywhere, for example sorted by id, or retry the transaction after SQLSTATE 40P01.',

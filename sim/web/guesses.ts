@@ -250,7 +250,6 @@ export const guesses = {
   endDate: words(/\b(ends?|until|to|out|due|expir\w+)\b/, 'endDate'),
   birthday: words(/birth|dob/, 'dateOfBirth', '1990-06-10'),
   category: words(/\b(type|kind|status|state|role|mode|method|provider)$/, 'paymentMethod'),
-  stake: words(/\b(balance|amount|total|credits?|points|cents|stock|quantity|qty|units|seats|count|remaining|available|reserved|used|status|state)\b/, 'reservedStock'),
   funds: words(/amount|credit|balance|stock|quantity/, 'amount', 100),
   content: words(/\b(name|title|description|text|content|body|amount|quantity|stock|balance)$/, 'title'),
   oftenRequired: words(/(id|name|title|password|email)$/, 'title'),

@@ -95,6 +95,8 @@ export interface OperationTraits extends AcceptedDesign {
   readonly body?: unknown;
   /** The first value of each of its captures; undefined for one that has found nothing. */
   readonly captured?: readonly unknown[];
+  /** The text of its answer, if that is a server error. */
+  readonly errorBody?: string;
   /** Whether its answer has given the client a new cookie. */
   readonly setsCookie?: boolean;
 }

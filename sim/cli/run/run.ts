@@ -1,6 +1,7 @@
 /** `skerry run`: scenarios, each with many seeds. */
 
 import { counted, type Result, reporters, statusOf } from '../../../reports/index.ts';
+import { runsProcesses } from '../../engine/scenario/machines/spec.ts';
 import { UsageError, unwritable } from '../../platform/usage-error.ts';
 import { loadBaseline } from '../../sweep/load/baseline.ts';
 import type { Shrinking } from '../../sweep/runner/examine.ts';
@@ -151,6 +152,7 @@ function changesMax(given: ParsedArgs): number | undefined {
 }
 
 async function runCommand(given: ParsedArgs, commandContext: CommandContext): Promise<ExitCode> {
+  const startMs = performance.now();
   const plan = { ...buildPlan(given), baseline: await loadBaseline() };
   if (given.flag('dry-run')) {
     // The printer is created only so that it rejects unknown reporters.
@@ -175,9 +177,11 @@ async function runCommand(given: ParsedArgs, commandContext: CommandContext): Pr
     pool,
     around: (local) => journal?.around(queue ?? local) ?? queue ?? local,
   };
+  const hasPrograms = scenarios.some(({ scenario }) => runsProcesses(scenario.machines));
+  const spentMs = hasPrograms ? performance.now() - startMs : 0;
   let isFinished = false;
   try {
-    for await (const { loaded, result } of sweeps(scenarios, plan, commandContext, context)) {
+    for await (const { loaded, result } of sweeps(scenarios, { ...plan, spentMs }, commandContext, context)) {
       if (!commandContext.signal.aborted)
         await sayPrinted(loaded, result.sweep.outcomes, pool, commandContext.terminal);
       output.result(result, loaded);

@@ -27,6 +27,8 @@ export interface CommandPlan extends Omit<RunnerPlan, keyof SweepResources> {
   readonly hasSeeds: boolean;
   /** The real time for sweeping and shrinking together. */
   readonly totalMs?: number;
+  /** The part of that time which has gone into preparing programs and their databases. */
+  readonly spentMs?: number;
   /** The files and folders that the command names. */
   readonly named: readonly string[];
   readonly set: readonly string[];
@@ -75,7 +77,8 @@ export async function* sweeps(
     ...(scenarios.length === 1 && takesEffort(loaded, plan) && { effort }),
   }));
   const listener = { ...createListener(terminal), failed };
-  const deadline = plan.totalMs === undefined ? undefined : new Deadline(plan.totalMs);
+  const deadline =
+    plan.totalMs === undefined ? undefined : new Deadline(Math.max(1, plan.totalMs - (plan.spentMs ?? 0)));
   const whole = { ...plan, ...context, signal, listener, deadline };
   try {
     for await (const { loaded, result } of runScenarios(targets, whole)) {

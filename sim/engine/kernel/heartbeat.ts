@@ -9,6 +9,8 @@ const slots = {
   query: 7,
   repeats: 8,
   isInService: 9,
+  hasPartialResult: 10,
+  isAskedToStop: 11,
 } as const;
 const slotCount = Object.keys(slots).length;
 const textLengthMax = 120;
@@ -140,6 +142,24 @@ export class Heartbeat {
 
   set job(index: number) {
     this.#values[slots.job] = index;
+  }
+
+  /** Whether the current job would have something to report if it were asked to stop. */
+  get hasPartialResult(): boolean {
+    return this.#values[slots.hasPartialResult] === 1;
+  }
+
+  set hasPartialResult(hasPartialResult: boolean) {
+    this.#values[slots.hasPartialResult] = Number(hasPartialResult);
+  }
+
+  /** Is set by the thread that waits for the job. Each run then ends within a few events. */
+  get isAskedToStop(): boolean {
+    return this.#values[slots.isAskedToStop] === 1;
+  }
+
+  set isAskedToStop(isAskedToStop: boolean) {
+    this.#values[slots.isAskedToStop] = Number(isAskedToStop);
   }
 
   #textAt(from: number): string {

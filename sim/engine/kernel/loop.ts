@@ -157,9 +157,7 @@ export class Loop {
             countdown -= 1;
             if (countdown === 0) {
               countdown = eventsPerReading;
-              const nowMs = pump.nowMs();
-              if (nowMs - startMs > this.#limits.wallMs) this.#exceed('wallMs');
-              if (nowMs > untilMs) break;
+              if (this.#checkRealTime(pump, startMs) > untilMs) break;
             }
           }
         } catch (error) {
@@ -190,15 +188,21 @@ export class Loop {
             await pump.hop();
             this.#handler.settle();
           }
-          const nowMs = pump.nowMs();
-          if (nowMs - startMs > this.#limits.wallMs) this.#exceed('wallMs');
-          if (nowMs > untilMs) break;
+          if (this.#checkRealTime(pump, startMs) > untilMs) break;
         }
       } finally {
         pump.leave();
       }
       if (this.#stop !== undefined) return this.#stop;
     }
+  }
+
+  /** Ends the run if its own real time is up, or that of its job. Returns the real time in milliseconds. */
+  #checkRealTime(pump: Pump, startMs: number): number {
+    const nowMs = pump.nowMs();
+    if (nowMs - startMs > this.#limits.wallMs) this.#exceed('wallMs');
+    if (pump.heartbeat.isAskedToStop) this.stop({ reason: 'interrupted' });
+    return nowMs;
   }
 
   #isEarly({ isEarly }: Pump): boolean {

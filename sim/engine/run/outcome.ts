@@ -39,6 +39,8 @@ export interface Outcome extends Judgement, Measurements, Diagnostics {
    * the last event, and most other figures are 0.
    */
   readonly isAborted?: true;
+  /** Set if the seed consists of many runs, and its sweep has ended before it did. The outcome then has what it had found so far. */
+  readonly isCutShort?: true;
   /** What the scenario's search method has found out besides. The engine only passes it on. */
   readonly methodResults?: MethodResults;
   /** The full record of the run. Present only with `record: 'full'`. */

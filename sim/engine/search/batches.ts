@@ -135,3 +135,6 @@ export function dueSeeds(
     ? [...new Set([...ownSeeds, ...seeds])]
     : seeds;
 }
+
+export const finishedAmong = (outcomes: readonly Outcome[]): Outcome[] =>
+  outcomes.filter(({ isCutShort }) => !isCutShort);

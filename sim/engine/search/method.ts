@@ -34,6 +34,8 @@ export interface SearchMethod {
   scriptFor(outcome: Outcome): Scenario | undefined;
   /** Why the outcomes of a sweep do not earn a pass, although they meet the engine's own conditions. */
   unproven(outcomes: readonly Outcome[]): SweepReason[];
+  /** Whether a sweep has stopped at a point where its outcomes allow no pass, however much they have shown. */
+  isUnfinished?(outcomes: readonly Outcome[]): boolean;
   /** For a method without a `plan`: the seeds that a whole sweep runs before those that it was asked for. The first shard gets them. */
   readonly ownSeeds?: readonly string[];
   /** Absent if a sweep simply runs the seeds that it was asked for. */

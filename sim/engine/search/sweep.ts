@@ -61,7 +61,8 @@ export function judgeSweep(
   );
   const failed = areTolerated ? [] : ended;
   const aborted = abortedReasons(outcomes);
-  if (isInterrupted && failed.length === 0) aborted.push({ type: 'interrupted' });
+  if ((isInterrupted || method.isUnfinished?.(outcomes)) && failed.length === 0)
+    aborted.push({ type: 'interrupted' });
   const isDecided = failed.length + aborted.length > 0 || isPart;
   // A method that makes its own scripts goes on after a finding.
   const cutShort = ended.filter((outcome) => method.scriptFor(outcome) === undefined);

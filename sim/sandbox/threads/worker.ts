@@ -45,6 +45,7 @@ async function workOff(work: Work): Promise<void> {
     const reports: JobReport[] = [];
     for (const { index, job } of next.jobs) {
       heartbeat.job = index;
+      heartbeat.hasPartialResult = false;
       try {
         reports.push({ index, result: await work(job, { index, shared, heartbeat }) });
       } catch (error) {

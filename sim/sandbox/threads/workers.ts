@@ -44,7 +44,9 @@ export interface Batch<Job, Result> {
   onActivity?: ((activity: string) => void) | undefined;
   /** Returns the result of a job that ended without one. If it throws, the batch fails. */
   onAborted(index: number, abort: AbortedJob): Result;
-  /** Ends the batch within a moment. Unfinished jobs are not reported. */
+  /** When `signal` ends the batch, the jobs that have a partial result are asked to stop. This gets what they return. */
+  onStopped?(result: Result): void;
+  /** Ends the batch within a moment. Unfinished jobs are not passed to `onResult`. */
   readonly signal?: AbortSignal | undefined;
 }
 
@@ -91,6 +93,8 @@ const parcelMs = 50;
 const parcelJobsMax = 32;
 /** How long an aborted batch waits for the two parcels of each worker. */
 const idleWaitMs = 6 * parcelMs;
+/** How long it waits for a job that was asked to stop. Loading a large program is a single event, which cannot be interrupted. */
+const stopWaitMs = 15_000;
 
 interface Member {
   readonly worker: Worker;
@@ -292,8 +296,12 @@ class Run<Job, Result> {
 
   /** Gives workers a moment to finish their jobs. A new one would need seconds to become as fast, and failures are examined next. */
   async #untilIdle(): Promise<void> {
-    const isBusy = () => [...this.#members].some(({ jobs }) => jobs.length > 0);
-    for (let waitedMs = 0; waitedMs < idleWaitMs && isBusy(); waitedMs += 10) await sleep(10);
+    const busy = () => [...this.#members].filter(({ jobs }) => jobs.length > 0);
+    for (const { heartbeat } of this.#batch.onStopped ? busy() : [])
+      heartbeat.isAskedToStop = heartbeat.hasPartialResult;
+    const patienceMsFor = ({ heartbeat }: Member) => (heartbeat.isAskedToStop ? stopWaitMs : idleWaitMs);
+    for (let waitedMs = 0; busy().some((member) => waitedMs < patienceMsFor(member)); waitedMs += 10)
+      await sleep(10);
   }
 
   #begin(): void {
@@ -302,6 +310,7 @@ class Run<Job, Result> {
     for (const member of [...this.#members].slice(0, count)) {
       member.seen = nowhere;
       member.heartbeat.job = -1;
+      member.heartbeat.isAskedToStop = false;
       if (member.shared !== shared) member.worker.postMessage({ type: 'shared', shared } satisfies ToWorker);
       member.shared = shared;
       this.#feed(member);
@@ -337,8 +346,10 @@ class Run<Job, Result> {
     member.jobs.splice(0, reports.length);
     member.parcels -= 1;
     this.#jobMs = tookMs / reports.length;
-    for (const report of reports)
-      if ('result' in report) this.#steer(member, report.index, report.result as Result);
+    for (const report of reports.filter((each) => 'result' in each)) {
+      this.#steer(member, report.index, report.result as Result);
+      if (member.heartbeat.isAskedToStop) this.#batch.onStopped?.(report.result as Result);
+    }
     this.#feed(member);
     for (const report of reports) {
       this.#report(report.index, () =>

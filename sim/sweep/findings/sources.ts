@@ -38,7 +38,10 @@ function guideTo(pattern: Pattern, { steps }: Counterexample): string {
   const type = steps.find((step) => step.type === 'violation')?.violation.evidence?.type;
   const slug = pattern.replaceAll(' ', '-');
   if (type === 'end-state') return `${shippedPath('docs/guides/sagas.md')}#${slug}`;
-  if (type === 'serial' || ['deadlock', 'pool deadlock', 'start-up race'].includes(pattern))
+  if (
+    (type === 'serial' && pattern !== 'error after a write') ||
+    ['deadlock', 'pool deadlock', 'start-up race'].includes(pattern)
+  )
     return shippedPath(`docs/races/${slug}.md`);
   return `${shippedPath(type === 'deployment' ? 'docs/races/dropped-requests.md' : 'docs/guides/fixes.md')}#${slug}`;
 }

@@ -2,6 +2,9 @@
 
 /** Sweeps leave at most this part of the time for their failures. */
 const reservedPartMax = 0.25;
+/** Sweeps always leave this part of the time, to stop in good order and to report what they have found. */
+const reportPart = 0.05;
+const reportMsMax = 15_000;
 /** What is left for each scenario that fails. Shrinking never takes longer by default. */
 const reservedMsEach = 120_000;
 
@@ -17,6 +20,7 @@ export class Deadline {
     this.end = AbortSignal.timeout(Math.ceil(budgetMs));
     this.#budgetMs = budgetMs;
     this.#endMs = performance.now() + budgetMs;
+    this.#reserve(Math.min(reportMsMax, budgetMs * reportPart));
   }
 
   get leftMs(): number {
@@ -32,7 +36,10 @@ export class Deadline {
   reserveFor(scenario: unknown): void {
     if (this.#failed.has(scenario)) return;
     this.#failed.add(scenario);
-    const reservedMs = Math.min(this.#failed.size * reservedMsEach, this.#budgetMs * reservedPartMax);
+    this.#reserve(Math.min(this.#failed.size * reservedMsEach, this.#budgetMs * reservedPartMax));
+  }
+
+  #reserve(reservedMs: number): void {
     setTimeout(() => this.#sweeps.abort(), Math.max(0, this.leftMs - reservedMs)).unref();
   }
 }

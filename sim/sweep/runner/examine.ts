@@ -74,8 +74,8 @@ async function repeat(
   shrinks: boolean,
   options: ExamineOptions,
 ): Promise<Finding> {
-  if (outcome.isAborted || options.signal?.aborted) return { outcome };
   const script = methodOf(loaded).scriptFor(outcome);
+  if (outcome.isAborted || (options.signal?.aborted && script === undefined)) return { outcome };
   if (script !== undefined) {
     const run = await runScript({ ...loaded, scenario: script }, outcome, options);
     const shrunk = asShrunk(script, outcome, run, outcome.operations.invoked);
@@ -93,16 +93,19 @@ async function repeat(
   return buildFinding(loaded.scenario, focusedOn(recorded, outcome.violations[0]), loaded.catalogue, shrunk);
 }
 
-/** Records the script that a search has confirmed. An end state is not judged again, since that takes several long runs. */
+const isHurried = ({ signal, deadline }: ExamineOptions): boolean =>
+  Boolean(signal?.aborted || deadline?.endOfSweeps.aborted);
+
+/** Records the script that a search has confirmed. It is not judged again if time is short, or if that takes long, as for an end state. */
 async function runScript(
   loaded: Loaded,
   { violations: [found] }: Outcome,
   options: ExamineOptions,
 ): Promise<Outcome> {
   const seed = loaded.scenario.seeds[0]!;
-  if (found?.evidence?.type !== 'end-state') return runFully(loaded, seed, options);
+  if (found?.evidence?.type !== 'end-state' && !isHurried(options)) return runFully(loaded, seed, options);
   const { outcome } = await runOne(loaded, { seed, settings: { record: 'full', isAlone: true } }, options);
-  return { ...outcome, verdict: 'failed', violations: [found], reasons: [] };
+  return { ...outcome, verdict: 'failed', violations: [found!], reasons: [] };
 }
 
 export function isWorthShrinking(loaded: Loaded, outcome: Outcome, { what }: Shrinking): boolean {
@@ -146,11 +149,8 @@ async function shrunkFailure(
 }
 
 /** Writes the failure file and its page. Regression tests and runs that cannot be repeated get no failure file. */
-async function save(
-  loaded: Loaded,
-  finding: Finding,
-  { describeTest, listener, shrink, pool, watchdogMs, signal }: ExamineOptions,
-): ReturnType<Examiner['save']> {
+async function save(loaded: Loaded, finding: Finding, options: ExamineOptions): ReturnType<Examiner['save']> {
+  const { describeTest, listener, shrink, pool, watchdogMs } = options;
   const { seed, verdict } = finding.outcome;
   // Without this option, `replay` would shrink the run and show something other than this report.
   const asShown =
@@ -163,7 +163,7 @@ async function save(
     let saved: Pick<ReportedFinding, 'replay' | 'file'> = unsaved;
     if (!loaded.isRealTime) {
       const test = describeTest?.(finding, file);
-      const isRecorded = test === undefined && !signal?.aborted;
+      const isRecorded = test === undefined && !isHurried(options);
       const services = isRecorded
         ? await withReplies(loaded, finding, { pool, watchdogMs })
         : loaded.services;

@@ -18,7 +18,7 @@ import {
   type Sweep,
   type SweepReason,
 } from '../../engine/index.ts';
-import { dueSeeds } from '../../engine/search/batches.ts';
+import { dueSeeds, finishedAmong } from '../../engine/search/batches.ts';
 import { combinedCoverage } from '../../engine/search/coverage.ts';
 import { seedsOf } from '../../engine/search/seeds.ts';
 import { hasTimings } from '../../engine/search/timings.ts';
@@ -128,11 +128,12 @@ class MergedSweep {
   }
 
   #note(outcome: Outcome): void {
-    const { seed, fingerprint, isAborted } = outcome;
+    const { seed, fingerprint } = outcome;
+    const isWhole = ({ isAborted, isCutShort }: Outcome) => !isAborted && !isCutShort;
     const known = this.#outcomes.get(seed);
     // An aborted run gives way to a complete one, because a slower machine may have aborted it.
-    if (known === undefined || (known.isAborted && !isAborted)) this.#outcomes.set(seed, outcome);
-    else if (!isAborted && known.fingerprint !== fingerprint) {
+    if (known === undefined || (!isWhole(known) && isWhole(outcome))) this.#outcomes.set(seed, outcome);
+    else if (isWhole(outcome) && known.fingerprint !== fingerprint) {
       const fingerprints = [known.fingerprint, fingerprint].sort() as [string, string];
       this.#nondeterministic.set(seed, { seed, fingerprints });
     }
@@ -177,7 +178,7 @@ class MergedSweep {
       ...standingOf(scenario, findings),
       isInterrupted: hasTimings(scenario)
         ? stopped !== undefined
-        : stopped === 'interrupt' && outcomes.length < seedsAsked,
+        : stopped === 'interrupt' && finishedAmong(outcomes).length < seedsAsked,
       stale: origin.overrides
         ? undefined
         : staleEntries({ name, file, scenario }, outcomes, findings, baseline),
@@ -195,7 +196,7 @@ class MergedSweep {
       scenario,
       wallMs: sweeps.reduce((sum, { wallMs }) => sum + wallMs, 0),
       seedsAsked,
-      ...(stopped && outcomes.length < seedsAsked && { stopped }),
+      ...(stopped && finishedAmong(outcomes).length < seedsAsked && { stopped }),
       findings: withRenames({ file, scenario }, findings, baseline),
       nondeterministic: [...this.#nondeterministic.values()].sort((left, right) =>
         byNumber(left.seed, right.seed),

@@ -26,12 +26,21 @@ export async function runFully(
 }
 
 /** @param throwsErrors false to get an inconclusive outcome if the run cannot be prepared or judged */
-export async function runOne(
+export const runOne = async (
+  loaded: Loaded,
+  job: Job,
+  options: OneRunOptions,
+  throwsErrors = true,
+): Promise<JobResult> => (await runUntil(undefined, loaded, job, options, throwsErrors))!;
+
+/** Like `runOne`, but resolves with undefined if the signal comes first. */
+export async function runUntil(
+  signal: AbortSignal | undefined,
   loaded: Loaded,
   job: Job,
   { pool, watchdogMs }: OneRunOptions,
   throwsErrors = true,
-): Promise<JobResult> {
+): Promise<JobResult | undefined> {
   let result: JobResult | undefined;
   await withWorkerPool(pool, (workers) =>
     workers.run(loaded, {
@@ -42,7 +51,8 @@ export async function runOne(
       },
       throwsErrors,
       watchdogMs,
+      signal,
     }),
   );
-  return result!;
+  return result;
 }

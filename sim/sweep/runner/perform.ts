@@ -78,7 +78,7 @@ export async function performJob(job: Job, program: Program, heartbeat?: Heartbe
     return runTwice((probe) => run(seed, record, probe), { repeat });
   }
   if (record === 'full' && runs.areRemembered) return { outcome: (await runs.recorded()).outcome };
-  return { outcome: await run(seed, record) };
+  return { outcome: runs.knownFailure ?? (await run(seed, record)) };
 }
 
 async function shrinkJob(
@@ -126,6 +126,13 @@ class JobRuns {
     const { scenario, driver } = this.#program;
     const isPlain = Object.keys(this.#job.settings ?? {}).every((key) => key === 'record');
     return isPlain && driver === undefined && runsProcesses(scenario.machines);
+  }
+
+  /** For a job that only wants the record of a script, and no verdict: the run that has confirmed it, if this thread has performed that. */
+  get knownFailure(): Outcome | undefined {
+    const { seed, settings: { isAlone, record, ...others } = {} } = this.#job;
+    const isOnlyRecorded = isAlone && record === 'full' && Object.keys(others).length === 0;
+    return isOnlyRecorded ? this.#memory.failureOf(this.#program.scenario, seed)?.outcome : undefined;
   }
 
   readonly #remember: RunOptions['remember'] = async (scenario, seed, run) => {

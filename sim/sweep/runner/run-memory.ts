@@ -8,6 +8,8 @@ import type { JobResult } from './job-data.ts';
 /** The original and the shrunk run of a failure, and a few that the sweep has come across meanwhile. */
 const failuresMax = 8;
 
+const keyOf = (scenario: Scenario, seed: string): string => JSON.stringify([seed, scenario]);
+
 export class RunMemory {
   /** The seeds of a sweep, and the attempts of shrinking, share their agenda and their fault-free run. */
   readonly caches = {
@@ -16,9 +18,14 @@ export class RunMemory {
   } satisfies RunOptions;
   readonly #failures = new Map<string, JobResult>();
 
+  /** The recorded result of a run that has failed recently. */
+  failureOf(scenario: Scenario, seed: string): JobResult | undefined {
+    return this.#failures.get(keyOf(scenario, seed));
+  }
+
   /** The result of `run`, which must record everything. If the run has failed recently, it is not performed again. */
   async recall(scenario: Scenario, seed: string, run: () => Promise<JobResult>): Promise<JobResult> {
-    const key = JSON.stringify([seed, scenario]);
+    const key = keyOf(scenario, seed);
     const result = this.#failures.get(key) ?? (await run());
     if (result.outcome.verdict === 'failed') this.#failures.set(key, result);
     if (this.#failures.size > failuresMax) this.#failures.delete(this.#failures.keys().next().value!);

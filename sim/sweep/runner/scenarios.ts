@@ -8,7 +8,7 @@ import {
   type SeedRequest,
   type Violation,
 } from '../../engine/index.ts';
-import { dueSeeds, endsSweep } from '../../engine/search/batches.ts';
+import { dueSeeds, endsSweep, finishedAmong } from '../../engine/search/batches.ts';
 import { methodOf } from '../../engine/search/method.ts';
 import { seedsForEvidence, seedsOf, seedsToFailure } from '../../engine/search/seeds.ts';
 import { hasTimings, timingSeeds } from '../../engine/search/timings.ts';
@@ -100,7 +100,7 @@ export async function* runScenarios(
     plan.coverage || (plan.countsLines && targets.some(({ loaded }) => hasRoutes(loaded.scenario)));
   const routes = new Map<Loaded, ListedRoutes | undefined>();
   for (const { loaded } of targets)
-    if (!plan.signal?.aborted) routes.set(loaded, await tryWorkload(loaded, plan));
+    if (!plan.signal?.aborted) routes.set(loaded, await tryWorkload(loaded, plan, endOfSweeps(plan)));
   const budgetMs = deadline === undefined ? plan.budgetMs : Math.max(1, deadline.leftMs);
   const timed = { ...plan, budgetMs };
   const takesTurns = budgetMs !== undefined && targets.length > 1 && !countsLines && changesMax === undefined;
@@ -123,6 +123,9 @@ export async function* runScenarios(
     };
   }
 }
+
+const endOfSweeps = ({ signal, deadline }: Plan): AbortSignal =>
+  AbortSignal.any([signal ?? [], deadline?.endOfSweeps ?? []].flat());
 
 /** A sweep whose failures were not examined yet. */
 interface Swept extends Pick<Result, 'seedsAsked' | 'wallMs' | 'origin' | 'stopped'> {
@@ -222,7 +225,7 @@ async function sweepScenario(
     isExhaustive: scenario.expect.verdict === 'passed' && mayAccept,
     onActivity: progress?.show,
     triesTimings: asked === undefined ? hasDefaultSeeds || seeds.length > 1 : asked.seeds.kind !== 'one',
-    ...(deadline && { signal: AbortSignal.any([deadline.endOfSweeps, signal ?? deadline.endOfSweeps]) }),
+    signal: endOfSweeps(plan),
     isPart: asked?.shard !== undefined,
     onEstimate(total: number) {
       estimate = total;
@@ -234,10 +237,11 @@ async function sweepScenario(
         outcome.verdict === 'failed' && isTolerated(outcome) ? { ...outcome, verdict: 'passed' } : outcome,
       );
       if (outcome.methodResults?.raceCoverage !== undefined && parts++ === 0)
-        progress?.expect(dueSeeds(loaded, { seeds, whole: options.whole }, [outcome]).length - 1);
+        progress?.expect(dueSeeds(loaded, { seeds, whole: options.whole }, [outcome]).length - done);
       const untolerated = isUnexpected(scenario, outcome) && firstUntolerated(loaded, outcome, plan.baseline);
       if (untolerated) listener?.failed?.(loaded, outcome.seed, untolerated);
-      if (outcome.verdict === 'failed' && isWorthShrinking(loaded, outcome, plan.shrink))
+      const hasScript = methodOf(loaded).scriptFor(outcome) !== undefined;
+      if (outcome.verdict === 'failed' && !hasScript && isWorthShrinking(loaded, outcome, plan.shrink))
         deadline?.reserveFor(loaded);
     },
   };
@@ -277,7 +281,7 @@ async function sweepScenario(
       ? Math.max(estimate, outcomes.length + due.filter((seed) => !tried.has(seed)).length)
       : outcomes.length + (next === undefined ? 0 : next.runs - next.done);
   const stopping = estimate > outcomes.length && plan.bail !== false ? { ...options, bail: true } : options;
-  const hasBailed = outcomes.some((outcome) => endsSweep(scenario, stopping, outcome));
+  const hasBailed = finishedAmong(outcomes).some((outcome) => endsSweep(scenario, stopping, outcome));
   // If one part of an agenda cannot run, the others are not tried.
   const hasGivenUp =
     result.verdict === 'inconclusive' &&
@@ -287,7 +291,7 @@ async function sweepScenario(
     loaded,
     sweep: result,
     seedsAsked,
-    ...(outcomes.length < seedsAsked && { stopped }),
+    ...(finishedAmong(outcomes).length < seedsAsked && { stopped }),
     wallMs: performance.now() - startMs,
     ...(asked &&
       changesMax === undefined && {
@@ -326,7 +330,12 @@ async function examined(
       facts,
     );
   const [first, ...others] = sweep.outcomes;
-  const isMissing = plan.isRecorded && findings.length === 0 && first !== undefined && !plan.signal?.aborted;
+  const isMissing =
+    plan.isRecorded &&
+    findings.length === 0 &&
+    first !== undefined &&
+    !plan.signal?.aborted &&
+    !(figures.stopped === 'budget' && methodOf(loaded).isShare(first.seed));
   const outcomes = isMissing ? [await runFully(loaded, first.seed, plan), ...others] : sweep.outcomes;
   return {
     sweep: withRoutes({ ...sweep, ...judged, outcomes }, routes),

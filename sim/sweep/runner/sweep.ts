@@ -152,10 +152,13 @@ async function runBatches(
         // Earlier seeds must finish first, because one of them may fail, too.
         if (last < seeds.length - 1 && !batch.slice(0, last).includes(undefined)) ending.abort();
       },
+      onStopped: (result) => {
+        if (!isOrdinary(result.outcome.seed)) batch[seeds.indexOf(result.outcome.seed)] = result;
+      },
       isLast: ({ outcome }) => isLast(outcome),
       isFollowedUp: ({ outcome }) =>
         outcome.verdict === 'failed' ||
-        (seeds.length === 1 && outcome.methodResults?.raceCoverage !== undefined),
+        (outcomes.length === 0 && outcome.methodResults?.raceCoverage !== undefined),
       onActivity: options.onActivity,
       signal: ending.signal,
       watchdogMs: options.watchdogMs,

@@ -12,14 +12,18 @@ import { claimsAllRoutes } from '../../web/routes/untested.ts';
 import type { Loaded } from '../load/load.ts';
 import { learntFileOf } from '../load/scenario-files.ts';
 import type { Job } from './job-data.ts';
-import { type OneRunOptions, runOne } from './one-run.ts';
+import { type OneRunOptions, runOne, runUntil } from './one-run.ts';
 
 /**
  * Whatever else goes wrong in the trial, such as an error that a request causes, is left for the sweep to report.
  * @returns the routes of the programs, if a pass is to be measured against them
  * @throws ModuleError with the place of the mistake in the scenario
  */
-export async function tryWorkload(loaded: Loaded, options: OneRunOptions): Promise<ListedRoutes | undefined> {
+export async function tryWorkload(
+  loaded: Loaded,
+  options: OneRunOptions,
+  signal?: AbortSignal,
+): Promise<ListedRoutes | undefined> {
   const { driver, scenario, catalogue } = loaded;
   if (driver !== undefined) return undefined;
   const { tryOut, uses } = workloadOf(scenario.workload, catalogue);
@@ -33,11 +37,12 @@ export async function tryWorkload(loaded: Loaded, options: OneRunOptions): Promi
   };
   const withReads =
     job.listsRoutes && claimsAllRoutes(scenario)
-      ? await runOne(loaded, { ...job, triesReads: true }, options)
+      ? await runUntil(signal, loaded, { ...job, triesReads: true }, options)
       : undefined;
   // A read that takes its worker down must not cost the list of routes.
   const { outcome, routes = job.listsRoutes && {} } =
-    withReads?.routes === undefined ? await runOne(loaded, job, options) : withReads;
+    withReads?.routes === undefined ? ((await runUntil(signal, loaded, job, options)) ?? {}) : withReads;
+  if (outcome === undefined) return undefined;
   for (const reason of outcome.reasons) {
     if (reason.type !== 'set-up') continue;
     const { unreached: _address, ...failure } = reason.failure;

@@ -19,6 +19,7 @@ export type Pattern =
   | 'stale cache'
   | 'dual write'
   | 'invisible commit'
+  | 'error after a write'
   | 'unsafe retry'
   | 'repeated effect'
   | 'lost work'
@@ -91,6 +92,7 @@ export function patternOf(
   if (evidence?.type !== 'serial') return undefined;
   switch (cause?.kind) {
     case 'deadlock':
+    case 'error after a write':
     case 'unsafe retry':
     case 'start-up race':
     case 'endless refusal':

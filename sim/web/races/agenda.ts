@@ -3,7 +3,6 @@
 import { distinctBy } from '../../check/collections.ts';
 import type { Outcome } from '../../engine/run/outcome.ts';
 import { entriesOf } from '../../engine/scenario/machines/spec.ts';
-import { kindOfData, readBy, writtenBy } from '../../engine/world/programs/footprints.ts';
 import type { ClientMove } from './experiment.ts';
 import type { OtherRequests } from './judge/difference.ts';
 import { assertionItem } from './kinds/assertion.ts';
@@ -19,12 +18,12 @@ import { forever } from './lab/retention.ts';
 import { Moves } from './moves.ts';
 import { type Meeting, meetingsOf, titleOfRound } from './survey/pairs.ts';
 import { Profiler } from './survey/profiles.ts';
-import { Routine } from './survey/routine.ts';
 import { SampledLogs } from './survey/sampled-logs.ts';
+import { ambientIn, othersIn, surveyedSystem } from './survey/surroundings.ts';
 import { RequestSurvey } from './survey/survey.ts';
 import { targetedMeeting } from './survey/targeted.ts';
 import { watchClients, watchedMeetings } from './survey/watched.ts';
-import { steadyScenario, type TestedSystem } from './system.ts';
+import type { TestedSystem } from './system.ts';
 
 export interface Agenda {
   /** The items, with one part for each seed. There is at least one part, which may be empty. */
@@ -60,15 +59,7 @@ const partWork = 8_000;
 /** @throws WorldEnded the system cannot be simulated */
 export async function agendaOf(given: TestedSystem): Promise<Agenda> {
   const logs = new SampledLogs();
-  const system: TestedSystem = {
-    ...given,
-    scenario: steadyScenario(given.scenario),
-    onObserved: (seen) => logs.note(seen),
-    // A sampled row would otherwise be taken for a sign that a state was not restored.
-    get ignore() {
-      return [...given.ignore, ...logs.tables];
-    },
-  };
+  const system = surveyedSystem(given, logs);
   const { targeted } = system;
   const { requests, isRead } = system.support;
   const moves = new Moves(requests, system.scenario.workload.clients);
@@ -125,34 +116,16 @@ export async function agendaOf(given: TestedSystem): Promise<Agenda> {
             .sort((left, right) => left.rank - right.rank),
         );
 
-  const situations = [...profiles.values()].flatMap((profile) => profile.situations);
-  const footprint = situations.flatMap(({ call }) => call.footprint);
-  const written = [
-    ...writtenBy(footprint),
-    ...situations.flatMap((each) => profiler.writtenByWebhooks(each)),
-  ];
   const writes = [...profiles].filter(
     ([f, { hasEffect, situations }]) => (hasEffect || !isRead(situations[0]!.walk.at(-1)!)) && isSelected(f),
   );
-  // The key of a heartbeat may contain the random name of its process.
-  const widened = (place: string) =>
-    place.startsWith(`${kindOfData(place)}:`) && !written.map(kindOfData).includes(kindOfData(place))
-      ? `${kindOfData(place)}:*`
-      : place;
   return {
     parts,
     pairs: distinctBy(meetings.flatMap(({ round }) => (round.length > 1 ? titleOfRound(round) : []))).length,
     retentionsUs: lab.retentionsUs,
-    ambient: [
-      ...new Set(
-        profiler.ambient.filter((place) => place.includes('/') && !written.includes(place)).map(widened),
-      ),
-    ],
+    ambient: ambientIn(profiler),
     sampled: logs.tables,
-    others: {
-      read: readBy(footprint.filter((access) => access.writes.length === 0)),
-      routine: Routine.forLeftovers(profiler.reads),
-    },
+    others: othersIn(profiler),
     writes: Object.fromEntries(
       writes.map(([f, { hasEffect, idleFields }]) => [
         f,

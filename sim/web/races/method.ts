@@ -4,6 +4,7 @@ import { causeOf } from '../../engine/run/judging/causes.ts';
 import type { Scenario } from '../../engine/scenario/scenario.ts';
 import { isComparedSerially } from '../../engine/scenario/self-model.ts';
 import type { SearchMethod } from '../../engine/search/method.ts';
+import { isUnfinished } from './progress.ts';
 import { runExperiments, withOneAtATime } from './run.ts';
 import { AgendaPlan, hasAgenda, isExperiment, isJudgedSerially, isPartOfAgenda } from './sweep.ts';
 import { unprovenByExperiments } from './unproven.ts';
@@ -25,6 +26,7 @@ export function raceMethodOf(scenario: Scenario): SearchMethod | undefined {
     scriptFor: ({ methodResults, violations: [first] }) =>
       first && methodResults?.scripts?.[causeOf(first).name],
     unproven: (outcomes) => unprovenByExperiments(scenario, outcomes),
+    isUnfinished,
     ...(lacksModel && scenario.expect.verdict === 'passed' && { ownSeeds: [recoverySeed] }),
     ...(hasAgenda(scenario) && { plan: new AgendaPlan(scenario) }),
   };

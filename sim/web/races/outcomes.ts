@@ -64,7 +64,7 @@ export function totalOf(seed: string, worlds: readonly Outcome[], earlier: reado
     [...earlier, ...worlds].flatMap(({ exercised }) => exercised?.received ?? []),
     ({ entry, method, path }) => [entry, guessRoute({ name: `${method} ${path}` })],
   );
-  const { unhealthy } = worlds[0]!;
+  const { unhealthy } = worlds[0] ?? {};
   const reached = worlds
     .flatMap(({ sometimes }) => Object.entries(sometimes))
     .sort(([, left], [, right]) => Number(left) - Number(right));

@@ -17,12 +17,25 @@ export interface RaceResults {
   readonly endStates?: readonly EndStateTable[];
   /** What was tried, if the seed is a part of an agenda. */
   readonly raceCoverage?: RaceCoverage;
+  /** How far the seed has come, if it is the preview or was cut short. */
+  readonly progress?: SearchProgress;
   /** How many schedules were tried, if the seed stands for the other timings of a script. */
   readonly schedules?: number;
   /** For each violation, by the name of its cause: a short script that shows it from a fresh start. It pins its seed. */
   readonly scripts?: Readonly<Record<string, Scenario>>;
   /** For a regression test that shows no bug: what its requests get one at a time. */
   readonly oneAtATime?: OneAtATime;
+}
+
+export interface SearchProgress {
+  /** The writes that have not been sent yet. */
+  readonly unsent: readonly string[];
+  /** The requests and pairs that have had some experiments, such as `book × cancel`. */
+  readonly tried: readonly string[];
+  /** Those that are on the agenda, and have had none. Empty until the agenda is known. */
+  readonly untried: readonly string[];
+  /** The bugs that experiments have shown, and that were still waiting for a fresh start to confirm them. */
+  readonly unconfirmed: readonly string[];
 }
 
 /** A suspect whose replay from a fresh start was inconclusive. */

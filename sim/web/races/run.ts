@@ -16,6 +16,7 @@ import { serialEquivalenceCheck } from '../evidence.ts';
 import { agendaOf } from './agenda.ts';
 import { type Experiment, replicaOf, sequenceOf } from './experiment.ts';
 import { ControlRuns } from './judge/control-runs.ts';
+import type { OtherRequests } from './judge/difference.ts';
 import { excusesOf, kindOf } from './kinds/index.ts';
 import type { AgendaItem, SearchContext } from './kinds/kind.ts';
 import { allowedFor, allowedLike } from './kinds/schedules.ts';
@@ -27,20 +28,24 @@ import { duplicateOf, Moves } from './moves.ts';
 import { Notes } from './notes.ts';
 import { countsOf, notComparedIn, onlyKinds, totalOf, totalTally, undecided } from './outcomes.ts';
 import { needsPremise, sendInTurn } from './premise.ts';
+import { Preview } from './preview.ts';
 import { experimentsOf, problemWith, replayExperiments } from './replay.ts';
 import type { Omission, OneAtATime } from './results.ts';
 import { withResults } from './results.ts';
 import { scriptListing } from './script.ts';
-import type { ReplayChanges } from './search.ts';
-import { AgendaSearch } from './search.ts';
+import type { ConfirmedBug, ReplayChanges } from './search.ts';
+import { AgendaSearch, isFailure, withFindings } from './search.ts';
 import { Profiler } from './survey/profiles.ts';
 import { Routine } from './survey/routine.ts';
 import { RequestSurvey } from './survey/survey.ts';
-import { hasAgenda, isExperiment, isJudgedSerially, isPartOfAgenda } from './sweep.ts';
+import { hasAgenda, isExperiment, isJudgedSerially, isPartOfAgenda, previewSeed } from './sweep.ts';
 import { steadyScenario, type TestedSystem } from './system.ts';
 import { isRecoverySeed, withSelfModel } from './without-model.ts';
 
 type Options = RunControls & RunHooks;
+
+/** The sweep has run out of time, or has been interrupted. */
+class AskedToStop extends Error {}
 
 /** Undefined if the seed is an ordinary run. */
 export function runExperiments(
@@ -63,13 +68,16 @@ export function runExperiments(
   const running = isPart
     ? options.onTour
       ? run.tour()
-      : run.part()
+      : seed.text === previewSeed && !options.targeted
+        ? run.preview()
+        : run.part()
     : seed.strategy.name === 'timing'
       ? run.otherSchedules()
       : run.replay(scenario, options);
   return running
     .catch((error) => {
       if (error instanceof WorldEnded) return error.outcome;
+      if (error instanceof AskedToStop) return run.cutShort();
       throw error;
     })
     .then((outcome) => ({ ...outcome, seed: seed.text, wallMs: pump.nowMs() - startMs }));
@@ -127,6 +135,13 @@ export function testedSystem(
   };
 }
 
+const noOthers: OtherRequests = { read: [], routine: new Routine() };
+
+const withIgnore = (scenario: Scenario, ignore: readonly string[]): Scenario => ({
+  ...scenario,
+  workload: { ...scenario.workload, ...(ignore.length > 0 && { ignore }) },
+});
+
 class RaceRun {
   readonly #scenario: Scenario;
   /** The seed of its worlds. */
@@ -137,10 +152,18 @@ class RaceRun {
   readonly #system: TestedSystem;
   readonly #established = new Notes();
   readonly #lacksModel: boolean;
+  readonly #isShare: boolean;
+  /** The totals of each world that has ended, and the requests that have been sent. */
+  readonly #worlds: Outcome[] = [];
+  readonly #sent = new Set<string>();
+  #search: AgendaSearch | undefined;
+  /** The items of this part and of the later ones. Undefined until the survey is over. */
+  #due: readonly AgendaItem[] | undefined;
 
   constructor(scenario: Scenario, seed: Seed, catalogue: Catalogue, pump: Pump, options: Options) {
     this.#lacksModel = isRecoverySeed(scenario, seed.text);
     this.#scenario = this.#lacksModel ? withSelfModel(scenario) : scenario;
+    this.#isShare = hasAgenda(this.#scenario);
     this.#seed = seed.base;
     this.#catalogue = catalogue;
     this.#pump = pump;
@@ -149,14 +172,28 @@ class RaceRun {
   }
 
   #launcher(options: Options): LaunchWorld {
-    return async (scenario, seed, driver, watch) =>
-      (await runOnce(scenario, plainSeed(seed), this.#catalogue, this.#pump, { ...options, driver, watch }))
-        .outcome;
+    return async (scenario, seed, driver, watch) => {
+      this.#stopIfAsked();
+      const { outcome } = await runOnce(scenario, plainSeed(seed), this.#catalogue, this.#pump, {
+        ...options,
+        driver,
+        watch,
+      });
+      this.#worlds.push(totalOf(seed, [outcome]));
+      this.#stopIfAsked();
+      return outcome;
+    };
+  }
+
+  #stopIfAsked(): void {
+    if (this.#pump.heartbeat.isAskedToStop) throw new AskedToStop();
   }
 
   #systemOf(scenario: Scenario): TestedSystem {
     const announce = (activity: string) => {
-      this.#pump.heartbeat.activity = activity;
+      this.#stopIfAsked();
+      const found = this.#search?.findings.filter(isFailure).length ?? 0;
+      this.#pump.heartbeat.activity = found > 0 ? `${found} found (Ctrl-C to see); ${activity}` : activity;
     };
     return testedSystem(scenario, this.#catalogue, {
       launch: this.#launcher(guardHooksOf(this.#options)),
@@ -165,7 +202,11 @@ class RaceRun {
       established: this.#established,
       lacksModel: this.#lacksModel,
       targeted: this.#options.targeted,
-      onPlayed: (round) => this.#options.onTour?.(round[0]?.f),
+      onPlayed: (round) => {
+        this.#pump.heartbeat.hasPartialResult = this.#isShare;
+        for (const { f } of round) this.#sent.add(f);
+        this.#options.onTour?.(round[0]?.f);
+      },
     });
   }
 
@@ -188,6 +229,60 @@ class RaceRun {
     return sendInTurn(this.#system, this.#seed, premise);
   }
 
+  async preview(): Promise<Outcome> {
+    this.#seed = '1';
+    const preview = new Preview(this.#system, this.#seed);
+    const steady = steadyScenario(this.#scenario);
+    const search = this.#searchIn(
+      { system: this.#systemOf(steady), lab: preview.lab, allowed: allowedLike([]), others: noOthers },
+      () => withIgnore(steady, preview.ignore),
+    );
+    await search.tryEach(preview.twins());
+    await search.tryEach(preview.pairs());
+    const findings = search.findings.filter(isFailure);
+    return this.#shown(
+      this.#soFar(preview.lab.outcomes, findings, []),
+      findings,
+      [...search.tried.keys()][0],
+      steady,
+    );
+  }
+
+  cutShort(): Outcome {
+    const { findings = [], suspected = [] } = this.#search ?? {};
+    return {
+      ...this.#soFar(this.#worlds, this.#due ? findings : findings.filter(isFailure), suspected),
+      isCutShort: true,
+    };
+  }
+
+  /** The outcome of a seed that has not worked through a whole part. It claims nothing about which requests work. */
+  #soFar(
+    worlds: readonly Outcome[],
+    findings: readonly ConfirmedBug[],
+    unconfirmed: readonly string[],
+  ): Outcome {
+    const namesOf = (items: Iterable<AgendaItem> = []) => distinctBy([...items].map(({ name }) => name));
+    const writes = this.#system.support.requests.filter(({ isRead, isSelected }) => isSelected && !isRead);
+    const sent = writes.flatMap(({ name, signature }) =>
+      this.#due || this.#sent.has(name) ? signature : [],
+    );
+    const tried = namesOf(this.#search?.tried.keys());
+    const progress = {
+      unsent: writes.flatMap(({ name, signature }) => (sent.includes(signature) ? [] : name)),
+      tried,
+      untried: namesOf(this.#due).filter((name) => !tried.includes(name)),
+      unconfirmed,
+    };
+    return withFindings(
+      withResults(
+        onlyKinds(totalOf(this.#seed, worlds), () => false),
+        { progress },
+      ),
+      findings,
+    );
+  }
+
   /** Seed n works through the n-th part of the agenda. After the last part, seeds begin again. */
   async part(): Promise<Outcome> {
     const scenario = this.#scenario;
@@ -198,11 +293,9 @@ class RaceRun {
       (/^[1-9]\d{0,14}$/.test(this.#seed) ? Number(this.#seed) - 1 : hashText(this.#seed) >>> 0) %
       parts.length;
     this.#seed = String(index + 1);
-    const ignore = [...this.#system.ignore, ...ambient, ...sampled];
-    const steady = {
-      ...steadyScenario(scenario),
-      workload: { ...scenario.workload, ...(ignore.length > 0 && { ignore }) },
-    };
+    this.#due = parts.slice(index).flat();
+    this.#pump.heartbeat.hasPartialResult = true;
+    const steady = withIgnore(steadyScenario(scenario), [...this.#system.ignore, ...ambient, ...sampled]);
     const system = this.#systemOf(steady);
     const lab = new Lab(system, this.#seed, agenda.retentionsUs);
     lab.unusedIgnores = agenda.unusedIgnores;
@@ -273,7 +366,7 @@ class RaceRun {
       system,
       lab,
       allowed: allowedLike(moves),
-      others: { read: [], routine: new Routine() },
+      others: noOthers,
     });
     await search.workThrough(items);
     if (lab.outcomes.length === 0) return this.replay(this.#scenario, this.#options);
@@ -287,12 +380,16 @@ class RaceRun {
     );
   }
 
-  #searchIn(context: Omit<SearchContext, 'notes' | 'controls' | 'isExhaustive'>): AgendaSearch {
+  /** @param steady returns the scenario from which a failure file is made */
+  #searchIn(
+    context: Omit<SearchContext, 'notes' | 'controls' | 'isExhaustive'>,
+    steady = () => context.system.scenario,
+  ): AgendaSearch {
     const { isExhaustive = false, stopsAtDamage = false, remember = (_, __, run) => run() } = this.#options;
-    return new AgendaSearch(
+    this.#search = new AgendaSearch(
       { ...context, notes: new Notes(), controls: new ControlRuns(context.lab), isExhaustive, stopsAtDamage },
       async (experiment, changes) => {
-        const scenario = this.#scenarioFor(experiment, context.system.scenario, changes);
+        const scenario = this.#scenarioFor(experiment, steady(), changes);
         const outcome = await remember(scenario, this.#seed, () =>
           this.replay(scenario, { record: 'full', ...guardHooksOf(this.#options) }),
         );
@@ -300,6 +397,7 @@ class RaceRun {
         return { scenario, outcome };
       },
     );
+    return this.#search;
   }
 
   /** The scenario of a failure file. It has nothing but this experiment, and pins its seed. */
@@ -365,29 +463,25 @@ class RaceRun {
     const notCompared = this.#lacksModel
       ? search.omissions
       : notComparedIn(this.#system, [...omissions, ...search.omissions]);
-    // A seed has many worlds. Its record is that of its worst finding, or else of its first experiment.
-    const shown = () => findings[0]?.scenario ?? this.#scenarioFor(first?.subject ?? sequenceOf([]), steady);
+    const passed = withResults(total, {
+      notCompared,
+      excused: countsOf(search.omissions),
+      ...(endStates.length > 0 && hasAgenda(this.#scenario) && { endStates }),
+      ...(undecidedSuspects.length > 0 && { undecidedSuspects }),
+    });
+    return this.#shown(withFindings(passed, findings), findings, first, steady);
+  }
+
+  /** A seed has many worlds. Its record is that of its worst finding, or else of its first experiment. */
+  async #shown(
+    outcome: Outcome,
+    [worst]: readonly ConfirmedBug[],
+    first: AgendaItem | undefined,
+    steady: Scenario,
+  ): Promise<Outcome> {
+    const shown = () => worst?.scenario ?? this.#scenarioFor(first?.subject ?? sequenceOf([]), steady);
     if (this.#options.untilUs !== undefined) return this.replay(shown(), this.#options);
     const { record } = this.#options.record === 'full' ? await this.replay(shown(), this.#options) : {};
-    const passed = {
-      ...withResults(total, {
-        notCompared,
-        excused: countsOf(search.omissions),
-        ...(endStates.length > 0 && hasAgenda(this.#scenario) && { endStates }),
-        ...(undecidedSuspects.length > 0 && { undecidedSuspects }),
-      }),
-      ...(record && { record }),
-    };
-    if (findings.length === 0) return passed;
-    const { unhealthy } = findings[0]!.outcome;
-    const scripts = Object.fromEntries(
-      findings.map(({ violation, scenario }) => [violation.cause!.name, scenario]),
-    );
-    return {
-      ...withResults(passed, { scripts }),
-      ...(unhealthy && { unhealthy }),
-      verdict: 'failed',
-      violations: findings.map(({ violation }) => violation),
-    };
+    return { ...outcome, ...(record && { record }) };
   }
 }

@@ -21,6 +21,7 @@ import type { Concern } from './lab/lab.ts';
 import { duplicateOf, Moves, valuesOf } from './moves.ts';
 import { Notes } from './notes.ts';
 import type { HiddenExperiments, Omission, UndecidedSuspect } from './results.ts';
+import { withResults } from './results.ts';
 
 /** The most suspects of one bug that are replayed before it counts as unconfirmed. */
 const replaysMax = 4;
@@ -42,6 +43,27 @@ interface Replayed {
   readonly outcome: Outcome;
 }
 
+export interface ConfirmedBug extends Replayed {
+  readonly violation: Violation;
+}
+
+export const isFailure = ({ violation }: ConfirmedBug): boolean => violation.cause!.severity !== 'warning';
+
+/** Fails the outcome of a seed if it has findings, and adds their scripts. */
+export function withFindings(passed: Outcome, findings: readonly ConfirmedBug[]): Outcome {
+  if (findings.length === 0) return passed;
+  const { unhealthy } = findings[0]!.outcome;
+  const scripts = Object.fromEntries(
+    findings.map(({ violation, scenario }) => [violation.cause!.name, scenario]),
+  );
+  return {
+    ...withResults(passed, { scripts }),
+    ...(unhealthy && { unhealthy }),
+    verdict: 'failed',
+    violations: findings.map(({ violation }) => violation),
+  };
+}
+
 /** Runs an experiment from a fresh start, as its failure file would. */
 type Replay = (experiment: Experiment, changes: ReplayChanges) => Promise<Replayed>;
 
@@ -55,7 +77,7 @@ export class AgendaSearch {
   /** The suspects that have not been replayed yet. */
   readonly #pending: Suspect[] = [];
   /** The violations that replays have shown, by the name of their cause. */
-  readonly #findings = new Map<string, Replayed & { readonly violation: Violation }>();
+  readonly #findings = new Map<string, ConfirmedBug>();
   /** By the name that the search has given a bug: how often it was replayed in vain. */
   readonly #replays = new Map<string, number>();
   /** The violation that has confirmed each bug, by the name that the search gave the bug. */
@@ -71,14 +93,14 @@ export class AgendaSearch {
   }
 
   /** The confirmed bugs, the worst first. */
-  get findings(): (Replayed & { readonly violation: Violation })[] {
+  get findings(): ConfirmedBug[] {
     return [...this.#findings.values()].sort((left, right) =>
       bySeverity(left.violation.cause!, right.violation.cause!),
     );
   }
 
   get #hasFailed(): boolean {
-    return this.findings.some(({ violation }) => violation.cause!.severity !== 'warning');
+    return this.findings.some(isFailure);
   }
 
   /** The suspects that a fresh start has neither confirmed nor refuted. */
@@ -138,19 +160,39 @@ export class AgendaSearch {
     });
   }
 
-  /** @throws WorldEnded the system cannot be simulated */
-  async workThrough(items: readonly AgendaItem[]): Promise<void> {
-    const queue = [...items];
-    // Only one world runs at a time, so suspects wait for the end unless they may end the sweep.
-    do {
-      await this.#context.lab.during(async () => {
-        while (queue.length > 0) {
-          queue.unshift(...(await this.#try(queue.shift()!, this.#context)).next);
-          if (this.#context.stopsAtDamage && this.#hasUrgentSuspect) break;
-        }
+  /** The bugs that would fail the sweep, and that no fresh start has confirmed so far. */
+  get suspected(): string[] {
+    const pending = this.#context.lab.concerns.flatMap((concern) =>
+      concern.cause === undefined || this.#confirmed.has(this.#bugNameOf(concern)) ? [] : concern.cause,
+    );
+    return distinctBy([...this.#unconfirmed.map(({ name }) => name), ...pending]);
+  }
+
+  /**
+   * Tries each item once, and confirms its suspects.
+   * @param items may use the lab to find the next item
+   * @throws WorldEnded the system cannot be simulated
+   */
+  async tryEach(items: Iterator<AgendaItem> | AsyncIterator<AgendaItem>): Promise<void> {
+    const discovered: AgendaItem[] = [];
+    let isDone = false;
+    // Only one world runs at a time, so suspects wait for the end unless they have damaged data.
+    while (!isDone && !(this.#context.stopsAtDamage && this.#hasFoundDamage)) {
+      isDone = await this.#context.lab.during(async () => {
+        do {
+          const item: AgendaItem | undefined = discovered.shift() ?? (await items.next()).value;
+          if (item === undefined) return true;
+          discovered.unshift(...(await this.#try(item, this.#context)).next);
+        } while (!this.#hasUrgentSuspect);
+        return false;
       });
       await this.#confirmAll();
-    } while (queue.length > 0 && !(this.#context.stopsAtDamage && this.#hasFoundDamage));
+    }
+  }
+
+  /** Like `tryEach`, and then makes sure that no suspect has hidden anything. */
+  async workThrough(items: readonly AgendaItem[]): Promise<void> {
+    await this.tryEach(items.values());
     // Suspects that turn out to be false, or mere warnings, must not hide the schedules after them.
     for (const [item, tried] of this.tried) {
       if (!tried.isCutShort || this.#stoppedBy(tried)) continue;
@@ -232,7 +274,8 @@ export class AgendaSearch {
   }
 
   async #confirmAll(): Promise<void> {
-    for (const concern of this.#context.lab.concerns.splice(0)) await this.#confirmConcern(concern);
+    const { concerns } = this.#context.lab;
+    while (concerns.length > 0) await this.#confirmConcern(concerns.shift()!);
     for (const suspect of this.#pending.splice(0)) await this.#confirmSuspect(suspect);
   }
 

@@ -6,6 +6,8 @@ import { withoutMachineFaults } from '../../engine/scenario/machines/spec.ts';
 import type { Scenario } from '../../engine/scenario/scenario.ts';
 import type { AskedSeeds, SeedBatch, StoppingRules, SweepPlan } from '../../engine/search/method.ts';
 import { serialEquivalenceCheck } from '../evidence.ts';
+import { planRequests, stepsOf } from '../http/requests/plan.ts';
+import { isSelected } from '../http/requests/routes.ts';
 import { raceCoveragesOf } from './results.ts';
 
 export const isJudgedSerially = ({ checks }: Scenario): boolean =>
@@ -17,6 +19,18 @@ export const hasAgenda = (scenario: Scenario): boolean =>
 
 export const isPartOfAgenda = (scenario: Scenario, seed: string): boolean =>
   hasAgenda(scenario) && !/[+~]/.test(seed);
+
+/** The seed that comes before the parts; see `preview.ts`. */
+export const previewSeed = 'preview';
+
+/** With no more writes than this, the whole survey takes about as long as confirming one finding, so a preview would gain little. */
+const fewWrites = 8;
+
+function hasPreview({ workload: { type, settings = {}, clients, rounds } }: Scenario): boolean {
+  if (type !== 'http' || clients < 2 || rounds !== undefined) return false;
+  const writes = stepsOf(planRequests(settings)).filter(({ isRead }) => !isRead);
+  return writes.length > fewWrites && writes.some((step) => isSelected(step, settings));
+}
 
 /** Whether a sweep only tries what involves some requests. */
 export const isLimited = ({ workload }: Scenario): boolean => Array.isArray(workload.settings?.routes);
@@ -39,7 +53,7 @@ export class AgendaPlan implements SweepPlan {
   }
 
   /**
-   * One seed for each part of the agenda, however many those are, and then the given ones as random runs for the checks that need no
+   * The preview if there is one, one seed for each part of the agenda, however many those are, and then the given ones as random runs for the checks that need no
    * comparison. Without faults or invariants, one random run is enough, and a limited sweep has none, since they send all requests. With
    * invariants, the two take turns, so that random runs get their share of a budget. Until a part has told how many there are, each shard
    * gets one.
@@ -62,22 +76,27 @@ export class AgendaPlan implements SweepPlan {
     const random = [...new Set(chosen.map((seed) => (seed.includes('+') ? seed : `${seed}+random`)))];
     const ownOf = (all: string[]) => all.filter((_, place) => place % count === index - 1);
     const [ownParts, ownRandom] = [ownOf(parts), ownOf(isLimited(this.#scenario) ? [] : random)];
+    const preview = index === 1 && hasPreview(this.#scenario) ? [previewSeed] : [];
     return hasInvariants
       ? [
+          ...preview,
           ...ownParts.flatMap((part, at) => [part, ...ownRandom.slice(at, at + 1)]),
           ...ownRandom.slice(ownParts.length),
         ]
-      : [...ownParts, ...ownRandom];
+      : [...preview, ...ownParts, ...ownRandom];
   }
 
-  /** The first part runs alone, since it tells how many there are. A sweep that should stop does so at once only for damaged data. */
+  /**
+   * The other parts wait for the first, since it tells how many there are. That waits for the preview if a finding would make it needless.
+   * A sweep that should stop does so at once only for damaged data, or after a preview, which has looked for that.
+   */
   *batches(
     asked: AskedSeeds,
     outcomes: readonly Outcome[],
     { stopsAt, mayBail, takesAnyFailure }: StoppingRules,
   ): Generator<SeedBatch> {
-    const isMild = ({ violations: [first] }: Outcome) =>
-      first !== undefined && !takesAnyFailure && causeOf(first).severity !== 'data';
+    const isMild = ({ seed, violations: [first] }: Outcome) =>
+      first !== undefined && seed !== previewSeed && !takesAnyFailure && causeOf(first).severity !== 'data';
     const partsIn = (some: readonly Outcome[]) => some.filter(({ seed }) => !seed.includes('+')).length;
     for (;;) {
       const mild = outcomes.findIndex(stopsAt);
@@ -86,7 +105,8 @@ export class AgendaPlan implements SweepPlan {
       );
       const parts = due.filter((seed) => !seed.includes('+'));
       let seeds = due;
-      if (outcomes.length === 0) seeds = due.slice(0, 1);
+      if (outcomes.every(({ seed }) => seed === previewSeed))
+        seeds = due.slice(0, due[0] === previewSeed && !mayBail ? 2 : 1);
       else if (mild >= 0)
         seeds = parts.slice(0, Math.max(0, partsAfterMildFinding - partsIn(outcomes.slice(mild + 1))));
       else if (mayBail && parts.length > 0) seeds = due.slice(0, 1 + partsAfterMildFinding);

@@ -1,7 +1,6 @@
 /** Each row of the table of guesses is useful: the code that uses it does the right thing with its example, and does not without the row. */
 import { describe, expect, test } from 'vitest';
 import { rateLimitAdvice } from '../../../sim/cli/init/advice.ts';
-import type { Access } from '../../../sim/engine/world/programs/accesses.ts';
 import { tryWithRepairs } from '../../../sim/init/draft/repairs.ts';
 import { holderOf } from '../../../sim/init/draft/symptoms.ts';
 import { keepsData } from '../../../sim/init/draft/trouble.ts';
@@ -31,7 +30,6 @@ import { isNamedAfter } from '../../../sim/init/stack/addresses.ts';
 import { packageParts } from '../../../sim/init/stack/packages.ts';
 import type { Untyped } from '../../../sim/sandbox/modules/node-internals.ts';
 import { guesses, someList } from '../../../sim/web/guesses.ts';
-import { hasStake } from '../../../sim/web/races/survey/promise.ts';
 import { graphql } from '../../../sim/web/routes/graphql.ts';
 import { openApi } from '../../../sim/web/routes/openapi.ts';
 import type { RouteReader } from '../../../sim/web/routes/reader.ts';
@@ -373,7 +371,6 @@ const cases: Record<keyof typeof guesses, Case> = {
   endDate: [first, '2026-06-11T12:00:00.000Z'],
   birthday: [first, '1990-06-10T12:00:00.000Z'],
   category: [(name) => first(name, { schema: { example: 'cash' } }), 'cash'],
-  stake: [(name) => hasStake([{ syntax: { command: 'update', assigned: { [name]: 1 } } } as Access]), true],
   funds: [async (name) => (await learnt({ 'POST /deposits': ({ body }) => (body[name] ? 201 : 400) })).requests.get('POST /deposits')?.fields[0]?.choices, [100]],
   content: [(name) => bodyFound(needing(name), undefined, { columns: [column(name)] }), { title: 'title-{key}' }],
   oftenRequired: [(name) => bodyFound(needing(name), { required: ['genre'], properties: { genre: {}, [name]: {} } }), { genre: 'genre-{key}', title: 'title-{key}' }],

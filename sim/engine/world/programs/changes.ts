@@ -1,7 +1,8 @@
 /** Tells what has changed in the stores of a world, and undoes it while the programs keep running. */
 import { DiskStore } from '../disk/changes.ts';
 import type { World } from '../world.ts';
-import { combinedStore, type Store } from './store.ts';
+import { isSql } from './footprints.ts';
+import { type Change, combinedStore, type Store } from './store.ts';
 
 export type { Change } from './store.ts';
 
@@ -21,4 +22,28 @@ export function trackChanges({ programs: { stores, sqlite }, machines }: World):
   sqlite.areTracked = true;
   log.save();
   return log;
+}
+
+/**
+ * In a table without a primary key, an update shows as one row that is removed and one that is added. This joins each removed row with the
+ * most similar added one, if they have a value in common or no rivals. The columns that they agree on then serve as the key.
+ */
+export function withJoinedUpdates(changes: readonly Change[]): Change[] {
+  const keyless = changes.filter((change) => isSql(change) && change.key === undefined);
+  const replaced = new Map<Change, Change[]>();
+  for (const removed of keyless.filter(({ after }) => after === undefined)) {
+    const ofTable = keyless.filter(({ place }) => place === removed.place);
+    const sharedWith = ({ after }: Change) =>
+      Object.entries(Object(after)).filter(
+        ([name, value]) => JSON.stringify(value) === JSON.stringify(Object(removed.before)[name]),
+      );
+    const [added] = ofTable
+      .filter((other) => other.before === undefined && !replaced.has(other))
+      .sort((left, right) => sharedWith(right).length - sharedWith(left).length);
+    if (added === undefined || (sharedWith(added).length === 0 && ofTable.length > 2)) continue;
+    replaced
+      .set(added, [])
+      .set(removed, [{ ...removed, key: Object.fromEntries(sharedWith(added)), after: added.after }]);
+  }
+  return changes.flatMap((change) => replaced.get(change) ?? change);
 }

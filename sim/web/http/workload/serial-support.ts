@@ -63,6 +63,7 @@ export function serialSupportOf(plan: RequestPlan, spec: WorkloadSpec): SerialSu
         body: request && fieldsOf(request),
         captured,
         setsCookie,
+        ...(response?.answer.kind === 'error' && { errorBody: response.text }),
         ...accepted,
       };
     },

@@ -180,3 +180,7 @@ export const namedValuesIn = (data: unknown): { readonly name: string; readonly 
     const name = field.findLast((step) => step !== '*');
     return name === undefined ? [] : { name, key: `${name.replace(/[_-]/g, '').toLowerCase()}=${value}` };
   });
+
+/** Whether a change is to a file that is not JSON. That is mostly a log. */
+export const isPlainText = ({ store, after }: Change): boolean =>
+  store === 'file' && typeof parsed(Object(after).text, false) !== 'object';

@@ -170,7 +170,8 @@ const harmlessRaceIn = (call: Call): Named => ({
   identity: { kind: 'harmless race condition', routes: [routeOf(call)] },
 });
 
-const quotedList = (entries: readonly string[]): string => entries.map((entry) => `'${entry}'`).join(', ');
+export const quotedList = (entries: readonly string[]): string =>
+  entries.map((entry) => `'${entry}'`).join(', ');
 
 const counterAdvice = (entries: readonly string[]): string =>
   `All other data agrees, so this may only count a conflict that the service has handled. If so, write ignore: [${quotedList(entries)}] in the workload`;
@@ -421,7 +422,7 @@ function errorText({ operation, footprint }: Call): string {
 }
 
 /** A value as JSON. Of a long one, the part in which it begins to differ from the other. */
-function excerpt(value: unknown, other: unknown): string {
+export function excerpt(value: unknown, other?: unknown): string {
   const [text, others] = [JSON.stringify(value), JSON.stringify(other) ?? ''];
   if (text.length <= lengthMax) return text;
   const from = Math.max(0, text.split('').findIndex((letter, at) => letter !== others[at]) - lengthMax / 2);

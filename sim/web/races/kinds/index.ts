@@ -6,6 +6,7 @@ import { assertion } from './assertion.ts';
 import { burst } from './burst.ts';
 import { collision } from './collision.ts';
 import { endlessRefusal } from './endless-refusal.ts';
+import { errorAfterWrite } from './error-after-write.ts';
 import { fault } from './fault.ts';
 import type { ExperimentKind } from './kind.ts';
 import { recovery } from './recovery.ts';
@@ -18,6 +19,7 @@ import { worker } from './worker.ts';
 /** Among proposals of the same rank, those of an earlier kind come first. */
 export const kinds: readonly ExperimentKind[] = [
   sequence,
+  errorAfterWrite,
   collision,
   recovery,
   fault,

@@ -4,7 +4,7 @@ import type { Change } from '../../../engine/world/programs/changes.ts';
 import { isSql } from '../../../engine/world/programs/footprints.ts';
 import type { ShownEffect } from '../../end-states.ts';
 import { isFields } from '../judge/noise.ts';
-import { answerIn, parsed, sidesOf } from '../judge/result.ts';
+import { answerIn, isPlainText, sidesOf } from '../judge/result.ts';
 import { isTime, timeOf } from '../judge/times.ts';
 import type { Call } from '../observation.ts';
 import { routeTextOf } from '../observation.ts';
@@ -44,10 +44,6 @@ export function without<T>(items: readonly T[], others: readonly T[], keyOf: (it
     return counts.set(key, (counts.get(key) ?? 0) - 1).get(key)! < 0;
   });
 }
-
-/** Whether it is a file that is not JSON. That is mostly a log, so it only counts whether it exists. */
-export const isPlainText = ({ store, after }: Change): boolean =>
-  store === 'file' && typeof parsed(Object(after).text, false) !== 'object';
 
 export function effectsOfChange(source: Change, ignore: readonly string[]): WorkEffect[] {
   const { store, key = {} } = source;

@@ -4,12 +4,12 @@
  */
 
 import { distinctBy, groupBy } from '../../../check/collections.ts';
-import type { Change } from '../../../engine/world/programs/changes.ts';
+import { type Change, withJoinedUpdates } from '../../../engine/world/programs/changes.ts';
 import { isSql } from '../../../engine/world/programs/footprints.ts';
 import { hiddenValue, noSuccess, success } from '../../end-states.ts';
 import { expiresSoon } from '../judge/bookkeeping.ts';
 import type { OtherRequests } from '../judge/difference.ts';
-import { changedPart, ignoreEntriesFor, isIgnored, sidesOf } from '../judge/result.ts';
+import { changedPart, ignoreEntriesFor, isIgnored, isPlainText, sidesOf } from '../judge/result.ts';
 import type { Call } from '../observation.ts';
 import { hasSucceeded, statusOf } from '../observation.ts';
 import type { Omission } from '../results.ts';
@@ -20,7 +20,6 @@ import {
   effectsOfRead,
   fieldOf,
   fieldsIn,
-  isPlainText,
   outputOf,
   without,
 } from './effects.ts';
@@ -81,7 +80,9 @@ export class Lens {
 
   /** Leaves out what the system changes without any work. */
   noteIdle({ changes }: IdleSystem): void {
-    for (const effect of changes.flatMap((change) => effectsOfChange(change, this.#basis.ignore)))
+    for (const effect of withJoinedUpdates(changes).flatMap((change) =>
+      effectsOfChange(change, this.#basis.ignore),
+    ))
       this.#ambient.add(outlineOf(effect));
   }
 
@@ -151,7 +152,7 @@ export class Lens {
 
   #effectsIn(progress: WorkSoFar): WorkEffect[] {
     const { ignore, reads } = this.#basis;
-    const stored = progress.changes.flatMap((change) => {
+    const stored = withJoinedUpdates(progress.changes).flatMap((change) => {
       if (isIgnored(change.place, ignore) || this.#isRoutine(change) || this.#isHistory(change, progress))
         return [];
       const library = this.#libraryOf(change);

@@ -12,6 +12,7 @@ import {
   withValues,
 } from '../moves.ts';
 import { affects, courseOf, dataOf, type Profiler, type Situation, type UsedData } from './profiles.ts';
+import { hasStake } from './promise.ts';
 
 /** One request or two, and the state from which they are sent. */
 export interface Meeting {
@@ -26,6 +27,7 @@ export interface Meeting {
 
 /** Places in the agenda, the lowest first. Within a rank, the plainest clients and values come first. */
 export const ranks = {
+  error: -2,
   replicas: -1,
   unguardedTwin: 0,
   unguardedPair: 10,
@@ -44,7 +46,7 @@ const probesMax = 12;
 
 /** @param only a situation that the profiles lack. Only its meetings are returned */
 export function meetingsOf(
-  { profiles, cachedReads, lab, system }: Profiler,
+  { profiles, cachedReads, lab, system }: Pick<Profiler, 'profiles' | 'cachedReads' | 'lab' | 'system'>,
   moves: Moves,
   only?: Situation,
 ): Meeting[] {
@@ -141,6 +143,7 @@ export function meetingsOf(
       // The last step of a flow has the most at stake. States that other requests have made come later.
       const isRepetition = first.situation.walk.at(-2)?.f === first.f;
       const lateness = (earlySteps.has(first.f) ? 2 : 0) + (first.isSimplest || isRepetition ? 0 : 3);
+      const urgency = [first, second].some(({ situation }) => hasStake(situation.call.footprint)) ? 0.5 : 0;
       const walks = walksOf(first.situation.walk, second.situation.walk, moves, {
         isTwin,
         hasUsers,
@@ -148,7 +151,9 @@ export function meetingsOf(
           isUnguarded(first.data, second.data) && isUnguarded(second.data, first.data) && first.isSimplest,
       });
       for (const [at, walk] of walks.slice(0, isRemote ? 1 : undefined).entries())
-        meetings.push(meeting(walk, [first.situation, second.situation], rank + Math.min(at, 4) + lateness));
+        meetings.push(
+          meeting(walk, [first.situation, second.situation], rank + Math.min(at, 4) + lateness - urgency),
+        );
     }
   }
   // A check may pass for one value and fail for another, with the same statements. So each listed value meets itself.
@@ -187,7 +192,7 @@ export function meetingsOf(
 }
 
 /** Whether a request that writes has read, without a lock, what another one changes. */
-const isUnguarded = (reader: UsedData, writer: UsedData): boolean =>
+export const isUnguarded = (reader: UsedData, writer: UsedData): boolean =>
   reader.writes.length > 0 && intersect(reader.peeksAt, writer.writes);
 
 interface Kinship {

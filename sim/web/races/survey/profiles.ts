@@ -16,6 +16,7 @@ import {
 import { guessRoute } from '../../../programs/requests.ts';
 import type { ClientMove, Experiment } from '../experiment.ts';
 import { sequenceOf } from '../experiment.ts';
+import { leftoversOfError } from '../judge/leftovers.ts';
 import {
   generalized,
   hasSteadyStep,
@@ -98,6 +99,10 @@ export class Profiler {
   readonly system: TestedSystem;
   /** The reads that programs answer from their memory once they have looked the answer up. */
   readonly cachedReads = new Set<string>();
+  /** The requests that never succeed. An error after a write counts as their way of working. */
+  readonly failing = new Set<string>();
+  /** The first attempt of each request and behaviour that has ended with an error after a write. */
+  readonly #errors = new Map<string, { readonly walk: MoveSequence; readonly seen: Observed }>();
   /** What has led to the first situation of each profile. */
   readonly #observations = new WeakMap<RequestProfile, Observed>();
   #idleTasks = new Set<string>();
@@ -182,6 +187,14 @@ export class Profiler {
       if (changedBy(seen?.background ?? []).some((place) => !usual.includes(kindOfData(place))))
         this.#slow.set(situation, Math.ceil(periodUs));
     }
+  }
+
+  /** The walks whose last request has answered with an error although it has changed data, each with the places that do not count as such. */
+  get failedWrites(): { readonly walk: MoveSequence; readonly routine: readonly string[] }[] {
+    return [...this.#errors.values()].flatMap(({ walk, seen }) => {
+      const routine = Routine.forLeftovers(this.reads).placesIn(seen);
+      return leftoversOfError(seen, [...this.system.ignore, ...routine]).length > 0 ? { walk, routine } : [];
+    });
   }
 
   /** An observation of each read that has a profile. */
@@ -504,7 +517,12 @@ export class Profiler {
 
   #situationOf(walk: MoveSequence, seen: Observed, isLate: boolean): Situation | undefined {
     const [[call], { changes, background }] = [seen.calls, seen];
-    if (!hasSucceeded(call!) || call!.captured?.includes(undefined)) return undefined;
+    const { f } = walk.at(-1)!;
+    const hasFailedLate = leftoversOfError(seen, this.system.ignore).length > 0;
+    const key = hasFailedLate && `${f} ${behaviourOf(call!)}`;
+    if (key && !this.#errors.has(key)) this.#errors.set(key, { walk, seen });
+    if (hasFailedLate ? !this.failing.has(f) : !hasSucceeded(call!) || call!.captured?.includes(undefined))
+      return undefined;
     const written = [...writtenBy(call!.footprint), ...this.writtenByWebhooks(seen)];
     const routine = this.#routine.placesIn(seen);
     const telling = changes.filter(
@@ -516,7 +534,8 @@ export class Profiler {
     );
     const changed = [...new Set([...telling.map(({ place }) => place), ...keys])];
     const { answer } = call!.operation;
-    if (answer !== undefined && !call!.isRead && !isWorking(answer, changed.length > 0)) return undefined;
+    if (answer !== undefined && !call!.isRead && !hasFailedLate && !isWorking(answer, changed.length > 0))
+      return undefined;
     const appended = changed.filter((place) =>
       telling.every((change) => change.place !== place || change.before === undefined),
     );

@@ -3,7 +3,10 @@
 import type { Access } from '../../../engine/world/programs/accesses.ts';
 import type { Footprint } from '../../../engine/world/programs/footprints.ts';
 import { intersect, kindOfData, writtenBy } from '../../../engine/world/programs/footprints.ts';
-import { guesses } from '../../guesses.ts';
+
+/** The usual names of columns that hold a balance, a count or a state. */
+const stakes =
+  /balance|amount|total|credit|points|cents|stock|quantity|qty|units|seats|(?<!ac|dis)count(?!ry)|remaining|available|reserved|status|state/i;
 
 const excludesOthers = ({ syntax, isLease = false }: Access): boolean =>
   isLease || (syntax?.takesLock === true && !syntax.sharesLock);
@@ -22,9 +25,7 @@ export function readsThenWrites(footprint: Footprint): boolean {
 
 /** Whether a request updates a balance, a count or a state. */
 export const hasStake = (footprint: Footprint): boolean =>
-  footprint.some(({ syntax }) =>
-    Object.keys(syntax?.assigned ?? {}).some((name) => guesses.stake.test(name)),
-  );
+  footprint.some(({ syntax }) => Object.keys(syntax?.assigned ?? {}).some((name) => stakes.test(name)));
 
 /** From 0 to 3. Reading and then writing without protection counts for more than having something at stake. */
 export const promiseOf = (footprint: Footprint): number =>

@@ -12,6 +12,7 @@ import { hasSucceeded, statusOf } from '../observation.ts';
 export class SampledLogs {
   /** For each read and status: the tables to which each of its calls has added rows. */
   readonly #additions = new Map<string, string[][]>();
+  readonly #added = new Set<string>();
   readonly #used = new Set<string>();
 
   note({ earlier, calls, probes, background }: Observed): void {
@@ -21,8 +22,14 @@ export class SampledLogs {
       for (const access of footprint)
         if (!isAddition(access))
           for (const place of [...access.reads, ...access.writes]) this.#used.add(place);
+    for (const table of all.flatMap(additionsOf)) this.#added.add(table);
     for (const call of all.filter((each) => each.isRead && hasSucceeded(each)))
       addTo(this.#additions, `${call.operation.f} ${statusOf(call)}`, additionsOf(call));
+  }
+
+  /** The tables that may yet turn out to be sampled logs, since requests have only added to them. */
+  get candidates(): string[] {
+    return [...this.#added].filter((table) => !this.#used.has(table));
   }
 
   /** The sampled logs that are known so far, as entries for `ignore`. */

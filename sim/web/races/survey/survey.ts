@@ -13,8 +13,10 @@ import { behaviourOf, callsOf, isTurnedAway } from '../observation.ts';
 import { PreconditionSearch } from './preconditions.ts';
 import { affects, courseOf, dataOf, type Profiler, type RequestProfile, type Situation } from './profiles.ts';
 
-/** How many walks are tried for a request that is refused, and for one that succeeds without a visible effect. */
-const attemptsMax = { refused: 60, idle: 8 };
+/** How many walks are tried for a request that is refused, for one that succeeds without a visible effect, and in a hurry. */
+const attemptsMax = { refused: 60, idle: 8, likely: 12 };
+/** In a hurry, so many of the requests that capture a variable are tried. */
+const producersMax = 3;
 /** The number of variants of a request that are repeated until something runs out. */
 const variantsMax = 8;
 /** A request is repeated this often in search of the last item in stock, or the end of a quota. `limits.ts` goes on from there. */
@@ -73,6 +75,44 @@ export class RequestSurvey {
       for (const request of missing()) await this.#introduce(request, 2);
     }
     this.#profiler.learnRoutine();
+    for (const request of missing()) await this.#introduceFailing(request);
+  }
+
+  /** A request that never succeeds still collides, if it commits some data before it fails. */
+  async #introduceFailing({ name }: ListedRequest): Promise<void> {
+    const profiler = this.#profiler;
+    const walk = profiler.failedWrites.find((failed) => failed.walk.at(-1)!.f === name)?.walk;
+    if (walk === undefined) return;
+    profiler.failing.add(name);
+    const profile = await (this.#isRough ? profiler.sketch(walk) : profiler.profile(walk, []));
+    if (profile !== undefined) profiler.profiles.set(name, profile);
+  }
+
+  /**
+   * Sketches one request, after those that its flow and its variables need. It only tries the likeliest walks, and others on each call.
+   * @param dependents the requests that are waiting for this one
+   * @returns undefined if it has not worked
+   */
+  async reach(
+    request: ListedRequest,
+    dependents: readonly ListedRequest[] = [],
+  ): Promise<Situation | undefined> {
+    const known = ({ name }: ListedRequest) => this.#profiler.profiles.get(name)?.situations[0];
+    if (known(request) || dependents.includes(request)) return known(request);
+    this.#isRough = true;
+    const needs = [
+      ...request.predecessors.slice(-1).map((f) => [this.#moves.requestOf({ f })]),
+      ...request.variables.flatMap((variable) =>
+        variable.source === 'capture' && variable.initial === undefined
+          ? [this.#requests.filter(({ captures }) => variable.name in captures).slice(0, producersMax)]
+          : [],
+      ),
+    ];
+    for (const choices of needs)
+      for (const other of choices)
+        if (!choices.some(known)) await this.reach(other, [...dependents, request]);
+    await this.#introduce(request, request.isRead ? 1 : attemptsMax.likely);
+    return known(request);
   }
 
   /** Replaces the sketches of the selected requests with profiles, and then those of the requests that they may meet or need. */
@@ -168,13 +208,13 @@ export class RequestSurvey {
       profiles.get(move.f)!.hasEffect = true;
   }
 
-  /** Adds the further situations of each write. */
-  async deepen(): Promise<void> {
+  /** Adds the further situations of one write, or else of each that has more than a sketch. */
+  async deepen(only?: string): Promise<void> {
     const { profiles, lab, system } = this.#profiler;
     const writes = [...profiles].filter(([f, { hasEffect }]) => hasEffect || !system.support.isRead({ f }));
     const used = new Map(writes.map(([, { situations }]) => [situations[0]!, dataOf(situations[0]!)]));
     for (const [name, profile] of writes) {
-      if (profile.isSketch || this.#deepened.has(name)) continue;
+      if ((only === undefined ? profile.isSketch : name !== only) || this.#deepened.has(name)) continue;
       this.#deepened.add(name);
       system.announce(`looking for other states for ${name}`);
       const [first] = profile.situations as [Situation];

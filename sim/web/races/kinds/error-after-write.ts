@@ -1,0 +1,158 @@
+/** An *error after a write*: alone and without a fault, a request commits some data, and then answers 500. */
+
+import { distinctBy } from '../../../check/collections.ts';
+import type { Violation } from '../../../check/index.ts';
+import { shownByOperations } from '../../../check/index.ts';
+import type { Scenario } from '../../../engine/scenario/scenario.ts';
+import type { Change } from '../../../engine/world/programs/changes.ts';
+import { type Footprint, intersect } from '../../../engine/world/programs/footprints.ts';
+import { serialEquivalenceCheck } from '../../evidence.ts';
+import type { Experiment } from '../experiment.ts';
+import { leftoversOfError } from '../judge/leftovers.ts';
+import { leavesOf } from '../judge/noise.ts';
+import { changedPart, ignoreEntriesFor, sidesOf } from '../judge/result.ts';
+import { evidenceOf, excerpt, quotedList, shortTitleOf } from '../judge/violation.ts';
+import { type Bench, programsIn } from '../lab/bench.ts';
+import type { Observed } from '../observation.ts';
+import { routeOf, routeTextOf } from '../observation.ts';
+import { ranks } from '../survey/pairs.ts';
+import type { TestedSystem } from '../system.ts';
+import type { AgendaItem, ExperimentKind, Proposal, SurveyResult } from './kind.ts';
+import { judgementOf, tryUntilRestored, workOf } from './kind.ts';
+import { repairUs } from './serial.ts';
+
+interface ObservedWithOutput extends Observed {
+  /** The lines that the programs have printed meanwhile. */
+  readonly printed: readonly string[];
+}
+
+const shownMax = 4;
+
+export const errorAfterWrite: ExperimentKind<Experiment, ObservedWithOutput> = {
+  name: 'error-after-write',
+  about: 'A request is sent by itself. If it answers 500, it must leave no data behind.',
+  roundSize: [1, 1],
+  readsEverything: false,
+  propose: proposeErrors,
+  itemsLike: (experiment) => [itemOf(experiment, [])],
+  play,
+  judge: async (experiment, seen, { system }) => judgementOf(experiment, violationIn(seen, system)),
+};
+
+export function proposeErrors({ profiler }: Pick<SurveyResult, 'profiler'>): Proposal[] {
+  return profiler.failedWrites.map(({ walk, routine }) => {
+    // The service gets the time to undo what the request has left.
+    const subject = {
+      ...profiler.experimentOf(walk.slice(0, -1), walk.slice(-1)),
+      kind: errorAfterWrite.name,
+      settleUs: repairUs,
+    };
+    return { item: itemOf(subject, routine), rank: ranks.error, work: workOf.freshStart };
+  });
+}
+
+/** @param routine the places that reads change, too */
+function itemOf(subject: Experiment, routine: readonly string[]): AgendaItem {
+  const name = subject.round[0]!.f;
+  return {
+    name,
+    subject,
+    search: (context) =>
+      tryUntilRestored({ name, subject }, context, `looking into the error of ${name}`, async (tried) => {
+        const { lab, system } = context;
+        const seen = await lab.observeWith((bench) => play(subject, bench), subject, undefined, 'cold');
+        const { suspects } = judgementOf(
+          subject,
+          violationIn(seen, { ...system, ignore: [...system.ignore, ...routine] }),
+        );
+        tried.suspects.push(...suspects.map((suspect) => ({ ...suspect, routine })));
+        tried.experiments += 1;
+        return true;
+      }),
+  };
+}
+
+async function play(experiment: Experiment, bench: Bench): Promise<ObservedWithOutput> {
+  const streams = programsIn(bench.run).flatMap(({ output }) => [output.stderr, output.stdout]);
+  const lengths = streams.map(({ length }) => length);
+  const seen = await bench.playRound(experiment);
+  return { ...seen, printed: streams.flatMap((lines, at) => lines.slice(lengths[at])) };
+}
+
+/** The exception as a program has printed it or sent it to the client, or else the error of a statement. */
+function exceptionIn({ printed, calls: [call] }: ObservedWithOutput): string | undefined {
+  const texts = [...printed, call!.errorBody ?? ''];
+  const thrown = /\b\w*(Error|Exception): (?:(?!\\n|<br>)\P{Cc}){1,200}/u.exec(texts.join('\n'))?.[0];
+  const told = /"(?:message|error)": ?"((?:[^"\\]|\\.){1,200})/.exec(call!.errorBody ?? '')?.[1];
+  return thrown ?? call!.footprint.find(({ error }) => error?.isSql)?.error?.message ?? told;
+}
+
+/** Whether a new row or key holds the status or the message of the error, as an entry in a log does. */
+function recordsError({ before, after }: Change, exception: string | undefined): boolean {
+  const message = exception?.replace(/^\w+: /, '');
+  return (
+    before === undefined &&
+    leavesOf(after).some(
+      ({ field, value }) =>
+        (String(value) === '500' && /status|code/i.test(field.join())) ||
+        (message && String(value).includes(message)),
+    )
+  );
+}
+
+/** The mock after whose answer a request has committed nothing more. It may have failed because that answer is unlike the real one. */
+function suspectMockIn(footprint: Footprint, { machines }: Scenario): string | undefined {
+  const last = footprint.findLast(({ store, committedUs }) => store === 'call' || committedUs !== undefined);
+  return last && [...last.reads, ...last.writes].find((host) => machines[host]?.kind === 'mock');
+}
+
+function violationIn(seen: ObservedWithOutput, { ignore, scenario }: TestedSystem): Violation | undefined {
+  const [call, left, exception] = [seen.calls[0]!, leftoversOfError(seen, ignore), exceptionIn(seen)];
+  if (left.length === 0) return undefined;
+  const { operation, footprint } = call;
+  const mock = exception?.startsWith('ReferenceError') ? undefined : suspectMockIn(footprint, scenario);
+  const entries = quotedList(distinctBy(left.flatMap((change) => ignoreEntriesFor(change, []))));
+  const doubt = mock
+    ? `It has called the mock ${mock}, so check that this answers as the real service does`
+    : left.every((change) => recordsError(change, exception)) &&
+      `If that only records the error, write ignore: [${entries}] in the workload`;
+  const rows = [
+    ...left.slice(0, shownMax).map(changeText),
+    ...(left.length > shownMax ? [`${left.length - shownMax} more`] : []),
+  ];
+  const places = left.map(({ place }) => place);
+  const committed = footprint.filter(
+    ({ committedUs, writes }) => committedUs !== undefined && intersect(writes, places),
+  );
+  const kind = 'error after a write';
+  return {
+    check: serialEquivalenceCheck,
+    message: `by itself and without a fault, ${shortTitleOf(call)} got 500${exception ? ` (${exception})` : ''}, but its changes stayed: ${rows.join('; ')}${doubt ? `. ${doubt}` : ''}`,
+    about: shownByOperations([operation]).about,
+    evidence: evidenceOf(
+      [...seen.earlier.map((earlier) => ({ operation: earlier.operation })), { operation, place: 0 }],
+      [call],
+      committed.map(({ atUs, reads, writes }) => ({
+        operation: operation.id,
+        atUs,
+        reads,
+        writes,
+        role: 'committed',
+      })),
+    ),
+    cause: {
+      name: `${doubt ? 'leftovers of an error' : kind} in ${routeTextOf(call)}`,
+      kind,
+      identity: { kind: doubt ? 'leftovers of an error' : kind, routes: [routeOf(call)] },
+      severity: doubt ? 'warning' : 'data',
+    },
+  };
+}
+
+/** `db/booking has gained {"id":1}`, `db/flight has gone from {"seats":9} to {"seats":8}`. */
+function changeText(change: Change): string {
+  const [before, after] = sidesOf(change, []);
+  if (before === undefined) return `${change.place} has gained ${excerpt(after)}`;
+  if (after === undefined) return `${change.place} has lost ${excerpt(before)}`;
+  return `${change.place} has gone from ${excerpt(changedPart(after, before))} to ${excerpt(changedPart(before, after))}`;
+}

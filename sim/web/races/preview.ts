@@ -1,0 +1,193 @@
+/**
+ * Collides the most promising requests of a large service as soon as they work, so that its first finding need not wait for the whole
+ * survey. The agenda tries them again with all that is known by then, so a preview can fail a sweep, but adds nothing to a pass.
+ */
+
+import { distinctBy } from '../../check/collections.ts';
+import type { ListedRequest } from '../serial-support.ts';
+import { collisionItem } from './kinds/collision.ts';
+import { proposeErrors } from './kinds/error-after-write.ts';
+import type { AgendaItem } from './kinds/kind.ts';
+import { subjectOf } from './kinds/kind.ts';
+import { Lab } from './lab/lab.ts';
+import { Moves, withValues } from './moves.ts';
+import { isUnguarded, type Meeting, meetingsOf, ranks } from './survey/pairs.ts';
+import { dataOf, Profiler, type Situation } from './survey/profiles.ts';
+import { hasStake, promiseOf, readsThenWrites } from './survey/promise.ts';
+import { SampledLogs } from './survey/sampled-logs.ts';
+import { ambientIn, othersIn, surveyedSystem } from './survey/surroundings.ts';
+import { RequestSurvey } from './survey/survey.ts';
+import type { TestedSystem } from './system.ts';
+
+/** A request with nothing at stake waits while so many others are sent once, in case one of them has. That costs less than its collisions. */
+const lookahead = 8;
+/** The most other writes that a request meets. */
+const rivalsMax = 4;
+/** So many reads are sent to show what is done for every request. */
+const readsMax = 6;
+
+export class Preview {
+  readonly lab: Lab;
+  readonly #logs = new SampledLogs();
+  readonly #profiler: Profiler;
+  readonly #moves: Moves;
+  readonly #survey: RequestSurvey;
+  /** Each write once, those that the sweep is about first. Otherwise, they keep the order of the scenario. */
+  readonly #writes: readonly ListedRequest[];
+  /** The selected writes that read and then write without protection. */
+  readonly #promising: ListedRequest[] = [];
+  readonly #proposed = new Set<string>();
+
+  constructor(given: TestedSystem, seed: string) {
+    const system = surveyedSystem(given, this.#logs);
+    const { requests } = system.support;
+    this.lab = new Lab(system, seed);
+    this.#profiler = new Profiler(system, this.lab);
+    this.#moves = new Moves(requests, system.scenario.workload.clients);
+    this.#survey = new RequestSurvey(this.#profiler, this.#moves);
+    const writes = requests.filter(({ isRead, isChosen }) => isChosen && !isRead);
+    this.#writes = distinctBy(
+      [...writes.filter(({ isSelected }) => isSelected), ...writes],
+      ({ signature }) => signature,
+    );
+  }
+
+  /** The entries for `ignore` that a failure file needs, as far as they are known. */
+  get ignore(): string[] {
+    return [...this.#profiler.system.ignore, ...ambientIn(this.#profiler)];
+  }
+
+  /** Learns the selected writes one by one, and yields the items in which the promising ones meet themselves. */
+  async *twins(): AsyncGenerator<AgendaItem> {
+    this.#profiler.system.announce('starting the system');
+    await this.#profiler.watchIdle();
+    const waiting: ListedRequest[] = [];
+    let waited = 0;
+    for await (const [request, situation] of this.#learn()) {
+      yield* this.#errorsOf(request);
+      const footprint = situation?.call.footprint ?? [];
+      if (readsThenWrites(footprint)) {
+        this.#promising.push(request);
+        if (hasStake(footprint)) yield* this.#twinsOf(request);
+        else waiting.push(request);
+      }
+      if (waiting.length > 0 && ++waited % lookahead === 0) yield* this.#twinsOf(waiting.shift()!);
+    }
+    for (const request of waiting) yield* this.#twinsOf(request);
+  }
+
+  /** Yields the items in which the promising writes meet other known writes that change what they have read. */
+  *pairs(): Generator<AgendaItem> {
+    const known = this.#writes
+      .flatMap(
+        (request) =>
+          this.#profiler.profiles
+            .get(request.name)
+            ?.situations.slice(0, 1)
+            .map((first) => ({ request, data: dataOf(first), promise: promiseOf(first.call.footprint) })) ??
+          [],
+      )
+      .sort((left, right) => right.promise - left.promise);
+    const met = new Set<string>();
+    for (const lead of known.filter(({ request }) => this.#promising.includes(request))) {
+      const rivals = known.filter((other) => other !== lead && isUnguarded(lead.data, other.data));
+      for (const rival of rivals.slice(0, rivalsMax)) {
+        const names = [lead, rival].map(({ request }) => request.name).sort();
+        if (met.has(names.join())) continue;
+        met.add(names.join());
+        yield* this.#collisionsIn(this.#meetingsOf(names).slice(0, 1));
+      }
+    }
+  }
+
+  /** Yields each selected write when it has been tried. One that is refused is tried again after the others, which it may need. */
+  async *#learn(): AsyncGenerator<readonly [ListedRequest, Situation | undefined]> {
+    const isMissing = ({ name, isSelected }: ListedRequest) =>
+      isSelected && !this.#profiler.profiles.has(name);
+    for (const request of this.#writes) {
+      if (request.isSelected) yield [request, await this.#survey.reach(request)];
+      else if (this.#writes.some(isMissing)) await this.#survey.reach(request);
+    }
+    for (const request of this.#writes.filter(isMissing)) yield [request, await this.#survey.reach(request)];
+  }
+
+  /** Sends a few reads from all over the scenario, unless that has been done. */
+  async #learnRoutine(): Promise<void> {
+    const reads = this.#profiler.system.support.requests.filter(({ isRead }) => isRead);
+    const step = Math.ceil(reads.length / readsMax);
+    for (const read of this.#proposed.size === 0 ? reads.filter((_, at) => at % step === 0) : [])
+      await this.#survey.reach(read);
+    this.#profiler.learnRoutine(false);
+  }
+
+  async *#errorsOf({ name }: ListedRequest): AsyncGenerator<AgendaItem> {
+    const items = () =>
+      proposeErrors({ profiler: this.#profiler }).flatMap(({ item }) => (item.name === name ? item : []));
+    if (items().length > 0) await this.#learnRoutine();
+    yield* this.#unlessProposed(items());
+  }
+
+  /** The simplest state comes first, since finding the others takes longer than a collision. */
+  async *#twinsOf({ name }: ListedRequest): AsyncGenerator<AgendaItem> {
+    const meetings = () => distinctBy(this.#meetingsOf([name]), variantOf);
+    await this.#learnRoutine();
+    yield* this.#collisionsIn(meetings());
+    await this.#survey.deepen(name);
+    yield* this.#collisionsIn(meetings());
+  }
+
+  /** The likely meetings of one request with itself, or of two with each other. */
+  #meetingsOf(names: readonly string[]): Meeting[] {
+    const profiles = new Map(names.map((name) => [name, this.#profiler.profiles.get(name)!]));
+    return meetingsOf({ ...this.#profiler, profiles }, this.#moves).filter(
+      ({ round, rank }) => rank < ranks.startUp && new Set(round.map(({ f }) => f)).size === names.length,
+    );
+  }
+
+  #collisionsIn(meetings: readonly Meeting[]): Generator<AgendaItem> {
+    return this.#unlessProposed(
+      meetings.map((meeting) =>
+        collisionItem({
+          ...subjectOf({ ...meeting, probes: [] }, this.#profiler),
+          share: 'likely',
+          isVariant: true,
+        }),
+      ),
+    );
+  }
+
+  /** Yields the items that are new. Each is judged by what is known when its turn comes, and tables that may be logs are left out. */
+  *#unlessProposed(items: readonly AgendaItem[]): Generator<AgendaItem> {
+    const ignored = ({ subject }: AgendaItem) => [
+      ...this.ignore,
+      ...(subject.round.length > 1 ? this.#logs.candidates : []),
+    ];
+    for (const item of items) {
+      const key = JSON.stringify(item.subject);
+      if (this.#proposed.has(key)) continue;
+      this.#proposed.add(key);
+      const search: AgendaItem['search'] = (context) =>
+        item.search({
+          ...context,
+          others: othersIn(this.#profiler),
+          system: {
+            ...context.system,
+            get ignore() {
+              return ignored(item);
+            },
+          },
+        });
+      yield { ...item, search };
+    }
+  }
+}
+
+/** Is equal for the meetings in one situation that agree on whether the same user sends both requests, and with the same values. */
+function variantOf({ round, situations }: Meeting): unknown {
+  const values = round.map((move) => withValues(move, { label: '' }).value);
+  return [
+    situations[0]!.walk,
+    distinctBy(round.map(({ client }) => client)).length,
+    distinctBy(values).length,
+  ];
+}
