@@ -32,7 +32,7 @@ export class Preview {
   readonly #profiler: Profiler;
   readonly #moves: Moves;
   readonly #survey: RequestSurvey;
-  /** Each write once, those that the sweep is about first. Otherwise, they keep the order of the scenario. */
+  /** The writes, those that the sweep is about first. Otherwise, they keep the order of the scenario. */
   readonly #writes: readonly ListedRequest[];
   /** The selected writes that read and then write without protection. */
   readonly #promising: ListedRequest[] = [];
@@ -46,10 +46,7 @@ export class Preview {
     this.#moves = new Moves(requests, system.scenario.workload.clients);
     this.#survey = new RequestSurvey(this.#profiler, this.#moves);
     const writes = requests.filter(({ isRead, isChosen }) => isChosen && !isRead);
-    this.#writes = distinctBy(
-      [...writes.filter(({ isSelected }) => isSelected), ...writes],
-      ({ signature }) => signature,
-    );
+    this.#writes = writes.toSorted((left, right) => Number(right.isSelected) - Number(left.isSelected));
   }
 
   /** The entries for `ignore` that a failure file needs, as far as they are known. */
@@ -68,7 +65,7 @@ export class Preview {
       const footprint = situation?.call.footprint ?? [];
       if (readsThenWrites(footprint)) {
         this.#promising.push(request);
-        if (hasStake(footprint)) yield* this.#twinsOf(request);
+        if (hasStake(footprint) && !this.#preparesOthers(request)) yield* this.#twinsOf(request);
         else waiting.push(request);
       }
       if (waiting.length > 0 && ++waited % lookahead === 0) yield* this.#twinsOf(waiting.shift()!);
@@ -78,15 +75,12 @@ export class Preview {
 
   /** Yields the items in which the promising writes meet other known writes that change what they have read. */
   *pairs(): Generator<AgendaItem> {
-    const known = this.#writes
-      .flatMap(
-        (request) =>
-          this.#profiler.profiles
-            .get(request.name)
-            ?.situations.slice(0, 1)
-            .map((first) => ({ request, data: dataOf(first), promise: promiseOf(first.call.footprint) })) ??
-          [],
-      )
+    const working = this.#writes.filter(({ name }) => this.#profiler.profiles.has(name));
+    const known = distinctBy([...this.#promising, ...working], ({ signature }) => signature)
+      .map((request) => {
+        const first = this.#profiler.profiles.get(request.name)!.situations[0]!;
+        return { request, data: dataOf(first), promise: promiseOf(first.call.footprint) };
+      })
       .sort((left, right) => right.promise - left.promise);
     const met = new Set<string>();
     for (const lead of known.filter(({ request }) => this.#promising.includes(request))) {
@@ -100,15 +94,23 @@ export class Preview {
     }
   }
 
+  /** Whether a request is an early step of some flow, whose last step has more at stake. */
+  #preparesOthers({ signature }: ListedRequest): boolean {
+    return this.#writes.some(({ predecessors }) =>
+      predecessors.some((f) => this.#moves.signatureOf({ f }) === signature),
+    );
+  }
+
   /** Yields each selected write when it has been tried. One that is refused is tried again after the others, which it may need. */
   async *#learn(): AsyncGenerator<readonly [ListedRequest, Situation | undefined]> {
-    const isMissing = ({ name, isSelected }: ListedRequest) =>
-      isSelected && !this.#profiler.profiles.has(name);
-    for (const request of this.#writes) {
-      if (request.isSelected) yield [request, await this.#survey.reach(request)];
-      else if (this.#writes.some(isMissing)) await this.#survey.reach(request);
+    const learnt = new Set<string>();
+    const isMissing = ({ signature, isSelected }: ListedRequest) => isSelected && !learnt.has(signature);
+    for (const request of [...this.#writes, ...this.#writes.filter(isMissing)]) {
+      if (learnt.has(request.signature) || !this.#writes.some(isMissing)) continue;
+      const situation = await this.#survey.reach(request);
+      if (situation !== undefined) learnt.add(request.signature);
+      if (request.isSelected) yield [request, situation];
     }
-    for (const request of this.#writes.filter(isMissing)) yield [request, await this.#survey.reach(request)];
   }
 
   /** Sends a few reads from all over the scenario, unless that has been done. */

@@ -8,6 +8,7 @@ import type { Violation } from '../../check/index.ts';
 import { testCheck } from '../../engine/run/driver.ts';
 import { causeOf } from '../../engine/run/judging/causes.ts';
 import type { Outcome } from '../../engine/run/outcome.ts';
+import { changedBy, intersect, isSql, writtenBy } from '../../engine/world/programs/footprints.ts';
 import type { Experiment } from './experiment.ts';
 import { sequenceOf } from './experiment.ts';
 import { FreshReferences } from './judge/references.ts';
@@ -19,7 +20,8 @@ import { WorldEnded } from './lab/bench.ts';
 import { Lab, unlessAbandoned } from './lab/lab.ts';
 import { Moves } from './moves.ts';
 import { Notes } from './notes.ts';
-import type { Observed } from './observation.ts';
+import type { Call, Observed } from './observation.ts';
+import { callsOf, isUnserved } from './observation.ts';
 import { notComparedIn, undecided } from './outcomes.ts';
 import { withResults } from './results.ts';
 import { experimentsInScript, isOutdatedTest } from './script.ts';
@@ -27,6 +29,11 @@ import type { TestedSystem } from './system.ts';
 import { openBench } from './system.ts';
 
 const probesMax = 60;
+const fewReads = 12;
+
+/** In such a scenario, not all reads are compared after each experiment, so a failure file has to name those that it needs. */
+export const hasManyReads = ({ support }: TestedSystem): boolean =>
+  support.requests.filter(({ isRead }) => isRead).length > fewReads;
 
 /** The experiment of a failure file, or those of a script. */
 export function experimentsOf(system: TestedSystem): Experiment[] {
@@ -75,7 +82,10 @@ export async function replayExperiments(
       const { seen } =
         experiment === experiments.at(-1) ? main : await playAfresh(system, seed, experiment, false);
       const judged =
-        seen && (await unlessAbandoned(judgeAfresh(system, seed, withChosenValues(experiment, seen), seen)));
+        seen &&
+        (await unlessAbandoned(
+          judgeAfresh(system, seed, ...withoutRemoteProbes(withChosenValues(experiment, seen), seen, system)),
+        ));
       if (judged === undefined)
         return undecided(outcome, 'another check fails when the requests are sent one at a time');
       judgements.push(judged);
@@ -135,6 +145,33 @@ const judgeAfresh = (
       notes: new Notes(),
     }),
   );
+
+/** Leaves out the last probes of a failure file if they have only queried tables that nothing has written, so that serial runs need not send them. */
+function withoutRemoteProbes(
+  experiment: Experiment,
+  seen: Observed,
+  system: TestedSystem,
+): [Experiment, Observed] {
+  const named = system.scenario.workload.experiment?.probes;
+  // A worker may store something for each read, such as a line of a log.
+  if (named === undefined || !hasManyReads(system) || changedBy(seen.background.filter(isSql)).length > 0)
+    return [experiment, seen];
+  const written = [
+    ...seen.changes.map(({ place }) => place),
+    ...callsOf(seen).flatMap(({ footprint }) => writtenBy(footprint)),
+  ];
+  const isRemote = (probe: Call) =>
+    !isUnserved(probe) &&
+    probe.footprint.length > 0 &&
+    probe.footprint.every(
+      (access) => isSql(access) && access.writes.length === 0 && !intersect(access.reads, written),
+    );
+  const count = Math.max(named.length, seen.probes.findLastIndex((probe) => !isRemote(probe)) + 1);
+  return [
+    { ...experiment, probes: experiment.probes.slice(0, count) },
+    { ...seen, probes: seen.probes.slice(0, count) },
+  ];
+}
 
 /** A script may leave the choice of some values to its clients. */
 const withChosenValues = (experiment: Experiment, { calls }: Observed): Experiment => ({

@@ -29,7 +29,7 @@ import { Notes } from './notes.ts';
 import { countsOf, notComparedIn, onlyKinds, totalOf, totalTally, undecided } from './outcomes.ts';
 import { needsPremise, sendInTurn } from './premise.ts';
 import { Preview } from './preview.ts';
-import { experimentsOf, problemWith, replayExperiments } from './replay.ts';
+import { experimentsOf, hasManyReads, problemWith, replayExperiments } from './replay.ts';
 import type { Omission, OneAtATime } from './results.ts';
 import { withResults } from './results.ts';
 import { scriptListing } from './script.ts';
@@ -416,6 +416,7 @@ class RaceRun {
     // The listed reads follow most experiments anyway, and only a crash may be due to one of them.
     const needed = probes.filter(
       (probe) =>
+        hasManyReads(this.#system) ||
         replicaOf(probe) !== undefined ||
         requests.every(({ name }) => name !== probe.f) ||
         (check === 'no-uncaught-error' && rest.round.length < 2),
