@@ -2,6 +2,7 @@
 import type { Problem } from '../../engine/scenario/problem.ts';
 import { isAboutStep } from '../../init/draft/choose-migrations.ts';
 import type { LearntRequest } from '../../init/learn/knowledge.ts';
+import type { Database } from '../../init/reading/environment.ts';
 import { guesses } from '../../web/guesses.ts';
 import { type ServiceRoute, titleOf } from '../../web/routes/route.ts';
 
@@ -23,6 +24,16 @@ export const hasFailedMigration = (problems: readonly Problem[], steps: readonly
       steps.some((step) => isAboutStep(problem, step)) &&
       !problem.notes?.some((line) => line.includes('Cannot find ')),
   );
+
+/** One piece of advice for each script, even if its server has become several machines. */
+export function shellScriptAdvice(databases: readonly Database[]): string[] {
+  return [...new Set(databases.flatMap(({ shellScripts = [] }) => shellScripts))].map((script) => {
+    const names = databases
+      .filter(({ shellScripts }) => shellScripts?.includes(script))
+      .map(({ name }) => name);
+    return `the shell script ${script} is not run. If it does more than create databases and their owners, copy its SQL into a file, and add "- ${script.replace(/sh$/, 'sql')}" under "init" of ${names.join(' or ')}`;
+  });
+}
 
 /** Whether an update has only been accepted with nothing to update. */
 export function isEmptyUpdate(

@@ -23,7 +23,7 @@ import { defaultScenario } from '../../sweep/load/scenario-files.ts';
 import { isWrite } from '../../web/routes/route.ts';
 import { type ExitCode, exitCodes } from '../exit.ts';
 import type { Terminal } from '../terminal/terminal.ts';
-import { hasFailedMigration } from './advice.ts';
+import { hasFailedMigration, shellScriptAdvice } from './advice.ts';
 import { summaryOf } from './summary.ts';
 
 /** Where lines cannot be rewritten, progress is shown this often. */
@@ -68,8 +68,16 @@ export async function initService(
   const learnt = await learnService(draft, options, listenerOn(terminal));
   if ('problems' in learnt) {
     print(`Fix the error below, in the project or in ${file}, and try again.`);
-    if (hasFailedMigration(learnt.problems, draft.project?.databases.flatMap(({ init }) => init) ?? []))
+    const databases = draft.project?.databases ?? [];
+    if (
+      hasFailedMigration(
+        learnt.problems,
+        databases.flatMap(({ init }) => init),
+      )
+    ) {
       print('If the service creates its own tables, delete the "init" of its database.');
+      for (const line of shellScriptAdvice(databases)) print(`${palette.doubt('?')} ${line}`);
+    }
     throw badScenarios(learnt.problems);
   }
   const { trial, coverage, workload, isLate } = learnt;

@@ -20,7 +20,7 @@ import { guesses } from '../../web/guesses.ts';
 import { asRequest, asWritten } from '../../web/http/requests/local-steps.ts';
 import { isWrite, titleOf } from '../../web/routes/route.ts';
 import type { Terminal } from '../terminal/terminal.ts';
-import { isEmptyUpdate, rateLimitAdvice } from './advice.ts';
+import { isEmptyUpdate, rateLimitAdvice, shellScriptAdvice } from './advice.ts';
 import { companionLines, missingHostLines } from './other-services.ts';
 
 /** About this many left-out routes are shown with their responses. */
@@ -46,6 +46,7 @@ export function summaryOf(
   const worker =
     Object.values(machines).filter(({ run }) => run !== undefined).length === 1 && workerScript();
   const gaps = [
+    ...shellScriptAdvice(project?.databases ?? []),
     ...(worker
       ? [
           `the script "${worker}" is not started. To test its jobs, add a machine with "run: npm run ${worker}"`,

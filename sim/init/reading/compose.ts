@@ -1,11 +1,10 @@
 /** What a Compose file and the example of a `.env` say about a project. */
 import { readdirSync, readFileSync } from 'node:fs';
-import { basename, dirname, resolve } from 'node:path';
+import { basename, dirname } from 'node:path';
 import { parseEnv } from 'node:util';
-import { parse } from 'yaml';
 import { joinPath, relativePath } from '../../platform/paths.ts';
-import { UsageError } from '../../platform/usage-error.ts';
 import { guesses } from '../../web/guesses.ts';
+import { composeFileIn, readComposeFile } from './compose-file.ts';
 import { type EnvironmentVariables, enclosingFolders, isFile } from './scripts.ts';
 
 export interface Container {
@@ -20,11 +19,12 @@ export interface Container {
 interface WrittenContainer {
   readonly image?: string;
   readonly build?: unknown;
-  readonly environment?: readonly string[] | Readonly<Record<string, unknown>>;
-  readonly volumes?: readonly (string | { readonly source?: string; readonly target?: string })[];
+  readonly environment: Readonly<Record<string, unknown>>;
+  readonly volumes: readonly string[];
 }
 
-export const composeFiles = ['compose.yaml', 'compose.yml', 'docker-compose.yaml', 'docker-compose.yml'];
+/** The image of Postgres runs the scripts in this folder, in the order of their names. */
+export const initFolder = '/docker-entrypoint-initdb.d';
 
 /** The working directory, and the root of its workspace. */
 const projectFolders = (): string[] =>
@@ -47,60 +47,43 @@ export function exampleVariables(): EnvironmentVariables {
  * @throws UsageError the file is no YAML
  */
 export function readContainers(known: EnvironmentVariables): Container[] {
-  const file = projectFolders()
-    .flatMap((folder) => composeFiles.map((name) => joinPath(folder, name)))
-    .find(isFile);
+  const file = projectFolders().map(composeFileIn).find(Boolean);
   if (file === undefined) return [];
-  const folder = dirname(file);
   // The Compose file of a workspace also builds its other packages. Skip those.
   const isOther = ({ build }: WrittenContainer) =>
-    build !== undefined && folder !== '.' && !JSON.stringify(build).includes(basename(process.cwd()));
-  return Object.entries(readServices(file)).flatMap(([name, written]) =>
-    isOther(written ?? {}) ? [] : containerOf(name, written ?? {}, folder, known),
+    build !== undefined && dirname(file) !== '.' && !JSON.stringify(build).includes(basename(process.cwd()));
+  return Object.entries(readComposeFile(file)).flatMap(([name, written]) =>
+    isOther(written) ? [] : containerOf(name, written, known),
   );
 }
 
-export function containerOf(
-  name: string,
-  written: WrittenContainer,
-  folder: string,
-  known: EnvironmentVariables,
-): Container {
-  const { image = '', build, environment, volumes } = written;
-  const initScripts = (volumes ?? [])
-    .map((volume) => (typeof volume === 'string' ? volume.split(':') : [volume.source, volume.target]))
-    .flatMap(([source, target]) =>
-      source && target?.startsWith('/docker-entrypoint-initdb.d')
-        ? relativePath('.', resolve(folder, source))
-        : [],
-    );
+export function containerOf(name: string, written: WrittenContainer, known: EnvironmentVariables): Container {
+  const { image = '', build, environment } = written;
   return {
     name,
-    image: build === undefined ? image : '',
-    env: interpolated(entriesIn(environment), known),
-    initScripts,
+    image: build === undefined ? filledIn(String(image), known) : '',
+    env: interpolated(Object.entries(environment), known),
+    initScripts: mountsOf(written, known)
+      .filter(({ target }) => target.startsWith(initFolder))
+      .map(({ source }) => relativePath('.', source)),
   };
 }
 
-export function readServices(file: string): Readonly<Record<string, WrittenContainer | null>> {
-  try {
-    return parse(readFileSync(file, 'utf8'), { merge: true, logLevel: 'error' })?.services ?? {};
-  } catch (error) {
-    throw new UsageError(`${file} could not be read: ${(error as Error).message.split(':\n')[0]}`);
-  }
+/** The files and folders that are mounted, in the order of their targets. Of several with one target, the last counts. */
+export function mountsOf(
+  { volumes }: WrittenContainer,
+  known: EnvironmentVariables,
+): { source: string; target: string }[] {
+  const sources = new Map<string, string>();
+  for (const [source, target] of volumes.map((volume) => filledIn(volume, known).split(':')))
+    if (target && /^[./]/.test(source!)) sources.set(target, source!);
+  return [...sources.keys()].sort().map((target) => ({ source: sources.get(target)!, target }));
 }
 
-/** Compose takes variables as a map, or as a list of assignments. */
-export const entriesIn = (written: WrittenContainer['environment']): [string, unknown?][] =>
-  Array.isArray(written)
-    ? written.map((line) => String(line).split(/=(.*)/s, 2) as [string, string?])
-    : Object.entries(written ?? {});
-
-/** Replaces `$NAME`, `${NAME}` and `${NAME:-default}`. */
+/** Replaces `$NAME`, `${NAME}` and `${NAME:-default}`. `$$` stands for a dollar sign. */
 export const filledIn = (text: string, known: EnvironmentVariables): string =>
-  text.replace(
-    /\$\{(\w+)(?::?-([^}]*)|:?\?[^}]*)?\}|\$([A-Z_]\w*)/g,
-    (_, name, fallback, bare) => known[name ?? bare] || (fallback ?? ''),
+  text.replace(/\$\$|\$\{(\w+)(?::?-([^}]*)|:?\?[^}]*)?\}|\$([A-Z_]\w*)/g, (whole, name, fallback, bare) =>
+    whole === '$$' ? '$' : known[name ?? bare] || (fallback ?? ''),
   );
 
 /** A variable without a value takes the known one. */

@@ -1,7 +1,8 @@
 /** Finds out which databases a project uses, and what prepares them. */
 
 import { existsSync, readdirSync, statSync } from 'node:fs';
-import { foldersBelow, manifestIn } from '../../programs/commands/files.ts';
+import { joinPath } from '../../platform/paths.ts';
+import { foldersBelow, isFile, isFolder, manifestIn } from '../../programs/commands/files.ts';
 import { guesses } from '../../web/guesses.ts';
 import type { Code } from './code.ts';
 import type { Container } from './compose.ts';
@@ -16,7 +17,7 @@ import {
 
 const signs = {
   postgres: {
-    image: /postgres(?!t)|postgis|timescale/,
+    image: /postgres(?!t)|postgis|pgvector|timescale/,
     client:
       /^(pg|pg-promise|postgres|slonik|@prisma\/adapter-pg|@mikro-orm\/postgresql|drizzle-orm\/(node-postgres|postgres-js))$/,
   },
@@ -39,8 +40,7 @@ export const mappers = [
 /** The database that an image runs, unless it is only a tool for one. */
 export const serviceOfImage = (image: string): Database['service'] | undefined =>
   (['postgres', 'redis'] as const).find(
-    (service) =>
-      signs[service].image.test(image.replace('pgvector', 'postgres')) && !/exporter|backup/.test(image),
+    (service) => signs[service].image.test(image) && !/exporter|backup/.test(image),
   );
 
 export function findDatabases(
@@ -51,8 +51,8 @@ export function findDatabases(
   const mapsToPostgres =
     mappers.some((name) => code.packages.has(name)) && installed('pg/package.json') !== undefined;
   return (['postgres', 'redis'] as const).flatMap((service): Database[] => {
-    const { image, client } = signs[service];
-    const container = containers.find((candidate) => image.test(candidate.image));
+    const { client } = signs[service];
+    const container = containers.find(({ image }) => serviceOfImage(image) === service);
     // Frameworks load client libraries on their own, so these may only show up in package.json and in the variables.
     const hasAddress = Object.entries(env).some(([name, value]) =>
       [`${service} url`, `${service} host`].includes(settingOf(name, value) ?? ''),
@@ -66,7 +66,10 @@ export function findDatabases(
     if (service === 'redis') return [{ ...usualDatabases.redis, ...(name && { name }) }];
     const login = loginOf({ ...env, ...container?.env }, code);
     const [init = [], ...alternatives] = preparations(container);
-    return [{ name: name ?? usualDatabases.postgres.name, service, ...login, init, alternatives }];
+    const shellScripts = shellScriptsOf(container);
+    return [
+      { name: name ?? usualDatabases.postgres.name, service, ...login, init, alternatives, shellScripts },
+    ];
   });
 }
 
@@ -100,6 +103,18 @@ export function preparations(container: Container | undefined): string[][] {
   ];
   return migrations.flatMap((steps) => [...seeds.filter(isNew).map((seed) => [...steps, seed]), steps]);
 }
+
+/** The file at a path, or the files directly inside it, that have an ending. */
+export function scriptsAt(path: string, ending: '.sql' | '.sh'): string[] {
+  const files = isFolder(path) ? readdirSync(path).map((name) => joinPath(path, name)) : [path];
+  return files
+    .filter((file) => file.endsWith(ending) && isFile(file))
+    .sort()
+    .map(asRelative);
+}
+
+export const shellScriptsOf = (container: Pick<Container, 'initScripts'> | undefined): string[] =>
+  (container?.initScripts ?? []).flatMap((path) => scriptsAt(path, '.sh'));
 
 function hasSql(path: string): boolean {
   if (!existsSync(path)) return false;

@@ -13,6 +13,8 @@ export interface Database {
   readonly init: readonly string[];
   /** What to try in place of `init` if that fails, the likeliest first. */
   readonly alternatives?: readonly (readonly string[])[];
+  /** The shell scripts that its container runs when it first starts. They need psql, which is not simulated. */
+  readonly shellScripts?: readonly string[];
   /** The first guess for `init`, if it did not work. */
   readonly rejected?: readonly string[];
   /** Whether the scenario gives it `engine: embedded`. */

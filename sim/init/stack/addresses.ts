@@ -30,6 +30,12 @@ const stemsOf = (name: string): string[] =>
 export const isNamedAfter = (text: string, name: string): boolean =>
   stemsOf(name).every((stem) => stemsOf(text).includes(stem));
 
+/** `PAYMENTS_SERVICE_URL` is the address of `payments`, but `PAYMENTS_PROVIDER_URL` is not. */
+function isAddressOf(variable: string, name: string): boolean {
+  const subject = stemsOf(variable).filter((word) => word !== 'base' && !guesses.addressVariable.test(word));
+  return isNamedAfter(variable, name) && subject.every((word) => stemsOf(name).includes(word));
+}
+
 /**
  * @param services by the names of their machines
  * @param caller the machine that has these variables
@@ -47,12 +53,19 @@ export function linksIn(
     const ofPort = variable.replace(/HOST\w*$/, 'PORT');
     const asked = Number(written ?? env[ofPort]) || undefined;
     const reached = [...services].filter(([, service]) => isAt(service, host, asked));
-    // If ports do not settle which service is meant, the name of the variable does.
-    const unplaced = [...services].filter(([, { ports }]) => isLocalHost(host) && ports.size === 0);
+    const mayBeAny =
+      isLocalHost(host) && /^((http|ws)s?:|$)/.test(scheme) && !guesses.mailHost.test(variable);
+    // Ports are often set where we do not look, and several services may fall back on the same one. Then the variable's name decides.
     const [to, service] =
-      [...reached, ...unplaced].find(([name]) => isNamedAfter(variable, name)) ?? reached[0] ?? [];
+      reached.find(([name]) => isNamedAfter(variable, name)) ??
+      reached.find(([name]) => name !== caller && reached.length === 1) ??
+      [...services].find(([name]) => mayBeAny && isAddressOf(variable, name)) ??
+      reached.find(([name]) => name === caller) ??
+      reached[0] ??
+      [];
     if (to === undefined || (to === caller && isLocalHost(host))) return [];
-    const port = (isLocalHost(host) && service!.ports.get(asked ?? 80)) || asked;
+    const { ports } = service!;
+    const port = isLocalHost(host) ? (ports.get(asked ?? 80) ?? [...ports.values()][0] ?? asked) : asked;
     const hasPort = written !== undefined || (asked === undefined && port !== undefined);
     const address = `${scheme}${to}${hasPort ? `:${port}` : ''}${path}`;
     return {

@@ -1,16 +1,10 @@
 /** The services of the Compose file in the working directory, with their images. */
 import { posix } from 'node:path';
 import { joinPath } from '../../platform/paths.ts';
-import { isFile, textIn } from '../../programs/commands/files.ts';
+import { textIn } from '../../programs/commands/files.ts';
 import type { Untyped } from '../../sandbox/modules/node-internals.ts';
-import {
-  composeFiles,
-  containerOf,
-  entriesIn,
-  filledIn,
-  interpolated,
-  readServices,
-} from '../reading/compose.ts';
+import { containerOf, filledIn, initFolder, interpolated, mountsOf } from '../reading/compose.ts';
+import { composeFileIn, listOf, readComposeFile } from '../reading/compose-file.ts';
 import type { EnvironmentVariables } from '../reading/scripts.ts';
 import { builtImage, type ContainerImage, originIn, publishedImage, shellLine } from './dockerfile.ts';
 import type { Addressee } from './member.ts';
@@ -31,77 +25,50 @@ export interface ComposeService extends Addressee, ContainerImage {
 
 /** @throws UsageError the file is no YAML */
 export function readComposeServices(): ComposeService[] {
-  const file = composeFiles.find(isFile);
+  const file = composeFileIn('.');
   if (file === undefined) return [];
-  const all: Record<string, Untyped> = {};
-  for (const path of [file, file.replace('.', '.override.')].filter(isFile))
-    for (const [name, written] of Object.entries(readServices(path))) all[name] = merged(all[name], written);
+  const all = readComposeFile(file);
   const known = variablesInFolder('.');
   return Object.entries(all).map(([name, written]) => ({
-    ...serviceOf(name, merged(baseOf(written, all), written), known),
+    ...serviceOf(name, written, known),
     isAwaited: Object.values(all).some(
-      (other) => other.depends_on?.[name]?.condition === 'service_completed_successfully',
+      (other) => other.depends_on[name]?.condition === 'service_completed_successfully',
     ),
   }));
 }
-
-function baseOf({ extends: base }: Untyped, all: Untyped): Untyped {
-  const services = base?.file === undefined ? all : isFile(base.file) ? readServices(base.file) : {};
-  return services[base?.service ?? base];
-}
-
-const listOf = (value: unknown): Untyped[] => [value ?? []].flat().filter(Boolean);
-
-const buildOf = (written: Untyped) =>
-  typeof written?.build === 'string' ? { context: written.build } : written?.build;
-
-const merged = (base: Untyped, written: Untyped): Untyped => ({
-  ...base,
-  ...written,
-  build: (base?.build ?? written?.build) && { ...buildOf(base), ...buildOf(written) },
-  environment: Object.fromEntries([...entriesIn(base?.environment), ...entriesIn(written?.environment)]),
-  ...Object.fromEntries(
-    ['ports', 'volumes', 'env_file'].map((key) => [key, [...listOf(base?.[key]), ...listOf(written?.[key])]]),
-  ),
-});
 
 function serviceOf(
   name: string,
   written: Untyped,
   known: EnvironmentVariables,
 ): Omit<ComposeService, 'isAwaited'> {
-  // `$$` stands for a dollar sign that is meant for the container.
-  const filled = (value: unknown) =>
-    String(value)
-      .split('$$')
-      .map((part) => filledIn(part, { PWD: '.', ...known }))
-      .join('$');
+  const filled = (value: unknown) => filledIn(String(value), { PWD: '.', ...known });
   const lineOf = (command: unknown) =>
     shellLine(Array.isArray(command) ? command.map(filled) : filled(command));
   const { build, entrypoint, command, depends_on: awaited } = written;
-  const context = filled(build?.context ?? '.');
+  const context = filled(build?.context ?? build?.defaultContext ?? '.');
   const dockerfile = joinPath(context, filled(build?.dockerfile ?? 'Dockerfile'));
   const image = build
     ? builtImage(build.dockerfile_inline ?? textIn(dockerfile), {
         context,
         target: build.target && filled(build.target),
-        args: interpolated(entriesIn(build.args), known),
+        args: interpolated(Object.entries(build.args), known),
       })
     : publishedImage(filled(written.image ?? ''));
-  const mounts = listOf(written.volumes)
-    .map((volume) => filled(volume.target ? `${volume.source}:${volume.target}` : volume).split(':'))
-    .filter(([source, target]) => source!.startsWith('.') && target);
-  const envFiles = listOf(written.env_file).map((file) => joinPath(filled(file.path ?? file)));
+  // A mount hides what the mounts above it have at its target.
+  const mounts = mountsOf(written, known).toReversed();
+  const envFiles = listOf(written.env_file).map((file) => joinPath(filled(file)));
   const ofFiles = envFiles.flatMap((file) => [`${file}.example`, file]).map(variablesInFile);
-  const { env, initScripts } = containerOf(name, written, '.', known);
+  const { env, initScripts } = containerOf(name, written, known);
   const aliases = Object.values<Untyped>(written.networks ?? {}).flatMap((network) =>
     listOf(network?.aliases),
   );
   const ports = listOf(written.ports)
-    .map((port) => filled(port.target ? `${port.published}:${port.target}` : port).split(':'))
+    .map((port) => filled(port).split(':'))
     .map((parts) => parts.map((part) => Number.parseInt(part, 10)));
   return {
-    ...{ name, envFiles, initScripts },
+    ...{ name, envFiles },
+    initScripts: [...image.originsOf(initFolder).sort(), ...initScripts],
     hosts: listOf([name, written.container_name, written.hostname, ...aliases]).map(filled),
     ports: new Map(ports.map((parts) => [parts.at(-2) || 0, parts.at(-1)!])),
     base: image.base,
@@ -110,11 +77,11 @@ function serviceOf(
     command: command ? lineOf(command) : entrypoint ? '' : image.command,
     env: Object.assign({}, image.env, ...ofFiles, env),
     originsOf: (path) => [
-      ...mounts.flatMap(([source, target]) => originIn(source!, target!, path)),
+      ...mounts.flatMap(({ source, target }) => originIn(source, target, path)),
       ...image.originsOf(path),
     ],
     buildFolders: build ? [posix.dirname(dockerfile), joinPath(context, '.')] : [],
-    dependencies: Array.isArray(awaited) ? awaited : Object.keys(awaited ?? {}),
+    dependencies: Object.keys(awaited),
     hasProfile: listOf(written.profiles).length > 0,
   };
 }

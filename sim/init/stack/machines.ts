@@ -1,4 +1,5 @@
 /** Drafts the machines of a stack: one for each service and each database, with variables that lead from one to another. */
+import { shellScriptsOf } from '../reading/databases.ts';
 import {
   type Database,
   environmentOf,
@@ -111,7 +112,14 @@ function draftDatabases(
       .filter((other) => !owners.some((use) => use.member === other));
     const [init = [], ...alternatives] =
       service === 'postgres' ? preparationsFor(owners, tasks, strangers) : [];
-    databases.set(key, { name, service, ...login, init, alternatives });
+    databases.set(key, {
+      name,
+      service,
+      ...login,
+      init,
+      alternatives,
+      shellScripts: shellScriptsOf(container),
+    });
   }
   return databases;
 }
@@ -134,7 +142,8 @@ function programFor(
     ),
   );
   const port =
-    all.flatMap((other) => other.links).find(({ to }) => to === machine)?.port ?? [...ports.values()][0];
+    all.flatMap((other) => other.links).find((link) => link.to === machine && link.port)?.port ??
+    [...ports.values()][0];
   const given = {
     ...(port && mentions(code, 'PORT') && { PORT: String(port) }),
     ...variablesWhere(program.env, (name, value) => !settingOf(name, value) || mentions(code, name)),

@@ -1,11 +1,9 @@
 /** Finds out what creates the tables in one of the databases of a stack. */
-import { readdirSync } from 'node:fs';
 import { isCommand } from '../../engine/scenario/machines/command.ts';
-import { joinPath } from '../../platform/paths.ts';
-import { foldersBelow, isFile, isFolder, textIn } from '../../programs/commands/files.ts';
+import { foldersBelow, textIn } from '../../programs/commands/files.ts';
 import { connectedDatabases, partForDatabase } from '../../programs/databases/sql-migrations.ts';
 import { guesses } from '../../web/guesses.ts';
-import { preparations } from '../reading/databases.ts';
+import { preparations, scriptsAt } from '../reading/databases.ts';
 import { asRelative, migrationCommands, readManifest, runnable } from '../reading/scripts.ts';
 import { isNamedAfter } from './addresses.ts';
 import { type DatabaseUse, firstLogin } from './connections.ts';
@@ -29,7 +27,7 @@ export function preparationsFor(
   const isMounted = (step: string) =>
     (uses[0]!.container?.initScripts ?? [])
       .map(asRelative)
-      .some((path) => path.startsWith(step) || step.startsWith(path));
+      .some((path) => `${path}/`.startsWith(`${step}/`) || step.startsWith(`${path}/`));
   const isOfStranger = (step: string) => strangers.some(({ folder }) => step.startsWith(`./${folder}/`));
   const waysIn = (folder: string) =>
     within(folder, () => preparations(undefined)).map((steps) =>
@@ -59,25 +57,16 @@ export const migrationsIn = (folder: string): string[] =>
     folder === '.' ? command : shellLine(['sh', '-c', fromFolder(folder, command)]),
   );
 
-/** Tasks that wait for other tasks come last, as a seed does. */
+/** Each task comes after those that it waits for, as a seed comes after a migration. */
 function inOrder(tasks: readonly StackMember[]): StackMember[] {
-  const waits = ({ dependencies }: StackMember) =>
-    Number(tasks.some(({ name }) => dependencies.includes(name)));
-  return tasks.toSorted((left, right) => waits(left) - waits(right));
+  const next = tasks.find(({ dependencies }) => !tasks.some(({ name }) => dependencies.includes(name)));
+  return next === undefined ? [...tasks] : [next, ...inOrder(tasks.filter((task) => task !== next))];
 }
 
 const commandOf = ({ program: { run, args } }: StackMember): string =>
   args.length === 0 ? run : `${isCommand(run) ? run : shellLine(['node', run])} ${shellLine(args)}`;
 
-const sqlFilesAt = (path: string): string[] =>
-  (isFolder(path)
-    ? readdirSync(path)
-        .sort()
-        .map((name) => joinPath(path, name))
-    : [path]
-  )
-    .filter((file) => file.endsWith('.sql') && isFile(file))
-    .map(asRelative);
+const sqlFilesAt = (path: string): string[] => scriptsAt(path, '.sql');
 
 /** A server runs its scripts in its first database, unless they connect to another. Each machine creates its database by itself. */
 function mountedScripts({ container, login: { database } }: DatabaseUse): string[] {

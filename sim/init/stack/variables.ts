@@ -13,7 +13,8 @@ import type { EnvironmentVariables } from '../reading/scripts.ts';
 import { mentions, variablesWhere } from './member.ts';
 
 /** A host without a domain, perhaps with a scheme, a port, and a path that is too plain to be a token. */
-const localAddress = /^(\w+:\/\/)?([\w-]+|127\.0\.0\.1)(:\d+)?(\/([a-z-]{0,15}|v?\d))*$/;
+const localAddress =
+  /^(\w+:\/\/)?([\w-]+|127\.0\.0\.1|0\.0\.0\.0|host\.docker\.internal)(:\d+)?(\/([a-z-]{0,15}|v?\d))*$/;
 
 const databaseUrl =
   /^((?:postgres(?:ql)?|rediss?):\/\/)(?:([\w-]*).*@)?([\w.-]*)((?::\d+)?(?:\/[\w-]*)?(?:\?schema=\w+)?)/;
@@ -58,14 +59,16 @@ export function withheldIn(file: string): string[] {
   return Object.keys(writtenIn(file)).filter((name) => !(name in repeated));
 }
 
-/** From the example of a `.env` in a folder, and from `.env` itself. */
+/** From the example of a `.env` in a folder, from `.env` itself, and from the files that override it during development. */
 export function variablesInFolder(folder: string): EnvironmentVariables {
   const example = readdirSync(folder)
     .sort()
     .find((name) => guesses.exampleFile.test(name) && isFile(joinPath(folder, name)));
   return Object.assign(
     {},
-    ...[example ?? [], '.env'].flat().map((name) => variablesInFile(joinPath(folder, name))),
+    ...[example ?? [], '.env', '.env.development', '.env.local']
+      .flat()
+      .map((name) => variablesInFile(joinPath(folder, name))),
   );
 }
 

@@ -1,5 +1,6 @@
 /** The machines that are drafted for a project with several services. No program is started. */
 import { describe, expect, test } from 'vitest';
+import { shellScriptAdvice } from '../../../sim/cli/init/advice.ts';
 import { machineName } from '../../../sim/init/reading/machine-names.ts';
 import { programsOf } from '../../../sim/init/reading/project.ts';
 import { readStack } from '../../../sim/init/stack/machines.ts';
@@ -26,6 +27,7 @@ async function drafted(files: Files, wanted?: string) {
     front: project.program.name,
     programs: byName(programsOf(project)),
     inits: Object.fromEntries(project.databases.map(({ name, init }) => [name, init])),
+    advice: shellScriptAdvice(project.databases),
     omitted: project.omitted.map(({ name }) => name),
   };
 }
@@ -70,6 +72,19 @@ describe('the program of a container', () => {
   test('may be changed by the override file', async () => {
     const files = { 'compose.override.yaml': 'services: { stock: { command: node stock.js --fast } }' };
     expect((await composed({}, files)).programs.stock!.args).toEqual(['--fast']);
+  });
+
+  test('may be in an included file, whose paths start from its own folder', async () => {
+    const { programs } = await drafted({
+      ...{ ...stock, 'shop.js': server(), 'apps/stock/local.env': 'SHOP=http://shop:3000' },
+      'compose.yaml': JSON.stringify({
+        include: ['apps/stock/compose.yaml'],
+        services: { shop: node('shop') },
+      }),
+      'apps/stock/compose.yaml':
+        'services: { stock: { build: ., command: npm run go, env_file: local.env } }',
+    });
+    expect(programs.stock).toMatchObject({ folder: 'apps/stock', env: { SHOP: 'http://shop:3000' } });
   });
 
   test('is left out unless it is a Node service of the project that always runs', async () => {
@@ -198,6 +213,21 @@ describe('databases', () => {
     });
   });
 
+  test('a server that is built runs the scripts that its Dockerfile copies', async () => {
+    const files = {
+      'pg/Dockerfile': 'FROM postgres\nCOPY a.sql /docker-entrypoint-initdb.d/',
+      'pg/a.sql': '',
+    };
+    expect((await composed({ pg: { build: 'pg' } }, { ...code, ...files })).inits).toEqual({
+      pg: ['./pg/a.sql'],
+    });
+  });
+
+  test('a shell script is named once, with the machines that may need its SQL', async () => {
+    const { advice } = await composed(onOneServer, { ...code, 'sql/up.sh': '' });
+    expect(advice).toEqual([expect.stringMatching(/sql\/up\.sh.*sql\/up\.sql.*shop-db.*stock-db/)]);
+  });
+
   test("one for the project's own tests gets no machine", async () => {
     const files = { 'shop.js': `${withPostgres} process.env.TEST_DB_URL ?? 'postgres://pg/other'` };
     expect((await composed(onOneServer, files)).inits).toEqual({ pg: [] });
@@ -225,13 +255,14 @@ describe('databases', () => {
 
   test('containers that run once prepare their database, in order', async () => {
     const tasks = {
+      'seed-more': node('more', { ...at('pg/stock'), depends_on: ['seed'] }),
       seed: node('fill', { ...at('pg/stock'), depends_on: ['migrate'] }),
       migrate: node('up', at('pg/stock')),
     };
-    const files = { 'up.js': `require('pg')`, 'fill.js': `require('pg')` };
+    const files = { 'up.js': `require('pg')`, 'fill.js': `require('pg')`, 'more.js': `require('pg')` };
     expect((await composed({ ...onOneServer, ...tasks }, { ...code, ...files })).inits).toEqual({
       'shop-db': [],
-      'stock-db': ['./up.js', './fill.js'],
+      'stock-db': ['./up.js', './fill.js', './more.js'],
     });
   });
 
@@ -272,11 +303,24 @@ describe('a workspace', () => {
     ['its variable', 'NEXT=http://localhost:81/api', server(), 'PORT=81', { NEXT: 'http://stock:81/api' }],
     ['its code', 'NEXT_HOST=localhost\nNEXT_PORT=81', 'app.listen(81)', '', { NEXT_HOST: 'stock' }],
     ['its name', 'STOCK_URL=http://localhost:81', 'app.listen(config)', '', { STOCK_URL: 'http://stock:81' }],
+    [
+      'another name of this computer',
+      'NEXT=http://0.0.0.0:81',
+      server(),
+      'PORT=81',
+      { NEXT: 'http://stock:81' },
+    ],
     ['a default of the caller', '', 'const port = 82; app.listen(port)', '', { OTHER: 'http://stock:82' }],
   ])('finds a service on localhost by %s', async (_, ofShop, code, ofStock, expected) => {
     const shop = member('shop', server(`process.env.OTHER || 'http://localhost:82'`), ofShop);
     const { programs } = await drafted({ ...listed, ...shop, ...member('stock', code, ofStock) });
     expect(programs.shop!.env).toMatchObject(expected);
+  });
+
+  test('reads the addresses in .env.local', async () => {
+    const files = { ...member('shop', server()), 'parts/shop/.env.local': 'NEXT=http://localhost:81' };
+    const { programs } = await drafted({ ...listed, ...files, ...member('stock', 'app.listen(81)') });
+    expect(programs.shop!.env).toMatchObject({ NEXT: 'http://stock:81' });
   });
 
   test('is no stack if its root has a service of its own', async () => {
