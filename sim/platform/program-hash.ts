@@ -13,6 +13,16 @@ export function ownProgramHash(): Promise<string> {
   return known;
 }
 
+let ofDatabases: Promise<string> | undefined;
+
+/** Changes whenever the code that prepares databases does. */
+export function databaseCodeHash(): Promise<string> {
+  ofDatabases ??= runsFromSource
+    ? hashOfFolders(['sim/programs/databases/', 'sim/sweep/load/migrations/'])
+    : ownProgramHash();
+  return ofDatabases;
+}
+
 /** The names of bundled chunks contain hashes of their content, so hashing the importers is enough. */
 async function hashOfBundle(): Promise<string> {
   return sha256(await readFile(new URL('dist/job.js', packageRoot)));

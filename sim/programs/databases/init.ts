@@ -1,14 +1,11 @@
 /** Runs the `init` of a database. The result is an image, from which every run starts. */
 
-import { existsSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { extname, join, resolve } from 'node:path';
-import { deserialize, serialize } from 'node:v8';
 import type { DatabaseSpec, InitProgram } from '../../engine/scenario/machines/spec.ts';
 import { ModuleError, near } from '../../sandbox/modules/module-error.ts';
 import { type Dialect, QueryError, ScriptError } from './dialect.ts';
 import { type DatabaseEngine, DatabaseError, type Image } from './engine.ts';
-import { writeAtomically } from './real/cache.ts';
-import { foldersOfProcess, temporaryFolder, writingFiles } from './real/temporary.ts';
 import { partForDatabase, upFiles, upPart } from './sql-migrations.ts';
 import { Standalone } from './standalone.ts';
 
@@ -19,13 +16,6 @@ export interface InitScript {
 }
 
 const programEnding = /^\.([cm]?[jt]s|sh)$/;
-
-/** By the names of their databases. */
-type Images = Readonly<Record<string, Image>>;
-
-/** The images of the last few scenarios, by key. */
-const images = new Map<string, Prepared>();
-const imagesMax = 4;
 
 /**
  * The scripts and programs of `init`, in order.
@@ -69,48 +59,11 @@ function filesAt(path: string, ending: string): string[] {
   return names.map((name) => join(path, name));
 }
 
-export interface Prepared {
-  readonly images: Images;
-  /** The real files that migration programs have read. */
-  readonly files: readonly string[];
-  readonly filesHash: string;
-}
-
-/**
- * Builds images unless a thread of this process has done so. The main thread loads a scenario before its workers do.
- * @param key changes with everything from which they follow
- * @param isLocal each thread builds its own, because the temporary folder needs Linux
- */
-export async function sharedImages(
-  key: string,
-  build: () => Promise<Prepared>,
-  isLocal = false,
-): Promise<Prepared> {
-  const name = `image-${key}`;
-  const image =
-    images.get(key) ?? (isLocal ? await build() : (readImage(name) ?? writeImage(name, await build())));
-  images.delete(key);
-  images.set(key, image);
-  if (images.size > imagesMax) images.delete(images.keys().next().value!);
-  return image;
-}
-
-function readImage(name: string): Prepared | undefined {
-  for (const folder of foldersOfProcess()) {
-    try {
-      return deserialize(readFileSync(join(folder, name))) as Prepared;
-    } catch {
-      // The thread of this folder has not built the image, or has ended.
-    }
-  }
-  return undefined;
-}
-
-function writeImage(name: string, image: Prepared): Prepared {
-  const write = (path: string) => writeFileSync(path, serialize(image), { mode: 0o600 });
-  writingFiles(() => writeAtomically(join(temporaryFolder(), name), write));
-  return image;
-}
+/** Whether the result of a script may depend on other files of this computer, such as those of an extension. */
+export const readsOtherFiles = ({ text }: InitScript): boolean =>
+  /\b(create|alter)\s+(extension|text\s+search)\b|\bcopy\b(?![^;]*\bfrom\s+stdin\b)|\b(pg_read_|pg_ls_|pg_stat_file|lo_import)|\b(load|language\W+c)\b/i.test(
+    text,
+  );
 
 /** The data of a database while its `init` runs. */
 export class ImageBuilder {

@@ -2,7 +2,7 @@
  * Finds the file that `require` or `import` means, as Node does. It also accepts what compilers of TypeScript accept: imports
  * without a suffix, `.js` for `.ts`, and the `paths` of a tsconfig.json. `skerry` and `skerry/*` are always this installation.
  */
-import { readFileSync, realpathSync, statSync } from 'node:fs';
+import { existsSync, readFileSync, realpathSync, statSync } from 'node:fs';
 import { isBuiltin } from 'node:module';
 import { basename, dirname, isAbsolute, join, resolve, sep } from 'node:path';
 import { resolveOwn } from '../../platform/installation.ts';
@@ -122,6 +122,8 @@ export class Resolver {
       ...itself,
       ...foldersFrom(start).map((ancestor) => join(ancestor, 'node_modules', name)),
     ]) {
+      // Most of these places have no node_modules, and trying every suffix in one takes two dozen system calls.
+      if (!existsSync(dirname(folder))) continue;
       const exports = this.#manifestIn(folder)?.exports;
       if (exports != null) {
         const target = exported(exports, path, way);

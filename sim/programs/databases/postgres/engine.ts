@@ -1,13 +1,12 @@
 /** The installed Postgres. */
 import { spawnSync } from 'node:child_process';
-import { existsSync, readdirSync, readFileSync, realpathSync, writeFileSync } from 'node:fs';
+import { existsSync, readdirSync, realpathSync } from 'node:fs';
 import { constants } from 'node:os';
 import { dirname, join } from 'node:path';
-import { deserialize, serialize } from 'node:v8';
-import { gunzipSync, gzipSync } from 'node:zlib';
 import type { DatabaseSpec } from '../../../engine/scenario/machines/spec.ts';
 import { type DatabaseEngine, DatabaseError, type Image } from '../engine.ts';
 import { cachedFile, digest } from '../real/cache.ts';
+import { readImageFile, writeImageFile } from '../real/image-file.ts';
 import { findProgram, realInstance, versionText } from '../real/instance.ts';
 import { libraryPath, withLibrary } from '../real/library.ts';
 import { homePath } from '../real/server.ts';
@@ -66,11 +65,11 @@ export function installedPostgres(): DatabaseEngine {
     title: `Postgres ${version}`,
     command,
     emptyImage({ locale = 'C' }) {
-      const file = cachedFile(`postgres-${digest(command, text, library, locale, ...initdbArgs)}`, (path) => {
+      const file = cachedFile(`initdb-${digest(command, text, library, locale, ...initdbArgs)}`, (path) => {
         const image = initdb(join(dirname(command), 'initdb'), locale);
-        writingFiles(() => writeFileSync(path, gzipSync(serialize(image), { level: 1 })));
+        writingFiles(() => writeImageFile(path, image));
       });
-      return deserialize(gunzipSync(readFileSync(file))) as Image;
+      return readImageFile<Image>(file);
     },
     instantiate(image, spec) {
       const settings = { ...defaults, ...replicaSettings(spec), ...spec.settings, ...required(major) };

@@ -38,7 +38,7 @@ export function writeAtomically(path: string, write: (path: string) => void): vo
   }
 }
 
-function cacheFolder(): string {
+export function cacheFolder(): string {
   try {
     const folder = privateFolder(join(process.env.XDG_CACHE_HOME || join(homedir(), '.cache'), 'skerry'));
     if (folder === undefined) return temporaryFolder();

@@ -1,10 +1,11 @@
 /** What the engines of installed servers have in common. */
 import { spawnSync } from 'node:child_process';
-import { accessSync, constants } from 'node:fs';
+import { accessSync, constants, statSync } from 'node:fs';
 import { delimiter, resolve } from 'node:path';
+import { inherited } from '../../../platform/inherited.ts';
 import { unguarded } from '../../../sandbox/guards/guards.ts';
 import { DatabaseError, type Image, type Instance } from '../engine.ts';
-import { checkPreloading } from './library.ts';
+import { checkPreloading, libraryPath } from './library.ts';
 import { type Launch, RealServer } from './server.ts';
 import { serverAccount } from './temporary.ts';
 import { UnsyncedWrites } from './unsynced.ts';
@@ -49,7 +50,10 @@ export function findProgram(names: readonly string[], others: readonly string[] 
  * What a program prints for `--version`.
  * @throws DatabaseError it cannot be run with the account of the servers, or with the library
  */
-export function versionText(program: string): string {
+export const versionText = (program: string): string =>
+  inherited(`version of ${program}`, () => askForVersion(program));
+
+function askForVersion(program: string): string {
   const account = serverAccount();
   const { error, status, stdout, stderr } = spawnSync(program, ['--version'], {
     ...account,
@@ -66,6 +70,12 @@ export function versionText(program: string): string {
       ? undefined
       : 'when skerry runs as root, servers run as the user "nobody", so that user must be able to read their files',
   );
+}
+
+/** Changes when a server is installed again, or the library that it runs with changes. */
+export function installationOf(program: string): string {
+  const { size, mtimeMs } = statSync(program);
+  return [program, size, mtimeMs, libraryPath()].join();
 }
 
 function isExecutable(path: string): boolean {

@@ -2,6 +2,7 @@
 import { spawnSync } from 'node:child_process';
 import { closeSync, openSync, readFileSync, readSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
+import { inherited } from '../../../platform/inherited.ts';
 import { packageRoot } from '../../../platform/installation.ts';
 import { DatabaseError } from '../engine.ts';
 import { cachedFile, digest } from './cache.ts';
@@ -31,7 +32,7 @@ interface ProgramOptions {
  */
 export function libraryPath(): string {
   compiled ??= cachedFile(
-    `preload-${digest(...[...sources, header].map((file) => readFileSync(file)), process.arch, glibcVersion())}.so`,
+    `preload-${digest(...[...sources, header].map((file) => readFileSync(file)), process.arch, inherited('glibc', glibcVersion))}.so`,
     compile,
   );
   return compiled;

@@ -3,6 +3,7 @@ import { execFileSync } from 'node:child_process';
 import { chmodSync, readdirSync, readFileSync, statfsSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { inherited } from '../../../platform/inherited.ts';
 import { createTemporaryFolder } from '../../../sandbox/modules/temporary-folder.ts';
 import { DatabaseError } from '../engine.ts';
 
@@ -14,7 +15,6 @@ const memoryFolder = '/dev/shm';
 const memoryBytesMin = 2 ** 30;
 
 let folder: string | undefined;
-let account: { readonly uid?: number; readonly gid?: number } | undefined;
 
 export function temporaryFolder(): string {
   if (folder !== undefined) return folder;
@@ -37,8 +37,9 @@ export function foldersOfProcess(): string[] {
 /** Options of `spawn`. Postgres refuses to run as root, and no server should. */
 export function serverAccount(): { readonly uid?: number; readonly gid?: number } {
   const idOf = (option: string) => Number(execFileSync('id', [option, 'nobody'], { encoding: 'utf8' }));
-  account ??= process.getuid?.() === 0 ? { uid: idOf('-u'), gid: idOf('-g') } : {};
-  return account;
+  return inherited('server account', () =>
+    process.getuid?.() === 0 ? { uid: idOf('-u'), gid: idOf('-g') } : {},
+  );
 }
 
 export const diskFull = (): DatabaseError =>

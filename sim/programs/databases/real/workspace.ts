@@ -14,12 +14,14 @@ import {
 } from 'node:fs';
 import { join } from 'node:path';
 import type { Image } from '../engine.ts';
+import { areEqual, deduplicated } from './image-file.ts';
 import { firstPid, serverAccount, temporaryFolder, writingFiles } from './temporary.ts';
 
 /** Copies get this modification time, in seconds since 1970, so that every write shows. */
 const untouchedS = 946_684_800;
 
 const idle: Workspace[] = [];
+const idleMax = 4;
 
 export class Workspace {
   readonly folder = mkdtempSync(join(temporaryFolder(), 'server-'));
@@ -38,8 +40,13 @@ export class Workspace {
 
   /** A workspace with a copy of an image. */
   static take(image: Image): Workspace {
-    const index = idle.findIndex((workspace) => workspace.#image === image);
-    const [used] = idle.splice(index >= 0 ? index : idle.length < 4 ? idle.length : 0, 1);
+    // Images that begin with the same file are of the same kind of server, and differ in few files.
+    const [firstName = ''] = image.keys();
+    const used =
+      idle.find((other) => other.#image === image) ??
+      idle.find((other) => other.#image.has(firstName)) ??
+      (idle.length < idleMax ? undefined : idle[0]);
+    if (used !== undefined) idle.splice(idle.indexOf(used), 1);
     const workspace = used ?? writingFiles(() => new Workspace());
     try {
       workspace.restore(image);
@@ -60,9 +67,8 @@ export class Workspace {
     for (const [name, isFolder] of this.entries()) {
       const path = `${this.data}/${name}`;
       const wanted = image.get(name);
-      const isIntact = isFolder
-        ? wanted === null
-        : wanted === this.#image.get(name) && this.#isUntouched(name);
+      const copied = this.#untouchedContent(name);
+      const isIntact = isFolder ? wanted === null : wanted && copied && areEqual(wanted, copied);
       if (isIntact) intact.add(name);
       else rmSync(path, { recursive: true, force: true });
     }
@@ -79,8 +85,9 @@ export class Workspace {
 
   snapshot(): Image {
     const entries = [...this.entries()].sort(([a], [b]) => (a < b ? -1 : 1));
-    return new Map(
-      entries.map(([name, isFolder]) => [name, isFolder ? null : readFileSync(`${this.data}/${name}`)]),
+    const contentOf = (name: string) => this.#untouchedContent(name) ?? readFileSync(`${this.data}/${name}`);
+    return deduplicated(
+      new Map(entries.map(([name, isFolder]) => [name, isFolder ? null : contentOf(name)])),
     );
   }
 
@@ -93,9 +100,12 @@ export class Workspace {
     }
   }
 
-  #isUntouched(name: string): boolean {
+  /** The content of a file, if it is still as it was copied. */
+  #untouchedContent(name: string): Uint8Array | undefined {
+    const content = this.#image.get(name);
+    if (!content) return undefined;
     const stats = statSync(`${this.data}/${name}`, { throwIfNoEntry: false });
-    return stats?.mtimeMs === untouchedS * 1000 && stats.ino === this.#inodes.get(name);
+    return stats?.mtimeMs === untouchedS * 1000 && stats.ino === this.#inodes.get(name) ? content : undefined;
   }
 
   #copy(name: string, content: Uint8Array | null): void {

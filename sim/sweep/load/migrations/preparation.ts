@@ -10,19 +10,26 @@ import {
   withoutMachineFaults,
 } from '../../../engine/scenario/machines/spec.ts';
 import type { Problem } from '../../../engine/scenario/problem.ts';
-import { sha256 } from '../../../platform/program-hash.ts';
+import { databaseCodeHash, sha256 } from '../../../platform/program-hash.ts';
 import { withVariable } from '../../../platform/shell.ts';
 import { containerCommands } from '../../../programs/databases/container.ts';
 import { embeddedEngine } from '../../../programs/databases/embedded/engine.ts';
 import { type DatabaseEngine, DatabaseError, type Image } from '../../../programs/databases/engine.ts';
 import {
+  cacheStore,
+  type ImageStore,
+  type Prepared,
+  processStore,
+  storedImages,
+} from '../../../programs/databases/image-stores.ts';
+import {
   ImageBuilder,
   type InitScript,
-  type Prepared,
   readSteps,
-  sharedImages,
+  readsOtherFiles,
 } from '../../../programs/databases/init.ts';
 import { kinds } from '../../../programs/databases/kinds.ts';
+import { installationOf } from '../../../programs/databases/real/instance.ts';
 import { hashOfFiles } from '../../../programs/process/project.ts';
 import { performWatched } from '../../../sandbox/harness/watched.ts';
 import { ModuleError } from '../../../sandbox/modules/module-error.ts';
@@ -62,6 +69,7 @@ export async function imageOf(name: string, context: MigrationContext): Promise<
   const inputs = planned.map(({ engine, steps, ...entry }) => [
     entry,
     engine.title,
+    engine.command && installationOf(engine.command),
     date,
     // We do not know yet which files a migration program reads, so the key includes the folder to keep projects apart.
     steps.map((step) =>
@@ -80,18 +88,24 @@ export async function imageOf(name: string, context: MigrationContext): Promise<
       for (const [, spec] of hasProgram ? primariesOf(machines) : []) await findEngine(spec, folder);
       throw error;
     });
-  const isLocal = planned.some(({ spec }) => spec.engine === 'embedded');
-  for (let key = sha256(JSON.stringify(inputs)); ; ) {
+  for (let key = sha256(JSON.stringify([await databaseCodeHash(), inputs])); ; ) {
     let isFresh = false;
     const buildNow = () => {
       isFresh = true;
       return build();
     };
-    const { images, files, filesHash } = await sharedImages(key, buildNow, isLocal);
+    const { images, files, filesHash } = await storedImages(key, buildNow, storeFor(planned));
     const currentHash = isFresh ? filesHash : hashOfFiles(files);
     if (currentHash === filesHash) return images[name]!;
     key = sha256(key + currentHash);
   }
+}
+
+/** An image only outlives this command if its key covers everything that it depends on. With an embedded engine, each thread builds its own. */
+function storeFor(planned: readonly Planned[]): ImageStore | undefined {
+  if (planned.some(({ spec }) => spec.engine === 'embedded')) return undefined;
+  const steps = planned.flatMap((database) => database.steps);
+  return steps.some((step) => 'role' in step || readsOtherFiles(step)) ? processStore : cacheStore();
 }
 
 /** The primaries whose servers are available. A missing server is reported, or replayed, when its own entry is loaded. */
