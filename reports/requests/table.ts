@@ -11,6 +11,7 @@ import type {
 import { locationText } from '../../sim/engine/source-location.ts';
 import { stepFaultEvent } from '../../sim/web/end-states.ts';
 import type { Crash, DifferingPart, Pattern, SerialEvidence } from '../../sim/web/index.ts';
+import { counted } from '../numbers.ts';
 import { cut } from '../printable.ts';
 import type { ReportedFinding, SourceExcerpt } from '../result.ts';
 import { answerText, invocationText, stepText } from '../words/counterexample.ts';
@@ -492,6 +493,7 @@ function changeOf({
   before,
   serial,
   observed,
+  additions,
 }: SerialEvidence['changes'][number]): RequestTable['changes'][number] {
   const textOf = (value: unknown, other?: unknown) => {
     if (value === undefined) return '(none)';
@@ -502,14 +504,19 @@ function changeOf({
     );
     return cut(text, rowLengthMax);
   };
+  const sideOf = (side: 'serial' | 'observed', value: unknown, other: unknown) => {
+    if (additions === undefined) return textOf(value, other);
+    const count = counted(additions[side], additions.kind === 'call' ? 'call' : 'new row');
+    return value === undefined ? count : `${count}, including ${textOf(value, other)}`;
+  };
   const row = Object.entries(key)
     .map(([column, value]) => `${column} = ${textOf(value)}`)
     .join(' and ');
   return {
     place: withShortTokens(place) + (row && ` where ${row}`),
     before: textOf(before, observed),
-    serial: textOf(serial, observed ?? before),
-    observed: textOf(observed, serial ?? before),
+    serial: sideOf('serial', serial, observed ?? before),
+    observed: sideOf('observed', observed, serial ?? before),
   };
 }
 

@@ -103,6 +103,15 @@ export interface ChangedData {
   readonly before?: unknown;
   readonly serial?: unknown;
   readonly observed?: unknown;
+  /** Present if only one side has this new row or call, although both have added some here. */
+  readonly additions?: AdditionCounts;
+}
+
+/** How many rows a table has got, or how many calls a mock. */
+export interface AdditionCounts {
+  readonly kind: 'row' | 'call';
+  readonly serial: number;
+  readonly observed: number;
 }
 
 /** A value, or an element of a list. One side is undefined if it lacks that part. */

@@ -5,9 +5,11 @@ import { plainStyle } from '../../reports/style.ts';
 import { counterexampleLines, violationText } from '../../reports/terminal/counterexample.ts';
 import { omissionLines } from '../../reports/words/omissions.ts';
 import type { Outcome } from '../../sim/engine/index.ts';
+import type { Change } from '../../sim/engine/world/programs/changes.ts';
 import { violationOf } from '../../sim/web/races/judge/violation.ts';
 import type { Call } from '../../sim/web/races/observation.ts';
 import { counterexampleOf } from '../counterexample.ts';
+import { added } from '../web/races/behaviours.ts';
 import { access, call, judged, row, seen } from '../web/races/observations.ts';
 
 const booking = (client: number): Call => {
@@ -41,15 +43,15 @@ const statements = [
   [1, 'insert into booking default values', 'INSERT 1', 13],
 ] as const;
 
-test('says who collided, with their statements side by side, the serial order, and the rows before and after', async () => {
+/** The report of two bookings that have made some changes, where one at a time they make others. */
+async function reportOf(observed: Change[], serial: Change[]): Promise<string> {
   const calls = [booking(1), booking(2)];
-  const sold = (count: number) => [row('show', { id: 4, sold: 0 }, { id: 4, sold: count })];
-  const collision = seen(calls, sold(2));
+  const collision = seen(calls, observed);
   const violations = [
     {
       ...violationOf(
         collision,
-        await judged(collision, () => seen([call(201), call(409)], sold(1))),
+        await judged(collision, () => seen([call(201), call(409)], serial)),
         new Map(),
       ),
       atUs: 20_000,
@@ -78,7 +80,23 @@ test('says who collided, with their statements side by side, the serial order, a
     virtualUs: 20_000,
   } as unknown as Outcome)!;
   const lines = counterexampleLines({ counterexample }, violations[0], { ...plainStyle, columns: 90 });
-  expect([violationText(violations[0]!), ...lines].join('\n')).toMatchInlineSnapshot(`
+  return [violationText(violations[0]!), ...lines].join('\n');
+}
+
+test.each([
+  [[1, 2], [1], /one at a time +1 new row\n +in this run +2 new rows, including/],
+  [[1], [1, 2], /one at a time +2 new rows, including .*\n +in this run +1 new row\n/],
+  [[1], [], /one at a time +\(none\)/],
+])(
+  'with the new rows %j in place of %j, only a side without any shows none',
+  async (observed, serial, expected) => {
+    expect(await reportOf(added('booking', ...observed), added('booking', ...serial))).toMatch(expected);
+  },
+);
+
+test('says who collided, with their statements side by side, the serial order, and the rows before and after', async () => {
+  const sold = (count: number) => [row('show', { id: 4, sold: 0 }, { id: 4, sold: count })];
+  expect(await reportOf(sold(2), sold(1))).toMatchInlineSnapshot(`
     "Race condition: two POST /bookings both got 201; one at a time, the second gets 409
 
               A: POST /bookings                      │ B: POST /bookings

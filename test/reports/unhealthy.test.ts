@@ -3,6 +3,7 @@
 import { expect, test } from 'vitest';
 import { startUpLines } from '../../reports/terminal/unhealthy.ts';
 import type { UnhealthyProgram } from '../../sim/engine/index.ts';
+import { relevantVariables } from '../../sim/programs/process/system/environment.ts';
 
 const textOf = (facts: Partial<UnhealthyProgram>) =>
   startUpLines([
@@ -18,4 +19,13 @@ test('an error is quoted unless the program chose to exit, whatever its message 
   const crash = ['ffmpeg: the process exited with status 1'];
   expect(textOf({ crash })).toContain('It crashed with');
   expect(textOf({ crash, hasGivenUp: true })).not.toContain('It crashed with');
+});
+
+test('a variable with a usable default is not listed as missing', () => {
+  const code = `env.PORT ?? 3000; env.LEVEL || 'info'; env.KEY ?? ''; env.DB ?? 'postgres://localhost'; env.REGION`;
+  expect(['PORT', 'LEVEL', 'KEY', 'DB', 'REGION'].filter(relevantVariables([code]))).toEqual([
+    'KEY',
+    'DB',
+    'REGION',
+  ]);
 });

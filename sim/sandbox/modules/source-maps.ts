@@ -1,4 +1,5 @@
 /** Source maps: for the stack traces of a program that its authors have compiled themselves, and for debuggers. */
+import { readFileSync } from 'node:fs';
 import inspector from 'node:inspector';
 import { pathToFileURL } from 'node:url';
 import { runInThisContext } from 'node:vm';
@@ -13,7 +14,33 @@ export function registerSourceMap(file: string, text: string): void {
   )?.[1];
   if (url === undefined) return;
   mainProcess.setSourceMapsEnabled(true);
-  runInThisContext('eval')(`//# sourceURL=${pathToFileURL(file)}\n//# sourceMappingURL=${url}`);
+  runInThisContext('eval')(
+    `//# sourceURL=${pathToFileURL(file)}\n//# sourceMappingURL=${withResolvedSections(url, file) ?? url}`,
+  );
+}
+
+const dataUrlOf = (map: object): string =>
+  `data:application/json;base64,${Buffer.from(JSON.stringify(map)).toString('base64')}`;
+
+/**
+ * Node leaves the paths in a map with sections, such as those of Next.js, relative to the map. This is the URL of a copy with absolute
+ * paths; undefined for any other map.
+ */
+function withResolvedSections(url: string, file: string): string | undefined {
+  try {
+    const place = new URL(url, pathToFileURL(file));
+    const content = readFileSync(place);
+    if (!content.includes('"sections"')) return undefined;
+    const { sections } = JSON.parse(String(content));
+    for (const { map } of sections) {
+      map.sources = map.sources.map((source: string) => new URL((map.sourceRoot ?? '') + source, place).href);
+      map.sourcesContent = undefined;
+    }
+    return dataUrlOf({ version: 3, sources: [], sections });
+  } catch {
+    // The map is inline, missing or damaged.
+    return undefined;
+  }
 }
 
 /**
@@ -37,8 +64,7 @@ export function sourceMapForDebugger(file: string, text: string): string {
     sourcesContent: [text],
     mappings: lines.join(';'),
   };
-  const data = Buffer.from(JSON.stringify({ ...map, names: [] })).toString('base64');
-  return `\n//# sourceMappingURL=data:application/json;base64,${data}`;
+  return `\n//# sourceMappingURL=${dataUrlOf({ ...map, names: [] })}`;
 }
 
 const digits = 'ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/';

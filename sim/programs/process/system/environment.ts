@@ -6,12 +6,18 @@ export type ProcessEnvironment = Record<string, string | undefined>;
 const incidental =
   /^(_|NODE|UNDICI|JEST|YARGS|ESBUILD|PG|NEXT|OTEL|TS|CI$|SHELL|ZSH|TERM|LC_|LANG|TZ$|TE?MP|USER$|DOTENV|ELECTRON|LAMBDA|LIBC$|ARM_)|PREBUILD|DEBUG|COLOR|PROXY|TEST|[a-z]/;
 
+/** As in `env.PORT ?? 3000`. A default that is empty, or leads to localhost, may well be why a program fails. */
+const readWithDefault =
+  /\benv\.\w+\)?\s*(\?\?|\|\|)\s*(\d|true|false|["'](?![^"']*(localhost|127\.0\.0\.1))[^"'])/g;
+
 /**
  * Tells the variables that concern an application from the many that its packages ask for.
  * @param sources the texts of its own files, if they are known
  */
 export function relevantVariables(sources: readonly string[]): (name: string) => boolean {
-  const named = new Set(sources.flatMap((text) => text.match(/\b[A-Z][A-Z\d_]+\b/g) ?? []));
+  const named = new Set(
+    sources.flatMap((text) => text.replace(readWithDefault, '').match(/\b[A-Z][A-Z\d_]+\b/g) ?? []),
+  );
   return (name) => (sources.length === 0 ? !incidental.test(name) : named.has(name) && name !== 'USER');
 }
 

@@ -2,7 +2,7 @@
 
 import { type Cause, shownByOperations, type Violation } from '../../../check/index.ts';
 import { isSql, readBy, writtenBy } from '../../../engine/world/programs/footprints.ts';
-import type { ChangedData, SerialEvidence, SerialRow } from '../../evidence.ts';
+import type { AdditionCounts, ChangedData, SerialEvidence, SerialRow } from '../../evidence.ts';
 import { serialEquivalenceCheck } from '../../evidence.ts';
 import type { Call, Observed } from '../observation.ts';
 import { callsOf, hasSucceeded, isTurnedAway, routeOf, routeTextOf, statusOf } from '../observation.ts';
@@ -126,7 +126,9 @@ export function violationOf(
     differences: mismatches.slice(0, shownMax),
     changes: data
       .slice(0, shownMax)
-      .flatMap(changedData)
+      .flatMap((wrong) =>
+        changedData(wrong).map((change) => withAdditions(change, additionsAt(wrong, seen, sample))),
+      )
       .map((change) => withReplacedRow(change, seen)),
   };
   const { about } = shownByOperations(calls.map(({ operation }) => operation));
@@ -266,17 +268,31 @@ function withReplacedRow(change: ChangedData, { changes }: Observed): ChangedDat
   return removed && !other && change.before === undefined ? { ...change, before: removed.before } : change;
 }
 
+/** Undefined for a key or a file, which is a place of its own. */
+function additionsAt(wrong: WrongData, seen: Observed, sample: Observed): AdditionCounts | undefined {
+  const { place, store } = changeOf(wrong);
+  if (!isSql({ store }) && store !== 'call') return undefined;
+  const countIn = ({ changes }: Observed) =>
+    changes.filter((other) => other.place === place && other.before === undefined).length;
+  return { kind: store === 'call' ? 'call' : 'row', observed: countIn(seen), serial: countIn(sample) };
+}
+
+/** Without the counts, the side that lacks a surplus row would seem to have no row at all. */
+function withAdditions(change: ChangedData, additions: AdditionCounts | undefined): ChangedData {
+  const { before, serial, observed } = change;
+  const isSurplus = before === undefined && (serial === undefined || observed === undefined);
+  return isSurplus && additions?.serial && additions.observed ? { ...change, additions } : change;
+}
+
 /** `db/account had balance: 5; one at a time, it has balance: 10`. */
 function dataText(wrong: WrongData, seen: Observed, sample: Observed): string {
   const change = changeOf(wrong);
-  const { place, store } = change;
-  const added = [seen, sample].map(
-    ({ changes }) => changes.filter((other) => other.place === place && other.before === undefined).length,
-  );
+  const { place } = change;
+  const added = additionsAt(wrong, seen, sample);
   const [{ serial, observed }] = changedData(wrong) as [ChangedData];
-  if (added[0] !== added[1] && (isSql(change) || store === 'call')) {
-    const noun = `${store === 'call' ? 'call' : 'new row'}${added[0] === 1 ? '' : 's'}`;
-    return `${place} got ${added[0] || 'no'} ${noun}; one at a time, it gets ${added[1] || 'none'}`;
+  if (added !== undefined && added.observed !== added.serial) {
+    const noun = `${added.kind === 'call' ? 'call' : 'new row'}${added.observed === 1 ? '' : 's'}`;
+    return `${place} got ${added.observed || 'no'} ${noun}; one at a time, it gets ${added.serial || 'none'}`;
   }
   const textOf = (side: unknown, other: unknown) => {
     if (side === undefined) return isSql(change) ? 'no such row' : 'nothing';
