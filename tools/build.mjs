@@ -99,6 +99,7 @@ async function bundlePackage() {
       ),
       // Its build for Node calls `require`, which ES modules lack.
       yaml: './node_modules/yaml/browser/index.js',
+      '@msgpack/msgpack': './node_modules/@msgpack/msgpack/dist.esm/index.mjs',
     },
     plugins: [
       ...withoutUnusedData,
@@ -119,8 +120,8 @@ async function bundlePackage() {
     sourcemap: 'external',
     sourcesContent: false,
   });
-  for (const name of [jsonPath, 'tough-cookie', 'zod', 'yaml', 'fast-check', 'pure-rand'])
-    copyFileSync(`node_modules/${name}/LICENSE`, `dist/LICENSE.${name}`);
+  for (const name of [jsonPath, 'tough-cookie', 'zod', 'yaml', '@msgpack/msgpack', 'fast-check', 'pure-rand'])
+    copyFileSync(`node_modules/${name}/LICENSE`, `dist/LICENSE.${name.split('/').at(-1)}`);
   for (const file of Object.values(manifest.bin)) chmodSync(file, 0o755);
 }
 

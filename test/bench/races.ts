@@ -1,10 +1,11 @@
 /** `npm run bench -- races`: how many distinct interleavings `model: self` checks per second of processor time, and how long a race takes from the command to its report. */
 
-import { execFileSync, spawnSync } from 'node:child_process';
+import { execFileSync } from 'node:child_process';
 import { cpSync, existsSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import type { Operation } from '../../sim/check/index.ts';
 import type { RaceResults } from '../../sim/web/races/results.ts';
+import { processorSeconds, sideBySide } from './processor-time.ts';
 
 type Skerry = typeof import('../../sim/main.ts');
 
@@ -15,24 +16,21 @@ const seeds = 20;
 /** @param other a checkout with another build, which is measured side by side with this one */
 export async function races(other: string | undefined, rounds: number): Promise<void> {
   const builds = ['.', ...(other === undefined ? [] : [other])].map((checkout) => resolve(checkout, 'dist'));
-  cpSync('scenarios/packages/speed', folder, { recursive: true });
   const show = (title: string, [own = 0, others]: readonly number[]) => {
     const compared =
       others === undefined ? '' : `, against ${others.toFixed(1)}: ${(own / others).toFixed(2)}×`;
     console.log(`${title}: ${own.toFixed(1)}${compared}`);
   };
-  const medianSeconds = (words: readonly string[], expected: RegExp) => {
-    const all = Array.from({ length: rounds }, () =>
-      builds.map((build) => processorSeconds(build, words, expected)),
+  const medianSeconds = (words: readonly string[], expected: RegExp) =>
+    sideBySide(
+      builds.map((build) => () => runSeconds(build, words, expected)),
+      rounds,
     );
-    return builds.map((_, at) => all.map((round) => round[at]!).sort((a, b) => a - b)[rounds >> 1]!);
-  };
 
   for (const name of ['booking', 'shop']) {
-    if (!existsSync(join(folder, name, 'node_modules')))
-      execFileSync('npm', ['install', '--ignore-scripts'], { cwd: join(folder, name) });
+    installedSubject(name);
     // Fills the caches of compiled code and of the database.
-    for (const build of builds) processorSeconds(build, [`${name}/race.yaml`, '--seeds', '1', '--no-shrink']);
+    for (const build of builds) runSeconds(build, [`${name}/race.yaml`, '--seeds', '1', '--no-shrink']);
     show(
       `${name}, seconds to the minimal report`,
       medianSeconds([`${name}/race.yaml`, '--bail'], /Race condition.*shrunk:/s),
@@ -45,17 +43,16 @@ export async function races(other: string | undefined, rounds: number): Promise<
   show('shop, distinct interleavings per second', rates);
 }
 
-/** The processor time of `skerry run` and of all its child processes, the database among them. */
-function processorSeconds(build: string, words: readonly string[], expected = /^/): number {
-  const command = [process.execPath, join(build, 'skerry.js'), 'run', '--jobs', '1', ...words];
-  const script = 'LC_ALL=C; TIMEFORMAT="%U %S"; time "$@" 2>&1';
-  const { status, stdout, stderr } = spawnSync('bash', ['-c', script, 'bash', ...command], {
-    cwd: folder,
-    encoding: 'utf8',
-  });
-  if (!expected.test(stdout)) throw new Error(`${command.join(' ')} exited with ${status}:\n${stdout}`);
-  return stderr.split(' ').reduce((sum, seconds) => sum + Number(seconds), 0);
+/** The folder of a copy of a service, with its packages. */
+export function installedSubject(name: string): string {
+  const cwd = join(folder, name);
+  cpSync('scenarios/packages/speed', folder, { recursive: true });
+  if (!existsSync(join(cwd, 'node_modules'))) execFileSync('npm', ['install', '--ignore-scripts'], { cwd });
+  return cwd;
 }
+
+const runSeconds = (build: string, words: readonly string[], expected?: RegExp): number =>
+  processorSeconds([join(build, 'skerry.js'), 'run', '--jobs', '1', ...words], folder, expected);
 
 /**
  * An interleaving is a pair of requests, their statuses, and the order of their statements. An agenda never repeats one, and counts them

@@ -62,6 +62,8 @@ export function holdGuards(
   void process.stdout;
   void process.stderr;
   if (holders === 0) restoreModules = wrapModules();
+  // Node loads the classes of `fetch` when they are first used, which must not happen during a run.
+  void globalThis.Response;
   holders += 1;
   let held = true;
   let isReported = false;

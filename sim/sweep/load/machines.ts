@@ -11,7 +11,6 @@ import type { ServerFacts, Servers } from '../../programs/databases/server-facts
 import type { LoadedModule } from '../../sandbox/modules/modules.ts';
 import { clientOn } from '../../web/http/client/on-machine.ts';
 import { balancerProgram } from '../../web/http/servers/balancer.ts';
-import { mockProgram } from '../../web/http/servers/mock.ts';
 import type { BalancerSpec, MockSpec } from '../../web/http/servers/notation.ts';
 import { messageReader } from './message-reader.ts';
 import { perPart } from './part-checks.ts';
@@ -68,8 +67,10 @@ async function loadEntry(name: string, spec: MachineSpec, context: EntryContext)
     }
     case 'balancer':
       return { role: (current) => infrastructureRole(name, () => balancerProgram(current as BalancerSpec)) };
-    case 'mock':
+    case 'mock': {
+      const { mockProgram } = await import('../../web/http/servers/mock.ts');
       return { role: (current) => infrastructureRole(name, () => mockProgram(current as MockSpec)) };
+    }
   }
 }
 

@@ -1,8 +1,5 @@
 /** Turns the body of a request, as `fetch` takes it, into bytes. */
 
-// Node loads these classes when they are first used, which must not happen during a run.
-const { Response, FormData } = globalThis;
-
 const encode = (text: string): Uint8Array<ArrayBuffer> => new TextEncoder().encode(text);
 
 interface Content {
