@@ -9,12 +9,14 @@
  * `npm run bench -- services` measures what a fresh Postgres or Redis costs a seed.
  * `npm run bench -- races` measures `model: self` on two services, side by side with the build in the checkout `OTHER`, if given.
  * `npm run bench -- first-request` measures the start of a service with Postgres, side by side with plain Node and with `OTHER`.
+ * `npm run bench -- first-finding` measures the time to a race among 300 routes, side by side with 30.
  * `npm run bench -- start` measures only how long the program takes to start.
  * `npm run bench -- gossip` counts rounds and messages instead of time.
  */
 
 import { baseline } from './baseline.ts';
 import { judging } from './check.ts';
+import { firstFinding } from './first-finding.ts';
 import { firstRequest } from './first-request.ts';
 import { spreading } from './gossip.ts';
 import { exportHistories } from './histories.ts';
@@ -49,6 +51,8 @@ if (words.includes('check')) {
   await races(process.env.OTHER, Number(process.env.ROUNDS ?? 3));
 } else if (words.includes('first-request')) {
   firstRequest(process.env.OTHER, Number(process.env.ROUNDS ?? 5));
+} else if (words.includes('first-finding')) {
+  firstFinding(Number(process.env.ROUNDS ?? 3));
 } else if (words.includes('gossip')) await spreading(Number(process.env.SEEDS ?? 9));
 else if (words.includes('start')) console.log(startLines(9).join('\n'));
 else await others();

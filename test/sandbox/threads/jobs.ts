@@ -17,6 +17,7 @@ export type Job =
   | { fail: string }
   | { exit: number }
   | { keep: 'objects' | 'buffers' }
+  | { untilStopped: true }
   | { uncloneable: true }
   | { thread: true };
 
@@ -50,6 +51,11 @@ async function simulate(job: Job, heartbeat: Heartbeat): Promise<number> {
         keep(job.keep);
         // Only the pool ends this job, however late it looks.
         loop.schedule(loop.nowUs + 1, 0, 0, 0, -1);
+      }
+      if ('untilStopped' in job) {
+        heartbeat.hasPartialResult = true;
+        heartbeat.activity = 'working';
+        loop.schedule(1, 0, 0, 0, -1);
       }
       if ('starveAt' in job && queue.payload === job.starveAt) void starve();
       return true;

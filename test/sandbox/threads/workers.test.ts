@@ -43,6 +43,19 @@ test('the number of workers does not change the results', async () => {
   expect(await resultsOf([], 2)).toEqual([]);
 });
 
+test('an aborted batch gets the partial result of a job that has one, and its worker can go on', async () => {
+  const workers = new Workers(module);
+  onTestFinished(() => workers.close());
+  const [ending, onResult, onStopped] = [new AbortController(), vi.fn(), vi.fn()];
+  const batch = { workers: 1, onResult, onStopped, onAborted: unexpected };
+  const onActivity = (activity: string) => activity && ending.abort();
+  await workers.run({ ...batch, jobs: [{ thread: true }] });
+  await workers.run({ ...batch, jobs: [{ untilStopped: true }], onActivity, signal: ending.signal });
+  await workers.run({ ...batch, jobs: [{ thread: true }] });
+  expect(onStopped).toHaveBeenCalledOnce();
+  expect(onResult.mock.calls).toEqual([onResult.mock.calls[0], onResult.mock.calls[0]]);
+});
+
 test('the next batch goes to the worker whose result is followed up, which has started no needless job', async () => {
   const workers = new Workers(module);
   onTestFinished(() => workers.close());

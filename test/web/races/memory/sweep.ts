@@ -118,6 +118,34 @@ export async function sweepOf(service: Service, setting: Setting, controls: Race
   };
 }
 
+/** Runs one seed, and asks it to stop once it announces an activity that matches. Also returns all that it has announced. */
+export async function seedOf(
+  seed: string,
+  service: Service,
+  setting: Setting,
+  stopsAt = /$^/,
+  controls: RaceControls = {},
+) {
+  const { scenario, catalogue } = parsed(written(setting));
+  const activities: string[] = [];
+  const heartbeat = {
+    isAskedToStop: false,
+    set activity(text: string) {
+      activities.push(text);
+      this.isAskedToStop ||= stopsAt.test(text);
+    },
+  };
+  const options = { openBench: benchFor(service), ...controls };
+  const outcome = await runExperiments(
+    scenario,
+    parseSeed(seed),
+    catalogue,
+    { ...pump, heartbeat } as Pump,
+    options,
+  )!;
+  return { outcome, activities, scenario, catalogue };
+}
+
 /** Writes the scenario of a finding as a file would have it, and runs it as a regression test: as it is, and with its other schedules. */
 export async function regressionVerdictOf(saved: Scenario, service: Service, setting: Setting) {
   const { catalogue } = parsed(written(setting));

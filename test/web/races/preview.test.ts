@@ -1,0 +1,154 @@
+/** The first finding in a large service, and what a search reports if it is stopped. */
+
+import { describe, expect, test } from 'vitest';
+import type { Result } from '../../../reports/result.ts';
+import { progressLines } from '../../../reports/words/progress.ts';
+import { batchesOf } from '../../../sim/engine/search/batches.ts';
+import { judgeSweep } from '../../../sim/engine/search/sweep.ts';
+import type { Access } from '../../../sim/engine/world/programs/accesses.ts';
+import { promiseOf } from '../../../sim/web/races/survey/promise.ts';
+import type { Process, Service } from './memory/steps.ts';
+import { increment, insert, mutex, read, write } from './memory/steps.ts';
+import { regressionVerdictOf, seedOf } from './memory/sweep.ts';
+
+const notes = Array.from({ length: 30 }, (_, at) => `note${at}`);
+
+const withNotes =
+  (handlers: () => Process['handlers']): Service =>
+  () => {
+    function* note() {
+      yield* increment('db/notes');
+      return 201;
+    }
+    return {
+      start: () => write('db/stock', 50),
+      handlers: { ...Object.fromEntries(notes.map((name) => [name, note])), ...handlers() },
+    };
+  };
+
+const settingOf = (names: readonly string[], more: object = {}) => ({
+  hasServers: true,
+  requests: { ...Object.fromEntries(names.map((name) => [name, `POST /${name}`])), ...more },
+});
+
+function* deliver() {
+  yield* write('db/stock', (yield* read('db/stock')) + 1);
+  return 200;
+}
+
+const warehouse = withNotes(() => ({ deliver }));
+const learntIn = (activities: readonly string[]) => [
+  ...new Set(activities.flatMap((text) => /learning what (\w+)/.exec(text)?.[1] ?? [])),
+];
+const bailing = { stopsAtDamage: true };
+
+describe('the promise of a request', () => {
+  const access = (reads: string[], writes: string[], syntax: object = {}) =>
+    ({ reads, writes, syntax }) as unknown as Access;
+  const [look, change] = [access(['db/a'], []), access(['db/a'], ['db/a'])];
+  const setting = (column: string) => access(['db/a'], ['db/a'], { assigned: { [column]: 1 } });
+
+  test.each([
+    ['a single statement', [change], 0],
+    ['a read after the write', [change, look], 0],
+    ['a read of another table', [access(['db/b'], []), change], 0],
+    ['a read under a lock', [access(['db/b'], [], { takesLock: true }), look, change], 0],
+    [
+      'a read under a shared lock',
+      [access(['db/b'], [], { takesLock: true, sharesLock: true }), look, change],
+      2,
+    ],
+    ['a new owner', [look, setting('account_id')], 2],
+    ['a new balance', [look, setting('balanceCents')], 3],
+    ['a new state without a read', [setting('status')], 1],
+  ])('with %s', (_, footprint, promise) => expect(promiseOf(footprint)).toBe(promise));
+});
+
+describe('the preview', () => {
+  test('finds a lost update before it has sent the later requests, and saves a test for it', async () => {
+    const setting = settingOf(['deliver', ...notes]);
+    const { outcome, activities } = await seedOf('preview', warehouse, setting, undefined, bailing);
+    expect(outcome.violations.map(({ cause }) => cause!.name)).toEqual([
+      'race condition in POST /deliver on db/stock',
+    ]);
+    expect(learntIn(activities)).toEqual(['deliver', ...notes.slice(0, 7)]);
+    const [saved] = Object.values(outcome.methodResults!.scripts!);
+    expect(await regressionVerdictOf(saved!, warehouse, setting)).toBe('failed');
+  });
+
+  test('only learns a selected route and what that needs', async () => {
+    const service = withNotes(() => ({
+      deliver,
+      *create() {
+        yield* insert('db/item', 1);
+        return [201, { id: 7 }] as const;
+      },
+    }));
+    const setting = settingOf(notes, {
+      deliver: 'POST /deliver/{item}',
+      create: { request: 'POST /items', capture: { item: '$.id' } },
+    });
+    const { outcome, activities } = await seedOf('preview', service, { ...setting, routes: ['deliver'] });
+    expect([outcome.verdict, learntIn(activities)]).toEqual(['failed', ['create', 'deliver']]);
+  });
+
+  const guarded = withNotes(() => {
+    const locked = mutex();
+    return {
+      deliver: () => locked(deliver()),
+      *sell() {
+        yield* increment('db/stock', -5);
+        return 200;
+      },
+    };
+  });
+
+  test('lets a request that is safe from itself meet others', async () => {
+    const { outcome } = await seedOf('preview', guarded, settingOf(['deliver', ...notes, 'sell']));
+    expect(outcome.methodResults!.progress!.tried).toEqual(['deliver × deliver', 'deliver × sell']);
+    expect(outcome.verdict).toBe('failed');
+  });
+
+  test('does not earn a pass', async () => {
+    const searched = await seedOf('preview', guarded, settingOf(['deliver', ...notes]));
+    expect(searched.outcome.verdict).toBe('passed');
+    expect(judgeSweep(searched, [searched.outcome]).verdict).toBe('inconclusive');
+  });
+
+  test.each([
+    ['runs beside the first part', 9, {}, ['preview', '1']],
+    ['runs before it if the sweep stops at a failure', 9, { bail: true }, ['preview']],
+    ['is left out for a small service', 8, {}, ['1']],
+    ['belongs to the first shard', 9, { whole: { seeds: ['1'], shard: { index: 2, count: 2 } } }, ['2']],
+  ])('%s', async (_, writes, plan, seeds) => {
+    const searched = await seedOf('1', warehouse, settingOf(notes.slice(0, writes)), /./);
+    const [first] = batchesOf(searched, { seeds: ['1'], whole: { seeds: ['1'] }, ...plan }, []);
+    expect(first!.seeds).toEqual(seeds);
+  });
+});
+
+describe('a search that is stopped', () => {
+  async function stoppedAt(seed: string, activity: RegExp, service = warehouse) {
+    const searched = await seedOf(seed, service, settingOf(['deliver', ...notes.slice(0, 10)]), activity);
+    const sweep = { outcomes: [searched.outcome], ...judgeSweep(searched, [searched.outcome]) };
+    return [sweep.verdict, ...progressLines({ sweep, stopped: 'budget' } as unknown as Result)].join('\n');
+  }
+
+  test('during the survey names the requests that it has not sent', async () => {
+    expect(await stoppedAt('1', /what note7/)).toMatch(
+      /^inconclusive\ntried: no collision yet\n.*\nnot even sent: note8, note9\n/,
+    );
+  });
+
+  test.each(['preview', '1'])('in seed %s names the suspect that it could not confirm', async (seed) => {
+    expect(await stoppedAt(seed, /colliding deliver/)).toMatch(
+      /^inconclusive\nsuspected, .*: race condition in POST \/deliver on db\/stock\ntried: deliver × deliver\n/,
+    );
+  });
+
+  test('keeps what it has confirmed, and lists the rest of the agenda', async () => {
+    expect(await stoppedAt('1', /^1 found.*colliding note0/)).toMatch(
+      /^failed\ntried: deliver × deliver.*\nnot tried: .*note1 × note1/,
+    );
+  });
+});
