@@ -59,13 +59,13 @@ const basesMax = 10;
 
 function withBases(name: string, services: Untyped, folder: string, depth = 0): Untyped {
   const { extends: base, ...written } = services?.[name] ?? {};
-  const own = normalised(written, folder);
-  if (!base || depth === basesMax) return own;
-  if (!base.file) return merged(withBases(base.service ?? base, services, folder, depth + 1), own);
+  const service = normalised(written, folder);
+  if (!base || depth === basesMax) return service;
+  if (!base.file) return merged(withBases(base.service ?? base, services, folder, depth + 1), service);
   const file = pathFrom(folder, base.file);
   return isFile(file)
-    ? merged(withBases(base.service, parsed(file).services, dirname(file), depth + 1), own)
-    : own;
+    ? merged(withBases(base.service, parsed(file).services, dirname(file), depth + 1), service)
+    : service;
 }
 
 const pathFrom = (folder: string, path: unknown): string =>
@@ -96,16 +96,16 @@ function normalised(written: Untyped, folder: string): Untyped {
   };
 }
 
-function merged(base: Untyped, own: Untyped): Untyped {
-  if (base === undefined) return own;
-  const args = { ...base.build?.args, ...own.build?.args };
+function merged(base: Untyped, service: Untyped): Untyped {
+  if (base === undefined) return service;
+  const args = { ...base.build?.args, ...service.build?.args };
   return {
     ...base,
-    ...own,
-    build: (base.build ?? own.build) && { ...base.build, ...own.build, args },
+    ...service,
+    build: (base.build ?? service.build) && { ...base.build, ...service.build, args },
     ...Object.fromEntries([
-      ...['environment', 'depends_on'].map((key) => [key, { ...base[key], ...own[key] }]),
-      ...['ports', 'volumes', 'env_file'].map((key) => [key, [...base[key], ...own[key]]]),
+      ...['environment', 'depends_on'].map((key) => [key, { ...base[key], ...service[key] }]),
+      ...['ports', 'volumes', 'env_file'].map((key) => [key, [...base[key], ...service[key]]]),
     ]),
   };
 }
