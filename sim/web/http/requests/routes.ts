@@ -37,6 +37,9 @@ const withHoles = (path: string): string =>
 
 /** @param forHole what may take the place of a parameter, as a regular expression */
 function fits(pattern: string, path: string, forHole: string): boolean {
+  // A large service compares hundreds of paths with hundreds of patterns, and most already differ in their first word.
+  const [beginning] = /^(\/[\w-]+)*/.exec(pattern)!;
+  if (!path.toLowerCase().startsWith(beginning.toLowerCase())) return false;
   const source = withHoles(pattern)
     .replace(/[.+?^$()|[\]\\{}]/g, '\\$&')
     .replace(/\/\*$/, '(/*)?')

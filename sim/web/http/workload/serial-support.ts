@@ -106,7 +106,10 @@ function variableOf(
       isAddress: variablesIn(url).includes(name),
     };
   }
-  const [producer, first] = [flows.flatMap(({ steps }) => steps).find(captures), setup.findLast(captures)];
+  const [producer, first] = [
+    flows.find(({ steps }) => steps.some(captures))?.steps.find(captures),
+    setup.findLast(captures),
+  ];
   if (producer === undefined) return undefined;
   const initial = first && { from: first.name, at: first.capture[name] };
   return { name, domain: JSON.stringify([producer.url, producer.capture[name]]), source: 'capture', initial };
