@@ -97,6 +97,8 @@ export interface OperationTraits extends AcceptedDesign {
   readonly captured?: readonly unknown[];
   /** If a rate limit has refused it: how long it was told to wait. */
   readonly retryAfterMs?: number | undefined;
+  /** The text of its answer, if that is a server error. */
+  readonly errorBody?: string;
   /** Whether its answer has given the client a new cookie. */
   readonly setsCookie?: boolean;
 }

@@ -47,7 +47,7 @@ const hasWorked = (call: Call): boolean =>
 
 const answerTextOf = (call: Call | undefined): string =>
   call
-    ? `${statusOf(call)} ${plainText(JSON.stringify(call.operation.output) ?? '')}`.trim()
+    ? `${statusOf(call)} ${plainText(call.errorBody ?? JSON.stringify(call.operation.output) ?? '')}`.trim()
     : 'it ends the run';
 
 export class Rehearsal {

@@ -1,6 +1,7 @@
 /** The code of a worker thread: performs jobs one after the other, and posts the results. */
 import { parentPort, workerData } from 'node:worker_threads';
 import { Heartbeat } from '../../engine/kernel/heartbeat.ts';
+import { useCompileCache } from '../../platform/compile-cache.ts';
 import {
   errorAsData,
   type JobReport,
@@ -24,6 +25,7 @@ port.on('message', (message: ToWorker) => {
   if (work !== undefined) void workOff(work);
 });
 
+useCompileCache();
 try {
   const loaded = (await import(module)) as { readonly work?: Work };
   if (typeof loaded.work !== 'function') throw new TypeError(`${module} exports no function "work"`);
@@ -45,6 +47,7 @@ async function workOff(work: Work): Promise<void> {
     const reports: JobReport[] = [];
     for (const { index, job } of next.jobs) {
       heartbeat.job = index;
+      heartbeat.hasPartialResult = false;
       try {
         reports.push({ index, result: await work(job, { index, shared, heartbeat }) });
       } catch (error) {

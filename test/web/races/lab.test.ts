@@ -168,3 +168,22 @@ test('a crash becomes a concern, and the next experiment gets a new world', asyn
   ]);
   expect(await play([add])).toEqual(['start', 1]);
 });
+
+test('a rate limit that earlier experiments have used up is waited out, and one that an experiment uses up by itself is not', async () => {
+  const twicePerMinute: Service = ({ nowMs }) => {
+    let times: number[] = [];
+    const limited = () => {
+      times = times.filter((ms) => ms > nowMs() - 60_000);
+      return times.push(nowMs()) > 2 ? ([429, { retryAfterMs: 60_000 }] as const) : 200;
+    };
+    return { handlers: { add: limited } };
+  };
+  const lab = new Lab(systemOf(twicePerMinute, { requests: { add: 'POST /add' } }), '1');
+  const statuses = [];
+  for (const count of [2, 2, 3, 1]) {
+    const { calls } = await lab.observe(sequenceOf(Array(count).fill(add)));
+    statuses.push(calls[0]!.operation.answer!.label);
+  }
+  expect(statuses).toEqual(['200', '200', '429', '200']);
+  expect(lab.outcomes).toEqual([]);
+});

@@ -65,6 +65,7 @@ export function serialSupportOf(plan: RequestPlan, spec: WorkloadSpec): SerialSu
         captured,
         setsCookie,
         retryAfterMs: retryAfterMsOf(response),
+        ...(response?.answer.kind === 'error' && { errorBody: response.text }),
         ...accepted,
       };
     },
@@ -107,7 +108,10 @@ function variableOf(
       isAddress: variablesIn(url).includes(name),
     };
   }
-  const [producer, first] = [flows.flatMap(({ steps }) => steps).find(captures), setup.findLast(captures)];
+  const [producer, first] = [
+    flows.find(({ steps }) => steps.some(captures))?.steps.find(captures),
+    setup.findLast(captures),
+  ];
   if (producer === undefined) return undefined;
   const initial = first && { from: first.name, at: first.capture[name] };
   return { name, domain: JSON.stringify([producer.url, producer.capture[name]]), source: 'capture', initial };

@@ -107,6 +107,7 @@ export class MemoryClients {
       sent: Object.values(values),
       body: parsed(text ?? ''),
       captured: Object.values(template.capture).map((query) => this.#captured(label, query)),
+      retryAfterMs: Object(body).retryAfterMs,
       setsCookie: cookie !== undefined,
       ...template.accepted,
     };
