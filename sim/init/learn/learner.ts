@@ -278,10 +278,10 @@ export class Learner {
     if (await this.#tryGiven(route, this.#given.written)) return;
     let search = new RequestSearch(route, session);
     let attempt = await search.run();
-    const hasExpired = isUnauthorized(attempt.seen) && !(await session.isSignedIn());
-    if (hasExpired) await this.#recover();
+    const isSignedOut = isUnauthorized(attempt.seen) && !(await session.isSignedIn());
+    if (isSignedOut) await this.#recover();
     if (
-      hasExpired ||
+      isSignedOut ||
       (!attempt.works && (await new SessionGate(session).adaptHeaders(attempt.step, attempt.seen)))
     ) {
       search = new RequestSearch(route, session);

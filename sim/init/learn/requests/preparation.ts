@@ -1,6 +1,6 @@
 /** Tries the survey's remedies on a well-formed request that is refused. For example, an order has to be paid before it can be refunded. */
 import type { FullStep } from '../../../web/http/requests/notation.ts';
-import { bearsOn, type Remedy, remediesAmong } from '../../../web/races/survey/remedies.ts';
+import { bearingOn, type Remedy, remediesAmong } from '../../../web/races/survey/remedies.ts';
 import { isWrite, type ServiceRoute, titleOf } from '../../../web/routes/route.ts';
 import type { LearntRequest, Setback, ValueSource } from '../knowledge.ts';
 import { isBrokenWrite } from './broken-writes.ts';
@@ -80,7 +80,7 @@ export class Preparation {
     const needed = session.sourcesIn(this.#request.step);
     const scoreOf = (other: LearntRequest) =>
       Number(session.sourcesIn(other.step).some((source) => needed.includes(source))) +
-      Number(bearsOn(effectsOf(other), refusal)) +
+      bearingOn(effectsOf(other), refusal) +
       Number(route.operation === undefined && route.path.startsWith(other.route.path));
     return writesIn(session)
       .filter(

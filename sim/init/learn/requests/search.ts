@@ -179,8 +179,8 @@ export class RequestSearch {
       if (change === undefined || next.works || isAnswered || this.#isFurther(next.seen, seen, change.field))
         [current, futile] = [next, 0];
       else [change.field.value, futile] = [change.before, futile + 1];
-      const scoreOf = ({ seen: reaction, step }: RequestAttempt) =>
-        progressOf(reaction) + 10 * this.#session.sourcesIn(step).length;
+      const scoreOf = ({ seen: reaction, step, quotation }: RequestAttempt) =>
+        progressOf(reaction) + 10 * this.#session.sourcesIn(step).length + Number(quotation !== undefined);
       // On a tie, keep the earlier attempt unless it was malformed, because the first values are the likeliest.
       if (
         current.works ||

@@ -153,7 +153,7 @@ export function workloadOf(
     );
     return { ...JSON.parse(text), ...(captures.length > 0 && { capture }) };
   };
-  // A write is listed after its precondition, which therefore inherits its promise: a run first tries the nearest writes before a refused one.
+  // A write is listed right after its precondition, and shares its promise: when a write is refused, a run first tries the one before it.
   const withFollowers = (request: LearntRequest): LearntRequest[] => [
     request,
     ...requests.filter(({ after }) => after === request.id).flatMap(withFollowers),
@@ -175,7 +175,10 @@ export function workloadOf(
       const name = freeName(stem, Object.keys({ ...flows, ...written }));
       flows[name] = [...steps, ...(request.logsOut ? renewal.map(stepOf) : [])];
       subjects.set(flows[name].length > 1 ? `${name}/${steps.length}` : name, request);
-      promises.set(name, Math.max(...withFollowers(request).map(({ promise }) => promise)));
+      promises.set(
+        name,
+        Math.max(request.promise, ...withFollowers(chain[0]!).map(({ promise }) => promise)),
+      );
     };
     // Also list the write by itself, where it collides with more requests than inside a flow. The flow is still needed if the write
     // captures values: a run would find the precondition too late for other requests to use them.

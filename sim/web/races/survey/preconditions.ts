@@ -5,7 +5,7 @@ import { writtenBy } from '../../../engine/world/programs/footprints.ts';
 import type { ListedRequest } from '../../serial-support.ts';
 import { type MoveSequence, type Moves, valuesOf } from '../moves.ts';
 import type { Profiler, Situation } from './profiles.ts';
-import { bearsOn, remediesAmong } from './remedies.ts';
+import { bearingOn, remediesAmong } from './remedies.ts';
 
 /** The number of values of a range that are tried. */
 const valuesMax = 4;
@@ -86,16 +86,19 @@ export class PreconditionSearch {
     }
   }
 
-  /** The walks of the writes that work: first those that bear on the last attempt of a request, and among equals the nearest in the list. */
+  /** The walks of the writes that work: the nearest in the list, and then the others by their bearing on the last attempt of a request. */
   #writesNear(request: ListedRequest): MoveSequence[] {
     const { profiles, lab } = this.#profiler;
     const footprint = lab.lastFootprintOf(request.name);
     const refused = { read: footprint.flatMap(({ reads }) => reads), written: writtenBy(footprint) };
     const at = this.#requests.indexOf(request);
-    return [...this.#requests.slice(0, at).reverse(), ...this.#requests.slice(at + 1)]
-      .flatMap(({ name }) => (profiles.get(name)?.hasEffect ? profiles.get(name)!.situations[0]! : []))
-      .sort((left, right) => Number(bearsOn(right.changed, refused)) - Number(bearsOn(left.changed, refused)))
-      .map(({ walk }) => walk);
+    const writes = [...this.#requests.slice(0, at).reverse(), ...this.#requests.slice(at + 1)].flatMap(
+      ({ name }) => (profiles.get(name)?.hasEffect ? profiles.get(name)!.situations[0]! : []),
+    );
+    const others = writes
+      .slice(1)
+      .sort((left, right) => bearingOn(right.changed, refused) - bearingOn(left.changed, refused));
+    return [...writes.slice(0, 1), ...others].map(({ walk }) => walk);
   }
 
   /** A write that is repeated gets other values each time. */

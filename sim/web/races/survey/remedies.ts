@@ -22,9 +22,15 @@ const chainedMax = 8;
 /** A handler refuses a request because of one of its last reads. */
 const decisiveReads = 3;
 
-/** Whether a write changes something on which a refusal may rest. */
-export const bearsOn = (changed: readonly string[], { read, written }: RefusedRequest): boolean =>
-  intersect(changed, [...read.slice(-decisiveReads), ...written]);
+/** How likely a refusal is to rest on something that a write changes, from 0 to 1. Earlier reads often just check the session. */
+export function bearingOn(changed: readonly string[], { read, written }: RefusedRequest): number {
+  if (intersect(changed, written)) return 1;
+  const age = read
+    .slice(-decisiveReads)
+    .reverse()
+    .findIndex((place) => intersect(changed, [place]));
+  return age < 0 ? 0 : 1 - age / decisiveReads;
+}
 
 /** @param writes those that work, the most closely related first */
 export function* remediesAmong<Write>(writes: readonly Write[]): Generator<Remedy<Write>> {
