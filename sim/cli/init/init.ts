@@ -62,7 +62,6 @@ export const init: Command = {
   details: `For a service, it reads package.json, the code, the Compose file, .env.example and migrations, but copies no secrets from .env. \
 It then runs the service in a simulation, signs in, and finds out what each route can do. The requests go into a file of their own, which the scenario extends. \
 Run it again whenever the service changes: it never changes machines that you have written or that have worked.`,
-  isAllOrNothing: true,
   run: initCommand,
 };
 

@@ -64,7 +64,10 @@ export async function initService(
     for (const command of commands) print(`  ${palette.command(command)}`);
     return exitCodes.inconclusive;
   }
-  const learnt = await learnService(draft, options, listenerOn(terminal));
+  const learnt = await learnService(draft, options, listenerOn(terminal)).catch((error) => {
+    if (!options.signal.aborted) throw error;
+  });
+  if (learnt === undefined) return exitCodes.interrupted;
   if ('problems' in learnt) {
     print(`Fix the error below, in the project or in ${file}, and try again.`);
     const databases = draft.project?.databases ?? [];
@@ -83,7 +86,7 @@ export async function initService(
   for (const line of summaryOf(learnt, file, terminal)) print(line);
   print('');
   if (options.signal.aborted) {
-    print(`Interrupted. To go on from here: ${palette.command(`skerry init${argument}`)}`);
+    print(`To go on from here: ${palette.command(`skerry init${argument}`)}`);
     return exitCodes.interrupted;
   }
   if (workload === 'unchanged') {

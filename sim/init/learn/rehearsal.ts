@@ -159,6 +159,8 @@ export class Rehearsal {
       if (best?.walk === walk && isComplete) break;
       this.#tried.add(name);
       failure ??= answerTextOf(call);
+      // No other walk gets past a limit that a fresh start has not lifted.
+      if (call && isThrottled(call.operation) && walks.size === 1) break;
     }
     if (best === undefined) return failure;
     const { walk, call } = best;

@@ -147,7 +147,7 @@ export const writeDraft = async ({ files, project }: ServiceDraft): Promise<void
 
 /**
  * Tries the service, and writes down what works. If no draft can be loaded, it writes the last one and returns its problems.
- * @throws UsageError the recording has failed, or a file cannot be written
+ * @throws UsageError the recording has failed, or a file cannot be written; the reason of the signal if that has prevented the recording
  */
 export async function learnService(
   guessed: ServiceDraft,
@@ -309,7 +309,7 @@ async function loadDraft(
   const tried = project?.databases.some(({ init }) => init.length > 0)
     ? await tryDrafts(draft, listener, { recorded: undefined, deadlineMs: 0 }, signal)
     : undefined;
-  if (signal.aborted) throw new UsageError('interrupted before the recording had begun');
+  signal.throwIfAborted();
   if (project !== undefined) {
     // If no migration works, the command may know better.
     const databases = tried?.trial
@@ -323,7 +323,10 @@ async function loadDraft(
     await writeDraft({ ...draft, project: { ...project, databases: [...databases, ...further] } });
   }
   await draft.files.writeLearnt();
-  const loading = await loadScenario(draft.files.file, { set: settingsForTrial(draft.files) });
+  const loading = await unlessAborted(
+    () => loadScenario(draft.files.file, { set: settingsForTrial(draft.files) }),
+    signal,
+  );
   if (!loading.ok) throw badScenarios(loading.problems);
   return loading.loaded;
 }

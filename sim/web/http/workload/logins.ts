@@ -90,7 +90,10 @@ export class Logins {
   /** Logs in again if the set-up has waited so long that a session may have expired. If that fails, the old ones stay. */
   async catchUp(waitedMs: number): Promise<void> {
     const login = this.#login;
-    if (login?.client !== this.#user.host.id || waitedMs < usualSessionMsMin) return;
+    if (login?.client !== this.#user.host.id) return;
+    // The users of the set-up have signed in before any client.
+    const ageMs = this.#user.plan.setup.length > 0 ? waitedMs : this.#context.elapsedMs() - login.sinceMs;
+    if (ageMs < usualSessionMsMin) return;
     const next = await this.#logIn();
     if (typeof next === 'object') this.#expiry.replace(login, next);
   }
