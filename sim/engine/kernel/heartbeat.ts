@@ -153,7 +153,7 @@ export class Heartbeat {
     this.#values[slots.hasPartialResult] = Number(hasPartialResult);
   }
 
-  /** Is set by the thread that waits for the job. Each run then ends within a few events. */
+  /** Whether the thread that waits for the job wants its result now. Each run then ends within a few events. */
   get isAskedToStop(): boolean {
     return this.#values[slots.isAskedToStop] === 1;
   }

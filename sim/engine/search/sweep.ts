@@ -65,12 +65,12 @@ export function judgeSweep(
     aborted.push({ type: 'interrupted' });
   const isDecided = failed.length + aborted.length > 0 || isPart;
   // A method that makes its own scripts goes on after a finding.
-  const cutShort = ended.filter((outcome) => method.scriptFor(outcome) === undefined);
+  const endedEarly = ended.filter((outcome) => method.scriptFor(outcome) === undefined);
   const inconclusive = isDecided
     ? aborted
     : [
         ...searched.catalogue.plugins.flatMap((plugin) => plugin.untested?.(outcomes, facts) ?? []),
-        ...withLikelyCause(inconclusiveReasons(searched, outcomes, medians, sometimes), outcomes, cutShort),
+        ...withLikelyCause(inconclusiveReasons(searched, outcomes, medians, sometimes), outcomes, endedEarly),
         ...(stale === undefined ? [] : [{ type: 'stale-baseline' as const, ...stale }]),
       ];
   const verdict = failed.length > 0 ? 'failed' : inconclusive.length > 0 ? 'inconclusive' : 'passed';
@@ -115,11 +115,14 @@ export function lacksEvidence(
 function withLikelyCause(
   reasons: SweepReason[],
   outcomes: readonly Outcome[],
-  cutShort: readonly Outcome[],
+  endedEarly: readonly Outcome[],
 ): SweepReason[] {
-  if (reasons.length === 0 || 2 * cutShort.length <= outcomes.length) return reasons;
-  const findings = distinctBy(cutShort.map(({ violations }) => causeOf(violations[0]!).name));
-  return [{ type: 'ended-at-finding', findings, ended: cutShort.length, seeds: outcomes.length }, ...reasons];
+  if (reasons.length === 0 || 2 * endedEarly.length <= outcomes.length) return reasons;
+  const findings = distinctBy(endedEarly.map(({ violations }) => causeOf(violations[0]!).name));
+  return [
+    { type: 'ended-at-finding', findings, ended: endedEarly.length, seeds: outcomes.length },
+    ...reasons,
+  ];
 }
 
 function abortedReasons(outcomes: readonly Outcome[]): SweepReason[] {

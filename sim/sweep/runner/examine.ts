@@ -15,7 +15,7 @@ import { sourcesOf } from '../findings/sources.ts';
 import type { Examiner } from '../findings/triage.ts';
 import type { Loaded } from '../load/load.ts';
 import type { Deadline } from './deadline.ts';
-import { runFully, runOne } from './one-run.ts';
+import { runFully, runUntil } from './one-run.ts';
 import { withReplies } from './recorded-replies.ts';
 import { shrinkFailure } from './shrink.ts';
 import { withLastOperations } from './test-body.ts';
@@ -46,19 +46,38 @@ export interface ExamineListener {
   notSaved?(seed: string, error: unknown): void;
 }
 
-export const examinerOf = (loaded: Loaded, options: ExamineOptions): Examiner => ({
-  isWorthShrinking: (outcome) => isWorthShrinking(loaded, outcome, options.shrink),
-  examine: (outcome, shrinks) => examine(loaded, outcome, shrinks, options),
-  save: (finding) => save(loaded, finding, options),
-  commandFor: (seed) => seedCommand(loaded, seed),
-  mayGoOn: () => !options.signal?.aborted && options.deadline?.leftMs !== 0,
-});
+interface Examination extends ExamineOptions {
+  /** Undefined unless the sweeps were interrupted or have used up their time. The signal then says when further runs must stop. */
+  lastChance(): AbortSignal | undefined;
+}
+
+/** The least time that the findings of a stopped sweep get, all together. */
+const graceMs = 5_000;
+
+export function examinerOf(loaded: Loaded, given: ExamineOptions): Examiner {
+  const { signal, deadline } = given;
+  let ending: AbortSignal | undefined;
+  const lastChance = () => {
+    if (signal?.aborted) ending ??= AbortSignal.timeout(graceMs);
+    else if (deadline?.endOfSweeps.aborted)
+      ending ??= AbortSignal.timeout(Math.max(graceMs, deadline.leftMs));
+    return ending;
+  };
+  const options = { ...given, lastChance };
+  return {
+    isWorthShrinking: (outcome) => isWorthShrinking(loaded, outcome, options.shrink),
+    examine: (outcome, shrinks) => examine(loaded, outcome, shrinks, options),
+    save: (finding) => save(loaded, finding, options),
+    commandFor: (seed) => seedCommand(loaded, seed),
+    mayGoOn: () => !signal?.aborted && deadline?.leftMs !== 0,
+  };
+}
 
 async function examine(
   loaded: Loaded,
   outcome: Outcome,
   shrinks: boolean,
-  options: ExamineOptions,
+  options: Examination,
 ): Promise<Finding> {
   const repeated = await repeat(loaded, outcome, shrinks, options).catch((error: Error) => {
     options.listener?.notRepeated?.(outcome.seed, error);
@@ -72,12 +91,13 @@ async function repeat(
   loaded: Loaded,
   outcome: Outcome,
   shrinks: boolean,
-  options: ExamineOptions,
+  options: Examination,
 ): Promise<Finding> {
   const script = methodOf(loaded).scriptFor(outcome);
   if (outcome.isAborted || (options.signal?.aborted && script === undefined)) return { outcome };
   if (script !== undefined) {
     const run = await runScript({ ...loaded, scenario: script }, outcome, options);
+    if (run === undefined) return { outcome };
     const shrunk = asShrunk(script, outcome, run, outcome.operations.invoked);
     return shrunk
       ? buildFinding(loaded.scenario, outcome, loaded.catalogue, shrunk)
@@ -93,19 +113,21 @@ async function repeat(
   return buildFinding(loaded.scenario, focusedOn(recorded, outcome.violations[0]), loaded.catalogue, shrunk);
 }
 
-const isHurried = ({ signal, deadline }: ExamineOptions): boolean =>
-  Boolean(signal?.aborted || deadline?.endOfSweeps.aborted);
-
 /** Records the script that a search has confirmed. It is not judged again if time is short, or if that takes long, as for an end state. */
 async function runScript(
   loaded: Loaded,
   { violations: [found] }: Outcome,
-  options: ExamineOptions,
-): Promise<Outcome> {
-  const seed = loaded.scenario.seeds[0]!;
-  if (found?.evidence?.type !== 'end-state' && !isHurried(options)) return runFully(loaded, seed, options);
-  const { outcome } = await runOne(loaded, { seed, settings: { record: 'full', isAlone: true } }, options);
-  return { ...outcome, verdict: 'failed', violations: [found!], reasons: [] };
+  options: Examination,
+): Promise<Outcome | undefined> {
+  const [seed, ending] = [loaded.scenario.seeds[0]!, options.lastChance()];
+  if (found?.evidence?.type !== 'end-state' && ending === undefined) return runFully(loaded, seed, options);
+  const result = await runUntil(
+    ending,
+    loaded,
+    { seed, settings: { record: 'full', isAlone: true } },
+    options,
+  );
+  return result && { ...result.outcome, verdict: 'failed', violations: [found!], reasons: [] };
 }
 
 export function isWorthShrinking(loaded: Loaded, outcome: Outcome, { what }: Shrinking): boolean {
@@ -149,7 +171,7 @@ async function shrunkFailure(
 }
 
 /** Writes the failure file and its page. Regression tests and runs that cannot be repeated get no failure file. */
-async function save(loaded: Loaded, finding: Finding, options: ExamineOptions): ReturnType<Examiner['save']> {
+async function save(loaded: Loaded, finding: Finding, options: Examination): ReturnType<Examiner['save']> {
   const { describeTest, listener, shrink, pool, watchdogMs } = options;
   const { seed, verdict } = finding.outcome;
   // Without this option, `replay` would shrink the run and show something other than this report.
@@ -163,9 +185,9 @@ async function save(loaded: Loaded, finding: Finding, options: ExamineOptions): 
     let saved: Pick<ReportedFinding, 'replay' | 'file'> = unsaved;
     if (!loaded.isRealTime) {
       const test = describeTest?.(finding, file);
-      const isRecorded = test === undefined && !isHurried(options);
+      const isRecorded = test === undefined && !options.signal?.aborted;
       const services = isRecorded
-        ? await withReplies(loaded, finding, { pool, watchdogMs })
+        ? await withReplies(loaded, finding, { pool, watchdogMs }, options.lastChance())
         : loaded.services;
       await saveFailure({ ...loaded, services }, finding, test);
       saved = { ...unsaved, replay: test?.command ?? `skerry replay ${shellWord(file)}${asShown}`, file };

@@ -130,9 +130,15 @@ class MergedSweep {
   #note(outcome: Outcome): void {
     const { seed, fingerprint } = outcome;
     const isWhole = ({ isAborted, isCutShort }: Outcome) => !isAborted && !isCutShort;
+    const worthOf = (each: Outcome) =>
+      [
+        (each.methodResults?.progress?.unconfirmed.length ?? 0) > 0,
+        each.verdict === 'failed',
+        isWhole(each),
+      ].lastIndexOf(true);
     const known = this.#outcomes.get(seed);
-    // An aborted run gives way to a complete one, because a slower machine may have aborted it.
-    if (known === undefined || (!isWhole(known) && isWhole(outcome))) this.#outcomes.set(seed, outcome);
+    // An aborted run gives way to a complete one, because a slower machine may have aborted it. Of two such runs, the worse counts.
+    if (known === undefined || worthOf(outcome) > worthOf(known)) this.#outcomes.set(seed, outcome);
     else if (isWhole(outcome) && known.fingerprint !== fingerprint) {
       const fingerprints = [known.fingerprint, fingerprint].sort() as [string, string];
       this.#nondeterministic.set(seed, { seed, fingerprints });

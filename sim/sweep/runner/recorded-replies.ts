@@ -3,16 +3,17 @@ import type { Finding } from '../../engine/explain/finding.ts';
 import { packReplies, type Transcripts } from '../../programs/databases/replies.ts';
 import type { Servers } from '../../programs/databases/server-facts.ts';
 import type { Loaded } from '../load/load.ts';
-import { type OneRunOptions, runOne } from './one-run.ts';
+import { type OneRunOptions, runUntil } from './one-run.ts';
 
 /**
  * Adds what the servers reply in the original and the shrunk run of a finding. A worker that does not remember them repeats the runs.
- * A run that does not repeat adds none, so that only the real server can replay it.
+ * A run that does not repeat, or that the signal ends, adds none, so that only the real server can replay it.
  */
 export async function withReplies(
   loaded: Loaded,
   finding: Finding,
   options: OneRunOptions,
+  signal?: AbortSignal,
 ): Promise<Servers | undefined> {
   // The verdict on an end state rests on several long runs, whose replies would fill megabytes.
   if (loaded.services === undefined || finding.outcome.violations[0]?.evidence?.type === 'end-state')
@@ -23,9 +24,12 @@ export async function withReplies(
     : [{ scenario: loaded.scenario, seed: finding.outcome.seed, outcome: finding.outcome }];
   const recorded: Transcripts[] = [];
   for (const { scenario, seed, outcome } of finding.shrunk ? [...runs, finding.shrunk] : runs) {
-    const result = await runOne({ ...loaded, scenario }, { seed, recordsReplies: true }, options).catch(
-      () => undefined,
-    );
+    const result = await runUntil(
+      signal,
+      { ...loaded, scenario },
+      { seed, recordsReplies: true },
+      options,
+    ).catch(() => undefined);
     if (result?.outcome.fingerprint === outcome.fingerprint) recorded.push(result.replies ?? {});
   }
   return Object.fromEntries(

@@ -329,14 +329,16 @@ async function examined(
       sweep.outcomes,
       facts,
     );
-  const [first, ...others] = sweep.outcomes;
+  const first = sweep.outcomes.find(({ methodResults }) => methodResults?.progress === undefined);
   const isMissing =
     plan.isRecorded &&
     findings.length === 0 &&
     first !== undefined &&
     !plan.signal?.aborted &&
     !(figures.stopped === 'budget' && methodOf(loaded).isShare(first.seed));
-  const outcomes = isMissing ? [await runFully(loaded, first.seed, plan), ...others] : sweep.outcomes;
+  const outcomes = isMissing
+    ? [await runFully(loaded, first.seed, plan), ...sweep.outcomes.filter((other) => other !== first)]
+    : sweep.outcomes;
   return {
     sweep: withRoutes({ ...sweep, ...judged, outcomes }, routes),
     scenario: loaded.scenario,

@@ -4,6 +4,7 @@
  */
 
 import { distinctBy } from '../../check/collections.ts';
+import type { Violation } from '../../check/index.ts';
 import type { ListedRequest } from '../serial-support.ts';
 import { collisionItem } from './kinds/collision.ts';
 import { proposeErrors } from './kinds/error-after-write.ts';
@@ -19,11 +20,11 @@ import { ambientIn, othersIn, surveyedSystem } from './survey/surroundings.ts';
 import { RequestSurvey } from './survey/survey.ts';
 import type { TestedSystem } from './system.ts';
 
-/** A request with nothing at stake waits while so many others are sent once, in case one of them has. That costs less than its collisions. */
+/** A request with nothing at stake waits while this many others are sent once, in case one of them has. That costs less than its collisions. */
 const lookahead = 8;
 /** The most other writes that a request meets. */
 const rivalsMax = 4;
-/** So many reads are sent to show what is done for every request. */
+/** This many reads are sent to show what is done for every request. */
 const readsMax = 6;
 
 export class Preview {
@@ -36,12 +37,13 @@ export class Preview {
   readonly #writes: readonly ListedRequest[];
   /** The selected writes that read and then write without protection. */
   readonly #promising: ListedRequest[] = [];
+  #knowsRoutine = false;
   readonly #proposed = new Set<string>();
 
   constructor(given: TestedSystem, seed: string) {
     const system = surveyedSystem(given, this.#logs);
     const { requests } = system.support;
-    this.lab = new Lab(system, seed);
+    this.lab = new Lab(this.#withoutLogs(system), seed);
     this.#profiler = new Profiler(system, this.lab);
     this.#moves = new Moves(requests, system.scenario.workload.clients);
     this.#survey = new RequestSurvey(this.#profiler, this.#moves);
@@ -54,6 +56,16 @@ export class Preview {
     return [...this.#profiler.system.ignore, ...ambientIn(this.#profiler)];
   }
 
+  /** Whether a confirmed violation stands without a survey. Warnings do not, nor does the number of rows in what may be a sampled log. */
+  vouchesFor({ cause, evidence }: Violation): boolean {
+    const mayBeSampled =
+      evidence?.type === 'serial' &&
+      evidence.changes.length > 0 &&
+      evidence.rows.every(({ place }) => place !== evidence.wrongPlace) &&
+      evidence.changes.every(({ place }) => place.includes('/') && !this.#logs.isUsed(place));
+    return cause!.severity !== 'warning' && !mayBeSampled;
+  }
+
   /** Learns the selected writes one by one, and yields the items in which the promising ones meet themselves. */
   async *twins(): AsyncGenerator<AgendaItem> {
     this.#profiler.system.announce('starting the system');
@@ -61,8 +73,7 @@ export class Preview {
     const waiting: ListedRequest[] = [];
     let waited = 0;
     for await (const [request, situation] of this.#learn()) {
-      yield* this.#errorsOf(request);
-      const footprint = situation?.call.footprint ?? [];
+      const { footprint } = situation.call;
       if (readsThenWrites(footprint)) {
         this.#promising.push(request);
         if (hasStake(footprint) && !this.#preparesOthers(request)) yield* this.#twinsOf(request);
@@ -70,6 +81,7 @@ export class Preview {
       }
       if (waiting.length > 0 && ++waited % lookahead === 0) yield* this.#twinsOf(waiting.shift()!);
     }
+    yield* this.#errors();
     for (const request of waiting) yield* this.#twinsOf(request);
   }
 
@@ -101,32 +113,39 @@ export class Preview {
     );
   }
 
-  /** Yields each selected write when it has been tried. One that is refused is tried again after the others, which it may need. */
-  async *#learn(): AsyncGenerator<readonly [ListedRequest, Situation | undefined]> {
+  /** Yields each selected write when it has worked. One that is refused is tried again after the others, which it may need. */
+  async *#learn(): AsyncGenerator<readonly [ListedRequest, Situation]> {
     const learnt = new Set<string>();
     const isMissing = ({ signature, isSelected }: ListedRequest) => isSelected && !learnt.has(signature);
     for (const request of [...this.#writes, ...this.#writes.filter(isMissing)]) {
       if (learnt.has(request.signature) || !this.#writes.some(isMissing)) continue;
       const situation = await this.#survey.reach(request);
-      if (situation !== undefined) learnt.add(request.signature);
+      if (situation === undefined) continue;
+      learnt.add(request.signature);
       if (request.isSelected) yield [request, situation];
     }
   }
 
   /** Sends a few reads from all over the scenario, unless that has been done. */
   async #learnRoutine(): Promise<void> {
+    if (this.#knowsRoutine) return;
+    this.#knowsRoutine = true;
     const reads = this.#profiler.system.support.requests.filter(({ isRead }) => isRead);
     const step = Math.ceil(reads.length / readsMax);
-    for (const read of this.#proposed.size === 0 ? reads.filter((_, at) => at % step === 0) : [])
-      await this.#survey.reach(read);
+    for (const read of reads.filter((_, at) => at % step === 0)) await this.#survey.reach(read);
     this.#profiler.learnRoutine(false);
   }
 
-  async *#errorsOf({ name }: ListedRequest): AsyncGenerator<AgendaItem> {
+  /** Only the other requests can show that what an error has left is routine, so all of them are sent first. */
+  async *#errors(): AsyncGenerator<AgendaItem> {
+    const profiler = this.#profiler;
     const items = () =>
-      proposeErrors({ profiler: this.#profiler }).flatMap(({ item }) => (item.name === name ? item : []));
-    if (items().length > 0) await this.#learnRoutine();
-    yield* this.#unlessProposed(items());
+      proposeErrors({ profiler }).flatMap(({ item }) =>
+        this.#moves.requestOf({ f: item.name }).isSelected ? item : [],
+      );
+    for (const request of items().length > 0 ? profiler.system.support.requests : [])
+      await this.#survey.reach(request);
+    yield* items();
   }
 
   /** The simplest state comes first, since finding the others takes longer than a collision. */
@@ -146,45 +165,35 @@ export class Preview {
     );
   }
 
-  #collisionsIn(meetings: readonly Meeting[]): Generator<AgendaItem> {
-    return this.#unlessProposed(
-      meetings.map((meeting) =>
-        collisionItem({
-          ...subjectOf({ ...meeting, probes: [] }, this.#profiler),
-          share: 'likely',
-          isVariant: true,
-        }),
-      ),
-    );
-  }
-
-  /** Yields the items that are new. Each is judged by what is known when its turn comes, and tables that may be logs are left out. */
-  *#unlessProposed(items: readonly AgendaItem[]): Generator<AgendaItem> {
-    const ignored = ({ subject }: AgendaItem) => [
-      ...this.ignore,
-      ...(subject.round.length > 1 ? this.#logs.candidates : []),
-    ];
-    for (const item of items) {
-      const key = JSON.stringify(item.subject);
+  /** Yields an item for each meeting that is new. It is judged by what is known when its turn comes. */
+  *#collisionsIn(meetings: readonly Meeting[]): Generator<AgendaItem> {
+    for (const meeting of meetings) {
+      const subject = subjectOf({ ...meeting, probes: [] }, this.#profiler);
+      const key = JSON.stringify(subject.subject);
       if (this.#proposed.has(key)) continue;
       this.#proposed.add(key);
-      const search: AgendaItem['search'] = (context) =>
-        item.search({
-          ...context,
-          others: othersIn(this.#profiler),
-          system: {
-            ...context.system,
-            get ignore() {
-              return ignored(item);
-            },
-          },
-        });
-      yield { ...item, search };
+      const item = collisionItem({ ...subject, share: 'likely', isVariant: true });
+      const known = {
+        others: othersIn(this.#profiler),
+        system: this.#withoutLogs({ ...this.#profiler.system, ignore: this.ignore }),
+      };
+      yield { ...item, search: (context) => item.search({ ...context, ...known }) };
     }
+  }
+
+  /** The same system, which also ignores the tables that may be sampled logs. */
+  #withoutLogs(system: TestedSystem): TestedSystem {
+    const logs = this.#logs;
+    return {
+      ...system,
+      get ignore() {
+        return [...system.ignore, ...logs.candidates];
+      },
+    };
   }
 }
 
-/** Is equal for the meetings in one situation that agree on whether the same user sends both requests, and with the same values. */
+/** A key that is equal for the meetings in one situation that agree on whether the same user sends both requests, and with the same values. */
 function variantOf({ round, situations }: Meeting): unknown {
   const values = round.map((move) => withValues(move, { label: '' }).value);
   return [

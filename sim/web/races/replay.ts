@@ -31,7 +31,7 @@ import { openBench } from './system.ts';
 const probesMax = 60;
 const fewReads = 12;
 
-/** In such a scenario, not all reads are compared after each experiment, so a failure file has to name those that it needs. */
+/** Whether a scenario has too many reads to compare them all after each experiment. A failure file then names those that it needs. */
 export const hasManyReads = ({ support }: TestedSystem): boolean =>
   support.requests.filter(({ isRead }) => isRead).length > fewReads;
 
@@ -153,8 +153,13 @@ function withoutRemoteProbes(
   system: TestedSystem,
 ): [Experiment, Observed] {
   const named = system.scenario.workload.experiment?.probes;
-  // A worker may store something for each read, such as a line of a log.
-  if (named === undefined || !hasManyReads(system) || changedBy(seen.background.filter(isSql)).length > 0)
+  // Without a change in a store, any read may show one in memory. A worker may store something for each read, such as a line of a log.
+  if (
+    named === undefined ||
+    !hasManyReads(system) ||
+    seen.changes.length === 0 ||
+    changedBy(seen.background.filter(isSql)).length > 0
+  )
     return [experiment, seen];
   const written = [
     ...seen.changes.map(({ place }) => place),

@@ -158,6 +158,7 @@ class RaceRun {
   readonly #worlds: Outcome[] = [];
   readonly #sent = new Set<string>();
   #search: AgendaSearch | undefined;
+  #preview: Preview | undefined;
   /** The items of this part and of the later ones. Undefined until the survey is over. */
   #due: readonly AgendaItem[] | undefined;
 
@@ -189,7 +190,7 @@ class RaceRun {
   #systemOf(scenario: Scenario): TestedSystem {
     const announce = (activity: string) => {
       this.#stopIfAsked();
-      const found = this.#search?.findings.filter(isFailure).length ?? 0;
+      const found = this.#findings.filter(isFailure).length;
       this.#pump.heartbeat.activity = found > 0 ? `${found} found (Ctrl-C to see); ${activity}` : activity;
     };
     return testedSystem(scenario, this.#catalogue, {
@@ -229,6 +230,7 @@ class RaceRun {
   async preview(): Promise<Outcome> {
     this.#seed = '1';
     const preview = new Preview(this.#system, this.#seed);
+    this.#preview = preview;
     const steady = steadyScenario(this.#scenario);
     const search = this.#searchIn(
       { system: this.#systemOf(steady), lab: preview.lab, allowed: allowedLike([]), others: noOthers },
@@ -236,7 +238,7 @@ class RaceRun {
     );
     await search.tryEach(preview.twins());
     await search.tryEach(preview.pairs());
-    const findings = search.findings.filter(isFailure);
+    const findings = this.#findings;
     return this.#shown(
       this.#soFar(preview.lab.outcomes, findings, []),
       findings,
@@ -245,10 +247,15 @@ class RaceRun {
     );
   }
 
+  get #findings(): ConfirmedBug[] {
+    return (this.#search?.findings ?? []).filter(
+      ({ violation }) => this.#preview?.vouchesFor(violation) ?? true,
+    );
+  }
+
   cutShort(): Outcome {
-    const { findings = [], suspected = [] } = this.#search ?? {};
     return {
-      ...this.#soFar(this.#worlds, this.#due ? findings : findings.filter(isFailure), suspected),
+      ...this.#soFar(this.#worlds, this.#findings, this.#search?.suspected ?? []),
       isCutShort: true,
     };
   }

@@ -235,7 +235,7 @@ export class AgendaSearch {
   }
 
   async #try(item: AgendaItem, context: SearchContext): Promise<TriedItem> {
-    const tried = await item.search(context);
+    const tried = await item.search({ ...context, onAttempt: (attempt) => this.tried.set(item, attempt) });
     this.tried.set(item, tried);
     this.#pending.push(...tried.suspects);
     return tried;

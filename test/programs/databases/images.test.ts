@@ -1,5 +1,14 @@
 /** How the files of prepared databases are kept and copied. No server is started. */
-import { chmodSync, mkdtempSync, readFileSync, rmSync, statSync, truncateSync, utimesSync } from 'node:fs';
+import {
+  chmodSync,
+  mkdtempSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  truncateSync,
+  utimesSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { beforeEach, describe, expect, test, vi } from 'vitest';
@@ -27,6 +36,11 @@ describe.runIf(isLinux)('the cache of images', () => {
       vi.unstubAllEnvs();
       rmSync(folder, { recursive: true });
     };
+  });
+
+  test('does not use an image in which a byte has changed', () => {
+    writeFileSync(fileOf('a'), readFileSync(fileOf('a'), 'latin1').replace('other', 'otter'), 'latin1');
+    expect(cacheStore().read('a')).toBeUndefined();
   });
 
   test('returns what it was given, and stores equal files once', () => {

@@ -59,10 +59,11 @@ function* undoLater(): Steps {
 test.each<[string, Service, string[]]>([
   ['only what reads change, too', failingAfter(() => sleep(1)), []],
   ['a key that expires', failingAfter(() => write('cache/lock', 1, 600_000)), []],
+  ['a later time', failingAfter(({ nowMs }) => write('db/seen', new Date(nowMs()).toISOString())), []],
   [
-    'a later time',
-    failingAfter(({ nowMs }) => write('db/seen', new Date(1.8e12 + nowMs()).toISOString())),
-    [],
+    'a date that it has put off',
+    failingAfter(() => write('db/seen', new Date(1.9e12).toISOString())),
+    ['data'],
   ],
   ['data and the status 502', failingAfter(takeSeat, 502), []],
   ['an entry in a log of errors', failingAfter(() => insert('db/errors', { status: 500 })), ['warning']],
@@ -110,6 +111,23 @@ test('an atomic request that always fails has no other finding', async () => {
   expect(findings.map(({ name }) => name)).toEqual(['error after a write in POST /book']);
   expect(coverage.collided).toContainEqual(['book', 'book']);
 });
+
+test.each(['1', 'preview'])(
+  'in seed %s, an audit log that the other writes also add to does not count',
+  async (seed) => {
+    const audited = (status: number) =>
+      function* () {
+        yield* insert('db/audit', 'a write');
+        return status;
+      };
+    const service = () => ({ handlers: { a: audited(500), b: audited(200), c: audited(200) } });
+    const { outcome } = await seedOf(seed, service, {
+      hasServers: true,
+      requests: { a: 'POST /a', b: 'POST /b', c: 'POST /c' },
+    });
+    expect(outcome.violations).toEqual([]);
+  },
+);
 
 test('the preview reports it, too', async () => {
   const { outcome } = await seedOf('preview', failingAfter(takeSeat), setting);

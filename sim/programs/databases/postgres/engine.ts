@@ -65,11 +65,17 @@ export function installedPostgres(): DatabaseEngine {
     title: `Postgres ${version}`,
     command,
     emptyImage({ locale = 'C' }) {
-      const file = cachedFile(`initdb-${digest(command, text, library, locale, ...initdbArgs)}`, (path) => {
-        const image = initdb(join(dirname(command), 'initdb'), locale);
-        writingFiles(() => writeImageFile(path, image));
-      });
-      return readImageFile<Image>(file);
+      const file = () =>
+        cachedFile(`empty-${digest(command, text, library, locale, ...initdbArgs)}`, (path) => {
+          const image = initdb(join(dirname(command), 'initdb'), locale);
+          writingFiles(() => writeImageFile(path, image));
+        });
+      const path = file();
+      try {
+        return readImageFile<Image>(path);
+      } catch {
+        return readImageFile<Image>(file());
+      }
     },
     instantiate(image, spec) {
       const settings = { ...defaults, ...replicaSettings(spec), ...spec.settings, ...required(major) };

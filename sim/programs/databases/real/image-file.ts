@@ -1,13 +1,27 @@
 /** Images on disk. They are not compressed, because unpacking one takes longer than starting its server. */
-import { readFileSync, writeFileSync } from 'node:fs';
+import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { basename } from 'node:path';
 import { deserialize, serialize } from 'node:v8';
+import { crc32 } from 'node:zlib';
 import type { Image } from '../engine.ts';
 
-export const readImageFile = <Content>(path: string): Content => deserialize(readFileSync(path));
+const checksumBytes = 4;
 
-export const writeImageFile = (path: string, content: object): void =>
-  writeFileSync(path, serialize(content), { mode: 0o600 });
+/** @throws Error the file is missing or damaged. A damaged one is removed, so that it is built again */
+export function readImageFile<Content>(path: string): Content {
+  const bytes = readFileSync(path);
+  const content = bytes.subarray(0, -checksumBytes);
+  if (content.length > 0 && crc32(content) === bytes.readUInt32BE(content.length))
+    return deserialize(content);
+  rmSync(path, { force: true });
+  throw new Error(`${path} is damaged`);
+}
+
+export function writeImageFile(path: string, content: object): void {
+  const [bytes, checksum] = [serialize(content), Buffer.alloc(checksumBytes)];
+  checksum.writeUInt32BE(crc32(bytes));
+  writeFileSync(path, Buffer.concat([bytes, checksum]), { mode: 0o600 });
+}
 
 /** Lets equal files of the same name share their bytes, in memory and on disk. The databases of a Postgres server have most files in common. */
 export function deduplicated(image: Image): Image {

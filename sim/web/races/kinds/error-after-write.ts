@@ -11,10 +11,11 @@ import type { Experiment } from '../experiment.ts';
 import { leftoversOfError } from '../judge/leftovers.ts';
 import { leavesOf } from '../judge/noise.ts';
 import { changedPart, ignoreEntriesFor, sidesOf } from '../judge/result.ts';
+import { isTime } from '../judge/times.ts';
 import { evidenceOf, excerpt, quotedList, shortTitleOf } from '../judge/violation.ts';
 import { type Bench, programsIn } from '../lab/bench.ts';
 import type { Observed } from '../observation.ts';
-import { routeOf, routeTextOf } from '../observation.ts';
+import { routeOf, routeTextOf, writesTo } from '../observation.ts';
 import { ranks } from '../survey/pairs.ts';
 import type { TestedSystem } from '../system.ts';
 import type { AgendaItem, ExperimentKind, Proposal, SurveyResult } from './kind.ts';
@@ -100,6 +101,16 @@ function recordsError({ before, after }: Change, exception: string | undefined):
   );
 }
 
+const changedColumnsOf = ({ before, after }: Change): string[] =>
+  before && after ? Object.keys(Object(changedPart(before, after))) : [];
+
+/** Whether a row was written several times, and is as it was except for times and a number that has grown by one each time, as a version does. */
+function onlyCountsWrites(change: Change, seen: Observed): boolean {
+  const [before, after, writes] = [Object(change.before), Object(change.after), writesTo(change.place, seen)];
+  const columns = changedColumnsOf(change).filter((name) => !isTime(after[name]));
+  return writes > 1 && columns.length === 1 && after[columns[0]!] - before[columns[0]!] === writes;
+}
+
 /** The mock after whose answer a request has committed nothing more. It may have failed because that answer is unlike the real one. */
 function suspectMockIn(footprint: Footprint, { machines }: Scenario): string | undefined {
   const last = footprint.findLast(({ store, committedUs }) => store === 'call' || committedUs !== undefined);
@@ -111,11 +122,15 @@ function violationIn(seen: ObservedWithOutput, { ignore, scenario }: TestedSyste
   if (left.length === 0) return undefined;
   const { operation, footprint } = call;
   const mock = exception?.startsWith('ReferenceError') ? undefined : suspectMockIn(footprint, scenario);
-  const entries = quotedList(distinctBy(left.flatMap((change) => ignoreEntriesFor(change, []))));
-  const doubt = mock
-    ? `It has called the mock ${mock}, so check that this answers as the real service does`
-    : left.every((change) => recordsError(change, exception)) &&
-      `If that only records the error, write ignore: [${entries}] in the workload`;
+  const entries = quotedList(
+    distinctBy(left.flatMap((change) => ignoreEntriesFor(change, changedColumnsOf(change)))),
+  );
+  const isDoubtful =
+    mock !== undefined ||
+    left.every((change) => recordsError(change, exception) || onlyCountsWrites(change, seen));
+  const advice = mock
+    ? `It has called the mock ${mock}, so check that the mock answers as the real service does`
+    : `If that is only bookkeeping, write ignore: [${entries}] in the workload`;
   const rows = [
     ...left.slice(0, shownMax).map(changeText),
     ...(left.length > shownMax ? [`${left.length - shownMax} more`] : []),
@@ -127,7 +142,7 @@ function violationIn(seen: ObservedWithOutput, { ignore, scenario }: TestedSyste
   const kind = 'error after a write';
   return {
     check: serialEquivalenceCheck,
-    message: `by itself and without a fault, ${shortTitleOf(call)} got 500${exception ? ` (${exception})` : ''}, but its changes stayed: ${rows.join('; ')}${doubt ? `. ${doubt}` : ''}`,
+    message: `by itself and without a fault, ${shortTitleOf(call)} got 500${exception ? ` (${exception})` : ''}, but its changes stayed: ${rows.join('; ')}. ${advice}`,
     about: shownByOperations([operation]).about,
     evidence: evidenceOf(
       [...seen.earlier.map((earlier) => ({ operation: earlier.operation })), { operation, place: 0 }],
@@ -141,10 +156,10 @@ function violationIn(seen: ObservedWithOutput, { ignore, scenario }: TestedSyste
       })),
     ),
     cause: {
-      name: `${doubt ? 'leftovers of an error' : kind} in ${routeTextOf(call)}`,
+      name: `${isDoubtful ? 'leftovers of an error' : kind} in ${routeTextOf(call)}`,
       kind,
-      identity: { kind: doubt ? 'leftovers of an error' : kind, routes: [routeOf(call)] },
-      severity: doubt ? 'warning' : 'data',
+      identity: { kind: isDoubtful ? 'leftovers of an error' : kind, routes: [routeOf(call)] },
+      severity: isDoubtful ? 'warning' : 'data',
     },
   };
 }

@@ -97,6 +97,8 @@ export interface SearchContext extends SharedMeans {
   readonly stopsAtDamage?: boolean;
   /** Whether two requests also get the schedules with several switches, whatever they do. */
   readonly isThorough?: boolean;
+  /** Gets the record of each attempt at an item before that begins, since the search may be stopped in the middle. */
+  onAttempt?(tried: TriedItem): void;
 }
 
 /** An experiment that has gone wrong during the search. It only counts once a fresh start has confirmed it. */
@@ -161,7 +163,7 @@ export class TriedItem {
 /** Searches an item, and begins again whenever `attempt` resolves with false, which means that an undo has not restored the state. */
 export async function tryUntilRestored(
   { name, subject: { round } }: Omit<AgendaItem, 'search'>,
-  { system, lab }: SearchContext,
+  { system, lab, onAttempt }: SearchContext,
   activity: string,
   attempt: (tried: TriedItem) => Promise<boolean>,
 ): Promise<TriedItem> {
@@ -169,6 +171,7 @@ export async function tryUntilRestored(
   let tried!: TriedItem;
   const finished = lab.untilRestored(round, () => {
     tried = new TriedItem();
+    onAttempt?.(tried);
     return attempt(tried);
   });
   return (await unlessAbandoned(finished.then(() => true))) ? tried : tried.abandoned(name, lab);

@@ -76,14 +76,16 @@ export class RecoverySearch {
     const { plain, usual } = this.#study;
     if (!this.#study.hasWork(usual)) return this.#omit('unbroken');
     this.#note(plain, usual);
-    // Without an end, there is no state to compare others with.
-    if (usual.recurring.length > 0) this.#omit('unbroken');
-    else {
+    try {
+      // Without an end, there is no state to compare others with.
+      if (usual.recurring.length > 0) return this.#omit('unbroken');
       const courses = distinctBy(await this.#breakWork(), ({ path }) => path);
       await this.#breakRecoveries(courses);
       if (!this.#endsIn('paired')) await this.#breakPairs(courses);
+    } finally {
+      // A search that is stopped keeps the states that it has reached.
+      this.#conclude();
     }
-    this.#conclude();
   }
 
   async #breakWork(): Promise<Course[]> {

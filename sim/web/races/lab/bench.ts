@@ -247,22 +247,38 @@ export abstract class Bench {
   }
 
   /** Sends some moves with their schedule, and waits for all responses. */
-  async sendTogether(round: Round): Promise<Call[]> {
-    const { world } = this.run;
-    const startUs = world.nowUs;
+  sendTogether(round: Round): Promise<Call[]> {
     const restore = this.keepCredentials();
-    const running: Promise<Call>[] = [];
     // The last request of a burst may have to wait for all others.
     const patience = round.length > 2 ? round.length : 1;
-    for (const move of round) {
-      if (running.length > 0) {
+    const send = (move: ClientMove, at: number) => {
+      if (at > 0) restore();
+      const running = this.send(move, patience);
+      this.interruptions.expectsAnother = at + 1 < round.length;
+      return running;
+    };
+    return this.stagger(round, send, () => this.interruptions.awaited);
+  }
+
+  /**
+   * Begins each move after its delay, and waits for all of them.
+   * @param turn resolves when a later move may begin
+   */
+  async stagger(
+    round: Round,
+    begin: (move: ClientMove, at: number) => Promise<Call>,
+    turn?: () => unknown,
+  ): Promise<Call[]> {
+    const { world } = this.run;
+    const startUs = world.nowUs;
+    const running: Promise<Call>[] = [];
+    for (const [at, move] of round.entries()) {
+      if (at > 0) {
         // The move before must have begun, so that it is known whether to wait for it.
         await this.sleep(Math.max(1, startUs + (move.delayUs ?? 0) - world.nowUs));
-        await this.interruptions.awaited;
-        restore();
+        await turn?.();
       }
-      running.push(this.send(move, patience));
-      this.interruptions.expectsAnother = running.length < round.length;
+      running.push(begin(move, at));
     }
     return Promise.all(running);
   }

@@ -9,10 +9,11 @@ import type { Outcome } from '../../../engine/run/outcome.ts';
 import type { WorkloadContext } from '../../../engine/scenario/catalogue/content.ts';
 import type { Invocation } from '../../../engine/scenario/catalogue/session.ts';
 import type { Gate } from '../../../engine/scenario/interruption.ts';
-import { runsProcesses } from '../../../engine/scenario/machines/spec.ts';
+import { entriesOf, runsProcesses } from '../../../engine/scenario/machines/spec.ts';
+import type { Scenario } from '../../../engine/scenario/scenario.ts';
 import type { Machine } from '../../../engine/world/machines/machine.ts';
 import type { Change } from '../../../engine/world/programs/changes.ts';
-import { publishes } from '../../../engine/world/programs/footprints.ts';
+import { type Footprint, publishes } from '../../../engine/world/programs/footprints.ts';
 import { type ClientMove, hangsUp } from '../experiment.ts';
 import { isIgnored } from '../judge/result.ts';
 import type { Call } from '../observation.ts';
@@ -25,6 +26,26 @@ const silenceUs = 4_000_000;
 /** Experiments begin no earlier than this. A protocol may have to elect a leader first. */
 const warmUpUs = { programs: 1_000_000, protocols: 3_000_000, workers: 5_000_000 };
 const sequenceShift = 1_000;
+
+/**
+ * Whether a program may be a service that is still starting. One that uses a store is taken for a worker, unless the environment of another
+ * names its host. Logins might expire during a wait for a worker.
+ */
+export function mayYetListen(
+  { id, entry, up, listened }: Pick<Machine, 'id' | 'entry' | 'up' | 'listened'>,
+  machines: Scenario['machines'],
+  log: Footprint,
+): boolean {
+  const hostsIn = (value: unknown) => String(value).split(/[^\w.-]+/);
+  const isNamed = entriesOf(machines, 'program').some(
+    ([name, { env = {} }]) => name !== entry && Object.values(env).flatMap(hostsIn).includes(entry),
+  );
+  return (
+    up &&
+    listened.length === 0 &&
+    (isNamed || log.every(({ host, store }) => host !== id || store === 'file'))
+  );
+}
 
 export class EngineBench extends Bench {
   readonly #world: DirectedWorld;
@@ -99,15 +120,14 @@ export class EngineBench extends Bench {
     this.#credentials.first = this.#credentials.saved;
   }
 
-  /** Clients only wait for the programs that they call. One that uses a store without listening is a worker, and logins might expire during a wait for it. */
+  /** Clients only wait for the programs that they call. */
   async #awaitInnerServices(): Promise<void> {
-    const { world } = this.run;
+    const { world, scenario } = this.run;
     const untilUs = this.startUs + warmUpUs.workers;
-    const isWorker = (id: string) =>
-      world.programs.accesses.log.some(({ host, store }) => host === id && store !== 'file');
     const silent = () =>
-      programsIn(this.run).filter(({ id, up, listened }) => up && listened.length === 0 && !isWorker(id))
-        .length;
+      programsIn(this.run).filter((machine) =>
+        mayYetListen(machine, scenario.machines, world.programs.accesses.log),
+      ).length;
     for (let count = silent(); count > 0 && world.nowUs < untilUs; count = silent()) {
       await this.sleep(quietUs);
       if (silent() < count) this.startUs = world.nowUs;

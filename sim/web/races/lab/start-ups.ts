@@ -66,16 +66,8 @@ export class StartUps {
   }
 
   /** Starts replicas, each after its delay. */
-  async startTogether(round: Round): Promise<Call[]> {
-    const { world } = this.#run;
-    const fromUs = world.nowUs;
-    const starting: Promise<Call>[] = [];
-    for (const move of round) {
-      if (starting.length > 0)
-        await this.#bench.sleep(Math.max(1, fromUs + (move.delayUs ?? 0) - world.nowUs));
-      starting.push(this.start(move));
-    }
-    return Promise.all(starting);
+  startTogether(round: Round): Promise<Call[]> {
+    return this.#bench.stagger(round, (move) => this.start(move));
   }
 
   /** Starts the other replicas, one after another, and then the clients. */

@@ -192,9 +192,22 @@ export class Profiler {
   /** The walks whose last request has answered with an error although it has changed data, each with the places that do not count as such. */
   get failedWrites(): { readonly walk: MoveSequence; readonly routine: readonly string[] }[] {
     return [...this.#errors.values()].flatMap(({ walk, seen }) => {
-      const routine = Routine.forLeftovers(this.reads).placesIn(seen);
+      const routine = [...Routine.forLeftovers(this.reads).placesIn(seen), ...this.#auditLogsIn(seen)];
       return leftoversOfError(seen, [...this.system.ignore, ...routine]).length > 0 ? { walk, routine } : [];
     });
+  }
+
+  /** The changed tables to which most of the writes that succeed only add rows, at least two of them, and that none of those reads. */
+  #auditLogsIn({ changes }: Observed): string[] {
+    const writes = [...this.profiles.values()]
+      .map(({ situations }) => situations[0]!)
+      .filter(({ call }) => !call.isRead && hasSucceeded(call));
+    const read = readBy(writes.flatMap(({ call }) => call.footprint));
+    const isLog = (place: string) =>
+      writes.filter(({ appended }) => appended.includes(place)).length > Math.max(1, writes.length / 2);
+    return distinctBy(changes.map(({ place }) => place)).filter(
+      (place) => isLog(place) && !read.includes(place),
+    );
   }
 
   /** An observation of each read that has a profile. */

@@ -27,6 +27,11 @@ export class SampledLogs {
       addTo(this.#additions, `${call.operation.f} ${statusOf(call)}`, additionsOf(call));
   }
 
+  /** Whether anything has done more with a place than add rows to it. */
+  isUsed(place: string): boolean {
+    return this.#used.has(place);
+  }
+
   /** The tables that may yet turn out to be sampled logs, since requests have only added to them. */
   get candidates(): string[] {
     return [...this.#added].filter((table) => !this.#used.has(table));

@@ -15,7 +15,7 @@ import { affects, courseOf, dataOf, type Profiler, type RequestProfile, type Sit
 
 /** How many walks are tried for a request that is refused, for one that succeeds without a visible effect, and in a hurry. */
 const attemptsMax = { refused: 60, idle: 8, likely: 12 };
-/** In a hurry, so many of the requests that capture a variable are tried. */
+/** In a hurry, this many of the requests that capture a variable are tried. */
 const producersMax = 3;
 /** The number of variants of a request that are repeated until something runs out. */
 const variantsMax = 8;
