@@ -68,7 +68,10 @@ test('a route that was refused in one run is prepared in the next', async () => 
   const { setbacks, obstacles } = await learnt(enter);
   const session = sessionWith({
     ...enter,
-    'PUT /door': doing({ changed: ['door'] }, () => { isOpen = true; return 204; }),
+    'PUT /door': doing({ changed: ['door'] }, () => {
+      isOpen = true;
+      return 204;
+    }),
   });
   Object.assign(session.knowledge, structuredClone({ setbacks, obstacles }));
   await new Learner(session, { written: [], earlier: [] }).run();
