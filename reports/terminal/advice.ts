@@ -2,6 +2,7 @@
 
 import type { Outcome, SweepReason, UndeliveredMessage } from '../../sim/engine/index.ts';
 import { protocolsOf } from '../../sim/engine/scenario/machines/spec.ts';
+import { previewSeed } from '../../sim/web/races/sweep.ts';
 import type { Result } from '../result.ts';
 import { varyingAdvice } from '../words/covered.ts';
 import { missingFactsAdvice } from '../words/facts.ts';
@@ -42,6 +43,9 @@ export function adviceOn(
   { sweep, scenario: { regression } }: Pick<Result, 'sweep' | 'scenario'>,
 ): string | undefined {
   if (reason.type === 'undelivered') return undeliveredAdvice(reason, sweep);
+  if (reason.type === 'interrupted' && sweep.outcomes.some(({ isCutShort }) => isCutShort)) return undefined;
+  if (reason.type === 'interrupted' && sweep.outcomes.map(({ seed }) => seed).join() === previewSeed)
+    return 'A preview cannot pass by itself. Run all seeds, with enough time for them.';
   if (reason.type === 'never-judged')
     return reason.facts.map(({ type, about }) => `'${type}': ${about}`).join(' ');
   if (reason.type === 'untested-routes') return untestedAdvice(reason.routes, sweep);

@@ -373,10 +373,7 @@ function others({ sweep, findings }: Result, style: Style): string[] {
 function cutShort(result: Result, style: Style): string {
   const { stopped, sweep, seedsAsked } = result;
   const finished = finishedAmong(sweep.outcomes).length;
-  if (stopped === undefined || finished >= seedsAsked)
-    return isCountKnown(result) || sweep.verdict === 'failed'
-      ? ''
-      : indented('A preview cannot pass by itself. Leave out --seed to run the whole agenda.', style);
+  if (stopped === undefined || finished >= seedsAsked) return '';
   const why = {
     bail: sweep.verdict === 'inconclusive' ? 'stopped' : 'stopped at the first failure',
     budget: 'the time budget ran out',

@@ -151,3 +151,22 @@ test.each([
   });
   expect(findings.map((finding) => finding.severity)).toEqual([severity]);
 });
+
+test.each([
+  [1, true],
+  [30, false],
+])('if a repeated request adds %i again, the report offers to ignore that: %s', async (step, isOffered) => {
+  function* pay() {
+    yield* increment('db/total', step);
+    return 200;
+  }
+  const service = () => ({ start: () => write('db/total', 5), handlers: { pay } });
+  const { findings } = await sweepOf(service, {
+    hasServers: true,
+    requests: { pay: { request: 'POST /', retries: 1 } },
+  });
+  expect([findings[0]!.kind, findings[0]!.message.includes('write ignore')]).toEqual([
+    'unsafe retry',
+    isOffered,
+  ]);
+});

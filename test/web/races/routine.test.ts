@@ -73,3 +73,14 @@ test('a key for each route may hold statistics, unless a request queries it', ()
   expect(routine.mayBeStatistics(timed('latency:POST /pay'), ['cache/latency:POST /pay'])).toBe(false);
   expect(routine.mayBeStatistics(timed('latency:credits'), [])).toBe(false);
 });
+
+test('a read whose upsert has added a row also shows what it would set in an existing one', () => {
+  const upsert = {
+    ...footprintOf('w db/user')[0]!,
+    syntax: { command: 'insert', assigned: { seen: 0 } },
+  } as const;
+  const first = seen([call(200, 0, { footprint: [upsert] })], [row('user', undefined, { seen: 0 })]);
+  expect([{ seen: 1 }, { coins: 1 }].map((set) => Routine.forLeftovers([first]).includes(user(set)))).toEqual(
+    [true, false],
+  );
+});

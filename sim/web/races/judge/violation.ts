@@ -10,9 +10,9 @@ import { conflictCountersIn } from './conflict-counters.ts';
 import type { Diagnosis } from './diagnosis.ts';
 import { dataIn, diagnose } from './diagnosis.ts';
 import type { AnswerDifference, DataDifference } from './difference.ts';
-import { changeOf } from './difference.ts';
+import { changeOf, differingValues } from './difference.ts';
 import type { Deviation, Fit } from './judge.ts';
-import { isFields, type Mismatch } from './noise.ts';
+import { growthOf, isFields, type Mismatch } from './noise.ts';
 import { ignoreEntriesFor, parsed } from './result.ts';
 
 type WrongData = Deviation & DataDifference;
@@ -69,8 +69,13 @@ export function violationOf(
   const leftText = data[0] ? dataText(data[0], seen, sample) : probe && readText(probe);
   const isWorse = broken !== undefined && severity === 'data';
   const isTorn = diagnosis.cause.kind === 'partial write' && severity === 'data' && !calls.some(hasSucceeded);
-  const isMild = answer === undefined && data[0] !== undefined && severity !== 'data';
-  const advice = isMild
+  // A version or a count of requests grows with each attempt, but so does a count that the request should only raise once.
+  const mayCountAttempts =
+    calls.some(({ wasRepeated }) => wasRepeated) &&
+    data.every((wrong) => isOneThing(wrong) && differingValues(wrong).every((each) => growthOf(each) === 1));
+  const mayBeHarmless =
+    answer === undefined && data[0] !== undefined && (severity !== 'data' || mayCountAttempts);
+  const advice = mayBeHarmless
     ? ` (if that is harmless, write ignore: [${quotedList(ignoring(data[0]!))}] in the workload)`
     : '';
   // Leftovers that only deserve a warning keep it, also after a conflict.

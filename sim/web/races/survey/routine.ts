@@ -74,6 +74,18 @@ function shapesOf(seen: Observed): ChangeShape[] {
   ];
 }
 
+/** What the upserts that have added a row would do in a state that has this row already. */
+function upsertsIn(seen: Observed): ChangeShape[] {
+  const added = seen.changes.flatMap(({ place, before }) => (before === undefined ? place : []));
+  return callsOf(seen)
+    .flatMap(({ footprint }) => footprint)
+    .flatMap(({ store, syntax, writes: [place = ''] }): ChangeShape[] =>
+      syntax?.command === 'insert' && syntax.assigned && added.includes(place)
+        ? [{ store, place, pattern: place, effect: 'set', fields: Object.keys(syntax.assigned) }]
+        : [],
+    );
+}
+
 export class Routine {
   /** The changes of each read that writes anything. */
   readonly #shapes: readonly (readonly ChangeShape[])[];
@@ -86,7 +98,9 @@ export class Routine {
    */
   constructor(reads: readonly Observed[] = [], readsMin = 2, excluded: readonly string[] = []) {
     this.#shapes = reads
-      .map((seen) => shapesOf(seen).filter(({ pattern }) => !excluded.includes(pattern)))
+      .map((seen) =>
+        [...shapesOf(seen), ...upsertsIn(seen)].filter(({ pattern }) => !excluded.includes(pattern)),
+      )
       .filter(({ length }) => length > 0);
     this.#readsMin = readsMin;
   }
