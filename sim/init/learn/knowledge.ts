@@ -118,7 +118,7 @@ export interface LearntRequest {
   /** How likely it is to have a race that matters; see `promiseOf`. */
   readonly promise: number;
   /** What it needs that is not simulated, although it works without. */
-  readonly lacks?: Lack | undefined;
+  readonly lacks?: MissingCapability | undefined;
   /** What the learner has put into it. */
   readonly fields: readonly SentField[];
   /** The fields that the handler has looked for, or that its schema declares, and that the request lacks. */
@@ -133,7 +133,7 @@ export interface LearntRequest {
   isAuxiliary?: boolean;
 }
 
-export interface Lack {
+export interface MissingCapability {
   readonly capability: string;
   readonly instead: string;
 }

@@ -16,7 +16,7 @@ import { brokenWriteIdOf, failsAfterWrite } from './requests/broken-writes.ts';
 import { complaintsIn } from './requests/complaints.ts';
 import { RequestFields } from './requests/fields.ts';
 import { isLogout, isRemoval, nounOf, routeSubject, routeWords } from './requests/names.ts';
-import { Preparation, writesIn } from './requests/preparation.ts';
+import { RequestPreparation, writesIn } from './requests/preparation.ts';
 import { idsFor, quotationIn } from './requests/quoted-values.ts';
 import {
   effectsOf,
@@ -389,7 +389,7 @@ export class Learner {
     if (!mayLackData || isMalformed || hasWorked(attempt.seen)) return;
     session.onRoute(titleOf(route));
     await session.save();
-    const found = await new Preparation(session, route, setback).find(attempt.seen, setback.tried);
+    const found = await new RequestPreparation(session, route, setback).find(attempt.seen, setback.tried);
     if (found === undefined) return session.undo();
     const missed = new RequestSearch(route, session, { base: found }).missedIn(found.seen, found.step);
     await this.#adopt(route, { ...attempt, ...found, missed }, found.after);
@@ -455,7 +455,7 @@ export class Learner {
     session.startAfresh();
     const again = await session.send(request.step);
     if (!hasWorked(again))
-      request.after = await new Preparation(session, request.route, request).findWrite(again);
+      request.after = await new RequestPreparation(session, request.route, request).findWrite(again);
     session.undo();
   }
 

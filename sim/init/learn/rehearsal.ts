@@ -24,7 +24,7 @@ import { replaced } from './requests/values.ts';
 import { type LearntWorkload, workloadOf } from './scenario/workload.ts';
 
 /** Where a rehearsal takes place. */
-export interface Stage {
+interface Stage {
   /** Performs a task with the system of a scenario that has this workload. */
   withSystem(workload: LearntWorkload, task: (system: TestedSystem) => Promise<void>): Promise<void>;
   /** Is called before a request is sent. */

@@ -35,7 +35,7 @@ const copyOf = (request: LearntRequest, suffix: string): LearntRequest => ({
   ...{ plainStep: undefined, feature: undefined, fields: [], isExplored: true, isAuxiliary: true },
 });
 
-export class Preparation {
+export class RequestPreparation {
   readonly #session: TrialSession;
   readonly #route: ServiceRoute;
   readonly #request: Refused;

@@ -3,7 +3,7 @@ import { isWorking } from '../../../check/index.ts';
 import { guesses } from '../../../web/guesses.ts';
 import type { CookieJar } from '../../../web/http/client/cookies.ts';
 import type { Outgoing, Received } from '../../../web/http/messages.ts';
-import type { Lack, Obstacle } from '../knowledge.ts';
+import type { MissingCapability, Obstacle } from '../knowledge.ts';
 import type { WatchedReads } from './reads.ts';
 import type { Column } from './tables.ts';
 
@@ -27,7 +27,7 @@ export interface Reaction extends WatchedReads {
   /** What the program has printed or thrown. */
   readonly printed: readonly string[];
   /** What it has needed that is not simulated. */
-  readonly lacks?: Lack | undefined;
+  readonly lacks?: MissingCapability | undefined;
   /** See `RouteBug.what`. */
   readonly bug?: string | undefined;
 }

@@ -6,7 +6,7 @@ import type { Received } from '../messages.ts';
 const usualWaitsMs = [1_100, 61_000, 901_000];
 const waitMsMax = 3_600_000;
 
-export const isRateLimited = (response: Received | undefined): response is Received =>
+const isRateLimited = (response: Received | undefined): response is Received =>
   response !== undefined && isThrottled({ type: 'fail', answer: response.answer });
 
 /** The wait that a rate limit asks for, if it does. A service with several limits may add the name of one to the header. */
