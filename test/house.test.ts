@@ -297,6 +297,7 @@ const layers: readonly Layer[] = [
       'sim/engine/explain/notes.ts',
       'sim/engine/search/undelivered.ts',
       'sim/web/end-states.ts',
+      'sim/web/races/progress.ts',
       'sim/web/races/results.ts',
       'sim/engine/source-location.ts',
       'sim/engine/run/observing/exposed.ts',
@@ -443,6 +444,7 @@ const readsForeignErrors = [
   'sim/check/formats/json-lines.ts',
   'sim/cli/rejection.ts',
   'sim/engine/run/judging/programming-errors.ts',
+  'sim/web/races/kinds/error-after-write.ts',
 ];
 /** Rewording a message must not change what the program does. */
 const readsNoSentences: Rule = ({ path, tree }) => {

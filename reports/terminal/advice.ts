@@ -2,7 +2,7 @@
 
 import type { Outcome, SweepReason, UndeliveredMessage } from '../../sim/engine/index.ts';
 import { protocolsOf } from '../../sim/engine/scenario/machines/spec.ts';
-import { previewSeed } from '../../sim/web/races/sweep.ts';
+import { previewSeed } from '../../sim/web/races/results.ts';
 import type { Result } from '../result.ts';
 import { varyingAdvice } from '../words/covered.ts';
 import { missingFactsAdvice } from '../words/facts.ts';

@@ -2,7 +2,6 @@
 
 import type { Explored, Nondeterminism, Outcome } from '../../sim/engine/index.ts';
 import { isMaelstromNode, protocolsOf } from '../../sim/engine/scenario/machines/spec.ts';
-import { finishedAmong } from '../../sim/engine/search/batches.ts';
 import { neverDelivered } from '../../sim/engine/search/undelivered.ts';
 import { locationText } from '../../sim/engine/source-location.ts';
 import { raceCoveragesOf } from '../../sim/web/races/results.ts';
@@ -372,7 +371,7 @@ function others({ sweep, findings }: Result, style: Style): string[] {
 
 function cutShort(result: Result, style: Style): string {
   const { stopped, sweep, seedsAsked } = result;
-  const finished = finishedAmong(sweep.outcomes).length;
+  const finished = sweep.outcomes.filter(({ isCutShort }) => !isCutShort).length;
   if (stopped === undefined || finished >= seedsAsked) return '';
   const why = {
     bail: sweep.verdict === 'inconclusive' ? 'stopped' : 'stopped at the first failure',

@@ -215,7 +215,9 @@ async function perform(command: Command, given: ParsedArgs, context: CommandCont
     return Promise.race([command.run(given, context), interrupted]);
   }
   signal.addEventListener('abort', () =>
-    terminal.say('interrupted: these are the results so far (interrupt again to exit at once)'),
+    terminal.say(
+      'interrupted: the results so far follow, if there are any (interrupt again to exit at once)',
+    ),
   );
   const code = await command.run(given, context);
   return signal.aborted ? worst([code, exitCodes.interrupted]) : code;

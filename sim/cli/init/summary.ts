@@ -106,8 +106,7 @@ export function summaryOf(
     ...(trial.mocks ?? []).map((mock) => `${good} ${mockText(mock)}`),
     ...accountLines(knowledge?.signIn).map((line) => `${good} ${line}`),
     ...roles.map(
-      ({ assignment }) =>
-        `${good} a user who gets ${assignment} in the database sends the requests that others may not send`,
+      ({ assignment }) => `${good} restricted requests are sent by a user with ${assignment} in the database`,
     ),
     // Crashes that a mistake in the machines explains are no bugs.
     ...(knowledge

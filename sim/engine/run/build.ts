@@ -202,7 +202,7 @@ const createChoices = (seed: Seed, options?: ChoicesOptions): Choices =>
 /** The run so far, as checks see it. */
 export function finishedRun(run: Run): FinishedRun {
   const { scenario, workload, catalogue } = run;
-  const { durationUs, recoveryUs } = scenario;
+  const [durationUs, { recoveryUs }] = [scenario.durationUs + run.phases.delayUs, scenario];
   const { core, phaseUs } = run.recovery;
   const { model } = workload;
   const { faults, endUs } = createFaultTimeline(run.faults.started, run.world.nowUs);

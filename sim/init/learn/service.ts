@@ -47,7 +47,7 @@ export interface ServiceDraft {
 export interface LearningOptions {
   /** The real time for everything but a recording. */
   readonly budgetMs: number;
-  /** Stops it like the end of the budget. */
+  /** Stops learning, as the end of the budget does. */
   readonly signal: AbortSignal;
   /** A command, or the absolute path of a HAR file. */
   readonly record: string | undefined;
@@ -428,13 +428,15 @@ function fatesOf(knowledge: ServiceKnowledge): RouteFates {
   };
 }
 
-/** If a request makes the service hang, its worker is lost, and another one begins without that route. */
+/** If a request makes the service hang, its worker is lost, and another one goes on without that route. */
 async function tryInWorker(worker: WatchedWorker, job: TrialJob, stopping: Stopping): Promise<TrialResult> {
   const channel = new BroadcastChannel(job.channel);
   let route: string | undefined;
+  let { knowledge } = job;
   channel.onmessage = (event) => {
     const progress: TrialProgress = (event as MessageEvent).data;
     route = progress.route;
+    knowledge = progress.checkpoint?.knowledge ?? knowledge;
     if (progress.checkpoint) stopping.onCheckpoint(progress.checkpoint);
   };
   const watched = await worker.perform<TrialResult>(job, stopping.signal).finally(() => channel.close());
@@ -442,6 +444,6 @@ async function tryInWorker(worker: WatchedWorker, job: TrialJob, stopping: Stopp
   const { obstacles, setbacks } = job.knowledge;
   if (route === undefined || (obstacles.has(route) && !setbacks.has(route)))
     return { failure: watched.reason };
-  forget(job.knowledge, route, { kind: 'error', detail: watched.reason });
-  return tryInWorker(worker, job, stopping);
+  forget(knowledge, route, { kind: 'error', detail: watched.reason });
+  return tryInWorker(worker, { ...job, knowledge }, stopping);
 }

@@ -16,10 +16,14 @@ type Scenario = Pick<ScenarioFiles, 'file' | 'written'>;
 
 const pathOf = ({ file }: Scenario): string => `.skerry/${file}.unfinished`;
 
+/** Whether a file may decide what the service does: its code, seeds, schema, variables and dependencies. */
+const isInput = (file: string): boolean =>
+  /\.([cm]?[jt]sx?|prisma|graphql|gql|sql)$|(^|\/)(\.env[\w.]*|package\.json)$/.test(file);
+
 /** Knowledge only holds for the code and the scenario with which it was gained. */
 const fingerprintOf = ({ written }: Scenario, data: string): string =>
   createHash('sha256')
-    .update(JSON.stringify([version(), process.version, written, sourceText('.'), data]))
+    .update(JSON.stringify([version(), process.version, written, sourceText('.', isInput), data]))
     .digest('hex');
 
 /** What the service has said may be private, and is left out. If the rest has a secret from an env file, nothing is kept. */

@@ -106,3 +106,9 @@ export const outlineOf = (observation: Observed): string =>
 /** Whether a fault has struck a request, or it had to be sent again. */
 export const hasFault = (seen: Observed): boolean =>
   callsOf(seen).some(({ fault, wasRepeated }) => fault ?? wasRepeated);
+
+/** Whether any of its requests was rejected, as it would be with an expired session. */
+export const hasRejection = (seen: Observed): boolean =>
+  [...seen.earlier, ...callsOf(seen), ...seen.probes].some(
+    ({ operation }) => answerOf(operation) === 'rejected',
+  );

@@ -11,7 +11,7 @@ import type { Outcome } from '../../engine/run/outcome.ts';
 import { changedBy, intersect, isSql, writtenBy } from '../../engine/world/programs/footprints.ts';
 import type { Experiment } from './experiment.ts';
 import { sequenceOf } from './experiment.ts';
-import { FreshReferences } from './judge/references.ts';
+import { FreshReferences, UnknownNoise } from './judge/references.ts';
 import { kindOf } from './kinds/index.ts';
 import type { ExperimentJudgement } from './kinds/kind.ts';
 import { roundMax } from './kinds/serial.ts';
@@ -91,6 +91,11 @@ export async function replayExperiments(
       judgements.push(judged);
     }
   } catch (error) {
+    if (error instanceof UnknownNoise)
+      return undecided(
+        outcome,
+        'sessions expire before the requests can be repeated one at a time; let them last longer under test',
+      );
     if (!(error instanceof WorldEnded)) throw error;
     return outcome.verdict === 'failed' ? outcome : { ...error.outcome, seed: outcome.seed };
   }

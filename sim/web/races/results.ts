@@ -27,6 +27,9 @@ export interface RaceResults {
   readonly oneAtATime?: OneAtATime;
 }
 
+/** The seed that comes before the parts of a large service; see `preview.ts`. */
+export const previewSeed = 'preview';
+
 export interface SearchProgress {
   /** The writes that have not been sent yet. */
   readonly unsent: readonly string[];

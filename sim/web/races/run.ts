@@ -32,14 +32,14 @@ import { needsPremise, sendInTurn } from './premise.ts';
 import { Preview } from './preview.ts';
 import { experimentsOf, hasManyReads, problemWith, replayExperiments } from './replay.ts';
 import type { Omission, OneAtATime } from './results.ts';
-import { withResults } from './results.ts';
+import { previewSeed, withResults } from './results.ts';
 import { scriptListing } from './script.ts';
 import type { ConfirmedBug, ReplayChanges } from './search.ts';
 import { AgendaSearch, isFailure, withFindings } from './search.ts';
 import { Profiler } from './survey/profiles.ts';
 import { Routine } from './survey/routine.ts';
 import { RequestSurvey } from './survey/survey.ts';
-import { hasAgenda, isExperiment, isJudgedSerially, isPartOfAgenda, previewSeed } from './sweep.ts';
+import { hasAgenda, isExperiment, isJudgedSerially, isPartOfAgenda } from './sweep.ts';
 import { steadyScenario, type TestedSystem } from './system.ts';
 import { isRecoverySeed, withSelfModel } from './without-model.ts';
 

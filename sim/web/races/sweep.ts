@@ -6,9 +6,7 @@ import { withoutMachineFaults } from '../../engine/scenario/machines/spec.ts';
 import type { Scenario } from '../../engine/scenario/scenario.ts';
 import type { AskedSeeds, SeedBatch, StoppingRules, SweepPlan } from '../../engine/search/method.ts';
 import { serialEquivalenceCheck } from '../evidence.ts';
-import { planRequests, stepsOf } from '../http/requests/plan.ts';
-import { isSelected } from '../http/requests/routes.ts';
-import { raceCoveragesOf } from './results.ts';
+import { previewSeed, raceCoveragesOf } from './results.ts';
 
 export const isJudgedSerially = ({ checks }: Scenario): boolean =>
   checks.some(({ name }) => name === serialEquivalenceCheck);
@@ -20,16 +18,19 @@ export const hasAgenda = (scenario: Scenario): boolean =>
 export const isPartOfAgenda = (scenario: Scenario, seed: string): boolean =>
   hasAgenda(scenario) && !/[+~]/.test(seed);
 
-/** The seed that comes before the parts; see `preview.ts`. */
-export const previewSeed = 'preview';
+/** With no more requests than this, the whole survey takes about as long as confirming one finding, so a preview would gain little. */
+const fewRequests = 10;
 
-/** With no more writes than this, the whole survey takes about as long as confirming one finding, so a preview would gain little. */
-const fewWrites = 8;
-
-function hasPreview({ workload: { type, settings = {}, clients, rounds } }: Scenario): boolean {
-  if (type !== 'http' || clients < 2 || rounds !== undefined) return false;
-  const writes = stepsOf(planRequests(settings)).filter(({ isRead }) => !isRead);
-  return writes.length > fewWrites && writes.some((step) => isSelected(step, settings));
+function hasPreview({
+  workload: { settings: { requests, routes } = {}, clients, rounds },
+}: Scenario): boolean {
+  const selectsNothing = Array.isArray(routes) && routes.length === 0;
+  return (
+    Object.keys(Object(requests)).length > fewRequests &&
+    clients > 1 &&
+    rounds === undefined &&
+    !selectsNothing
+  );
 }
 
 /** Whether a sweep only tries what involves some requests. */

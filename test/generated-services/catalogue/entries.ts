@@ -18,6 +18,8 @@ type Trait =
   | 'guarded read'
   /** Rival requests always come from the same user. */
   | 'one user'
+  /** The client repeats a request that has failed, and so never sees a single error. */
+  | 'retried'
   /** A worker takes the guard in another process. */
   | 'worker';
 

@@ -201,7 +201,7 @@ const defective: Record<string, Guard> = {
   'serializable-500': {
     wrapper: () => wrapping(serializable),
     flaws: { always: 'a serialization failure becomes a server error' },
-    unfitFor: ['side effects'],
+    unfitFor: ['side effects', 'retried'],
   },
   'conflict-swallowed': {
     schema: lockTable,

@@ -119,7 +119,7 @@ const blamed = (body: unknown) =>
 const obstacle = (message: string) => obstacleIn(reactionOf(400, message)).kind;
 const column = (name: string, rest: Partial<Column> = {}): Column => ({
   ...{ store: 'postgres', table: 'shows', relation: 'shows', name, type: 'text' },
-  ...{ isRequired: false, references: null, options: [], samples: [], ...rest },
+  ...{ isRequired: false, references: null, options: [], samples: [], values: [], ...rest },
 });
 
 function sourcesIn(body: unknown, title = 'POST /shows') {

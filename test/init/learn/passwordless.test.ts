@@ -94,7 +94,7 @@ describe.skipIf(!hasPackages)(`skerry init (${withoutPackages})`, { timeout: 120
 
 test('the row of a user keeps its schema, quotes its columns and is active, and is only added to Postgres', () => {
   const table = { store: 'postgres', table: 'users', relation: 'auth.users', type: 'boolean' } as const;
-  const rest = { isRequired: true, references: null, options: [], samples: [] };
+  const rest = { isRequired: true, references: null, options: [], samples: [], values: [] };
   const columns = ['order', 'is_inactive', 'unverified', 'verified'].map((name) => ({
     ...table,
     ...rest,

@@ -187,3 +187,16 @@ test('a rate limit that earlier experiments have used up is waited out, and one 
   expect(statuses).toEqual(['200', '200', '429', '200']);
   expect(lab.outcomes).toEqual([]);
 });
+
+test('a session that expires during the wait for a rate limit leads to a fresh start', async () => {
+  const service: Service = ({ nowMs }) => {
+    const endMs = nowMs() + 30_000;
+    let count = 0;
+    return {
+      handlers: { add: () => (nowMs() > endMs ? 401 : ++count > 1 ? [429, { retryAfterMs: 60_000 }] : 200) },
+    };
+  };
+  const lab = new Lab(systemOf(service, { requests: { add: 'POST /add' } }), '1');
+  await lab.observe(sequenceOf([add]));
+  expect((await lab.observe(sequenceOf([add]))).calls[0]!.operation.answer!.label).toBe('200');
+});

@@ -116,10 +116,10 @@ describe('the preview', () => {
   });
 
   test.each([
-    ['runs beside the first part', 9, {}, ['preview', '1']],
-    ['runs before it if the sweep stops at a failure', 9, { bail: true }, ['preview']],
-    ['is left out for a small service', 8, {}, ['1']],
-    ['belongs to the first shard', 9, { whole: { seeds: ['1'], shard: { index: 2, count: 2 } } }, ['2']],
+    ['runs beside the first part', 11, {}, ['preview', '1']],
+    ['runs before it if the sweep stops at a failure', 11, { bail: true }, ['preview']],
+    ['is left out for a small service', 10, {}, ['1']],
+    ['belongs to the first shard', 11, { whole: { seeds: ['1'], shard: { index: 2, count: 2 } } }, ['2']],
   ])('%s', async (_, writes, plan, seeds) => {
     const searched = await seedOf('1', warehouse, settingOf(notes.slice(0, writes)), /./);
     const [first] = batchesOf(searched, { seeds: ['1'], whole: { seeds: ['1'] }, ...plan }, []);

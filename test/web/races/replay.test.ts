@@ -54,3 +54,21 @@ test('the serial runs of a large service leave out the last reads if those only 
   await seedOf('1', service, { hasServers: true, requests, experiment: collision(['like', 'like']) });
   expect(new Set(sent.slice(2 * names.length))).toEqual(new Set(['likes']));
 });
+
+test('a time is not taken for a race if the session expires before any order can be repeated', async () => {
+  const service: Service = ({ nowMs }) => {
+    const endMs = nowMs() + 1_800;
+    function* like() {
+      if (nowMs() > endMs) return 401;
+      yield* increment('db/likes');
+      return [200, nowMs()] as const;
+    }
+    return { handlers: { like } };
+  };
+  const { outcome } = await seedOf('1', service, {
+    hasServers: true,
+    requests: { like: 'POST /' },
+    experiment: collision(['like', 'like']),
+  });
+  expect(outcome.reasons).toMatchObject([{ text: expect.stringContaining('sessions expire') }]);
+});

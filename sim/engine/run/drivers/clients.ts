@@ -85,8 +85,10 @@ export class Clients {
       if (failure !== undefined) return failure;
     }
     const waitedMs = this.waitedUs / 1000;
-    for (const client of waitedMs > 0 ? clientIds(this.context.clients) : [])
-      await this.on(client, (host) => workload.catchUp?.(this.context, host, waitedMs));
+    for (const client of waitedMs > 0 ? clientIds(this.context.clients) : []) {
+      const failure = await this.on(client, (host) => workload.catchUp?.(this.context, host, waitedMs));
+      if (failure !== undefined) return failure;
+    }
     return world.nowUs >= Math.max(scenario.durationUs + phases.delayUs, phases.safetyEndUs)
       ? slowSetUp
       : undefined;

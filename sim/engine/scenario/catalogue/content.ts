@@ -104,7 +104,11 @@ export interface ConfiguredWorkload<Client = unknown> extends Workload<Client> {
   /** Prepares a client. It is called for one client at a time, and no fault begins until all are done. */
   setUp?(context: WorkloadContext<Client>, host: Host<never>): Promise<SetUpFailure | undefined>;
   /** Renews what may have expired while the set-up has waited. It is called for each client once all are prepared, if there was a wait. */
-  catchUp?(context: WorkloadContext<Client>, host: Host<never>, waitedMs: number): Promise<void>;
+  catchUp?(
+    context: WorkloadContext<Client>,
+    host: Host<never>,
+    waitedMs: number,
+  ): Promise<SetUpFailure | undefined>;
   /** Looks for mistakes in the scenario that only the system's answers show. It is called once before a sweep, on the first client. */
   tryOut?(context: WorkloadContext<Client>, host: Host<never>): Promise<SetUpFailure | undefined>;
   /** What the clients cannot tell yet. */

@@ -24,11 +24,13 @@ const formats = Object.entries({
   uri: /^https?:\/\//,
 });
 
-/** The names and contents of the project's source files, without tests and seed data. */
-export const sourceText = (folder: string): string =>
+const isSource = (file: string): boolean => codeFile.test(file) && !dataFile.test(file);
+
+/** The names and contents of some files of the project. By default, those are its source files, without tests and seed data. */
+export const sourceText = (folder: string, isWanted = isSource): string =>
   foldersBelow(folder, 8)
     .flatMap((inner) => readdirSync(inner).map((name) => relativePath(folder, join(inner, name))))
-    .filter((file) => codeFile.test(file) && !dataFile.test(file))
+    .filter(isWanted)
     .map((file) => `/${file}\n${textIn(join(folder, file))}`)
     .join('\n');
 

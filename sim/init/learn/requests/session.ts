@@ -36,7 +36,7 @@ export class TrialSession {
   #saved = { jar: new CookieJar(), values: {}, fresh: [] as string[], signedInMs: 0 };
   /** How each request was last answered with a success, by its id. */
   readonly #answered = new Map<string, Omit<SentStep, 'request'>>();
-  /** When all users have last got new sessions. */
+  /** When the sessions were last renewed. */
   #signedInMs = 0;
   /** Whether a write has worked since then that no undo can take back. */
   #hasChangedMemory = false;

@@ -21,11 +21,15 @@ export interface Column {
   readonly options: readonly (string | number)[];
   /** Its values in the first rows. */
   readonly samples: readonly unknown[];
+  /** Its different values in a few more rows. */
+  readonly values: readonly unknown[];
 }
+
+const [samplesMax, rowsMax] = [3, 50];
 
 type Row = Readonly<Record<string, unknown>>;
 /** `rules` is SQL text from which the options are extracted. */
-type Declared = Omit<Column, 'options' | 'samples'> & { readonly rules: string };
+type Declared = Omit<Column, 'options' | 'samples' | 'values'> & { readonly rules: string };
 
 const inPostgres = `select 'postgres' as store, c.relname as table, c.oid::regclass::text as relation, attname as name,
   format_type(atttypid, atttypmod) as type, attnotnull and not atthasdef and attidentity = '' as "isRequired",
@@ -63,7 +67,9 @@ async function withSamples(
 ): Promise<Column[]> {
   const rows = new Map<string, Row[]>();
   for (const relation of new Set(columns.map((column) => column.relation)))
-    rows.set(relation, (await query(`select * from ${relation} limit 3`).catch(() => [])) as Row[]);
+    rows.set(relation, (await query(`select * from ${relation} limit ${rowsMax}`).catch(() => [])) as Row[]);
+  const valuesOf = ({ relation, name }: Pick<Column, 'relation' | 'name'>) =>
+    rows.get(relation)!.map((row) => row[name]);
   return columns.map(({ rules, ...column }) => ({
     ...column,
     options: [
@@ -72,7 +78,8 @@ async function withSamples(
       ),
       ...[...rules.matchAll(/'([a-z][\w -]*)'(?!::regclass)/gi)].map(([, text]) => text!),
     ],
-    samples: rows.get(column.relation)!.map((row) => row[column.name]),
+    samples: valuesOf(column).slice(0, samplesMax),
+    values: [...new Set(valuesOf(column))],
   }));
 }
 

@@ -13,16 +13,16 @@ import { adminValue, userTables } from './user-rows.ts';
 
 const rolesMax = 5;
 
-/** The SQL for the values with which a column may give a user other rights, the mightiest first. */
+/** The SQL for the values with which a column may give a user other rights, the most privileged first. */
 export function rolesIn(column: Column, columns: readonly Column[]): string[] {
-  const { name, options, samples, references, isRequired } = column;
-  const ids = columns.find((other) => other.table === references && other.name === 'id')?.samples ?? [];
+  const { name, options, values, references, isRequired } = column;
+  const ids = columns.find((other) => other.table === references && other.name === 'id')?.values ?? [];
   // The default is the last of the options, and a member of the enum as well.
   const isDefault = (value: unknown) =>
     !isRequired &&
     value === options.at(-1) &&
     (options.length === 1 || options.indexOf(value as string) < options.length - 1);
-  const others = (guesses.role.test(name) ? [...options, ...ids, ...samples] : [])
+  const others = (guesses.role.test(name) ? [...options, ...ids, ...values] : [])
     .filter(
       (value) =>
         ['string', 'number'].includes(typeof value) && /^[\w -]+$/.test(String(value)) && !isDefault(value),

@@ -12,8 +12,13 @@ const isRateLimited = (response: Received | undefined): response is Received =>
 /** The wait that a rate limit asks for, if it does. A service with several limits may add the name of one to the header. */
 export function retryAfterMsOf(response: Received | undefined): number | undefined {
   const headers = isRateLimited(response) ? [...response.headers] : [];
-  const seconds = headers.flatMap(([name, value]) => (name.startsWith('retry-after') && Number(value)) || []);
-  return seconds.length === 0 ? undefined : Math.ceil(Math.min(waitMsMax, 1_000 * Math.max(0, ...seconds)));
+  const msIn = (name: string, value: string) =>
+    Number(value) * (name.endsWith('-ms') ? 1 : 1_000) ||
+    (value.endsWith('GMT') && Date.parse(value) - Date.parse(response!.headers.get('date') ?? ''));
+  const waitsMs = headers.flatMap(
+    ([name, value]) => (name.startsWith('retry-after') && msIn(name, value)) || [],
+  );
+  return waitsMs.length === 0 ? undefined : Math.ceil(Math.min(waitMsMax, Math.max(0, ...waitsMs)));
 }
 
 /** Sends a request, and again after a wait while a rate limit refuses it. Gives up after a few waits. */

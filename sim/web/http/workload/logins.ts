@@ -1,5 +1,5 @@
 /** How clients log in again. `expiry.ts` decides when. */
-import type { WorkloadContext } from '../../../engine/scenario/catalogue/content.ts';
+import type { SetUpFailure, WorkloadContext } from '../../../engine/scenario/catalogue/content.ts';
 import type { CookieJar } from '../client/cookies.ts';
 import { parsed } from '../messages.ts';
 import type { RequestTemplate } from '../requests/plan.ts';
@@ -87,15 +87,21 @@ export class Logins {
     await this.#expiry.renew(this.#login, this.#context.isRecovering === true, () => this.#logIn());
   }
 
-  /** Logs in again if the set-up has waited so long that a session may have expired. If that fails, the old ones stay. */
-  async catchUp(waitedMs: number): Promise<void> {
+  /** Logs in again if the set-up has waited so long that a session may have expired. If that fails, the old one stays unless it is known to be over. */
+  async catchUp(waitedMs: number): Promise<SetUpFailure | undefined> {
     const login = this.#login;
-    if (login?.client !== this.#user.host.id) return;
+    if (login?.client !== this.#user.host.id) return undefined;
     // The users of the set-up have signed in before any client.
     const ageMs = this.#user.plan.setup.length > 0 ? waitedMs : this.#context.elapsedMs() - login.sinceMs;
-    if (ageMs < usualSessionMsMin) return;
+    if (ageMs < usualSessionMsMin) return undefined;
     const next = await this.#logIn();
     if (typeof next === 'object') this.#expiry.replace(login, next);
+    if (typeof next === 'object' || !login.credentials.haveExpired()) return undefined;
+    return {
+      path: ['workload', 'login'],
+      message: `the session of ${login.client} has expired while other clients waited for a rate limit, and ${next}`,
+      hint: 'let the service allow more logins under test, or write clients: 2 in the workload',
+    };
   }
 
   /** Logs in again, whether or not that is due. Resolves with whether it has tried. */

@@ -233,5 +233,5 @@ export class Comparison {
 }
 
 /** Whether no amount of noise could explain a difference: a request has succeeded in one run and not in the other. */
-const isRefuted = ({ deviations }: Fit): boolean =>
+export const isRefuted = ({ deviations }: Fit): boolean =>
   deviations.some(({ part, mismatches }) => part !== 'data' && mismatches.length === 0);

@@ -1,11 +1,12 @@
 /** What a single request has left behind although it has failed by itself. */
 
 import { epochUs } from '../../../engine/world/machines/clock.ts';
-import { type Change, withJoinedUpdates } from '../../../engine/world/programs/changes.ts';
+import type { Change } from '../../../engine/world/programs/changes.ts';
 import { changedBy, intersect } from '../../../engine/world/programs/footprints.ts';
 import type { Observed } from '../observation.ts';
 import { statusOf } from '../observation.ts';
 import { expiresSoon } from './bookkeeping.ts';
+import { withJoinedUpdates } from './joined-updates.ts';
 import { leavesOf } from './noise.ts';
 import { changedPart, isIgnored, isPlainText, sidesOf } from './result.ts';
 import { timeOf } from './times.ts';

@@ -7,11 +7,11 @@ import { sequenceOf, unscheduled } from '../experiment.ts';
 import type { InTurn } from '../lab/bench.ts';
 import type { Lab } from '../lab/lab.ts';
 import { unlessAbandoned } from '../lab/lab.ts';
-import type { Observed } from '../observation.ts';
+import { hasRejection, type Observed } from '../observation.ts';
 import { Routine } from '../survey/routine.ts';
 import type { TestedSystem } from '../system.ts';
 import type { ComparisonMeans, SerialSampler } from './comparison.ts';
-import { Comparison, repetitionsMax } from './comparison.ts';
+import { Comparison, isRefuted, repetitionsMax } from './comparison.ts';
 import { ControlRuns } from './control-runs.ts';
 import { changeOf } from './difference.ts';
 import type { Fit } from './judge.ts';
@@ -22,6 +22,9 @@ export interface Fitted {
   readonly seen: Observed;
   readonly fit: Fit;
 }
+
+/** Values differ, but no serial order could be repeated before its session expired, so nothing shows which of them vary anyway. */
+export class UnknownNoise extends Error {}
 
 export interface SerialReferences {
   /** @param Method says which serial orders there are */
@@ -110,7 +113,15 @@ export class FreshReferences implements SerialReferences {
     const fitWith = async (routine: Routine) => {
       const judge = (sample: SerialSampler) =>
         new Method(this.#system, experiment, { others: { read, routine }, controls, sample }).judge(seen);
-      const fit = await judge(afterUndo);
+      const samples: Observed[] = [];
+      const fit = await judge(async (inTurn) => {
+        samples.push(await afterUndo(inTurn));
+        return samples.at(-1)!;
+      });
+      const hasExpired =
+        !hasRejection(seen) && !hasRejection(fit.serial.samples[0]!) && samples.some(hasRejection);
+      if (fails(fit) && !isRefuted(fit) && fit.serial.samples.length === 1 && hasExpired)
+        throw new UnknownNoise();
       if (fails(fit)) return fit;
       const other = await judge(withOtherSeed);
       return fit.deviations.length === 0 || fails(other) ? other : fit;

@@ -335,6 +335,7 @@ function answerText(
     (other) =>
       routeTextOf(other) === routeTextOf(call) &&
       statusOf(other) === statusOf(call) &&
+      !mismatch?.field.includes('*') &&
       mismatch?.field.reduce((value, name) => Object(value)[name], other.operation.output) ===
         mismatch?.observed,
   );
@@ -425,7 +426,14 @@ export function sidesOf(call: Call, other: Call | undefined, mismatch: Mismatch 
   const field = mismatch.field.filter((name) => name !== '*').join('.');
   const isEntry = mismatch.field.at(-1) === '*' && (observed === undefined || serial === undefined);
   const textOf = (value: unknown, opposite: unknown) => {
-    if (value === undefined) return isEntry ? 'no such entry' : field === '' ? 'nothing' : `no ${field}`;
+    if (value === undefined)
+      return isEntry
+        ? observed === undefined
+          ? 'a list that lacks an entry'
+          : 'no such entry'
+        : field === ''
+          ? 'nothing'
+          : `no ${field}`;
     return isEntry
       ? `the extra entry ${excerpt(value, opposite)}${field && ` in ${field}`}`
       : `${field && `${field}: `}${excerpt(value, opposite)}`;

@@ -4,11 +4,12 @@
  */
 
 import { distinctBy, groupBy } from '../../../check/collections.ts';
-import { type Change, withJoinedUpdates } from '../../../engine/world/programs/changes.ts';
+import type { Change } from '../../../engine/world/programs/changes.ts';
 import { isSql } from '../../../engine/world/programs/footprints.ts';
 import { hiddenValue, noSuccess, success } from '../../end-states.ts';
 import { expiresSoon } from '../judge/bookkeeping.ts';
 import type { OtherRequests } from '../judge/difference.ts';
+import { withJoinedUpdates } from '../judge/joined-updates.ts';
 import { changedPart, ignoreEntriesFor, isIgnored, isPlainText, sidesOf } from '../judge/result.ts';
 import type { Call } from '../observation.ts';
 import { hasSucceeded, statusOf } from '../observation.ts';

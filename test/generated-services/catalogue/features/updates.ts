@@ -217,7 +217,7 @@ const claimKeyFirst = (status: number) => ({
 
 /** An order with an idempotency key. Rivals insert the same key, which Postgres treats like an update of the same row. */
 const purchase: Feature = {
-  traits: ['two writes', 'one user'],
+  traits: ['two writes', 'one user', 'retried'],
   schema: (id) => `create table purchase (id ${id}, key text);
     create table purchase_key (key text primary key, answer jsonb);`,
   writes: {

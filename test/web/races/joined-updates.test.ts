@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
-import { type Change, withJoinedUpdates } from '../../../sim/engine/world/programs/changes.ts';
+import type { Change } from '../../../sim/engine/world/programs/changes.ts';
+import { withJoinedUpdates } from '../../../sim/web/races/judge/joined-updates.ts';
 
 const row = (sides: Partial<Change>): Change => ({ store: 'postgres', place: 'db/wallet', ...sides });
 

@@ -1,0 +1,35 @@
+import { groupBy } from '../../../check/collections.ts';
+import type { Change } from '../../../engine/world/programs/changes.ts';
+import { isSql } from '../../../engine/world/programs/footprints.ts';
+
+/** Joining takes quadratic time, so a table with more changed rows is left as it is. */
+const joinedRowsMax = 200;
+
+/**
+ * In a table without a primary key, an update shows as one row that is removed and one that is added. This joins each removed row with the
+ * added one that is clearly the most similar. The columns that they agree on then serve as the key.
+ */
+export function withJoinedUpdates(changes: readonly Change[]): Change[] {
+  const keyless = changes.filter((change) => isSql(change) && change.key === undefined);
+  const replaced = new Map<Change, Change[]>();
+  for (const rows of groupBy(keyless, ({ place }) => place).values()) {
+    for (const removed of rows.length > joinedRowsMax
+      ? []
+      : rows.filter(({ after }) => after === undefined)) {
+      const [best, second] = rows
+        .filter((added) => added.before === undefined && !replaced.has(added))
+        .map((added) => ({ added, shared: sharedColumns(removed.before, added.after) }))
+        .sort((left, right) => right.shared.length - left.shared.length);
+      if (best === undefined || (rows.length > 2 && best.shared.length === (second?.shared.length ?? 0)))
+        continue;
+      const update = { ...removed, key: Object.fromEntries(best.shared), after: best.added.after };
+      replaced.set(best.added, []).set(removed, [update]);
+    }
+  }
+  return changes.flatMap((change) => replaced.get(change) ?? change);
+}
+
+const sharedColumns = (left: unknown, right: unknown) =>
+  Object.entries(Object(left)).filter(
+    ([name, value]) => JSON.stringify(value) === JSON.stringify(Object(right)[name]),
+  );
