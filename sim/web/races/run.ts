@@ -1,4 +1,4 @@
-/** What a seed means with `model: self`: a part of the agenda, the replay of an experiment, or all of its other schedules. */
+/** What a seed means with `model: self`: the preview, a part of the agenda, the replay of an experiment, or all of its other schedules. */
 
 import { distinctBy } from '../../check/collections.ts';
 import { hashText } from '../../engine/kernel/choices.ts';
@@ -10,11 +10,10 @@ import { runScenario } from '../../engine/run/run.ts';
 import { plainSeed, type Seed } from '../../engine/run/strategy.ts';
 import type { Catalogue } from '../../engine/scenario/catalogue/catalogue.ts';
 import { workloadOf } from '../../engine/scenario/notation/workload-model.ts';
-import { asRegression } from '../../engine/scenario/regression.ts';
 import type { Scenario } from '../../engine/scenario/scenario.ts';
-import { serialEquivalenceCheck } from '../evidence.ts';
 import { agendaOf } from './agenda.ts';
-import { type Experiment, replicaOf, sequenceOf } from './experiment.ts';
+import { type Experiment, sequenceOf } from './experiment.ts';
+import { failureScenarioOf } from './failure-scenario.ts';
 import { ControlRuns } from './judge/control-runs.ts';
 import type { OtherRequests } from './judge/difference.ts';
 import { excusesOf, kindOf } from './kinds/index.ts';
@@ -25,15 +24,14 @@ import { WorldEnded } from './lab/bench.ts';
 import { launcherOf } from './lab/directed-world.ts';
 import { Lab } from './lab/lab.ts';
 import { forever } from './lab/retention.ts';
-import { duplicateOf, Moves } from './moves.ts';
+import { Moves } from './moves.ts';
 import { Notes } from './notes.ts';
 import { countsOf, notComparedIn, onlyKinds, totalOf, totalTally, undecided } from './outcomes.ts';
 import { needsPremise, sendInTurn } from './premise.ts';
 import { Preview } from './preview.ts';
-import { experimentsOf, hasManyReads, problemWith, replayExperiments } from './replay.ts';
+import { experimentsOf, problemWith, replayExperiments } from './replay.ts';
 import type { Omission, OneAtATime } from './results.ts';
 import { previewSeed, withResults } from './results.ts';
-import { scriptListing } from './script.ts';
 import type { ConfirmedBug, ReplayChanges } from './search.ts';
 import { AgendaSearch, isFailure, withFindings } from './search.ts';
 import { Profiler } from './survey/profiles.ts';
@@ -66,16 +64,13 @@ export function runExperiments(
   }
   const startMs = pump.nowMs();
   const run = new RaceRun(scenario, seed, catalogue, pump, options);
-  const running = isPart
-    ? options.onTour
-      ? run.tour()
-      : seed.text === previewSeed && !options.targeted
-        ? run.preview()
-        : run.part()
-    : seed.strategy.name === 'timing'
-      ? run.otherSchedules()
-      : run.replay(scenario, options);
-  return running
+  const running = () => {
+    if (!isPart)
+      return seed.strategy.name === 'timing' ? run.otherSchedules() : run.replay(scenario, options);
+    if (options.onTour) return run.tour();
+    return seed.text === previewSeed && !options.targeted ? run.preview() : run.part();
+  };
+  return running()
     .catch((error) => {
       if (error instanceof WorldEnded) return error.outcome;
       if (error instanceof AskedToStop) return run.cutShort();
@@ -236,8 +231,13 @@ class RaceRun {
       { system: this.#systemOf(steady), lab: preview.lab, allowed: allowedLike([]), others: noOthers },
       () => withIgnore(steady, preview.ignore),
     );
-    await search.tryEach(preview.twins());
-    await search.tryEach(preview.pairs());
+    try {
+      await search.tryEach(preview.twins());
+      await search.tryEach(preview.pairs());
+    } catch (error) {
+      // The first part will report what cannot be simulated, and that must not cost the findings so far.
+      if (!(error instanceof WorldEnded) || this.#findings.length === 0) throw error;
+    }
     const findings = this.#findings;
     return this.#shown(
       this.#soFar(preview.lab.outcomes, findings, []),
@@ -404,57 +404,9 @@ class RaceRun {
     return this.#search;
   }
 
-  /** The scenario of a failure file. It has nothing but this experiment, and pins its seed. */
-  #scenarioFor(
-    { probes, ...rest }: Experiment,
-    steady: Scenario,
-    {
-      check = serialEquivalenceCheck,
-      ignore: added = [],
-      recoveryUs = steady.recoveryUs,
-      isStrict,
-      skipsInvariants,
-    }: ReplayChanges = {},
-  ): Scenario {
-    const { requests } = this.#system.support;
-    // The listed reads follow most experiments anyway, and only a crash may be due to one of them.
-    const needed = probes.filter(
-      (probe) =>
-        hasManyReads(this.#system) ||
-        replicaOf(probe) !== undefined ||
-        requests.every(({ name }) => name !== probe.f) ||
-        (check === 'no-uncaught-error' && rest.round.length < 2),
-    );
-    const experiment = {
-      ...rest,
-      probes: needed.map((probe) => duplicateOf(probe, 's')),
-    };
-    const { rounds: _, settings: { routes: __, ...settings } = {}, ...others } = steady.workload;
-    const workload = {
-      ...others,
-      ...(steady.workload.settings && { settings }),
-      ...(added.length > 0 && { ignore: [...(others.ignore ?? []), ...added] }),
-      experiment,
-      script: scriptListing(experiment),
-    };
-    const { warnings, about } = this.#scenario;
-    const { invariants, ...unchecked } = steady;
-    const whole = {
-      ...unchecked,
-      ...(invariants && !skipsInvariants && { invariants }),
-      about,
-      recoveryUs,
-      ...(warnings && { warnings }),
-      workload,
-      seeds: [this.#seed],
-    };
-    const regression = asRegression(whole, check, this.#catalogue);
-    return {
-      ...regression,
-      workload: { ...regression.workload, experiment },
-      checks: steady.checks,
-      ...(isStrict && { warnings: 'fail' }),
-    };
+  #scenarioFor(experiment: Experiment, steady: Scenario, changes?: ReplayChanges): Scenario {
+    const origin = { system: this.#system, seed: this.#seed, catalogue: this.#catalogue };
+    return failureScenarioOf(experiment, steady, origin, changes);
   }
 
   async #concluded(

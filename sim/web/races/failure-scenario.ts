@@ -1,0 +1,71 @@
+import type { Catalogue } from '../../engine/scenario/catalogue/catalogue.ts';
+import { asRegression } from '../../engine/scenario/regression.ts';
+import type { Scenario } from '../../engine/scenario/scenario.ts';
+import { serialEquivalenceCheck } from '../evidence.ts';
+import { type Experiment, replicaOf } from './experiment.ts';
+import { duplicateOf } from './moves.ts';
+import { hasManyReads } from './replay.ts';
+import { scriptListing } from './script.ts';
+import type { ReplayChanges } from './search.ts';
+import type { TestedSystem } from './system.ts';
+
+/** The system as its user has described it, and the seed that has searched it. */
+interface SeedOrigin {
+  readonly system: TestedSystem;
+  readonly seed: string;
+  readonly catalogue: Catalogue;
+}
+
+/** The scenario of a failure file. It has nothing but this experiment, and pins its seed. `steady` is the scenario of the search. */
+export function failureScenarioOf(
+  { probes, ...rest }: Experiment,
+  steady: Scenario,
+  { system, seed, catalogue }: SeedOrigin,
+  {
+    check = serialEquivalenceCheck,
+    ignore: added = [],
+    recoveryUs = steady.recoveryUs,
+    isStrict,
+    skipsInvariants,
+  }: ReplayChanges = {},
+): Scenario {
+  const { requests } = system.support;
+  // The listed reads follow most experiments anyway, and only a crash may be due to one of them.
+  const needed = probes.filter(
+    (probe) =>
+      hasManyReads(system) ||
+      replicaOf(probe) !== undefined ||
+      requests.every(({ name }) => name !== probe.f) ||
+      (check === 'no-uncaught-error' && rest.round.length < 2),
+  );
+  const experiment = {
+    ...rest,
+    probes: needed.map((probe) => duplicateOf(probe, 's')),
+  };
+  const { rounds: _, settings: { routes: __, ...settings } = {}, ...others } = steady.workload;
+  const workload = {
+    ...others,
+    ...(steady.workload.settings && { settings }),
+    ...(added.length > 0 && { ignore: [...(others.ignore ?? []), ...added] }),
+    experiment,
+    script: scriptListing(experiment),
+  };
+  const { warnings, about } = system.scenario;
+  const { invariants, ...unchecked } = steady;
+  const whole = {
+    ...unchecked,
+    ...(invariants && !skipsInvariants && { invariants }),
+    about,
+    recoveryUs,
+    ...(warnings && { warnings }),
+    workload,
+    seeds: [seed],
+  };
+  const regression = asRegression(whole, check, catalogue);
+  return {
+    ...regression,
+    workload: { ...regression.workload, experiment },
+    checks: steady.checks,
+    ...(isStrict && { warnings: 'fail' }),
+  };
+}
