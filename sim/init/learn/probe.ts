@@ -187,7 +187,7 @@ export class WatchedService {
         .filter((name) => !programFile.test(name) && !isMock(name))
         .map((name) => name.slice(name.lastIndexOf('/') + 1));
     return {
-      ...{ ...reads, response, printed, lacks, bug },
+      ...{ ...reads, response, printed, lacks, crash, bug },
       promise: promiseOf(log),
       callsMock: log.some((access) => [...access.reads, ...access.writes].some(isMock)),
       statements: log.flatMap(statementOf).sort(),

@@ -103,3 +103,19 @@ test('all sessions are renewed when they expire during the wait for a rate limit
   expect(flows['post-notes']).toHaveLength(1);
   expect(flows['put-stock']).toMatchObject([{ headers: { authorization: 'Bearer {admin_token}' } }]);
 });
+
+test.each([
+  ['productId', { crash: 'TypeError: no stock' }],
+  ['wareId', { errors: ['violates foreign key constraint'] }],
+])('a made-up %s gives way to a captured id if a success hides %j', async (name, mishap) => {
+  const flows = await flowsOf({
+    'POST /units': () => ({ id: 'u1' }),
+    'POST /purchases': ({ body, seen }) => {
+      if (!body[name]) return 400;
+      Object.assign(seen, { changed: ['purchase'] }, body[name] !== 'p7' && mishap);
+      return 201;
+    },
+    'POST /shop/products': () => ({ id: 'p7' }),
+  });
+  expect(flows['post-purchases']).toMatchObject([{ json: { [name]: '{product_id}' } }]);
+});

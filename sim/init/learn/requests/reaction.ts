@@ -28,6 +28,8 @@ export interface Reaction extends WatchedReads {
   readonly printed: readonly string[];
   /** What it has needed that is not simulated. */
   readonly lacks?: MissingCapability | undefined;
+  /** The error that has ended the program, or would have, perhaps after the response. */
+  readonly crash?: string | undefined;
   /** See `RouteBug.what`. */
   readonly bug?: string | undefined;
 }
@@ -119,6 +121,10 @@ export const plainText = (text: string): string =>
     .replace(/\s+/g, ' ')
     .trim();
 
+/** An error that a reference to nothing may cause, and that the response need not show. */
+export const mishapIn = ({ crash, errors }: Reaction): string | undefined =>
+  crash ?? errors.find((error) => /foreign key constraint/i.test(error));
+
 export function obstacleIn(seen: Reaction): Obstacle {
   const { response, lacks, errors, printed } = seen;
   if (lacks !== undefined) return { kind: 'unsupported', detail: `it needs ${lacks.capability}` };
@@ -132,7 +138,10 @@ export function obstacleIn(seen: Reaction): Obstacle {
   if (isUnauthorized(seen)) return { kind: 'refused', detail };
   if (status >= 500) return { kind: 'error', detail };
   if (hasWorked(seen))
-    return { kind: 'missing', detail: `${status}, but the request did not find or change any data` };
+    return {
+      kind: 'missing',
+      detail: `${status}, but ${mishapIn(seen) ?? 'the request did not find or change any data'}`,
+    };
   return {
     kind: answer?.kind === 'missing' || guesses.notFound.test(text) ? 'missing' : 'invalid',
     detail,

@@ -13,7 +13,15 @@ import { complaintsIn, type FieldComplaint } from './complaints.ts';
 import { holdsFields, type Preferences, type RequestField, RequestFields } from './fields.ts';
 import { nounOf, routeSubject } from './names.ts';
 import { idsFor, type Quotation, quotationIn } from './quoted-values.ts';
-import { effectsOf, hasWorked, isUnauthorized, obstacleIn, progressOf, type Reaction } from './reaction.ts';
+import {
+  effectsOf,
+  hasWorked,
+  isUnauthorized,
+  mishapIn,
+  obstacleIn,
+  progressOf,
+  type Reaction,
+} from './reaction.ts';
 import type { RequestPlace } from './reads.ts';
 import type { TrialSession } from './session.ts';
 import { looksLikeReference, missedSource, twinOf } from './sources.ts';
@@ -100,7 +108,7 @@ export class RequestSearch {
     const step = { ...fields.step, ...(headers && { headers: { ...fields.step.headers, ...headers } }) };
     const seen = await this.#session.attempt({ step, after: base?.after });
     const key = String(values.key);
-    const quotation = hasWorked(seen) ? undefined : quotationIn(seen, fields.sent, values);
+    const quotation = hasWorked(seen) ? this.#suspectOfMishap(seen) : quotationIn(seen, fields.sent, values);
     for (const { value, mismatches } of fields.sent)
       if (typeof value === 'string') mismatches.push(...(seen.mismatches.get(fillText(value, values)) ?? []));
     if (base === undefined && (await this.#switchesToForm(step, seen))) return this.attempt();
@@ -116,8 +124,17 @@ export class RequestSearch {
           ({ value }) => JSON.stringify(value) === '[]' && this.#session.probe.columns.length > 0,
         ) ||
         (seen.read.length + seen.written.length > 0 && fields.sent.some(fields.isDangling)));
-    const works = accepts ? await accepts(seen, step) : hasWorked(seen) && !isIdle;
+    const works = accepts ? await accepts(seen, step) : hasWorked(seen) && !isIdle && quotation === undefined;
     return { step, seen, key, works, quotation, fields: fields.described, missed: this.missedIn(seen, step) };
+  }
+
+  /** If an error hides behind a success, a guessed reference is treated as if the error had quoted it. */
+  #suspectOfMishap(seen: Reaction): Quotation | undefined {
+    const message = mishapIn(seen);
+    if (message === undefined) return undefined;
+    const { sent, isDangling } = this.fields;
+    const field = sent.find((other) => isDangling(other) || this.#quoted.has(other));
+    return field && { path: field.path, message };
   }
 
   /** See `LearntRequest.missed`. If a handler takes the body as a whole, the columns of its table stand in for a schema. */
@@ -161,6 +178,8 @@ export class RequestSearch {
         [current, best, futile] = [referring, referring, 0];
         continue;
       }
+      // The route waits for a real id. Further changes would only get rid of the reference, and of the code behind it.
+      if (isFalseSuccess(current)) return current;
       const hinted = this.#followHint(seen);
       const isInformed =
         hinted === undefined &&
@@ -204,6 +223,7 @@ export class RequestSearch {
       const next = await this.attempt();
       const gain = progressOf(next.seen) - progressOf(seen);
       const isQuoted = next.seen.response?.text.includes(fillText(id, values));
+      if (isFalseSuccess(next) && next.quotation?.path === field.path) continue;
       if (next.works || gain > 0 || (gain === 0 && next.quotation !== undefined && !isQuoted)) return next;
     }
     field.value = madeUp;
@@ -594,6 +614,9 @@ export class RequestSearch {
     return changed.value !== undefined && blamed.length > 0 && !blamed.includes(changed);
   }
 }
+
+const isFalseSuccess = ({ seen, works, quotation }: RequestAttempt): boolean =>
+  !works && hasWorked(seen) && quotation !== undefined;
 
 const propertiesOf = (path: RequestPlace, { properties = {} }: Schema): RequestPlace[] =>
   Object.entries(properties).flatMap(([key, part]) => (part?.readOnly ? [] : [[...path, key]]));
