@@ -56,6 +56,7 @@ export interface GivenRequests {
 }
 
 const passesMax = 6;
+const fixedNames = { '{key}': 'a', '{uuid}': 'aaaaaaaa-aaaa-4aaa-8aaa-aaaaaaaaaaaa' };
 
 const creates = (route: ServiceRoute): boolean =>
   isWrite(route) && route.method === 'POST' && !isRemoval(route) && !guesses.update.test(routeWords(route));
@@ -302,7 +303,8 @@ export class Learner {
       fields.sent.some(fields.isDangling) &&
       /^\s*(<|null|$)/.test(attempt.seen.response?.text ?? '');
     if (attempt.works && isWrite(route) && !isRemoval(route))
-      attempt = await this.#withFixedNames(route, attempt);
+      for (const placeholder of ['{key}', '{uuid}'] as const)
+        attempt = await this.#withFixedName(route, attempt, placeholder);
     if ((attempt.works && !readsNothing) || isRedirect) return this.#adopt(route, attempt);
     if (await this.#tryGiven(route, this.#given.earlier)) return;
     const references = fields.sent
@@ -358,17 +360,27 @@ export class Learner {
   }
 
   /** Where the client chooses the name of a thing, such as a key or a queue, all requests use the same one. */
-  async #withFixedNames({ path }: ServiceRoute, attempt: RequestAttempt): Promise<RequestAttempt> {
+  async #withFixedName(
+    { path }: ServiceRoute,
+    attempt: RequestAttempt,
+    placeholder: keyof typeof fixedNames,
+  ): Promise<RequestAttempt> {
     const segments = attempt.step.request.split('?')[0]!.split('/');
-    if (!segments.some((segment) => segment.includes('{key}'))) return attempt;
-    const step = { ...attempt.step, request: attempt.step.request.replaceAll('{key}', 'a') };
+    if (!segments.some((segment) => segment.includes(placeholder))) return attempt;
+    const fixed = (text: string) => text.replaceAll(placeholder, fixedNames[placeholder]);
+    const step = { ...attempt.step, request: fixed(attempt.step.request) };
     const seen = await this.#session.send(step);
     if (!hasWorked(seen)) return attempt;
+    // A UUID that has an effect only once identifies the request itself, and must stay fresh.
+    if (placeholder === '{uuid}') {
+      const again = await this.#session.send(step);
+      if (!hasWorked(again) || (effectsOf(seen).length > 0 && effectsOf(again).length === 0)) return attempt;
+    }
     for (const [at, segment] of segments.entries())
-      if (segment.includes('{key}'))
+      if (segment.includes(placeholder))
         this.#session.knowledge.names.set(
           shapeOf(path.split('/').slice(0, at).join('/')),
-          decodeURIComponent(segment.replaceAll('{key}', 'a')),
+          decodeURIComponent(fixed(segment)),
         );
     return {
       ...attempt,

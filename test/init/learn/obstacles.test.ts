@@ -119,3 +119,19 @@ test.each([
   });
   expect(flows['post-purchases']).toMatchObject([{ json: { [name]: '{product_id}' } }]);
 });
+
+test('requests share a UUID that the client chooses, unless it can only be used once', async () => {
+  const [wallets, payments] = [new Set(), new Set()];
+  const withUuid =
+    (handler: FakeHandler): FakeHandler =>
+    (request) =>
+      request.id?.length === 36 ? handler(request) : [400, { error: 'id must be a UUID' }];
+  const flows = await flowsOf({
+    'POST /wallets/{id}/debit': withUuid(({ id }) => (wallets.has(id) ? 204 : 404)),
+    'POST /wallets/{id}/credit': withUuid(({ id }) => wallets.add(id) && 204),
+    'PUT /payments/{id}': withUuid(({ id }) => (payments.has(id) ? 409 : payments.add(id) && 204)),
+  });
+  const lineOf = (name: string) => flows[name]![0]!.request;
+  expect(lineOf('post-wallet-debit')).toBe(lineOf('post-wallet-credit').replace('credit', 'debit'));
+  expect(lineOf('put-payment')).toBe('PUT /payments/{uuid}');
+});
