@@ -65,6 +65,7 @@ function respond(handlers: FakeHandlers, request: Outgoing): Reaction {
   const watched = (value: object, part: string) =>
     new Proxy(value, {
       get(target, key: string) {
+        if (Array.isArray(target)) return Reflect.get(target, key);
         if (key !== 'toJSON') seen.lookups.push([part, key]);
         if (key !== 'toJSON' && !(key in target)) seen.missed.push([part, key]);
         return Reflect.get(target, key);

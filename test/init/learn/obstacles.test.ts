@@ -135,3 +135,13 @@ test('requests share a UUID that the client chooses, unless it can only be used 
   expect(lineOf('post-wallet-debit')).toBe(lineOf('post-wallet-credit').replace('credit', 'debit'));
   expect(lineOf('put-payment')).toBe('PUT /payments/{uuid}');
 });
+
+test('a body that the handler treats as a list becomes one', async () => {
+  const flows = await flowsOf({
+    'POST /tags': ({ body }) => {
+      if (!body.map) return [500, { message: 'tags.map is not a function' }];
+      return body[0].name ? 201 : [400, { message: 'name is required' }];
+    },
+  });
+  expect(flows['post-tags']).toMatchObject([{ json: [{ name: 'name-{key}' }] }]);
+});

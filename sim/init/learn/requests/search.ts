@@ -384,6 +384,16 @@ export class RequestSearch {
     const inBody = this.#lookups(seen).filter(([part]) => part === 'body');
     const [, list] =
       /(\w+)(?: is not iterable|\.(?:map|forEach|reduce|filter) is not a function)/.exec(text) ?? [];
+    const isBodyList =
+      list !== undefined &&
+      (list === 'body' || inBody.length > 0) &&
+      inBody.every(([, key]) => listMethod.test(key!));
+    const element = isBodyList && !this.#options.base ? fields.add(['body', '0'], true) : undefined;
+    if (element !== undefined) {
+      // Only an object shows which fields the handler looks for.
+      fields.set(element, {});
+      return true;
+    }
     const absent = inBody.filter((path) => fields.at(path) === undefined);
     const path =
       list !== undefined
