@@ -145,3 +145,9 @@ test('a body that the handler treats as a list becomes one', async () => {
   });
   expect(flows['post-tags']).toMatchObject([{ json: [{ name: 'name-{key}' }] }]);
 });
+
+test('a failure is explained by the error in a JSON log, without the rest of its line', async () => {
+  const printed = [JSON.stringify({ level: 50, err: { type: 'TypeError', message: 'no luck' } })];
+  const { obstacles } = await learnt({ 'POST /draws': doing({ printed }, () => 500) });
+  expect(obstacles.get('POST /draws')?.detail).toBe('500 no luck');
+});

@@ -2,7 +2,7 @@
 
 import { fieldName, fieldNames, guesses } from '../../../web/guesses.ts';
 import { parsed } from '../../../web/http/messages.ts';
-import { plainText, type Reaction } from './reaction.ts';
+import { loggedMessage, plainText, type Reaction } from './reaction.ts';
 
 export interface FieldComplaint {
   readonly text: string;
@@ -115,11 +115,7 @@ export function complaintsIn({ response, errors, printed, issues }: Reaction): F
   if (isHidden) return found;
   if (named.length > 0) return said;
   const logged = printed.filter((line) => !/^\s+at /.test(line)).slice(0, 60);
-  const messages = logged.map((line) => {
-    const entry = Object(parsed(line));
-    return String(entry.err?.message ?? entry.error?.message ?? entry.message ?? entry.msg ?? line);
-  });
-  const telling = inValue(messages, [], 0).filter(
+  const telling = inValue(logged.map(loggedMessage), [], 0).filter(
     ({ text, subjects }) => subjects.length > 0 || /TypeError|Cannot/.test(text),
   );
   return [...said, ...telling];

@@ -2,7 +2,7 @@
 import { isWorking } from '../../../check/index.ts';
 import { guesses } from '../../../web/guesses.ts';
 import type { CookieJar } from '../../../web/http/client/cookies.ts';
-import type { Outgoing, Received } from '../../../web/http/messages.ts';
+import { type Outgoing, parsed, type Received } from '../../../web/http/messages.ts';
 import type { MissingCapability, Obstacle } from '../knowledge.ts';
 import type { WatchedReads } from './reads.ts';
 import type { Column } from './tables.ts';
@@ -121,6 +121,12 @@ export const plainText = (text: string): string =>
     .replace(/\s+/g, ' ')
     .trim();
 
+/** The message in a line of a JSON log, or else the whole line. */
+export function loggedMessage(line: string): string {
+  const entry = Object(parsed(line));
+  return String(entry.err?.message ?? entry.error?.message ?? entry.message ?? entry.msg ?? line);
+}
+
 /** An error that a reference to nothing may cause, and that the response need not show. */
 export const mishapIn = ({ crash, errors }: Reaction): string | undefined =>
   crash ?? errors.find((error) => /foreign key constraint/i.test(error));
@@ -130,8 +136,8 @@ export function obstacleIn(seen: Reaction): Obstacle {
   if (lacks !== undefined) return { kind: 'unsupported', detail: `it needs ${lacks.capability}` };
   const { status = 500, text = '', answer } = response ?? {};
   const message = status === 200 ? Object(response?.body).errors?.[0]?.message : undefined;
-  const cause =
-    status < 500 ? message && String(message) : (errors[0] ?? printed.find((line) => /Error\b/.test(line)));
+  const [logged] = printed.filter((line) => /Error\b/.test(line)).map(loggedMessage);
+  const cause = status < 500 ? message && String(message) : (errors[0] ?? logged);
   const detail =
     `${answer?.label ?? 'no response'} ${cause?.trim() ?? (locationOf(seen) || plainText(text))}`.trim();
   if (guesses.upload.test(detail)) return { kind: 'upload', detail };
