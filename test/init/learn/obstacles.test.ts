@@ -151,3 +151,13 @@ test('a failure is explained by the error in a JSON log, without the rest of its
   const { obstacles } = await learnt({ 'POST /draws': doing({ printed }, () => 500) });
   expect(obstacles.get('POST /draws')?.detail).toBe('500 no luck');
 });
+
+test('an optional field is tried although a validator fills in its default', async () => {
+  const flows = await flowsOf({
+    'POST /trips': doing({ changed: ['trip'] }, ({ body: { stops = [] }, seen }) => {
+      seen.missed = [];
+      return Array.isArray(stops) ? 201 : [400, { error: '"stops" must be an array' }];
+    }),
+  });
+  expect(flows['post-trips']).toMatchObject([{ json: { stops: [expect.anything()] } }]);
+});

@@ -144,6 +144,8 @@ export class RequestSearch {
     const text = JSON.stringify([step.json, step.form, step.headers]);
     const declared = [
       ...this.#declaredPaths(),
+      // The handler finds a field that was not sent if a validator has filled in its default.
+      ...this.#ofRequest(seen.lookups).filter(([part]) => part === 'body' && step.json !== undefined),
       ...Object.entries({ body, query, headers }).flatMap(([part, schema]) =>
         propertiesOf([part], flattened(schema ?? {})),
       ),
