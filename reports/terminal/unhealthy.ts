@@ -2,6 +2,7 @@
 import type { Outcome, UnhealthyProgram } from '../../sim/engine/index.ts';
 import { printable } from '../printable.ts';
 import { indented, type Style } from '../style.ts';
+import { knownErrorLines } from '../words/known-errors.ts';
 
 const programsMax = 3;
 
@@ -74,16 +75,22 @@ export function startUpLines(
 }
 
 /**
- * What a program has printed and thrown, and the variables that were missing.
+ * What a program has printed and thrown, and the cure if the error is a known one, or else all that it has missed.
  * @param place where these can be set
  */
 export function evidenceLines(program: UnhealthyProgram, place: string): string[] {
-  const { stdout, stderr, crash = [], missed = [], hasGivenUp } = program;
+  const { stdout, stderr, crash = [], missed = [], unset = [], hasGivenUp } = program;
   const quoted = (title: string, lines: readonly string[]) =>
     lines.length === 0 ? [] : [title, ...lines.map((line) => `  │ ${printable(line)}`)];
-  return [
+  const output = [
     ...quoted('It printed:', [...stdout, ...stderr]),
     ...quoted('It crashed with:', hasGivenUp ? [] : crash),
+  ];
+  const cure = knownErrorLines(output.join('\n'));
+  const mentioned = unset.filter(({ isMentioned }) => isMentioned);
+  if (cure.length > 0) return [...output, ...cure, ...variableLines({ ...program, unset: mentioned }, place)];
+  return [
+    ...output,
     ...missed.map(({ capability, instead }) =>
       printable(`It did not find ${capability}. If it needs that, ${instead}.`),
     ),

@@ -29,3 +29,13 @@ test('a variable with a usable default is not listed as missing', () => {
     'REGION',
   ]);
 });
+
+test.each(['bcrypt', '@scope/zip'])('the cure for the unbuilt addon of %s replaces all guesses', (name) => {
+  const text = textOf({
+    stderr: [`Error: Cannot find module '/node_modules/outer/node_modules/${name}/lib/addon.node'`],
+    missed: [{ capability: 'the command ldd', instead: 'mock it' }],
+    unset: [{ name: 'READABLE_STREAM', isMentioned: false }],
+  });
+  expect(text).toContain(`npm rebuild ${name}`);
+  expect(text).not.toMatch(/ldd|READABLE_STREAM/);
+});
