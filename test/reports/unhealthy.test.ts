@@ -39,3 +39,9 @@ test.each(['bcrypt', '@scope/zip'])('the cure for the unbuilt addon of %s replac
   expect(text).toContain(`npm rebuild ${name}`);
   expect(text).not.toMatch(/ldd|READABLE_STREAM/);
 });
+
+test('a program that insists on SSL is told that Postgres has none, and what to change', () => {
+  expect(textOf({ crash: ['Error: The server does not support SSL connections'] })).toMatch(
+    /has no TLS.*option ssl/,
+  );
+});
