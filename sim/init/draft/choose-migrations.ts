@@ -26,6 +26,13 @@ function isSuspect(draft: TriedDraft, { name }: Database): boolean {
   return tables === 0 || emptyDatabases.includes(name) || lacksTable;
 }
 
+/** A problem with only the first error that its step has printed. That is enough once another guess works. */
+function briefLines(problem: Problem): string[] {
+  const output = problem.notes?.filter((line) => line.includes('│')) ?? [];
+  const error = output.find((line) => /error\b/i.test(line)) ?? output.at(-1);
+  return problemLines({ ...problem, notes: error === undefined ? [] : [error.trim()] });
+}
+
 type ChosenDraft<Result extends StartResult> = TriedDraft<Result> & { readonly notes: readonly string[] };
 
 /**
@@ -85,7 +92,9 @@ async function chooseFor<Result extends StartResult>(
       : first.trial.port === undefined
         ? 'keeps the service from starting'
         : 'does not create all tables';
-  const details = first.problems.flatMap(problemLines).map((line) => `  ${line}`);
+  const details = first.problems
+    .flatMap(hasTables(chosen) ? briefLines : problemLines)
+    .map((line) => `  ${line}`);
   return {
     ...chosen,
     notes: [`${postgres.name}: the first guess, ${postgres.init.join(' and ')}, ${fate}`, ...details],

@@ -87,6 +87,23 @@ test.each([
   expect(chosen.project.databases[0]!.init).toEqual(expected);
 });
 
+test('in skerry init, only the first error of a failed guess is shown once another guess works', async () => {
+  const project = { databases: [{ name: 'db', init: ['a'] }] } as unknown as ServiceProject;
+  const notes = [
+    'It printed:',
+    '  │ begin',
+    '  │ error: no table',
+    '  │ rollback',
+    'It found no value for A.',
+  ];
+  const chosen = await chooseMigrations(project, async (draft) =>
+    draft === project
+      ? { project, problems: [{ file: 'a', code: 'invalid-file', message: 'it failed', notes }] }
+      : { project: draft, problems: [], trial: { port: 80, tables: 1 } },
+  );
+  expect(chosen.notes.slice(2)).toEqual(['    │ error: no table']);
+});
+
 test.skipIf(!hasServers)(
   'the output of a migration does not hide that it needs an addon',
   { timeout: 120_000 },
