@@ -1,6 +1,11 @@
 /** Advice is only given if the facts bear it out. */
 import { expect, test } from 'vitest';
-import { hasFailedMigration, isEmptyUpdate, rateLimitAdvice } from '../../sim/cli/init/advice.ts';
+import {
+  budgetAdvice,
+  hasFailedMigration,
+  isEmptyUpdate,
+  rateLimitAdvice,
+} from '../../sim/cli/init/advice.ts';
 import type { Problem } from '../../sim/engine/scenario/problem.ts';
 import { missedAmong } from '../../sim/init/reading/environment.ts';
 import { refusalHint } from '../../sim/web/http/workload/set-up.ts';
@@ -34,4 +39,9 @@ test('an update does not count if its body is empty and it changes nothing', () 
   const isEmpty = (json: Record<string, number>, ...changed: string[]) =>
     isEmptyUpdate(route, [{ route, changed, step: { request: 'PATCH /me', json } }]);
   expect([isEmpty({}), isEmpty({ age: 1 }), isEmpty({}, 'users')]).toEqual([true, false, false]);
+});
+
+test('a budget that has ended before the first request is to be raised, and not tried again', () => {
+  expect(budgetAdvice(0)).toMatch(/^raise --budget/);
+  expect(budgetAdvice(1)).toContain('again to go on');
 });

@@ -47,3 +47,12 @@ export function isEmptyUpdate(
     sent.every(({ step, changed }) => JSON.stringify(step.json) === '{}' && changed.length === 0)
   );
 }
+
+/**
+ * What to do when the time has run out. Each command starts the service and signs in anew, so a budget that ends there never gets further.
+ * @param learnt how many requests work, apart from signing in
+ */
+export const budgetAdvice = (learnt: number): string =>
+  learnt > 0
+    ? 'run skerry init again to go on, or raise --budget'
+    : 'raise --budget, which was too small to learn a first request';

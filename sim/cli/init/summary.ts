@@ -23,13 +23,12 @@ import { guesses } from '../../web/guesses.ts';
 import { asRequest, asWritten } from '../../web/http/requests/local-steps.ts';
 import { isWrite, titleOf } from '../../web/routes/route.ts';
 import type { Terminal } from '../terminal/terminal.ts';
-import { isEmptyUpdate, rateLimitAdvice, shellScriptAdvice } from './advice.ts';
+import { budgetAdvice, isEmptyUpdate, rateLimitAdvice, shellScriptAdvice } from './advice.ts';
 import { companionLines, missingHostLines } from './other-services.ts';
 
 /** About this many left-out routes are shown with their responses. */
 const examplesMax = 8;
 const columnsDefault = 200;
-const goOn = 'run skerry init again to go on, or raise --budget';
 
 /** @param file the scenario, as the user would name it */
 export function summaryOf(
@@ -77,7 +76,7 @@ export function summaryOf(
         ]
       : []),
     ...(trial.isLate && !trouble && !coverage.leftOut.some(({ kind }) => kind === 'time')
-      ? [`the time ran out before all requests were refined and repeated: ${goOn}`]
+      ? [`the time ran out before all requests were refined and repeated: ${budgetAdvice(requests.length)}`]
       : []),
     ...[...new Set(lacking)].map(
       (lack) => `a request that works needs ${lack}; until then, skerry run stops there`,
@@ -273,7 +272,7 @@ function routeLines(
       .map((group) => ({ ...group, routes: group.routes.filter((route) => !duplicates.includes(route)) }))
       .filter(({ kind, routes: some }) => kind !== 'no-data' && some.length > 0)
       .flatMap(({ kind, reason, routes: some }) => [
-        `${doubt} ${some.length} left out because ${reason}${kind === 'time' ? `: ${goOn}` : some.length > shown ? ', such as' : ''}`,
+        `${doubt} ${some.length} left out because ${reason}${kind === 'time' ? `: ${budgetAdvice(requests.size)}` : some.length > shown ? ', such as' : ''}`,
         ...some.slice(0, kind === 'time' ? 0 : shown).map((route) => {
           const detail = obstacles.get(titleOf(route))?.detail;
           return palette.faint(cut(`    ${titleOf(route)}${detail ? ` → ${detail}` : ''}`));
