@@ -6,7 +6,9 @@ import {
   isEmptyUpdate,
   rateLimitAdvice,
 } from '../../sim/cli/init/advice.ts';
+import { accountLines } from '../../sim/cli/init/summary.ts';
 import type { Problem } from '../../sim/engine/scenario/problem.ts';
+import { writtenSignIn } from '../../sim/init/learn/scenario/written.ts';
 import { missedAmong } from '../../sim/init/reading/environment.ts';
 import { refusalHint } from '../../sim/web/http/workload/set-up.ts';
 import { routeNamed } from './learn/fake-service.ts';
@@ -44,4 +46,13 @@ test('an update does not count if its body is empty and it changes nothing', () 
 test('a budget that has ended before the first request is to be raised, and not tried again', () => {
   expect(budgetAdvice(0)).toMatch(/^raise --budget/);
   expect(budgetAdvice(1)).toContain('again to go on');
+});
+
+test('an administrator is only mentioned if a request is sent as one', () => {
+  const adminHeaders = { authorization: 'Bearer {admin_token}' };
+  const signIn = { ...writtenSignIn({}, {}), account: 'own', adminHeaders } as const;
+  const textWith = (headers: Record<string, string>) =>
+    accountLines(signIn, [{ step: { request: 'PUT /stock', headers } }]).join();
+  expect(textWith(adminHeaders)).toContain('administrator');
+  expect(textWith({})).not.toContain('administrator');
 });

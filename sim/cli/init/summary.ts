@@ -14,6 +14,7 @@ import { sourceText } from '../../init/learn/recording/vocabulary.ts';
 import { isBrokenWrite } from '../../init/learn/requests/broken-writes.ts';
 import { featureName } from '../../init/learn/requests/names.ts';
 import { effectsOf } from '../../init/learn/requests/reaction.ts';
+import { isSentWith } from '../../init/learn/requests/session.ts';
 import { cureLines, listOf } from '../../init/learn/scenario/text.ts';
 import { isUsedBy } from '../../init/learn/scenario/workload.ts';
 import type { LearntService } from '../../init/learn/service.ts';
@@ -103,7 +104,7 @@ export function summaryOf(
     `${trouble ? doubt : good} ${entry}: ${machines[entry]!.run} ${trouble ?? `listens on port ${trial.port}`}`,
     ...(project ? companionLines(project, trial, palette) : []),
     ...(trial.mocks ?? []).map((mock) => `${good} ${mockText(mock)}`),
-    ...accountLines(knowledge?.signIn).map((line) => `${good} ${line}`),
+    ...accountLines(knowledge?.signIn, requests).map((line) => `${good} ${line}`),
     ...roles.map(
       ({ assignment }) =>
         `${good} a user who gets ${assignment} in the database sends the requests that others may not send`,
@@ -169,7 +170,10 @@ function signInAdvice(example: SignIn['example'], unset: readonly string[]): str
   ];
 }
 
-function accountLines(signIn: SignIn | undefined): string[] {
+export function accountLines(
+  signIn: SignIn | undefined,
+  requests: readonly Pick<LearntRequest, 'step'>[],
+): string[] {
   if (signIn === undefined || signIn.isUnrepeatable) return [];
   const { account, setup, login, adminHeaders, guarded } = signIn;
   const titles = (steps: readonly LearntRequest[]) =>
@@ -181,7 +185,7 @@ function accountLines(signIn: SignIn | undefined): string[] {
       signer
         ? `each client ${[signer, titles(login)].filter(Boolean).join(', then sends ')}`
         : `each client signs up: ${titles(login)}`,
-      ...(adminHeaders
+      ...(adminHeaders && requests.some(({ step }) => isSentWith(adminHeaders, step))
         ? ['an administrator sends the requests that ordinary users are not allowed to send']
         : []),
     ];

@@ -247,9 +247,7 @@ export class TrialSession {
     const isSigningIn =
       this.#isStranger || [...signIn.setup, ...signIn.login].some((request) => request.step === step);
     if (isSigningIn || probe.elapsedMs() < this.#signedInMs + sessionMsMin) return false;
-    const sender = otherUsersOf(signIn).find((headers) =>
-      Object.entries(headers).every(([name, value]) => step.headers?.[name] === value),
-    );
+    const sender = otherUsersOf(signIn).find((headers) => isSentWith(headers, step));
     return !(await this.isSignedIn(sender)) && this.renewSessions();
   }
 
@@ -267,3 +265,7 @@ export class TrialSession {
 /** The headers with which a client acts as each user of the set-up. */
 const otherUsersOf = ({ adminHeaders, guestHeaders, roles = [] }: SignIn): HeaderTemplates[] =>
   [adminHeaders ?? [], guestHeaders ?? [], roles.map(({ headers }) => headers)].flat();
+
+/** Whether a step is sent as the user who has these headers. */
+export const isSentWith = (headers: HeaderTemplates, step: FullStep): boolean =>
+  Object.entries(headers).every(([name, value]) => step.headers?.[name] === value);
