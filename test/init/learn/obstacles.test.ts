@@ -161,3 +161,18 @@ test('an optional field is tried although a validator fills in its default', asy
   });
   expect(flows['post-trips']).toMatchObject([{ json: { stops: [expect.anything()] } }]);
 });
+
+test('a request gets the ids of a thing and of its part, which only an optional field creates', async () => {
+  const flows = await flowsOf({
+    'POST /trips': doing({ changed: ['trip'] }, ({ body, seen }) => {
+      if (!body.stops) return { id: 't1' };
+      Object.assign(seen, { changed: ['trip', 'place'], statements: ['insert place'] });
+      return { id: 't2', stops: [{ id: 's5' }] };
+    }),
+    'POST /bookings': doing({ read: ['trip', 'place'] }, ({ body: { tripId, pickupId } }) =>
+      tripId === 't2' && pickupId === 's5' ? 201 : tripId && pickupId ? 409 : 400,
+    ),
+  });
+  expect(flows['post-trips-with-stops']![0]!.capture).toEqual({ trip_id: '$.id', stop_id: '$.stops[*].id' });
+  expect(flows['post-bookings']).toMatchObject([{ json: { tripId: '{trip_id}', pickupId: '{stop_id}' } }]);
+});

@@ -1,4 +1,5 @@
 /** Tries the survey's remedies on a well-formed request that is refused. For example, an order has to be paid before it can be refunded. */
+import { guesses } from '../../../web/guesses.ts';
 import type { FullStep } from '../../../web/http/requests/notation.ts';
 import { bearingOn, type Remedy, remediesAmong } from '../../../web/races/survey/remedies.ts';
 import { isWrite, type ServiceRoute, titleOf } from '../../../web/routes/route.ts';
@@ -7,6 +8,7 @@ import { isBrokenWrite } from './broken-writes.ts';
 import { withFields } from './fields.ts';
 import { effectsOf, hasWorked, type Reaction } from './reaction.ts';
 import type { TrialSession } from './session.ts';
+import { addSources } from './sources.ts';
 import { replaced } from './values.ts';
 
 /** A way to send the request, with the requests that would have to be added to the knowledge for it. */
@@ -56,8 +58,12 @@ export class RequestPreparation {
   ): Promise<(Pick<Candidate, 'step' | 'after'> & { readonly seen: Reaction }) | undefined> {
     for (const remedy of remediesAmong(this.#helpersFor(refusal))) {
       const isPlain = remedy.writes.length === 1 && remedy.varies === 'nothing';
-      for (const [at, candidate] of this.#candidatesFor(remedy).entries()) {
-        const name = JSON.stringify([remedy.writes.map(({ id }) => id), remedy.varies, at]);
+      const nameAt = (at: number) => JSON.stringify([remedy.writes.map(({ id }) => id), remedy.varies, at]);
+      const candidates = this.#candidatesFor(remedy);
+      if (isPlain && !tried.has(nameAt(0)))
+        candidates.push(...(await this.#onPartsFrom(remedy.writes[0]!, refusal)));
+      for (const [at, candidate] of candidates.entries()) {
+        const name = nameAt(at);
         if (tried.has(name) || !(isPlain || (isWrite(this.#route) && tried.size < attemptsMax))) continue;
         const seen = await this.#attempt(candidate);
         if (hasWorked(seen)) return { step: candidate.step, after: candidate.after, seen };
@@ -176,6 +182,39 @@ export class RequestPreparation {
         });
       },
     );
+  }
+
+  /**
+   * The request with a made-up id replaced by that of a part which a write creates, such as a stop of a trip. Another of its ids may then
+   * have to be that of the whole. Only a write to the table in which the handler has looked last is considered.
+   */
+  async #onPartsFrom(write: LearntRequest, refusal: Reaction): Promise<Candidate[]> {
+    const [session, { step, fields }] = [this.#session, this.#request];
+    const ids = fields.filter(({ path }) => guesses.id.test(path.at(-1)!));
+    const madeUp = ids.findLast(({ value }) => session.sourcesIn(value).length === 0);
+    if (madeUp === undefined || !write.changed.includes(refusal.read.at(-1)!)) return [];
+    session.undo();
+    session.startAfresh();
+    const seen = await session.perform(write);
+    if (!hasWorked(seen)) return [];
+    const all = [...session.knowledge.sources];
+    addSources({ ...session.knowledge, sources: all }, write, seen.response!, 'created');
+    const sources = all.slice(session.knowledge.sources.length);
+    const created = all.filter(({ request, field }) => request === write.id && field === 'id');
+    const whole = created.find(({ isMain }) => isMain);
+    const owners = ids.flatMap((field) =>
+      whole && field !== madeUp ? { ...field, value: `{${whole.variable}}` } : [],
+    );
+    return created
+      .filter(({ capture }) => capture.includes('[*]'))
+      .map(({ variable }) => ({ ...madeUp, value: `{${variable}}` }))
+      .flatMap((part) => [...owners.map((owner) => [part, owner]), [part]])
+      .slice(0, variantsMax)
+      .map((changes) => ({
+        step: withFields(session, { route: this.#route, step }, changes),
+        added: [],
+        sources,
+      }));
   }
 
   /** What a candidate adds to the knowledge only stays if the request works. */
