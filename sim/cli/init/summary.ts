@@ -14,6 +14,7 @@ import { sourceText } from '../../init/learn/recording/vocabulary.ts';
 import { isBrokenWrite } from '../../init/learn/requests/broken-writes.ts';
 import { featureName } from '../../init/learn/requests/names.ts';
 import { effectsOf } from '../../init/learn/requests/reaction.ts';
+import { isSentWith } from '../../init/learn/requests/session.ts';
 import { cureLines, listOf } from '../../init/learn/scenario/text.ts';
 import { isUsedBy } from '../../init/learn/scenario/workload.ts';
 import type { LearntService } from '../../init/learn/service.ts';
@@ -23,13 +24,12 @@ import { guesses } from '../../web/guesses.ts';
 import { asRequest, asWritten } from '../../web/http/requests/local-steps.ts';
 import { isWrite, titleOf } from '../../web/routes/route.ts';
 import type { Terminal } from '../terminal/terminal.ts';
-import { isEmptyUpdate, rateLimitAdvice, shellScriptAdvice } from './advice.ts';
+import { budgetAdvice, isEmptyUpdate, rateLimitAdvice, shellScriptAdvice } from './advice.ts';
 import { companionLines, missingHostLines } from './other-services.ts';
 
 /** About this many left-out routes are shown with their responses. */
 const examplesMax = 8;
 const columnsDefault = 200;
-const goOn = 'run skerry init again to go on, or raise --budget';
 
 /** @param file the scenario, as the user would name it */
 export function summaryOf(
@@ -77,7 +77,7 @@ export function summaryOf(
         ]
       : []),
     ...(trial.isLate && !trouble && !coverage.leftOut.some(({ kind }) => kind === 'time')
-      ? [`the time ran out before all requests were refined and repeated: ${goOn}`]
+      ? [`the time ran out before all requests were refined and repeated: ${budgetAdvice(requests.length)}`]
       : []),
     ...[...new Set(lacking)].map(
       (lack) => `a request that works needs ${lack}; until then, skerry run stops there`,
@@ -104,7 +104,7 @@ export function summaryOf(
     `${trouble ? doubt : good} ${entry}: ${machines[entry]!.run} ${trouble ?? `listens on port ${trial.port}`}`,
     ...(project ? companionLines(project, trial, palette) : []),
     ...(trial.mocks ?? []).map((mock) => `${good} ${mockText(mock)}`),
-    ...accountLines(knowledge?.signIn).map((line) => `${good} ${line}`),
+    ...accountLines(knowledge?.signIn, requests).map((line) => `${good} ${line}`),
     ...roles.map(
       ({ assignment }) => `${good} restricted requests are sent by a user with ${assignment} in the database`,
     ),
@@ -169,7 +169,10 @@ function signInAdvice(example: SignIn['example'], unset: readonly string[]): str
   ];
 }
 
-function accountLines(signIn: SignIn | undefined): string[] {
+export function accountLines(
+  signIn: SignIn | undefined,
+  requests: readonly Pick<LearntRequest, 'step'>[],
+): string[] {
   if (signIn === undefined || signIn.isUnrepeatable) return [];
   const { account, setup, login, adminHeaders, guarded } = signIn;
   const titles = (steps: readonly LearntRequest[]) =>
@@ -181,7 +184,7 @@ function accountLines(signIn: SignIn | undefined): string[] {
       signer
         ? `each client ${[signer, titles(login)].filter(Boolean).join(', then sends ')}`
         : `each client signs up: ${titles(login)}`,
-      ...(adminHeaders
+      ...(adminHeaders && requests.some(({ step }) => isSentWith(adminHeaders, step))
         ? ['an administrator sends the requests that ordinary users are not allowed to send']
         : []),
     ];
@@ -272,7 +275,7 @@ function routeLines(
       .map((group) => ({ ...group, routes: group.routes.filter((route) => !duplicates.includes(route)) }))
       .filter(({ kind, routes: some }) => kind !== 'no-data' && some.length > 0)
       .flatMap(({ kind, reason, routes: some }) => [
-        `${doubt} ${some.length} left out because ${reason}${kind === 'time' ? `: ${goOn}` : some.length > shown ? ', such as' : ''}`,
+        `${doubt} ${some.length} left out because ${reason}${kind === 'time' ? `: ${budgetAdvice(requests.size)}` : some.length > shown ? ', such as' : ''}`,
         ...some.slice(0, kind === 'time' ? 0 : shown).map((route) => {
           const detail = obstacles.get(titleOf(route))?.detail;
           return palette.faint(cut(`    ${titleOf(route)}${detail ? ` → ${detail}` : ''}`));

@@ -103,3 +103,76 @@ test('all sessions are renewed when they expire during the wait for a rate limit
   expect(flows['post-notes']).toHaveLength(1);
   expect(flows['put-stock']).toMatchObject([{ headers: { authorization: 'Bearer {admin_token}' } }]);
 });
+
+test.each([
+  ['productId', { crash: 'TypeError: no stock' }],
+  ['wareId', { errors: ['violates foreign key constraint'] }],
+])('a made-up %s gives way to a captured id if a success hides %j', async (name, mishap) => {
+  const flows = await flowsOf({
+    'POST /units': () => ({ id: 'u1' }),
+    'POST /purchases': ({ body, seen }) => {
+      if (!body[name]) return 400;
+      Object.assign(seen, { changed: ['purchase'] }, body[name] !== 'p7' && mishap);
+      return 201;
+    },
+    'POST /shop/products': () => ({ id: 'p7' }),
+  });
+  expect(flows['post-purchases']).toMatchObject([{ json: { [name]: '{product_id}' } }]);
+});
+
+test('requests share a UUID that the client chooses, unless it can only be used once', async () => {
+  const [wallets, payments] = [new Set(), new Set()];
+  const withUuid =
+    (handler: FakeHandler): FakeHandler =>
+    (request) =>
+      request.id?.length === 36 ? handler(request) : [400, { error: 'id must be a UUID' }];
+  const flows = await flowsOf({
+    'POST /wallets/{id}/debit': withUuid(({ id }) => (wallets.has(id) ? 204 : 404)),
+    'POST /wallets/{id}/credit': withUuid(({ id }) => wallets.add(id) && 204),
+    'PUT /payments/{id}': withUuid(({ id }) => (payments.has(id) ? 409 : payments.add(id) && 204)),
+  });
+  const lineOf = (name: string) => flows[name]![0]!.request;
+  expect(lineOf('post-wallet-debit')).toBe(lineOf('post-wallet-credit').replace('credit', 'debit'));
+  expect(lineOf('put-payment')).toBe('PUT /payments/{uuid}');
+});
+
+test('a body that the handler treats as a list becomes one', async () => {
+  const flows = await flowsOf({
+    'POST /tags': ({ body }) => {
+      if (!body.map) return [500, { message: 'tags.map is not a function' }];
+      return body[0].name ? 201 : [400, { message: 'name is required' }];
+    },
+  });
+  expect(flows['post-tags']).toMatchObject([{ json: [{ name: 'name-{key}' }] }]);
+});
+
+test('a failure is explained by the error in a JSON log, without the rest of its line', async () => {
+  const printed = [JSON.stringify({ level: 50, err: { type: 'TypeError', message: 'no luck' } })];
+  const { obstacles } = await learnt({ 'POST /draws': doing({ printed }, () => 500) });
+  expect(obstacles.get('POST /draws')?.detail).toBe('500 no luck');
+});
+
+test('an optional field is tried although a validator fills in its default', async () => {
+  const flows = await flowsOf({
+    'POST /trips': doing({ changed: ['trip'] }, ({ body: { stops = [] }, seen }) => {
+      seen.missed = [];
+      return Array.isArray(stops) ? 201 : [400, { error: '"stops" must be an array' }];
+    }),
+  });
+  expect(flows['post-trips']).toMatchObject([{ json: { stops: [expect.anything()] } }]);
+});
+
+test('a request gets the ids of a thing and of its part, which only an optional field creates', async () => {
+  const flows = await flowsOf({
+    'POST /trips': doing({ changed: ['trip'] }, ({ body, seen }) => {
+      if (!body.stops) return { id: 't1' };
+      Object.assign(seen, { changed: ['trip', 'place'], statements: ['insert place'] });
+      return { id: 't2', stops: [{ id: 's5' }] };
+    }),
+    'POST /bookings': doing({ read: ['trip', 'place'] }, ({ body: { tripId, pickupId } }) =>
+      tripId === 't2' && pickupId === 's5' ? 201 : tripId && pickupId ? 409 : 400,
+    ),
+  });
+  expect(flows['post-trips-with-stops']![0]!.capture).toEqual({ trip_id: '$.id', stop_id: '$.stops[*].id' });
+  expect(flows['post-bookings']).toMatchObject([{ json: { tripId: '{trip_id}', pickupId: '{stop_id}' } }]);
+});
