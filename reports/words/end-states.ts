@@ -117,9 +117,9 @@ export function gridOf(states: readonly EndState[]): EndStateGrid {
   const linesOf = ({ told, effects }: EndState) => [
     told,
     ...[...byPlace].map(([place, all]) => {
-      const here = effects
-        .filter((effect) => effect.place === place)
-        .map((effect) => effectText(effect, all, states[0]!.effects.includes(all[0]!)));
+      const inPlace = (some: readonly ShownEffect[]) => some.filter((effect) => effect.place === place);
+      const hasExtra = inPlace(effects).length > inPlace(states[0]!.effects).length * told.length;
+      const here = inPlace(effects).map((effect) => effectText(effect, all, hasExtra));
       return here.length > 0
         ? here.sort()
         : [all.every(({ change }) => change === 'added') ? 'none' : 'unchanged'];
@@ -137,11 +137,14 @@ export function gridOf(states: readonly EndState[]): EndStateGrid {
   return { columns: ['the client gets', ...byPlace.keys()], rows };
 }
 
-/** `2 × amount 10`. It has the fields that tell the effects in one place apart. A letter says which rows belong together. */
+/**
+ * `2 × amount 10`. It has the fields that tell the effects in one place apart. A letter says which rows belong together.
+ * @param hasExtra whether its place has more kinds of effects than without a fault
+ */
 function effectText(
   { noun, change, fields, count, owner }: ShownEffect,
   all: readonly ShownEffect[],
-  isUsualPlace: boolean,
+  hasExtra: boolean,
 ): string {
   const alike = all.filter((other) => other.change === change);
   const known = Object.entries(fields).filter(([, value]) => value !== 'null');
@@ -149,7 +152,7 @@ function effectText(
   const plain = known.filter(([, value]) => !value.includes(hiddenValue));
   const brief = differing.length > 0 ? differing : plain.slice(-fieldsMax);
   // No run without a fault vouches for the amount of a refund, so its reader must see it.
-  const telling = isUsualPlace ? brief : [...differing, ...plain.slice(0, 3 * fieldsMax)];
+  const telling = hasExtra ? [...differing, ...plain.slice(0, 3 * fieldsMax)] : brief;
   const shown = known.filter((field) => telling.includes(field));
   const values = shown.map(([name, value]) => `${name} ${value === hiddenValue ? 'set' : value}`).join(', ');
   const amount = `${count} ${count === 1 ? noun : noun === 'entry' ? 'entries' : `${noun}s`}${change === 'changed' ? ' changed' : ''}`;

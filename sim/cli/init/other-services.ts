@@ -20,6 +20,7 @@ export function companionLines(project: ServiceProject, trial: TrialResult, pale
     ...(idle.length > 0
       ? [
           `${palette.doubt('?')} clients only call ${entry}, and no request has reached ${idle.join(', ')}`,
+          `  If a worker calls ${idle[0]} later, write nemesis: {} in the scenario, and skerry run will follow that work.`,
           `  To test another service, name a scenario after it: ${palette.command(`skerry init ${idle[0]}.yaml`)}`,
         ]
       : []),

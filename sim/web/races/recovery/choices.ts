@@ -8,7 +8,7 @@ import type { Interruption } from '../../../engine/scenario/interruption.ts';
 import type { Machines } from '../../../engine/scenario/machines/spec.ts';
 import type { StepFault } from '../../end-states.ts';
 import type { WorkStep } from './steps.ts';
-import { isActivity, isInBackground, isVisible, nameKeyOf } from './steps.ts';
+import { isActivity, isInBackground, isVisible, nameKeyOf, stepNameOf } from './steps.ts';
 import type { FollowedWork } from './work.ts';
 
 /** Of the steps with one name, as in a loop, only this many are broken. */
@@ -22,9 +22,16 @@ export interface FaultScope {
 
 type Way = readonly [by: StepFault['by'], when: 'before' | 'after'];
 
-/** @param before the step of the work that has come before it */
-function waysFor(step: WorkStep, before: WorkStep | undefined, { allowed, machines }: FaultScope): Way[] {
+/** Whether a service takes a step for a call that it has already answered. */
+const followsAnswer = ({ host, access }: WorkStep, earlier: readonly WorkStep[]): boolean =>
+  earlier.some(
+    ({ kind, server, step }) => kind === 'call' && server === host && step === stepNameOf(access!.task.name),
+  );
+
+/** @param earlier the steps of the work that have come before it */
+function waysFor(step: WorkStep, earlier: readonly WorkStep[], { allowed, machines }: FaultScope): Way[] {
   const { kind, host, server, changes } = step;
+  const before = earlier.findLast(isVisible);
   const onCaller = (by: Interruption['by']) => allowed(host).includes(by);
   const onCallee = (by: Interruption['by']) => allowed(server).includes(by);
   const [mayReset, mayDelay] = (['disconnect', 'delay'] as const).map((by) => onCaller(by) || onCallee(by));
@@ -56,6 +63,8 @@ function waysFor(step: WorkStep, before: WorkStep | undefined, { allowed, machin
         step.access!.task.name === 'background',
       ['caller-crash', 'before'],
     ),
+    // Nothing but its memory may remind the service of such a step.
+    ...only(onCaller('kill') && changes && followsAnswer(step, earlier), ['caller-crash', 'before']),
     ...only(mayReset, ['reset', 'after']),
     ...only(mayReset && isLasting && changes, ['reset', 'before']),
     ...only(mayReset && mayDelay && isLasting && changes, ['loss', 'after']),
@@ -85,7 +94,7 @@ export function faultsFor(
       after: isRead ? 1 : alike.filter((other) => other.changes === changes).indexOf(step) + 1,
     };
     if (numbers.after > alikeMax) return [];
-    return waysFor(step, chosen.slice(0, at).findLast(isVisible), permissions).map(
+    return waysFor(step, chosen.slice(0, at), permissions).map(
       ([by, when]): StepFault => ({
         by,
         when,
@@ -161,7 +170,7 @@ export function addedSteps(
 /**
  * Chooses among plans whose last fault strikes a recovery. First come those in which a retry fails as the first attempt did, since that uses up
  * a limit of attempts. The others differ as much as possible in their step, their fault and the recovery. Beyond `count`, each step is
- * still broken once, and each change is followed by a crash once.
+ * still broken once, and each crash of its caller is tried once.
  */
 export function mostVaried(
   plans: readonly (readonly StepFault[])[],
@@ -177,7 +186,7 @@ export function mostVaried(
       `${wayOf(last)} ${last.step === 'connect' || last.nth}`,
       JSON.stringify(plan.slice(0, -1)),
     ];
-    const required = traits[last.by === 'caller-crash' && last.when === 'after' ? 1 : 0]!;
+    const required = traits[last.by === 'caller-crash' ? 1 : 0]!;
     return { plan, traits, required, isRepetition: wayOf(first) === wayOf(last) && last.step !== 'connect' };
   });
   const chosen: (readonly StepFault[])[] = [];

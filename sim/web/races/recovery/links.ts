@@ -5,7 +5,7 @@
 
 import { hiddenValue } from '../../end-states.ts';
 import { isTime } from '../judge/times.ts';
-import type { Field, WorkEffect } from './effects.ts';
+import { effectKeyOf, type Field, type WorkEffect } from './effects.ts';
 
 /** Shorter values, such as the numbers of sequences, may be equal by chance. */
 const idLengthMin = 12;
@@ -50,7 +50,9 @@ export function withUnusualLinks(
       const link = links[at]!.get(name);
       if (normal.some((other) => !other.has(name) || other.get(name) === link)) return undefined;
       // Beside the usual effect, one with a new id is a repetition, and must look the same.
-      const isAlone = links.every((other, index) => raw[index]!.place !== place || !other.has(name));
+      const isAlone = links.every(
+        (other, index) => effectKeyOf(masked[index]!) !== effectKeyOf(effect) || !other.has(name),
+      );
       return link ?? (normal.length > 0 && isAlone ? '<another id>' : undefined);
     };
     const linked = (field: Field): Field =>

@@ -1,9 +1,11 @@
 /** What an end state leaves out, how it is judged, and what it is called, on plain data. */
 
 import { describe, expect, test } from 'vitest';
+import { gridOf } from '../../../../reports/words/end-states.ts';
 import type { Change } from '../../../../sim/engine/world/programs/changes.ts';
+import type { EndState } from '../../../../sim/web/end-states.ts';
 import type { Call } from '../../../../sim/web/races/observation.ts';
-import { addedSteps } from '../../../../sim/web/races/recovery/choices.ts';
+import { addedSteps, faultsFor } from '../../../../sim/web/races/recovery/choices.ts';
 import { effectKeyOf } from '../../../../sim/web/races/recovery/effects.ts';
 import { causeOf } from '../../../../sim/web/races/recovery/findings.ts';
 import { idleSystemOf, leaseUsOn, librariesIn } from '../../../../sim/web/races/recovery/idle.ts';
@@ -339,6 +341,16 @@ describe('the identity of an end state', () => {
     expect([[payment], [other], [other, payment]].map(verdictOf)).toEqual(['complete', 'open', 'repeated']);
   });
 
+  test('tells a refund for the order from one for another id, beside the usual charge', () => {
+    const [payment, other] = ['a', 'b'].map((digit) => `${digit.repeat(8)}-0000-4000-8000-000000000000`);
+    const entry = (kind: string, of: unknown) =>
+      ({ store: 'postgres', place: 'db/ledger', after: { kind, of } }) as const;
+    const usual = () => [order(1, 'paid', { payment }), entry('charge', payment)];
+    const shownFor = (of: unknown) =>
+      judge([...usual(), entry('refund', of)], { usual }).identity!.values!['db/ledger.of'];
+    expect([payment, other].map(shownFor)).toEqual(['#', '<another id>']);
+  });
+
   test('tells whether a PUT or its DELETE has arrived last', () => {
     const detailsOf = (...methods: string[]) =>
       judge(
@@ -425,4 +437,36 @@ test('a poll that spells out a lease prolongs the wait, unless it is about anoth
     leaseOf('4 hours', 'db/orders'),
     leaseOf('48 hours', 'db/jobs'),
   ]).toEqual([4 * 3.6e9, 0, 0]);
+});
+
+test('a service that answers before it writes crashes in between', () => {
+  const plain = stepOn(charge(1, 1));
+  const write = { ...plain, host: 'bank', access: { ...plain.access!, task: { name: 'POST /refunds/7' } } };
+  const answer = {
+    ...stepOn(call('POST', '/refunds/7')),
+    server: 'bank',
+    step: stepNameOf('POST /refunds/7'),
+  };
+  const crashesFirst = (steps: WorkStep[]) =>
+    faultsFor(steps, steps, { allowed: () => ['kill'], machines: {} }).some(
+      ({ by, when, step }) => by === 'caller-crash' && when === 'before' && step === write.step,
+    );
+  expect([crashesFirst([answer, write]), crashesFirst([write, answer])]).toEqual([true, false]);
+});
+
+test('the table shows all values of an extra row, even those that the usual row has, too', () => {
+  const stateWith = (...kinds: string[]): EndState => ({
+    told: ['success'],
+    verdict: 'open',
+    faults: [],
+    effects: kinds.map((kind) => ({
+      place: 'db/ledger',
+      noun: 'row',
+      change: 'added',
+      count: 1,
+      fields: { kind, amount: '-40' },
+    })),
+  });
+  const { rows } = gridOf([stateWith('charge'), stateWith('charge', 'refund')]);
+  expect(rows[1]!.cells[1]!.lines).toContain('kind refund, amount -40');
 });
