@@ -107,8 +107,8 @@ export const outlineOf = (observation: Observed): string =>
 export const hasFault = (seen: Observed): boolean =>
   callsOf(seen).some(({ fault, wasRepeated }) => fault ?? wasRepeated);
 
-/** Whether any of its requests was rejected, as it would be with an expired session. */
-export const hasRejection = (seen: Observed): boolean =>
-  [...seen.earlier, ...callsOf(seen), ...seen.probes].some(
+/** How many requests of an experiment were rejected, as they would be with an expired session. */
+export const rejectionCountOf = (seen: Observed): number =>
+  [...seen.earlier, ...callsOf(seen), ...seen.probes].filter(
     ({ operation }) => answerOf(operation) === 'rejected',
-  );
+  ).length;

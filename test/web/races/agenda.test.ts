@@ -11,7 +11,7 @@ import { serialSupportOf } from '../../../sim/web/http/workload/serial-support.t
 import { webPlugin } from '../../../sim/web/plugin.ts';
 import type { Round } from '../../../sim/web/races/experiment.ts';
 import { disturbances, overtakings } from '../../../sim/web/races/kinds/schedules.ts';
-import { type MoveSequence, Moves, valuesOf } from '../../../sim/web/races/moves.ts';
+import { type MoveSequence, Moves, valuesOf, withValues } from '../../../sim/web/races/moves.ts';
 import { roundsOf, scriptOf } from '../../../sim/web/races/script.ts';
 import { meetingsOf, walksOf } from '../../../sim/web/races/survey/pairs.ts';
 import type { Profiler } from '../../../sim/web/races/survey/profiles.ts';
@@ -234,3 +234,38 @@ describe('a sweep with an agenda of nine parts', () => {
     expect(seedsRun({ bail: true }, { 1: 'error', 3: 'data' })).toBe('1 2 3');
   });
 });
+
+test.each([
+  [['db/count'], true],
+  [['db/count', 'db/duty'], false],
+])(
+  'if the first listed value changes %j, another one also meets different values: %s',
+  (changedFirst, meetsOthers) => {
+    const variables = { doctor: ['ann', 'bob'], duty: ['on', 'off'] };
+    const support = supportOf({ variables, requests: { report: 'POST /{doctor}/{duty}' } });
+    const moves = new Moves(support.requests, 3);
+    const situationOf = (duty: string, changed: string[]) => ({
+      walk: [withValues(moves.next([], 'report')!, { duty })],
+      call: call(200, 0, { footprint: footprintOf('r db/duty', 'w db/duty') }),
+      ...{ background: [], routine: [], appended: [], changed },
+    });
+    const profile = {
+      situations: [situationOf('on', changedFirst)],
+      otherValues: [situationOf('off', ['db/count', 'db/duty'])],
+      shownBy: [],
+    };
+    const profiler = {
+      profiles: new Map([['report', profile]]),
+      cachedReads: new Set(),
+      lab: { retentionUsOf: () => 0 },
+      system: { support, scenario: { workload } },
+    };
+    const rounds = meetingsOf(profiler as unknown as Profiler, moves).map(({ round }) =>
+      round
+        .map(valuesOf)
+        .map(({ doctor, duty }) => `${doctor} ${duty}`)
+        .join(),
+    );
+    expect(rounds.includes('ann off,bob off')).toBe(meetsOthers);
+  },
+);

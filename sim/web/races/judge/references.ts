@@ -7,7 +7,7 @@ import { sequenceOf, unscheduled } from '../experiment.ts';
 import type { InTurn } from '../lab/bench.ts';
 import type { Lab } from '../lab/lab.ts';
 import { unlessAbandoned } from '../lab/lab.ts';
-import { hasRejection, type Observed } from '../observation.ts';
+import { type Observed, rejectionCountOf } from '../observation.ts';
 import { Routine } from '../survey/routine.ts';
 import type { TestedSystem } from '../system.ts';
 import type { ComparisonMeans, SerialSampler } from './comparison.ts';
@@ -111,17 +111,21 @@ export class FreshReferences implements SerialReferences {
     // A scenario that tolerates no warning takes all data to be read.
     const read = this.#system.scenario.warnings === 'fail' ? seen.changes.map(({ place }) => place) : [];
     const fitWith = async (routine: Routine) => {
-      const judge = (sample: SerialSampler) =>
-        new Method(this.#system, experiment, { others: { read, routine }, controls, sample }).judge(seen);
-      const samples: Observed[] = [];
-      const fit = await judge(async (inTurn) => {
-        samples.push(await afterUndo(inTurn));
-        return samples.at(-1)!;
-      });
-      const hasExpired =
-        !hasRejection(seen) && !hasRejection(fit.serial.samples[0]!) && samples.some(hasRejection);
-      if (fails(fit) && !isRefuted(fit) && fit.serial.samples.length === 1 && hasExpired)
-        throw new UnknownNoise();
+      const judge = async (sampler: SerialSampler) => {
+        const played: Observed[] = [];
+        const sample: SerialSampler = async (inTurn) => {
+          played.push(await sampler(inTurn));
+          return played.at(-1)!;
+        };
+        const fit = await new Method(this.#system, experiment, {
+          others: { read, routine },
+          controls,
+          sample,
+        }).judge(seen);
+        if (lacksRepetition(fit, played)) throw new UnknownNoise();
+        return fit;
+      };
+      const fit = await judge(afterUndo);
       if (fails(fit)) return fit;
       const other = await judge(withOtherSeed);
       return fit.deviations.length === 0 || fails(other) ? other : fit;
@@ -180,6 +184,13 @@ export class FreshReferences implements SerialReferences {
 }
 
 const fails = ({ deviations }: Fit): boolean => deviations.some(({ severity }) => severity !== 'warning');
+
+/** Whether noise could explain what is wrong, and the repetitions that would show it were rejected where the first run was not. */
+function lacksRepetition(fit: Fit, played: readonly Observed[]): boolean {
+  const [first, ...repetitions] = fit.serial.samples;
+  const hasExpired = played.some((sample) => rejectionCountOf(sample) > rejectionCountOf(first!));
+  return fails(fit) && !isRefuted(fit) && repetitions.length === 0 && hasExpired;
+}
 
 /** Whether only data differs that the probes look at without showing it. The first read of a client may have written that, as a session. */
 function isHiddenFromProbes({ deviations }: Fit, { probes }: Observed): boolean {

@@ -13,7 +13,7 @@ import { isIgnoreUsed } from '../judge/result.ts';
 import type { Order } from '../judge/serial-runs.ts';
 import { duplicateOf, withValues } from '../moves.ts';
 import type { Call, Observed } from '../observation.ts';
-import { callsOf, hasFault, hasRejection, hasSucceeded } from '../observation.ts';
+import { callsOf, hasFault, hasSucceeded, rejectionCountOf } from '../observation.ts';
 import { loadsOf } from '../survey/loads.ts';
 import type { TestedSystem } from '../system.ts';
 import { openBench } from '../system.ts';
@@ -190,7 +190,7 @@ export class Lab {
       );
       const waitUs = used !== undefined && this.#bench === used && !hasFault(seen) ? quotaWaitUsOf(seen) : 0;
       // A session may have expired during the wait, and a fresh start also lifts the limit.
-      if (waitedUs > 0 && this.#bench === used && hasRejection(seen))
+      if (waitedUs > 0 && this.#bench === used && rejectionCountOf(seen) > 0)
         return this.observe(experiment, inTurn, 'cold');
       if (waitUs <= waitedUs) return seen;
       [waitedUs, this.#quotaWaitUs, this.#reached] = [waitUs, waitUs, undefined];

@@ -1,6 +1,6 @@
 /** Chooses which listed requests meet, in which states, and with which clients and values. */
 import { distinctBy } from '../../../check/collections.ts';
-import { intersect, isSql, readBy } from '../../../engine/world/programs/footprints.ts';
+import { intersect, isSql, kindOfData, readBy } from '../../../engine/world/programs/footprints.ts';
 import type { ClientMove } from '../experiment.ts';
 import {
   duplicateOf,
@@ -157,15 +157,21 @@ export function meetingsOf(
     }
   }
   // A check may pass for one value and fail for another, with the same statements. So each listed value meets itself.
-  const ofValues = known.flatMap(({ f, isSimplest, isWrite, data, usesMemory }) =>
+  const ofValues = known.flatMap(({ f, situation: first, isSimplest, isWrite, data, usesMemory }) =>
     isSimplest &&
     isWrite &&
     only === undefined &&
     system.scenario.workload.clients > 1 &&
     (usesMemory || isUnguarded(data, data))
-      ? (profiles.get(f)!.otherValues ?? []).map((situation) => {
-          const [walk] = walksOf(situation.walk, situation.walk, moves, { isTwin: true, hasUsers });
-          return meeting(walk!, [situation, situation], ranks.otherValue);
+      ? (profiles.get(f)!.otherValues ?? []).flatMap((situation) => {
+          const walks = walksOf(situation.walk, situation.walk, moves, { isTwin: true, hasUsers });
+          // The first value may only have stored what was there, and its meetings then say nothing about that data.
+          const changesMore = situation.changed.some(
+            (place) => !first.changed.map(kindOfData).includes(kindOfData(place)),
+          );
+          return walks
+            .slice(0, changesMore ? undefined : 1)
+            .map((walk) => meeting(walk, [situation, situation], ranks.otherValue));
         })
       : [],
   );
