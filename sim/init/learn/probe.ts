@@ -12,6 +12,7 @@ import { unguarded } from '../../sandbox/guards/guards.ts';
 import { CookieJar } from '../../web/http/client/cookies.ts';
 import { listens, type Sender, send } from '../../web/http/client/exchange.ts';
 import { bodyText, type Outgoing } from '../../web/http/messages.ts';
+import { suspectMockIn } from '../../web/races/judge/leftovers.ts';
 import { quietUs } from '../../web/races/lab/bench.ts';
 import type { DirectedWorld } from '../../web/races/lab/directed-world.ts';
 import { promiseOf } from '../../web/races/survey/promise.ts';
@@ -189,7 +190,7 @@ export class WatchedService {
     return {
       ...{ ...reads, response, printed, lacks, crash, bug },
       promise: promiseOf(log),
-      callsMock: log.some((access) => [...access.reads, ...access.writes].some(isMock)),
+      mayBlameMock: suspectMockIn(log, [...printed, response?.text].join(), isMock) !== undefined,
       statements: log.flatMap(statementOf).sort(),
       read: local(log.flatMap((access) => access.reads)),
       written: local(log.flatMap(({ writes }) => writes)),

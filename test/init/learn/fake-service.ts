@@ -39,7 +39,7 @@ export function reactionOf(
     response: { status, headers, text, body, answer, bytes: new Uint8Array(), changesCookies: false },
     ...{ read: [], written: [], changed: [], updated: [], statements: [], errors: [], printed: [] },
     ...{ lookups: [], missed: [], mismatches: new Map(), issues: [] },
-    ...{ isParsed: true, isEnumerated: false, claims: undefined, promise: 0, callsMock: false },
+    ...{ isParsed: true, isEnumerated: false, claims: undefined, promise: 0, mayBlameMock: false },
   };
 }
 

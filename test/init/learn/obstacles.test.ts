@@ -33,7 +33,7 @@ test('captured ids are tried in each field whose made-up value an error quotes',
 test('a request that commits and then fails stays, unless a mock may be to blame', async () => {
   const flows = await flowsOf({
     'POST /bookings': doing({ changed: ['booking'] }, () => 500),
-    'POST /payments': doing({ changed: ['payment'], callsMock: true }, () => 500),
+    'POST /payments': doing({ changed: ['payment'], mayBlameMock: true }, () => 500),
     'POST /reports': () => 500,
   });
   expect(Object.keys(flows)).toEqual(['post-bookings']);

@@ -33,7 +33,7 @@ describePairs({
     service: (bug) => failingAfter(takeSeat, bug ? 500 : 201),
     setting,
     kind: 'error-after-write',
-    finding: /^error after a write: .*POST \/book got 500, but its changes stayed: db\/seats [^;]*$/,
+    finding: /^error after a write: .*POST \/book changed data and then got 500; db\/seats has gained \S+ If/,
     isKept: true,
   },
   'a request that only fails when it is repeated': {
@@ -67,6 +67,14 @@ test.each<[string, Service, string[]]>([
   ],
   ['data and the status 502', failingAfter(takeSeat, 502), []],
   ['an entry in a log of errors', failingAfter(() => insert('db/errors', { status: 500 })), ['warning']],
+  [
+    'data that it has stored after calling a mock',
+    failingAfter(function* () {
+      yield* send('bank', 1);
+      yield* takeSeat();
+    }),
+    ['data'],
+  ],
   ['a payment of 500', failingAfter(() => insert('db/payments', { amount: 500 })), ['data']],
   [
     'data, after the answer of a mock',

@@ -9,6 +9,9 @@ export const brokenWriteIdOf = (route: ServiceRoute): string => `${titleOf(route
 
 export const isBrokenWrite = ({ id, route }: LearntRequest): boolean => id === brokenWriteIdOf(route);
 
-/** If the request has called a mock, or needs something that is not simulated, the scenario may be to blame instead. */
+/** If the request fails right after a mock has answered, or needs something that is not simulated, the scenario may be to blame instead. */
 export const failsAfterWrite = (seen: Reaction): boolean =>
-  seen.response?.status === 500 && effectsOf(seen).length > 0 && !seen.callsMock && seen.lacks === undefined;
+  seen.response?.status === 500 &&
+  effectsOf(seen).length > 0 &&
+  !seen.mayBlameMock &&
+  seen.lacks === undefined;

@@ -20,8 +20,8 @@ export interface Reaction extends WatchedReads {
   readonly statements: readonly string[];
   /** See `LearntRequest.promise`. */
   readonly promise: number;
-  /** Whether it has called a mock, whose answer may not be what the service expects. */
-  readonly callsMock: boolean;
+  /** Whether an error could be due to the answer of a mock; see `suspectMockIn`. */
+  readonly mayBlameMock: boolean;
   /** The errors of its statements. */
   readonly errors: readonly string[];
   /** What the program has printed or thrown. */

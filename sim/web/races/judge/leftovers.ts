@@ -2,7 +2,7 @@
 
 import { epochUs } from '../../../engine/world/machines/clock.ts';
 import type { Change } from '../../../engine/world/programs/changes.ts';
-import { changedBy, intersect } from '../../../engine/world/programs/footprints.ts';
+import { changedBy, type Footprint, intersect } from '../../../engine/world/programs/footprints.ts';
 import type { Observed } from '../observation.ts';
 import { statusOf } from '../observation.ts';
 import { expiresSoon } from './bookkeeping.ts';
@@ -51,3 +51,16 @@ export function leftoversOfError(
 const followsClock = (oldMs: number, newMs: number, nowUs: number): boolean =>
   oldMs <= newMs &&
   [oldMs, epochUs / 1000].some((fromMs) => fromMs <= newMs && newMs <= fromMs + nowUs / 1000);
+
+/**
+ * The mock after whose answer a request has committed nothing more. The request may have failed because that answer is unlike the real one.
+ * @param said what the program has said about its error. No answer can cause a `ReferenceError`
+ */
+export function suspectMockIn(
+  footprint: Footprint,
+  said: string,
+  isMock: (place: string) => boolean,
+): string | undefined {
+  const last = footprint.findLast(({ store, committedUs }) => store === 'call' || committedUs !== undefined);
+  return said.includes('ReferenceError') ? undefined : last && [...last.reads, ...last.writes].find(isMock);
+}

@@ -3,12 +3,11 @@
 import { distinctBy } from '../../../check/collections.ts';
 import type { Violation } from '../../../check/index.ts';
 import { shownByOperations } from '../../../check/index.ts';
-import type { Scenario } from '../../../engine/scenario/scenario.ts';
 import type { Change } from '../../../engine/world/programs/changes.ts';
-import { type Footprint, intersect } from '../../../engine/world/programs/footprints.ts';
+import { intersect } from '../../../engine/world/programs/footprints.ts';
 import { serialEquivalenceCheck } from '../../evidence.ts';
 import type { Experiment } from '../experiment.ts';
-import { leftoversOfError } from '../judge/leftovers.ts';
+import { leftoversOfError, suspectMockIn } from '../judge/leftovers.ts';
 import { leavesOf } from '../judge/noise.ts';
 import { changedPart, ignoreEntriesFor, sidesOf } from '../judge/result.ts';
 import { isTime } from '../judge/times.ts';
@@ -111,17 +110,11 @@ function onlyCountsWrites(change: Change, seen: Observed): boolean {
   return writes > 1 && columns.length === 1 && after[columns[0]!] - before[columns[0]!] === writes;
 }
 
-/** The mock after whose answer a request has committed nothing more. It may have failed because that answer is unlike the real one. */
-function suspectMockIn(footprint: Footprint, { machines }: Scenario): string | undefined {
-  const last = footprint.findLast(({ store, committedUs }) => store === 'call' || committedUs !== undefined);
-  return last && [...last.reads, ...last.writes].find((host) => machines[host]?.kind === 'mock');
-}
-
 function violationIn(seen: ObservedWithOutput, { ignore, scenario }: TestedSystem): Violation | undefined {
   const [call, left, exception] = [seen.calls[0]!, leftoversOfError(seen, ignore), exceptionIn(seen)];
   if (left.length === 0) return undefined;
   const { operation, footprint } = call;
-  const mock = exception?.startsWith('ReferenceError') ? undefined : suspectMockIn(footprint, scenario);
+  const mock = suspectMockIn(footprint, exception ?? '', (host) => scenario.machines[host]?.kind === 'mock');
   const entries = quotedList(
     distinctBy(left.flatMap((change) => ignoreEntriesFor(change, changedColumnsOf(change)))),
   );
@@ -142,10 +135,10 @@ function violationIn(seen: ObservedWithOutput, { ignore, scenario }: TestedSyste
   const kind = 'error after a write';
   return {
     check: serialEquivalenceCheck,
-    message: `by itself and without a fault, ${shortTitleOf(call)} got 500${exception ? ` (${exception})` : ''}, but its changes stayed: ${rows.join('; ')}. ${advice}`,
+    message: `by itself and without a fault, ${shortTitleOf(call)} changed data and then got 500${exception ? ` (${exception})` : ''}; ${rows.join(', and ')}. ${advice}`,
     about: shownByOperations([operation]).about,
     evidence: evidenceOf(
-      [...seen.earlier.map((earlier) => ({ operation: earlier.operation })), { operation, place: 0 }],
+      [...seen.earlier, call].map((each) => ({ operation: each.operation })),
       [call],
       committed.map(({ atUs, reads, writes }) => ({
         operation: operation.id,
