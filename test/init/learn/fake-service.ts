@@ -1,7 +1,7 @@
 /** A service that is only a table of functions in the test's own process. The learner can try it without a simulation. */
 
 import { noKnowledge, type ServiceKnowledge } from '../../../sim/init/learn/knowledge.ts';
-import { Learner } from '../../../sim/init/learn/learner.ts';
+import { type GivenRequests, Learner } from '../../../sim/init/learn/learner.ts';
 import type { Reaction, ServiceProbe } from '../../../sim/init/learn/requests/reaction.ts';
 import { TrialSession } from '../../../sim/init/learn/requests/session.ts';
 import { writtenSignIn } from '../../../sim/init/learn/scenario/written.ts';
@@ -107,11 +107,12 @@ export function sessionWith(handlers: FakeHandlers, facts: Partial<ServiceProbe>
 export async function learnt(
   handlers: FakeHandlers,
   facts: Partial<ServiceProbe> = {},
+  earlier: GivenRequests['earlier'] = [],
 ): Promise<ServiceKnowledge> {
   const session = sessionWith(handlers, facts);
   const gate = new SessionGate(session);
   await gate.survey();
   await new SignInSearch(session, gate).run({ mentioned: [], secrets: [] });
-  await new Learner(session, { written: [], earlier: [] }).run();
+  await new Learner(session, { written: [], earlier }).run();
   return session.knowledge;
 }

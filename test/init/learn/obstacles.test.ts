@@ -30,6 +30,15 @@ test('captured ids are tried in each field whose made-up value an error quotes',
   ]);
 });
 
+test('a new route gets an id that an earlier init has captured', async () => {
+  const handlers: FakeHandlers = {
+    'POST /trips': () => ({ id: 't7' }),
+    'POST /trips/{id}/close': ({ id }) => (id === 't7' ? 200 : 404),
+  };
+  const earlier = [{ request: 'POST /trips', capture: { trip_id: '$.id' } }];
+  expect(await flowsOf(handlers, {}, earlier)).toEqual(await flowsOf(handlers));
+});
+
 test('a request that commits and then fails stays, unless a mock may be to blame', async () => {
   const flows = await flowsOf({
     'POST /bookings': doing({ changed: ['booking'] }, () => 500),

@@ -38,6 +38,8 @@ function add(knowledge: ServiceKnowledge, source: Omit<ValueSource, 'variable'>)
     ({ request, capture }) => request === source.request && capture === source.capture,
   );
   if (known !== undefined) known.isLost = false;
+  // A capture of the scenario has a name, but does not say what its value is.
+  if (known?.field === '') Object.assign(known, source, { variable: known.variable });
   return known ?? sources[sources.push({ ...source, variable: `v${sources.length}` }) - 1]!;
 }
 
