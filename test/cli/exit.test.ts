@@ -189,14 +189,17 @@ describe('130: interrupted', slow, () => {
     expect((await ended).out).toMatch(/2 scenarios: .*1 not run \(interrupted\)/);
   });
 
-  test('init has no results so far, and ends at the first one', async () => {
+  test('init ends at the first one even if its program hangs, and says how to go on', async () => {
     mkdirSync(join(folder, 'busy'));
     writeFileSync(join(folder, 'busy/api.js'), 'for (;;);');
     writeFileSync(join(folder, 'busy/api.yaml'), 'schema: 1\nname: busy\nmachines: { api: ./api.js }\n');
     const { child, ended } = start(['init', 'busy/api.yaml']);
     await expect.poll(() => statSync(join(folder, 'busy/api.learnt.yaml')).size, slow).toBeGreaterThan(0);
     child.kill('SIGINT');
-    expect(await ended).toMatchObject({ code: 130, out: '', error: expect.stringMatching(/interrupted\n$/) });
+    expect(await ended).toMatchObject({
+      code: 130,
+      out: expect.stringContaining('To go on from here: skerry init'),
+    });
   });
 
   test('the second interrupt ends it immediately', async () => {
