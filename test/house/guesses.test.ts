@@ -39,6 +39,7 @@ const exemptDeclarations = [
     'builtImage',
     'defaultsIn',
     'localPath',
+    'isInput',
   ],
 ];
 
@@ -49,7 +50,7 @@ const exemptWords = Object.values({
     'html form name value json null true false openapi swagger options query mutation fragment scalar enum',
   types: 'object string uuid char text date timestamp',
   databases:
-    'postgres redis rediss host user database role schema regclass fkey restrict noscript does not exist support ssl migrate create table',
+    'postgres redis rediss host user database role schema regclass fkey restrict noscript does not exist support ssl migrate create table foreign constraint',
   javascript:
     'node modules listen serve error typeerror cannot undefined reading destructure iterable function map foreach reduce filter',
   validators: 'each must should have required property params',

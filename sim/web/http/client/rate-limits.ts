@@ -9,12 +9,18 @@ const waitMsMax = 3_600_000;
 const isRateLimited = (response: Received | undefined): response is Received =>
   response !== undefined && isThrottled({ type: 'fail', answer: response.answer });
 
+/** The time of day in an HTTP date, or NaN. That is enough for waits of at most an hour, except across midnight. */
+function msOfDayIn(date: string): number {
+  const [, hours, minutes, seconds] = / (\d\d):(\d\d):(\d\d) GMT$/.exec(date) ?? [];
+  return 1_000 * (3_600 * Number(hours) + 60 * Number(minutes) + Number(seconds));
+}
+
 /** The wait that a rate limit asks for, if it does. A service with several limits may add the name of one to the header. */
 export function retryAfterMsOf(response: Received | undefined): number | undefined {
   const headers = isRateLimited(response) ? [...response.headers] : [];
   const msIn = (name: string, value: string) =>
     Number(value) * (name.endsWith('-ms') ? 1 : 1_000) ||
-    (value.endsWith('GMT') && Date.parse(value) - Date.parse(response!.headers.get('date') ?? ''));
+    msOfDayIn(value) - msOfDayIn(response!.headers.get('date') ?? '');
   const waitsMs = headers.flatMap(
     ([name, value]) => (name.startsWith('retry-after') && msIn(name, value)) || [],
   );
