@@ -470,3 +470,12 @@ test('the table shows all values of an extra row, even those that the usual row 
   const { rows } = gridOf([stateWith('charge'), stateWith('charge', 'refund')]);
   expect(rows[1]!.cells[1]!.lines).toContain('kind refund, amount -40');
 });
+
+test('a double credit is a repeated effect in a table without a primary key, too', () => {
+  const credit = (amount: number): Change[] => [
+    { store: 'postgres', place: 'db/wallet', before: { balance: 5 } },
+    { store: 'postgres', place: 'db/wallet', after: { balance: 5 + amount } },
+  ];
+  const verdictOf = (amount: number) => judge(credit(amount), { usual: () => credit(10) }).verdict;
+  expect([10, 20].map(verdictOf)).toEqual(['complete', 'repeated']);
+});
