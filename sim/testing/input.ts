@@ -128,7 +128,6 @@ export async function loadInput(given: string | ScenarioValue, options: InputOpt
     name: `a test of ${subject}`,
     ...rest,
     ...(values.length > 0 && { checks: given.checks!.map((check) => (isCheck(check) ? check.name : check)) }),
-    schema: 1,
     ...(called !== undefined && { protocol: called }),
   };
   const { name } = value;

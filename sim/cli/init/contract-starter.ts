@@ -22,8 +22,6 @@ export const contractScenario = (
   contract: string,
 ): string => `# Run it:          skerry run ${name}.yaml
 # What is checked: skerry list ${contract}
-schema: 1
-name: ${name}
 protocol: ./${name}.ts
 ${scenarioLines[contract]}`;
 

@@ -4,8 +4,6 @@ export const starterScenario = (name: string): string => `# Run it:            s
 # More seeds:        skerry run ${name}.yaml --seeds 1000
 # A slower network:  skerry run ${name}.yaml --set network.latency=80ms
 # What you can use:  skerry list, skerry list kill
-schema: 1
-name: ${name}
 about: Only the first of three servers stores data. It is killed at random times and must not lose any writes.
 protocol: ./${name}.ts
 nodes: 3

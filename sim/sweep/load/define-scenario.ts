@@ -35,7 +35,6 @@ export type ScenarioExtension = Patch<Omit<ScenarioFile, 'extends'>> & { extends
  * import { defineScenario } from 'skerry';
  *
  * export default defineScenario({
- *   schema: 1,
  *   name: 'raft with many clients',
  *   protocol: 'raft',
  *   duration: '10s',

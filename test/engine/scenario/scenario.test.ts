@@ -285,7 +285,7 @@ describe('schema.json', () => {
     expect(accepts(EXAMPLE)).toBe(true);
     expect(accepts(LEAST)).toBe(true);
     expect(accepts('extends: raft/churn\nnemesis: { every: 1s, budget: null }\n')).toBe(true);
-    expect(accepts('protocol: raft\n')).toBe(false);
+    expect(accepts('protocol: raft\n')).toBe(true);
     expect(accepts(`${LEAST}duration: 5\n`)).toBe(false);
     expect(accepts(`${LEAST}duration: 5sec\n`)).toBe(false);
     expect(accepts(`${LEAST}duraton: 5s\n`)).toBe(false);
@@ -302,3 +302,12 @@ it('a share is a percentage, a number or a fraction', () => {
   };
   expect(['99.9%', '0.999', '1/3', '1'].map(shareOf)).toEqual([0.999, 0.999, 0.333333333, 1]);
 });
+
+it.each(['lost-write.yaml', 'a.b/lost-write.scenario.ts', 'C:\\tests\\lost-write.yml'])(
+  'a scenario needs neither schema nor name, and is named after its file %s',
+  (file) => {
+    expect(readScenario({ protocol: 'raft' }, { file, catalogue: builtIn })).toMatchObject({
+      scenario: { schema: 1, name: 'lost-write' },
+    });
+  },
+);

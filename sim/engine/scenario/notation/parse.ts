@@ -84,7 +84,7 @@ function checkAll(
   const { root } = source;
   if (!isMap(root)) {
     const message = `a scenario must be a map, not ${shown(root)}`;
-    const hint = 'start the file with schema: 1';
+    const hint = 'the shortest one is protocol: raft';
     const issue: Issue = { path: [], code: 'invalid-value', expected: ['map'], message, hint };
     return { scenario: undefined, issues: [issue] };
   }
@@ -99,6 +99,7 @@ function checkAll(
     sections[key] = section.data;
     issues.push(...section.issues);
   }
+  sections.name ??= defaultName(source.file);
   if (sections.extends !== undefined) {
     const message = 'extends can only be used in a file or a test';
     return { scenario: undefined, issues: [{ path: ['extends'], code: 'unsupported', message }] };
@@ -119,6 +120,13 @@ function checkAll(
   const scenario = { ...resolved.scenario, ...(varied.length > 0 && { varied }) };
   return { scenario: withIncidents(scenario, root, catalogue), issues };
 }
+
+/** `lost-write` for `scenarios/lost-write.yaml` or `lost-write.scenario.ts`. */
+const defaultName = (file: string): string =>
+  file
+    .replace(/^.*[/\\]/, '')
+    .replace(/(\.scenario)?\.\w+$/, '')
+    .slice(0, 200) || 'scenario';
 
 /** Applies a `path=value` and returns its problems. */
 function assign(source: Source, assignment: string): Problem[] {

@@ -292,7 +292,7 @@ const hostCount = whole(1, 1_000);
 
 /** The sections that do not depend on a catalogue. `sectionsOf` completes `machines`, and each workload checks its other keys. */
 export const scenarioFile = map({
-  schema: z.literal(1).describe('The version of the file format.'),
+  schema: z.literal(1).prefault(1).describe('The version of the file format.'),
   extends: z
     .union([text(1_000), z.array(text(1_000)).min(1)])
     .optional()
@@ -301,7 +301,9 @@ export const scenarioFile = map({
         '`raft/partition`. In a list of them, later ones override earlier ones. Maps are merged key by key, and `null` removes an inherited key. Anything ' +
         'else replaces the inherited value. Paths are relative to the file that contains them.',
     ),
-  name: text(200).describe('A title for reports.'),
+  name: text(200)
+    .optional()
+    .describe('A title for reports. Default: the name of the file, without its extension.'),
   about: z.string().trim().max(10_000).prefault('').describe('A description in a few sentences.'),
   protocol: text(1_000)
     .optional()
@@ -460,8 +462,7 @@ export function scenarioJsonSchema(catalogue: Catalogue): Record<string, unknown
 
 /** `schema.json` of the package, for editors. It also accepts files that extend another one. */
 export function editorJsonSchema(catalogue: Catalogue): Record<string, unknown> {
-  const complete = scenarioJsonSchema(catalogue) as JsonSchema;
-  return { ...asPatch(complete), anyOf: [{ required: complete.required }, { required: ['extends'] }] };
+  return asPatch(scenarioJsonSchema(catalogue) as JsonSchema);
 }
 
 /** The schema for changes to a value: any key of a map may be left out, or be `null` to remove it. */

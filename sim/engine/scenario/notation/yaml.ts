@@ -93,7 +93,7 @@ class Reader {
     if (this.problems.length > 0) return;
     const { contents } = document!;
     if (contents === null || (isScalar(contents) && contents.source === '')) {
-      const hint = 'a scenario needs schema, name and protocol';
+      const hint = 'the shortest scenario is protocol: raft';
       this.#report(start, { code: 'missing', message: 'the file is empty', hint });
       return;
     }

@@ -20,7 +20,6 @@ export const newScenarioText = (learntFile: string): string => `${schemaLine('.'
 # Run it: skerry run --bail
 # This file is yours. The requests are in ${learntFile}, and what you write under "workload" here overrides them.
 
-schema: 1
 name: concurrent requests behave as if they came one at a time
 extends: ./${learntFile}
 
