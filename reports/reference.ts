@@ -1,5 +1,4 @@
 /** The reference of scenario files as Markdown, generated from the schema that checks them. */
-import type { FaultPage } from '../sim/engine/index.ts';
 
 /** The parts of JSON Schema that scenarios use. */
 interface Schema {
@@ -23,7 +22,8 @@ interface Schema {
 
 export interface ReferenceOf {
   readonly schema: Schema;
-  readonly faults: ReadonlyMap<string, FaultPage>;
+  /** The names of the kinds of fault. */
+  readonly faults: readonly string[];
 }
 
 /** Types with a section of their own at the end of the page. */
@@ -38,10 +38,21 @@ const types: Readonly<Record<string, string>> = {
   Targets: 'targets',
   FaultKind: 'fault kind',
   Host: 'machine',
-  Move: 'move',
   Check: 'check',
   OptionValue: 'option value',
 };
+
+/** The kinds of machine, by a key that only they have. */
+const machineTitles = {
+  run: 'A program',
+  protocol: 'A protocol',
+  service: 'A database',
+  balancer: 'A load balancer',
+  routes: 'A mock',
+};
+
+/** Only skerry writes these maps, into failure files and regression tests, so their keys are left out. */
+const recorded = ['experiment', 'premise'];
 
 export function reference({ schema, faults }: ReferenceOf): string {
   const { properties = {}, required = [] } = schema;
@@ -50,38 +61,10 @@ export function reference({ schema, faults }: ReferenceOf): string {
     '',
     '<!-- Generated from the schema of scenario files by `npm run docs`. -->',
     '',
-    'This page lists every key that you can use in a YAML scenario file. Only `schema`, `name` and `protocol` are required.',
-    'See [Values](#values) for how to write durations, probabilities and other types. To validate a file and see the line of',
-    'each problem, use `skerry run --dry-run`. For completion in your editor, use the JSON Schema in the package, `schema.json`.',
+    'This page lists the keys of a [scenario](../guides/scenarios.md). Only `protocol` or `machines` is required. See [Values](#values) for how to',
+    'write durations and probabilities. For completion in your editor, use `node_modules/skerry/schema.json`.',
     '',
-    '```yaml',
-    'schema: 1',
-    'name: a leader is isolated',
-    'protocol: raft',
-    'faults:',
-    '  - { at: 2s, for: 3s, partition: { isolate: leader } }',
-    '```',
-    '',
-    'A scenario with no `nemesis`, `faults`, `machines` or script gets the default nemesis, which injects random faults. Set `faults: []` to turn it off.',
-    'With a nemesis, each seed [chooses random values](searching.md#what-a-seed-draws) for settings that you leave out. The defaults below apply to the rest.',
-    '',
-    '## Extending a scenario',
-    '',
-    'Use `extends` to build on another scenario and list only what differs. Its value is a path, such as `./base.yaml`, or the',
-    'name of a built-in scenario. The base scenario can itself extend another one.',
-    '',
-    '```yaml',
-    'extends: raft/churn',
-    'nodes: 7',
-    'network: { loss: 5% } # the latency is inherited',
-    'vary: null # removes the inherited key',
-    '```',
-    '',
-    '- Maps are merged key by key. Lists, single values and distributions with `dist` replace the inherited value.',
-    '- `null` removes an inherited key, so that its default applies.',
-    '- `seeds`, `expect`, `regression` and `premise` are not inherited. A regression test with a script or an experiment only inherits the machines, the invariants and the requests.',
-    '- Paths in `extends`, `protocol` and `run` are relative to the file that contains them.',
-    '- `--set` and `vary` apply to the merged scenario.',
+    'With a nemesis, each seed [draws the settings that you leave out](../guides/scenarios.md#leave-the-rest-to-the-seeds). The defaults below apply to the rest.',
     '',
     '## Keys',
     '',
@@ -89,30 +72,37 @@ export function reference({ schema, faults }: ReferenceOf): string {
   for (const [key, value] of Object.entries(properties)) {
     lines.push(...entry(key, value, required.includes(key), 0));
   }
+  lines.push(
+    '',
+    '## Machines',
+    '',
+    'An entry under `machines` is the path of a program, or one of these maps.',
+  );
+  for (const form of (properties.machines!.additionalProperties as Schema).anyOf!) {
+    const [, title] = Object.entries(machineTitles).find(([key]) => form.properties?.[key]) ?? [];
+    if (title !== undefined) lines.push('', `### ${title}`, '', ...fields(form, 0));
+  }
   const fault = schema.$defs?.TimedFault?.properties ?? {};
   lines.push(
     '',
     '## Faults',
     '',
-    'Each entry in `faults` names one of the kinds below and says when the fault starts: at a fixed time (`at`), repeatedly',
-    '(`every`), or after an event (`when`). A nemesis chooses from the same kinds.',
+    'Each entry in `faults` names one kind of fault, and says when it starts. For what a kind does, with examples, run a command such as',
+    '`skerry list kill`.',
     '',
   );
   lines.push(
-    ...Object.entries(fault).flatMap(([key, value]) => (faults.has(key) ? [] : entry(key, value, false, 0))),
+    ...Object.entries(fault).flatMap(([key, value]) =>
+      faults.includes(key) ? [] : entry(key, value, false, 0),
+    ),
   );
-  for (const [kind, { about, text, examples }] of faults) {
-    lines.push('', `### ${kind}`, '', `*${about[0]!.toUpperCase()}${about.slice(1)}.* ${text}`, '');
-    lines.push('```yaml', 'faults:', ...examples.map((example) => `  - ${example}`), '```', '');
-    const ofKind = fault[kind];
-    if (ofKind !== undefined) lines.push(...fields(ofKind, 0));
-  }
+  for (const kind of faults) lines.push('', `### ${kind}`, '', ...fields(fault[kind]!, 0));
   lines.push('', '## Values', '');
   for (const [name, title] of Object.entries(types)) {
     const definition = schema.$defs?.[name];
     if (definition === undefined) continue;
     lines.push(`- *${title}*: ${definition.description ?? ''}`);
-    if (name === 'Distribution' || name === 'Move') lines.push(...fields(definition, 1));
+    if (name === 'Distribution') lines.push(...fields(definition, 1));
   }
   return `${lines.join('\n').replace(/\n{3,}/g, '\n\n')}\n`;
 }
@@ -130,7 +120,8 @@ function entry(
   if (fallback !== undefined && !isEmpty(fallback)) parts.push(`default ${written(fallback)}`);
   const about = schema.description === undefined ? '' : `: ${schema.description}`;
   const indent = '  '.repeat(depth);
-  return [`${indent}- \`${key}\` (${parts.join(', ')})${about}`, ...fields(schema, depth + 1, above)];
+  const inner = recorded.includes(key) ? [] : fields(schema, depth + 1, above);
+  return [`${indent}- \`${key}\` (${parts.join(', ')})${about}`, ...inner];
 }
 
 /**

@@ -23,7 +23,7 @@ const modules = Object.entries<{ types?: string }>(exports).flatMap(([key, { typ
 });
 
 const pages = readdirSync(join(root, 'docs'), { recursive: true, encoding: 'utf8' })
-  .filter((name) => name.endsWith('.md') && !name.startsWith('api'))
+  .filter((name) => name.endsWith('.md'))
   .map((name) => readFileSync(join(root, 'docs', name), 'utf8'));
 
 /** `skerry/host Refused`. */

@@ -158,7 +158,7 @@ describe('in an empty project', () => {
     expect(files.filter((name) => /^(?!examples|sim.cli.init.starters).*(?<!\.d)\.ts$/.test(name))).toEqual(
       [],
     );
-    for (const name of ['guides/agents.md', 'races/lost-update.md'])
+    for (const name of ['services/agents.md', 'services/patterns.md'])
       expect(files).toContain(join('docs', name));
     expect(files).toContain(join('scenarios', 'raft', 'partition.yaml'));
   });

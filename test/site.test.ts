@@ -98,7 +98,7 @@ describe.skipIf(!isBuilt || browserPath === undefined)(
         'course/05-raft.html',
         'reports/race.html',
       ],
-      ...['docs/guides/services.html', 'docs/guides/platforms.html', 'docs/api/skerry/vitest.html'],
+      ...['docs/guides/tutorial.html', 'docs/reference/host.html', 'docs/api/skerry/vitest.html'],
     ];
     test.each([
       { width: 1280, isDark: false },
@@ -122,10 +122,10 @@ describe.skipIf(!isBuilt || browserPath === undefined)(
     test('the search finds a guide', async () => {
       const { page } = await visit('docs/README.html');
       await page.getByRole('button', { name: 'Search' }).click();
-      await page.getByRole('searchbox').fill('graceful shutdown');
-      await page.locator('a.result[href*="deployments"]').first().click();
-      await page.locator('h1', { hasText: 'deployments' }).waitFor();
-      expect(page.url()).toContain('docs/guides/deployments.html');
+      await page.getByRole('searchbox').fill('rolling deployment');
+      await page.locator('a.result[href*="machines"]').first().click();
+      await page.locator('h1', { hasText: 'machines' }).waitFor();
+      expect(page.url()).toContain('docs/services/machines.html');
     });
 
     test('a link that is copied from the playground shows someone else the same run at the same time', async () => {

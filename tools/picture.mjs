@@ -43,14 +43,14 @@ function skerry(command, expectedStatus = 0) {
 }
 
 mkdirSync(folder);
-const quickStart = readFileSync(join(root, 'docs/guides/services.md'), 'utf8');
+const quickStart = readFileSync(join(root, 'docs/services/quick-start.md'), 'utf8');
 for (const [, file, body] of quickStart.matchAll(/^```(?:js|sql) file=(\S+)\n(.*?)^```$/gms))
   writeFileSync(join(folder, file), body);
 writeFileSync(join(folder, 'package.json'), '{ "type": "module" }');
 symlinkSync(join(root, 'scenarios/packages/node_modules'), join(folder, 'node_modules'), 'dir');
 skerry('init');
 const [race] = /\.skerry\S+\.html/.exec(skerry('run --bail', 1));
-skerry('replay demo/unsynced --seed 2 --no-shrink --reporter html:failure.html', 1);
+skerry('replay demo/small-quorum --seed 4 --reporter html:failure.html', 1);
 skerry('play raft --site .');
 const browser = await chromium.launch({
   executablePath:

@@ -1,6 +1,6 @@
 /**
- * `npm run docs`: writes the generated reference. schema.json and docs/scenarios.md describe scenario files,
- * report.schema.json describes the JSON report, docs/protocols the built-in protocols, docs/api the TypeScript API.
+ * `npm run docs`: writes the generated reference. schema.json and docs/reference/scenarios.md describe scenario files,
+ * and report.schema.json describes the JSON report.
  */
 
 import { execFileSync } from 'node:child_process';
@@ -16,7 +16,6 @@ import {
 import { reference } from '../reports/reference.ts';
 import { catalogue } from '../scenarios/catalogue.ts';
 import { editorJsonSchema, faultPages, scenarioJsonSchema } from '../sim/engine/scenario/index.ts';
-import { families, familyPage } from './family-pages.ts';
 
 const schema = scenarioJsonSchema(catalogue);
 const config = {
@@ -42,13 +41,12 @@ const reportSchema = JSON.parse(JSON.stringify(closedSchema), (key, value) =>
 const write = (file: string, value: unknown) => writeFileSync(file, `${JSON.stringify(value, null, 2)}\n`);
 write('schema.json', editorJsonSchema(catalogue));
 write('report.schema.json', reportSchema);
-writeFileSync('docs/scenarios.md', reference({ schema, faults: faultPages }));
-for (const family of families) writeFileSync(`docs/protocols/${family}.md`, await familyPage(family));
+writeFileSync('docs/reference/scenarios.md', reference({ schema, faults: [...faultPages.keys()] }));
 
-const run = (module: string, ...words: string[]) =>
-  execFileSync(process.execPath, [`node_modules/${module}`, ...words], { stdio: 'inherit' });
-run('@biomejs/biome/bin/biome', 'format', '--write', 'schema.json', 'report.schema.json');
-run('typedoc/bin/typedoc');
+const biome = 'node_modules/@biomejs/biome/bin/biome';
+execFileSync(process.execPath, [biome, 'format', '--write', 'schema.json', 'report.schema.json'], {
+  stdio: 'inherit',
+});
 
 /** The generator only reads the first declaration of an interface. So that one gets what `sim/web/additions.ts` adds to it. */
 function withMergedInterfaces(program: ts.Program): ts.Program {

@@ -143,8 +143,11 @@ function found(result: Result, style: Style): string {
   const head = `${name(result, style)}  fails as expected in ${palette.strong(`seed ${first.outcome.seed}`)}: `;
   const used = style.nameWidth + `fails as expected in seed ${first.outcome.seed}: `.length + 4;
   const text = violation === undefined ? 'it failed' : violationText(violation);
+  // The author of a scenario that fails on purpose knows what its bug is.
+  const about = result.scenario.about.trim();
   return lines(
     `${sign} ${head}${wrapped(text, 2, used, style.columns)}`,
+    about === '' ? '' : indented(`about: ${about}`, style),
     ...counterexample(first, style),
     ...next('replay', first.replay, style),
     ...next('page', first.page, style),

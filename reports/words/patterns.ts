@@ -1,4 +1,4 @@
-/** The usual mistakes behind races and hangs, and their usual fixes. `docs/guides/fixes.md` lists them all. */
+/** The usual mistakes behind races and hangs, and their usual fixes. `docs/services/patterns.md` has examples of the main ones. */
 
 import type { DataStore } from '../../sim/engine/index.ts';
 import type { Crash, Pattern } from '../../sim/web/index.ts';
@@ -14,6 +14,8 @@ const inMemory =
   'No database read is stale, so check the state that you keep in memory: read and change it without an await in between, or hold a mutex. Copies of a program do not share their memory or their mutexes.';
 const onFiles =
   'Hold a lock from the read to the write. To create a file only once, open it with the flag "wx".';
+const behindCalls =
+  'The data is in another service, so let that service decide: ask it to check and change the data in one call, or send the version that you read (If-Match) and start over if it refuses.';
 
 export const remedies: Readonly<Record<Pattern, Remedy>> = {
   'check-then-act': {
@@ -23,6 +25,7 @@ export const remedies: Readonly<Record<Pattern, Remedy>> = {
       redis:
         'Check and change in one command (SET … NX, GETDEL, or INCR and then look at its result), or in a Lua script.',
       file: onFiles,
+      call: behindCalls,
       memory: inMemory,
     },
   },
@@ -34,6 +37,7 @@ export const remedies: Readonly<Record<Pattern, Remedy>> = {
       redis:
         'Use a command that changes the value in place (INCRBY, HSET, RPUSH), a Lua script, or WATCH with MULTI.',
       file: onFiles,
+      call: behindCalls,
       memory: inMemory,
     },
   },
@@ -41,6 +45,12 @@ export const remedies: Readonly<Record<Pattern, Remedy>> = {
     about:
       'Two requests check the same rule and then change different rows, so neither has to wait for the other.',
     fix: 'In a transaction, lock all rows that the rule depends on, or their parent, with SELECT … FOR UPDATE. Or use SERIALIZABLE and retry.',
+    elsewhere: {
+      redis:
+        'Check the rule and make the change in one Lua script, or WATCH every key that the rule depends on.',
+      file: onFiles,
+      call: 'The data is in another service, so let that service check the rule and make the change in one call.',
+    },
   },
   'missing transaction': {
     about: 'A request makes several writes that belong together, but each takes effect separately.',
@@ -48,6 +58,7 @@ export const remedies: Readonly<Record<Pattern, Remedy>> = {
     elsewhere: {
       redis: 'Send all of them in one MULTI, or in a Lua script.',
       file: 'Write a new file, sync it, and rename it over the old one.',
+      call: 'Ask the other service to make all of them in one call, or record the intent first and retry until all are done.',
       memory: "Store all of a request's changes in one step, before sending the response.",
     },
   },
@@ -68,7 +79,11 @@ export const remedies: Readonly<Record<Pattern, Remedy>> = {
   'job taken twice': {
     about: 'Two workers see the same job before either has claimed it.',
     fix: 'Claim a job and read it in one step: SELECT … FOR UPDATE SKIP LOCKED in a transaction, or an UPDATE with RETURNING that checks the status.',
-    elsewhere: { redis: 'Claim a job and read it in one command, such as LMOVE or XREADGROUP.' },
+    elsewhere: {
+      redis: 'Claim a job and read it in one command, such as LMOVE or XREADGROUP.',
+      file: 'Claim a job by renaming its file, and only read it if that has succeeded.',
+      call: 'Let the service that keeps the jobs hand one out and mark it as taken in the same call.',
+    },
   },
   'stale cache': {
     about: 'A request puts an old value into the cache after another request has invalidated it.',

@@ -54,6 +54,16 @@ export const knownBad = [
     }),
   ),
   variant(
+    'zoo/raft-small-quorum',
+    'A Raft leader that commits an entry once two servers store it, which is a majority of three but not of five (§5.3).',
+    raftWith({
+      storedByQuorum: ({ voters }, reached) => {
+        const [furthest, second] = voters.map(reached).sort((left, right) => right - left);
+        return second ?? furthest!;
+      },
+    }),
+  ),
+  variant(
     'zoo/raft-installs-old-snapshots',
     'Raft followers that install a snapshot even if they have committed later entries (§7, figure 13).',
     raftWith({ supersedes: () => true }),

@@ -33,7 +33,7 @@ export type WebBugKind =
   | 'hang'
   | 'connection leak';
 
-/** Why a deployment has failed a request. `docs/races/dropped-requests.md` has a section for each. */
+/** Why a deployment has failed a request. */
 export type DeploymentMistake =
   | 'early shutdown'
   | 'closed keep-alive connection'

@@ -16,6 +16,7 @@ const fence = (text: string, mark: string): string =>
 
 const sweeps = guide('ci');
 const workflow = fence(sweeps, 'yaml file=\\.github/workflows/sweep\\.yml');
+const onPullRequests = fence(sweeps, 'yaml file=\\.github/workflows/simulate\\.yml');
 const job = fence(sweeps, 'yaml file=sweep-job\\.yaml');
 const crontab = fence(sweeps, 'crontab file=crontab');
 
@@ -41,7 +42,7 @@ describe('GitHub Actions', () => {
     ['skerry itself', readFileSync(join(root, '.github/workflows/ci.yml'), 'utf8')],
     ['releases', readFileSync(join(root, '.github/workflows/release.yml'), 'utf8')],
     ['the site', readFileSync(join(root, '.github/workflows/site.yml'), 'utf8')],
-    ['pushes', fence(sweeps, 'yaml file=\\.github/workflows/simulate\\.yml')],
+    ['pull requests', onPullRequests],
     ...readdirSync(join(root, 'examples')).map((name) => [
       name,
       readFileSync(join(root, 'examples', name, '.github/workflows/skerry.yml'), 'utf8'),
@@ -108,14 +109,8 @@ test('the line for cron has a valid schedule', async () => {
 
 /** Every command is valid up to its scenarios and reports, which do not exist here. */
 test('skerry understands the commands', async () => {
-  const sources = [
-    workflow,
-    job,
-    crontab.replaceAll('\\%', '%'),
-    ...sweeps.matchAll(/^```text\n([\s\S]*?)^```/gm),
-  ];
+  const sources = [workflow, job, crontab.replaceAll('\\%', '%'), onPullRequests];
   const commands = sources
-    .map(String)
     .flatMap((text) => [
       ...text.replace(/\n {6,}(?=--)/g, ' ').matchAll(/npx (skerry (?:run|merge) [^\n|`]*)/g),
     ])
@@ -123,7 +118,6 @@ test('skerry understands the commands', async () => {
       command!
         .replace(/\$\{\{[^}]*\}\}|\$\(\([^)]*\)\)/g, '1')
         .replace(/\$\([^)]*\)/g, '20261231')
-        .replace(/--queue \S+/, '')
         .replace(' scenarios', ' nowhere')
         .replace(/["']/g, '')
         .trim(),

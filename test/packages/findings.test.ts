@@ -82,7 +82,7 @@ describe.runIf(hasPackages && hasServers)(`findings (${withoutPackages}; ${witho
       const { findings, text } = await reportOf(scenarioOf(requests));
       expect(findings).toMatchObject([{ title }]);
       expect(text).toContain(`Pattern: ${pattern}.`);
-      expect(text).toContain(`docs/races/${pattern.replaceAll(' ', '-')}.md\n`);
+      expect(text).toContain(`docs/services/patterns.md#${pattern.replaceAll(' ', '-')}\n`);
       expect(text).toMatch(explanation);
       expect(text).not.toContain('ignore');
       expect((await reportOf(scenarioOf(requests, { FIXED: '1' }))).verdict).toBe('passed');

@@ -1,12 +1,12 @@
-/** The pages in docs/races about more than two requests quote code that runs, and the pools of libraries are watched for deadlocks. */
+/** The sections in docs/services/patterns.md about more than two requests quote code that runs, and the pools of libraries are watched for deadlocks. */
 
-import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import { asRegression } from '../../sim/engine/scenario/regression.ts';
 import type { ScenarioValue } from '../../sim/main.ts';
 import { loadInput } from '../../sim/testing/input.ts';
 import { hasServers, withoutServers } from '../programs/databases/servers.ts';
-import { fencesOf, wording } from '../reports/fences.ts';
+import { wording } from '../reports/fences.ts';
+import { misquoted, quotes } from '../reports/patterns-page.ts';
 import { burst, copiesOf, endlessRefusal, heldAfter, runOrSweep, sweepOf } from '../web/races/experiments.ts';
 import { hasPackages, inPackages, withoutPackages } from './installed.ts';
 
@@ -18,63 +18,56 @@ const startUp = {
   ],
   probes: ['api1', 'api2'].flatMap((replica) => copiesOf('request', 1, { replica }, replica)),
 };
-const pages = [
+const sections = [
   {
-    page: 'pool-deadlock',
+    section: 'pool deadlock',
     request: 'POST /notes',
     pattern: 'pool deadlock',
     experiment: burst('request', 12),
   },
   {
-    page: 'last-unit',
+    section: 'last unit',
     request: 'POST /members',
     pattern: 'check-then-act',
     experiment: burst('request', 6, 99),
   },
   {
-    page: 'endless-refusal',
+    section: 'endless refusal',
     request: 'POST /exports',
     pattern: 'endless refusal',
     experiment: endlessRefusal('request', 20),
   },
   {
-    page: 'start-up-race',
+    section: 'start-up race',
     request: 'POST /exports',
     pattern: 'start-up race',
     experiment: startUp,
     count: 2,
   },
 ];
-const textOf = (page: string) => readFileSync(`docs/races/${page}.md`, 'utf8');
 
 function scenarioOf(api: object, requests: object) {
   const machines = { db: { service: 'postgres', init: inPackages('load/schema.sql') }, api };
   return { machines, workload: { model: 'self', target: 'http://api', requests } } as ScenarioValue;
 }
 
-test.each(pages)('the page $page quotes its fix as a fix, and its bug as a bug', ({ page }) => {
-  for (const section of textOf(page).split(/^## /m)) {
-    const file = inPackages(`load/${section.startsWith('Fix') ? 'fixed' : 'broken'}.js`);
-    const code = readFileSync(file, 'utf8').replace(/^export /gm, '');
-    expect(
-      fencesOf(section).filter(({ language, body }) => language === 'js' && !code.includes(body)),
-    ).toEqual([]);
-  }
+test.each(sections)('the section $section quotes its fix as a fix, and its bug as a bug', ({ section }) => {
+  const files = { bugs: [inPackages('load/broken.js')], fixes: [inPackages('load/fixed.js')] };
+  expect(misquoted(section, files)).toEqual([]);
 });
 
 describe.runIf(hasPackages && hasServers)(`load (${withoutPackages}; ${withoutServers})`, () => {
   const run = inPackages('load/api.js');
 
-  describe.each(pages)('the page $page', ({ page, request, pattern, experiment, count = 1 }) => {
+  describe.each(sections)('the section $section', ({ section, request, pattern, experiment, count = 1 }) => {
     const scenarioWith = (version: string) => scenarioOf({ run, args: [version], count }, { request });
 
     test('has the words in which its bug is reported', async () => {
       // One whole sweep shows that the search sends bursts to a service with Postgres.
-      const { text, failure } = await (page === 'pool-deadlock'
+      const { text, failure } = await (section === 'pool deadlock'
         ? sweepOf(scenarioWith('broken'))
         : runOrSweep(experiment, scenarioWith('broken')));
-      const [quoted] = fencesOf(textOf(page)).filter(({ language }) => language === 'text');
-      expect(wording(text)).toContain(wording(quoted!.body));
+      expect(wording(text)).toContain(wording(quotes.get(section)!.report));
       expect(failure!.counterexample!.pattern).toBe(pattern);
     });
 

@@ -1,4 +1,4 @@
-/** The requests that provoke each race of docs/races in the programs of scenarios/packages/races. */
+/** The requests that provoke each race of docs/services/patterns.md in the programs of scenarios/packages/races. */
 
 import type { Interruption } from '../../sim/engine/scenario/interruption.ts';
 import type { ScenarioValue } from '../../sim/main.ts';

@@ -1,6 +1,6 @@
-/** The pages in docs/races quote code that runs: each bug fails as its page says, and each fix withstands the same requests. */
+/** The page about the patterns of races quotes code that runs: each bug fails as it says, and each fix withstands the same requests. */
 
-import { readdirSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import { violationText } from '../../reports/terminal/counterexample.ts';
 import { headlineOf } from '../../reports/words/crashes.ts';
@@ -11,7 +11,8 @@ import { loadInput } from '../../sim/testing/input.ts';
 import { counterexampleOf } from '../counterexample.ts';
 import { hasServers, withoutServers } from '../programs/databases/servers.ts';
 import { isRelease } from '../release.ts';
-import { fencesOf, wording } from '../reports/fences.ts';
+import { wording } from '../reports/fences.ts';
+import { misquoted, quotes } from '../reports/patterns-page.ts';
 import { hasPackages, hasPrisma, inPackages, withoutPackages, withoutPrisma } from './installed.ts';
 import {
   type Aftermath,
@@ -24,8 +25,6 @@ import {
 
 const cases = [...databaseCases, cacheCase];
 const patterns = [...new Set(cases.map(({ pattern }) => pattern))];
-const fileOf = (pattern: string) => `${pattern.replaceAll(' ', '-')}.md`;
-const pageOf = (pattern: string) => readFileSync(`docs/races/${fileOf(pattern)}`, 'utf8');
 const sourceOf = (module: string) =>
   readFileSync(inPackages(`races/${module}.js`), 'utf8').replace(/^export /gm, '');
 const libraries = ['pg', 'prisma', 'drizzle', 'typeorm', 'sequelize', 'knex'];
@@ -61,8 +60,8 @@ function rightIn({ record }: Outcome, races: readonly RaceCase[]): string[] {
   return races.filter(({ isRight }) => isRight!(aftermath)).map(({ name }) => name);
 }
 
-test('every page has a case', () => {
-  // `test/web/http/servers/deployments.test.ts` has the case for dropped requests, and `load.test.ts` and `caches.test.ts` those of the other pages.
+test('every section has a case', () => {
+  // `test/web/http/servers/deployments.test.ts` has the case for dropped requests, and `load.test.ts` and `caches.test.ts` those of the other sections.
   const others = [
     'dropped requests',
     'pool deadlock',
@@ -72,20 +71,13 @@ test('every page has a case', () => {
     'stale replica',
     'cache stampede',
   ];
-  expect(readdirSync('docs/races').sort()).toEqual([...patterns, ...others].map(fileOf).sort());
+  expect([...quotes.keys()].sort()).toEqual([...patterns, ...others].sort());
 });
 
-test.each(patterns)('the page about %s quotes fixes as fixes, and bugs as bugs', (pattern) => {
-  const sourcesOf = (version: string) => [...libraries, 'ioredis'].map((library) => `${library}/${version}`);
-  for (const section of pageOf(pattern).split(/^## /m)) {
-    const modules = section.startsWith('Fix')
-      ? [...sourcesOf('fixed'), 'pg/db', 'retry', 'relay']
-      : [...sourcesOf('broken'), 'pg/tempting', 'ioredis/tempting'];
-    const code = modules.map(sourceOf).join('');
-    expect(
-      fencesOf(section).filter(({ language, body }) => language !== 'text' && !code.includes(body)),
-    ).toEqual([]);
-  }
+test.each(patterns)('the section about %s quotes fixes as fixes, and bugs as bugs', (pattern) => {
+  const filesOf = (...modules: string[]) => modules.map((module) => inPackages(`races/${module}.js`));
+  const fixes = filesOf('pg/fixed', 'ioredis/fixed', 'pg/db', 'retry', 'relay');
+  expect(misquoted(pattern, { bugs: filesOf('pg/broken'), fixes })).toEqual([]);
 });
 
 /** Without serial orders, which take several fresh starts for each round. */
@@ -104,11 +96,13 @@ async function expectDamage(module: string, races: readonly RaceCase[]): Promise
 }
 
 describe.runIf(hasPackages && hasServers)(`races (${withoutPackages}; ${withoutServers})`, () => {
-  test.each(cases)('$name is reported as $pattern, in the words of its page', async (race) => {
+  test.each(cases)('$name is reported as $pattern, in the words of its section', async (race) => {
     const outcome = await run(raceScenario(race === cacheCase ? 'ioredis/broken' : 'pg/broken', [race]));
     const violation = outcome.violations[0]!;
     expect(counterexampleOf(outcome)?.pattern).toBe(race.pattern);
-    expect(wordingWithCodes(pageOf(race.pattern))).toContain(
+    // A section only quotes the report of its first case.
+    if (race !== cases.find(({ pattern }) => pattern === race.pattern)) return;
+    expect(wordingWithCodes(quotes.get(race.pattern)!.report)).toContain(
       wordingWithCodes(headlineOf(violation) ? violationText(violation) : violation.message),
     );
   });

@@ -2,11 +2,21 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { expect, test } from 'vitest';
-import { families, familyPage } from '../../tools/family-pages.ts';
+import { illustratedPatterns } from '../../sim/sweep/findings/sources.ts';
+import { skerryHere } from '../cli/skerry.ts';
+import { quotes } from './patterns-page.ts';
 
-const docs = readdirSync('docs', { recursive: true, encoding: 'utf8' })
-  .filter((name) => name.endsWith('.md') && !name.startsWith('api'))
-  .map((name) => join('docs', name));
+const filesIn = (folders: readonly string[], ending: RegExp): string[] =>
+  folders
+    .flatMap((folder) => readdirSync(folder, { recursive: true, encoding: 'utf8' }).map((name) => join(folder, name)))
+    .filter((file) => ending.test(file) && !file.includes('node_modules'));
+
+const docs = filesIn(['docs'], /\.md$/);
+const otherPages = [
+  ...['README.md', 'ARCHITECTURE.md', 'CHANGELOG.md', 'CONTRIBUTING.md', 'scenarios/packages/README.md'],
+  ...filesIn(['examples', 'protocols', 'reports', 'sim', 'test'], /README\.md$/),
+];
+const source = filesIn(['sim', 'reports'], /\.tsx?$/).map((file) => readFileSync(file, 'utf8')).join();
 
 const prose = (page: string): string => readFileSync(page, 'utf8').replace(/^```[\s\S]*?^```$/gm, '');
 
@@ -25,12 +35,54 @@ const linksIn = (page: string) =>
     anchor,
   }));
 
-test.each(families)('docs/protocols/%s.md is up to date (otherwise run npm run docs)', async (family) => {
-  expect(readFileSync(`docs/protocols/${family}.md`, 'utf8')).toBe(await familyPage(family));
+test('the README and the docs stay short enough to be read', () => {
+  expect(readFileSync('README.md', 'utf8').length).toBeLessThan(9000);
+  const words = ['README.md', ...docs].flatMap((page) => readFileSync(page, 'utf8').split(/\s+/));
+  expect(words.length).toBeLessThan(55_000);
+});
+
+test('every family of protocols has a row in their table', () => {
+  const families = readdirSync('protocols').filter((name) => existsSync(`protocols/${name}/main.ts`));
+  const table = prose('docs/protocols/README.md');
+  expect(families.filter((family) => !table.includes(`\`${family}\``))).toEqual([]);
+});
+
+test.each([
+  ['Host', 'host'],
+  ['Clock', 'host.clock'],
+  ['Disk', 'host.disk'],
+  ['Random', 'host.random'],
+])('the reference has every member of %s', (type, path) => {
+  const [body] = new RegExp(`^export interface ${type}\\b.*?^}`, 'ms').exec(
+    readFileSync('protocols/host.ts', 'utf8'),
+  )!;
+  const members = [...body.matchAll(/^ {2}(?:readonly )?(\w+)/gm)].map(([, name]) => `${path}.${name}`);
+  const page = prose('docs/reference/host.md');
+  expect(members.length).toBeGreaterThan(1);
+  expect(members.filter((member) => !page.includes(member))).toEqual([]);
+});
+
+test('the commands that sentences mention exist, and have those options', async () => {
+  const mention = /`(?:npx )?skerry ((?:analyze |cluster |maelstrom )?[a-z]+)([^`]*)`/g;
+  const mentions = docs.flatMap((page) => [...prose(page).matchAll(mention)]);
+  for (const command of new Set(mentions.map(([, name]) => name!))) {
+    const { out } = await skerryHere(...command.split(' '), '--help');
+    expect(out).toMatch(new RegExp(`^skerry ${command}`));
+    const options = mentions.flatMap(
+      ([, name, rest]) => (name === command && rest!.match(/--[a-z-]+/g)) || [],
+    );
+    expect(options.filter((option) => !out.includes(option))).toEqual([]);
+  }
+});
+
+test('the pages and sections to which the program points exist', () => {
+  const named = source.match(/\bdocs\/[\w/-]+\.md/g)!;
+  expect(named.filter((page) => !existsSync(page))).toEqual([]);
+  expect(illustratedPatterns.filter((pattern) => !quotes.has(pattern))).toEqual([]);
 });
 
 test('every link leads to a file, and to a heading in it', () => {
-  const dead = ['README.md', 'ARCHITECTURE.md', 'CHANGELOG.md', 'CONTRIBUTING.md', ...docs].flatMap((page) =>
+  const dead = [...docs, ...otherPages].flatMap((page) =>
     linksIn(page)
       .filter(({ file, anchor }) => !existsSync(file) || (anchor && !anchorsIn(file).includes(anchor)))
       .map((link) => ({ page, ...link })),
@@ -45,13 +97,6 @@ test('docs/README.md lists every page', () => {
 });
 
 test('the guide to troubleshooting quotes messages that exist', () => {
-  const source = ['sim', 'reports']
-    .flatMap((folder) =>
-      readdirSync(folder, { recursive: true, encoding: 'utf8' }).map((name) => join(folder, name)),
-    )
-    .filter((file) => /\.tsx?$/.test(file))
-    .map((file) => readFileSync(file, 'utf8'))
-    .join();
   const fragments = [...prose('docs/guides/troubleshooting.md').matchAll(/^### `(.*)`$/gm)].flatMap(
     ([, message]) => message!.split('…'),
   );

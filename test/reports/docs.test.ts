@@ -5,6 +5,7 @@
  * - Every `$` line of a `console` fence is run. It must exit with 1 if the page shows a line that starts with ✗, with 2 for `?`, and with 0 otherwise.
  * - It must print what the page shows, numbers aside. A line `…` stands for any lines.
  * - Of a command that simulates, only the outline must match: which seed fails, and how, changes with every random draw.
+ *   The README explains its run line by line, so there those lines must match, too.
  * - All TypeScript must compile, and `ts` fences that call `simulate` must pass with one seed.
  *
  * Every page runs in full for a release. Otherwise only the commands of the README do, and the scenarios of the other pages are only
@@ -12,7 +13,15 @@
  * `UPDATE_DOCS=1` writes what the commands print into the pages, to be read in review.
  */
 import { spawnSync } from 'node:child_process';
-import { mkdirSync, mkdtempSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
+import {
+  cpSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -28,13 +37,13 @@ import { commandsOf, fencesOf, fits, shape, writeFences } from './fences.ts';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
 const update = process.env.UPDATE_DOCS === '1';
-/** Generated pages, and those that `test/packages/races.test.ts` checks. */
-const leftOut = /^docs\/(api\/|scenarios|zoo|races\/)/;
+/** The tests in test/packages run what this page quotes; see `patterns-page.ts`. */
+const leftOut = 'docs/services/patterns.md';
 const pages = [
   'README.md',
   ...readdirSync(join(root, 'docs'), { recursive: true, encoding: 'utf8' })
     .map((name) => `docs/${name.replaceAll('\\', '/')}`)
-    .filter((name) => name.endsWith('.md') && !leftOut.test(name))
+    .filter((name) => name.endsWith('.md') && name !== leftOut)
     .sort(),
 ];
 
@@ -57,7 +66,7 @@ function workshop(): string {
   symlinkSync(root, join(modules, 'skerry'), 'dir');
   for (const name of ['fast-check', 'vitest', '@types'])
     symlinkSync(join(root, 'node_modules', name), join(modules, name), 'dir');
-  for (const name of hasPackages ? ['express', 'pg', 'ioredis', 'redlock', 'lru-cache'] : [])
+  for (const name of hasPackages ? ['express', 'pg', 'ioredis', 'jose', 'redlock', 'lru-cache'] : [])
     symlinkSync(inPackages(`node_modules/${name}`), join(modules, name), 'dir');
   writeFileSync(join(folder, 'package.json'), '{ "type": "module" }');
   // Vitest does not transform an installed package, but it takes a linked one for source code.
@@ -126,20 +135,20 @@ function updated(printed: string, shown: string): string {
     : shown;
 }
 
-/** The guide to fixes quotes from these files, which `findings.test.ts` and `races.test.ts` in test/packages run. */
-const fixes = ['patterns/api.js', 'races/pg/db.js']
-  .map((file) => readFileSync(inPackages(file), 'utf8'))
-  .join();
+/** `test/cli/keep.test.ts` follows the recipe for git bisect, and `tools/smoke.mjs` the one for Docker. */
+const testedElsewhere = /^(git bisect|docker build)/m;
 const folders = new Map(pages.map((page) => [page, workshop()]));
 const examples = new Set(docstringExamples().map((code) => code.trim()));
 
-// The README begins with the service of the quick start.
-writeFences(
-  fencesOf(readFileSync(join(root, 'docs/guides/services.md'), 'utf8')).filter(
-    ({ language }) => language !== 'diff',
-  ),
-  folders.get('README.md')!,
-);
+// Some pages talk about "your service", which is that of the quick start, or a larger one.
+const quickStart = fencesOf(readFileSync(join(root, 'docs/services/quick-start.md'), 'utf8'));
+for (const page of ['README.md', 'docs/services/init.md'])
+  writeFences(
+    quickStart.filter(({ language }) => language !== 'diff'),
+    folders.get(page)!,
+  );
+for (const name of ['machines', 'requests', 'verdicts'])
+  cpSync(join(root, 'test/reports/fixtures'), folders.get(`docs/services/${name}.md`)!, { recursive: true });
 
 describe.each(pages)('%s', (page) => {
   const path = join(root, page);
@@ -161,14 +170,15 @@ describe.each(pages)('%s', (page) => {
       test(line, { timeout: 300_000 }, () => install(large, folder));
     // The README runs the service of the quick start, too.
     const isForRelease =
-      page === 'docs/guides/services.md' || (line.includes(' raft.yaml') && page.endsWith('clusters.md'));
+      page === 'docs/services/quick-start.md' ||
+      (line.includes(' raft.yaml') && page.endsWith('programs.md'));
     if (notHere.test(line) || (isForRelease && !isRelease && !update)) continue;
     const needsPostgres =
-      /(databases|services|clusters|changes|targeted-tests)\.md$/.test(page) ||
+      /services\/|programs\.md$/.test(page) ||
       (page === 'README.md' && /skerry (init|run --bail)$/.test(line));
     const skip = needsPostgres && !(hasPackages && hasServers);
-    // Later fences may change the files that init writes, so it always runs.
-    if (!isRelease && !update && page !== 'README.md' && !line.startsWith('npx skerry init')) {
+    // Later fences may change the files that init writes, so it always runs. So does try, which takes only seconds.
+    if (!isRelease && !update && page !== 'README.md' && !/^npx skerry (init|try)/.test(line)) {
       const words = argumentsOfRun(line);
       // Each scenario is validated once for each page.
       if (words === undefined || validated.has(words[1]!)) continue;
@@ -176,7 +186,7 @@ describe.each(pages)('%s', (page) => {
       test(`${line} is valid`, { skip }, async () => {
         write(after);
         // The modules of these pages import much of skerry, whose sources take longer to load than the built program.
-        if (/(extending|replicated-protocol)\.md$/.test(page)) {
+        if (page.endsWith('checks.md')) {
           const { status, stdout, stderr } = run(`npx skerry ${quote(words)} --dry-run`, folder);
           return expect(status, stdout + stderr).toBe(0);
         }
@@ -202,7 +212,7 @@ describe.each(pages)('%s', (page) => {
           path,
           text.replace(command(output), () => command(updated(printed, output))),
         );
-      } else if (/skerry (run|replay|analyze|maelstrom)\b/.test(line)) {
+      } else if (page !== 'README.md' && /skerry (run|replay|analyze|maelstrom)\b/.test(line)) {
         expect(missing(printed, output), printed).toEqual([]);
       } else if (!fits(printed, output)) {
         expect(shape(printed)).toBe(shape(output));
@@ -214,7 +224,7 @@ describe.each(pages)('%s', (page) => {
     write(fences.length);
     const idle = fences.filter(
       ({ language, file, body }) =>
-        file === undefined && !['console', 'ts', 'text'].includes(language) && !fixes.includes(body.trim()),
+        file === undefined && !['console', 'ts'].includes(language) && !testedElsewhere.test(body),
     );
     expect(idle.map(({ body }) => body.split('\n')[0])).toEqual([]);
   });

@@ -25,7 +25,7 @@ test.each(failing)('$name is found within its bound, by the expected check', asy
 });
 
 test('a bug that is gone is not found', async () => {
-  const loaded = await loadedNamed('demo/unsynced');
+  const loaded = await loadedNamed('demo/small-quorum');
   const scenario = {
     ...loaded.scenario,
     machines: shortForm('raft'),

@@ -76,7 +76,7 @@ function writePlaygrounds() {
 }
 
 function writeReports() {
-  const quickStart = readFileSync(join(root, 'docs/guides/services.md'), 'utf8');
+  const quickStart = readFileSync(join(root, 'docs/services/quick-start.md'), 'utf8');
   for (const [, file, body] of quickStart.matchAll(/^```(?:js|sql) file=(\S+)\n(.*?)^```$/gms))
     writeFileSync(join(project, file), body);
   writeFileSync(join(project, 'package.json'), '{ "type": "module" }');
@@ -90,6 +90,6 @@ function writeReports() {
     cpSync(join(project, /\.skerry\S+\.html/.exec(text)[0]), published(`reports/${name}.html`));
   };
   report('race', ['run', '--bail'], 1);
-  report('lost-write', ['run', 'demo/unsynced'], 0);
+  report('lost-write', ['run', 'demo/small-quorum', '--shrink'], 0);
   skerry(['run', 'demo', '--reporter', `html:${published('reports/sweep.html')}`]);
 }

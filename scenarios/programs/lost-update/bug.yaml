@@ -1,6 +1,6 @@
 schema: 1
 name: a stock that two instances update under a lock of their own
-about: Each instance reads the stock, adds a delivery and writes it back. Its lock does not stop the other instance.
+about: Each instance reads the stock and writes it back under a lock in its own memory, which does not stop the other instance.
 machines:
   api: { run: ./api.js, count: 2, restart: 1s }
   db: ./db.js

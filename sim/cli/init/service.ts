@@ -122,7 +122,7 @@ function explainEngines(embedded: readonly Database[], { print, palette }: Termi
   }
   print("  skerry's container runs the same scenario with the real servers:");
   for (const command of containerCommands()) print(`    ${palette.command(command)}`);
-  print(`  For CI, dev containers and WSL, see ${shippedPath('docs/guides/platforms.md')}`);
+  print(`  For CI, dev containers and WSL, see ${shippedPath('docs/guides/installation.md')}`);
   print('');
 }
 

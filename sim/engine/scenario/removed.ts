@@ -16,7 +16,10 @@ const replacements: ReadonlyMap<string, string> = new Map([
   ['--reporter mermaid', '--reporter markdown, which includes the diagram'],
   ['--reporter shiviz', '--reporter html, whose page has the same diagram'],
   ['--reporter perfetto', '--reporter html, whose page shows the same operations, faults and messages'],
-  ['request.partial', 'skerry keep --accept for each end state that is intended, as in docs/guides/sagas.md'],
+  [
+    'request.partial',
+    'skerry keep --accept for each end state that is intended, as in docs/services/sagas.md',
+  ],
   ['restart.rounds', '"cycles"'],
   ['upgrade.args', 'a command as "run", such as node ./api.js --new-editor'],
   ['workload.openapi', 'skerry init, which reads the document and tries each request'],

@@ -25,25 +25,43 @@ export function sourcesOf({ counterexample }: Finding): Pick<ReportedFinding, 's
     const excerpt = excerptAt(place);
     return excerpt === undefined ? [] : [[locationText(place), excerpt]];
   });
+  const guide = counterexample && guideTo(counterexample);
   return {
     ...(excerpts.length > 0 && { sources: Object.fromEntries(excerpts) }),
-    ...(counterexample?.pattern && { guide: guideTo(counterexample.pattern, counterexample) }),
+    ...(guide && { guide }),
   };
 }
 
 const crashLinesOf = ({ evidence }: Violation): readonly SourceLocation[] =>
   (evidence?.type === 'error' && evidence.crash?.lines.slice(0, callersMax)) || [];
 
-function guideTo(pattern: Pattern, { steps }: Counterexample): string {
+/** The patterns that have a section in `docs/services/patterns.md`. A report says all that there is to say about the others. */
+export const illustratedPatterns: readonly Pattern[] = [
+  'check-then-act',
+  'lost update',
+  'write skew',
+  'missing transaction',
+  'deadlock',
+  'serialization failure',
+  'job taken twice',
+  'unsafe retry',
+  'dual write',
+  'stale cache',
+  'stale replica',
+  'cache stampede',
+  'pool deadlock',
+  'endless refusal',
+  'start-up race',
+];
+
+function guideTo({ pattern, steps }: Counterexample): string | undefined {
+  if (pattern === undefined) return undefined;
   const type = steps.find((step) => step.type === 'violation')?.violation.evidence?.type;
-  const slug = pattern.replaceAll(' ', '-');
-  if (type === 'end-state') return `${shippedPath('docs/guides/sagas.md')}#${slug}`;
-  if (
-    (type === 'serial' && pattern !== 'error after a write') ||
-    ['deadlock', 'pool deadlock', 'start-up race'].includes(pattern)
-  )
-    return shippedPath(`docs/races/${slug}.md`);
-  return `${shippedPath(type === 'deployment' ? 'docs/races/dropped-requests.md' : 'docs/guides/fixes.md')}#${slug}`;
+  const section = (page: string, heading: string) =>
+    `${shippedPath(`docs/services/${page}.md`)}#${heading.replaceAll(' ', '-')}`;
+  if (type === 'end-state') return section('sagas', pattern);
+  if (type === 'deployment') return section('patterns', 'dropped requests');
+  return illustratedPatterns.includes(pattern) ? section('patterns', pattern) : undefined;
 }
 
 function excerptAt({ file, line }: SourceLocation): SourceExcerpt | undefined {

@@ -272,10 +272,10 @@ describe('schema.json', () => {
     expect(stored).toEqual(JSON.parse(JSON.stringify(editorJsonSchema(builtIn))));
   });
 
-  it('matches docs/scenarios.md, which describes every kind of fault', () => {
-    const page = readFileSync(new URL('../../../docs/scenarios.md', import.meta.url), 'utf8');
+  it('matches docs/reference/scenarios.md, which describes every kind of fault', () => {
+    const page = readFileSync(new URL('../../../docs/reference/scenarios.md', import.meta.url), 'utf8');
     const schema = scenarioJsonSchema(builtIn);
-    expect(page).toBe(reference({ schema, faults: faultPages }));
+    expect(page).toBe(reference({ schema, faults: [...faultPages.keys()] }));
     for (const kind of faultKinds) expect(page).toContain(`\n### ${kind}\n`);
   });
 

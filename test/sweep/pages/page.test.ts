@@ -135,16 +135,16 @@ describe.skipIf(browserPath === undefined)('in a browser (skipped without Chromi
   });
 
   test('a request to a machine that is down is drawn as lost', async () => {
-    const demo = await loadedNamed('demo/unsynced');
+    const loaded = await loadedNamed('faults/kill-lose-unsynced');
     const findingOf = (run: Outcome) => ({
-      ...buildFinding(demo.scenario, run, demo.catalogue),
+      ...buildFinding(loaded.scenario, run, loaded.catalogue),
       replay: '',
     });
-    const run = await failingRun(demo, (variant) => {
+    const run = await failingRun(loaded, (variant) => {
       const { arrows } = diagramOfSteps(variant.record!, findingOf(variant).counterexample!);
       return arrows.some(({ lost }) => lost === 'killed');
     });
-    const { page } = await open(save(await findingPage(demo, findingOf(run))));
+    const { page } = await open(save(await findingPage(loaded, findingOf(run))));
     expect(await page.locator('.drawing .arrow.lost').count()).toBeGreaterThan(0);
   });
 

@@ -10,7 +10,7 @@ import { loadedNamed } from '../../determinism/runs.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'skerry-journal-'));
 afterAll(() => rmSync(folder, { recursive: true }));
-const loaded = await loadedNamed('demo/unsynced');
+const loaded = await loadedNamed('demo/small-quorum');
 
 /** Runs the seeds and returns those that were not in the journal. */
 async function ran(journal: Journal, seeds: readonly string[], of: Loaded = loaded): Promise<string[]> {

@@ -12,7 +12,7 @@ const folder = mkdtempSync(join(tmpdir(), 'skerry-report-'));
 afterAll(() => rmSync(folder, { recursive: true }));
 
 test('a report that is too long for a string is written and read line by line', async () => {
-  const { name, file, scenario, catalogue } = await loadedNamed('demo/unsynced');
+  const { name, file, scenario, catalogue } = await loadedNamed('demo/small-quorum');
   const outcomes = await Promise.all(['1', '2', '3'].map((seed) => recorded({ scenario }, seed)));
   const result: Result = {
     sweep: { scenario: name, file, outcomes, ...judgeSweep({ scenario, catalogue }, outcomes) },

@@ -4,7 +4,7 @@ import { SpillFile } from '../../../sim/sweep/runner/spill-file.ts';
 import { loadedNamed, outcomeOf } from '../../determinism/runs.ts';
 
 test('outcomes remain what they were, however many there are', async () => {
-  const { scenario } = await loadedNamed('demo/unsynced');
+  const { scenario } = await loadedNamed('demo/small-quorum');
   const samples = await Promise.all(['1', '2', '3'].map((seed) => outcomeOf(scenario, seed)));
   const outcomes = Array.from({ length: 300 }, (_, place): Outcome => {
     const { halts: _own, ...sample } = samples[place % samples.length]!;

@@ -64,6 +64,7 @@ test.each([
   ['postgres', remedies['lost update'].fix],
   ['sqlite', remedies['lost update'].fix],
   ['redis', remedies['lost update'].elsewhere!.redis],
+  ['call', remedies['lost update'].elsewhere!.call],
   ['file', remedies['lost update'].elsewhere!.file],
 ])('a race in %s gets the fix for that store', (store, fix) => {
   expect(tableOf(race('delete from stock', '1', { store })).advice!.fix).toBe(fix);

@@ -23,14 +23,13 @@ const guides = read('docs/README.md')
   .map((section, index) => ({
     text: section.split('\n')[0],
     items: itemsIn(section, 'docs'),
-    collapsed: index > 0,
+    collapsed: index > 2,
   }))
   .filter(({ items }) => items.length > 0);
 
 export default defineConfig({
   title: 'skerry',
-  description:
-    'Find race conditions in Node services and bugs in distributed systems, and replay them from a seed.',
+  description: 'A deterministic simulator for distributed systems, in TypeScript.',
   lang: 'en-GB',
   base,
   srcDir: 'source',
@@ -42,7 +41,7 @@ export default defineConfig({
     // Braces in the pages are text.
     attrs: { disable: true },
     theme: { light: 'github-light-high-contrast', dark: 'github-dark-high-contrast' },
-    languageAlias: { crontab: 'shellscript', edn: 'clojure' },
+    languageAlias: { crontab: 'shellscript' },
     config: (markdown) => markdown.use(repositoryMarkdown, { base, repository, source }),
   },
   // The search index is one large file, which loads when the search is opened.
@@ -50,11 +49,13 @@ export default defineConfig({
   themeConfig: {
     logo: { src: '/logo.svg', alt: '' },
     nav: [
-      { text: 'Guides', link: '/docs/README', activeMatch: '^/docs/(guides|races|README)' },
+      { text: 'Guides', link: '/docs/README', activeMatch: '^/docs/(guides|services|protocols|README)' },
       {
         text: 'Reference',
         items: [
-          { text: 'Scenario files', link: '/docs/scenarios' },
+          { text: 'Scenario files', link: '/docs/reference/scenarios' },
+          { text: 'Host and Protocol', link: '/docs/reference/host' },
+          { text: 'Contracts', link: '/docs/reference/contracts' },
           { text: 'Command line', link: '/commands' },
           { text: 'TypeScript API', link: '/docs/api/README' },
         ],

@@ -1,6 +1,6 @@
 /**
  * The schema of a scenario file. It checks files, gives `ScenarioFile` its type, and becomes the JSON Schema for editors
- * and the reference in docs/scenarios.md. `resolve.ts` checks what depends on the catalogue or on several sections.
+ * and the reference in docs/reference/scenarios.md. `resolve.ts` checks what depends on the catalogue or on several sections.
  */
 
 import { z } from 'zod';

@@ -1,30 +1,24 @@
 /** Deployments behind a load balancer, as their clients see them. */
 
-import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { remedies } from '../../../../reports/words/patterns.ts';
 import { firstViolation } from '../../../first-violation.ts';
 import { isRelease } from '../../../release.ts';
-import { fencesOf, wording } from '../../../reports/fences.ts';
+import { wording } from '../../../reports/fences.ts';
+import { misquoted, quotes } from '../../../reports/patterns-page.ts';
 import { fixture, sweepOf } from './scenarios.ts';
 
 const folder = 'scenarios/programs/deployment';
-const page = readFileSync('docs/races/dropped-requests.md', 'utf8');
-const quoted = (language: string) =>
-  fencesOf(page).flatMap((fence) => (fence.language === language ? fence.body : []));
 
-test('the page about dropped requests quotes the program, and has a section for the mistake', () => {
-  const program = readFileSync(`${folder}/api.js`, 'utf8');
-  expect(quoted('js').filter((code) => !program.includes(code))).toEqual([]);
-  const sections = [...page.matchAll(/^### (.*)/gm)].map(([, title]) => title!.toLowerCase());
-  expect(Object.keys(remedies)).toEqual(expect.arrayContaining(sections));
+test('the section about dropped requests quotes the program', () => {
+  const program = [`${folder}/api.js`];
+  expect(misquoted('dropped requests', { bugs: program, fixes: program })).toEqual([]);
 });
 
 test('its bug fails as the page says, and its fix passes', async () => {
   const violation = await firstViolation(`${folder}/bug.yaml`);
   expect(violation).toMatchObject({ evidence: { mistake: 'early shutdown' } });
   const plain = (text: string) => wording(text).replace(/\s+/g, ' ').trim();
-  expect(plain(violation!.message)).toContain(plain(quoted('text')[0]!));
+  expect(plain(violation!.message)).toContain(plain(quotes.get('dropped requests')!.report));
   expect((await sweepOf({ extends: `./${folder}/fixed.yaml` }, isRelease ? 30 : 1)).verdict).toBe('passed');
 });
 

@@ -1,0 +1,4 @@
+extends: raft/partition
+protocol: zoo/raft-small-quorum
+seeds: [1]
+expect: { verdict: failed, by: leader-completeness }
