@@ -468,6 +468,13 @@ export const isDiskError = (error: unknown): error is DiskError => isBranded(err
 /**
  * Checks whether an error is `Refused` or `TimedOut`, the two expected ways for a call to fail. Any other error indicates a bug,
  * so you should rethrow it.
+ *
+ * @example
+ * import { isCallError } from 'skerry/host';
+ *
+ * // A voter that cannot be reached has not voted.
+ * export const isGranted = (vote: Promise<boolean>) =>
+ *   vote.catch((error) => (isCallError(error) ? false : Promise.reject(error)));
  */
 export const isCallError = (error: unknown): error is Refused | TimedOut =>
   isRefused(error) || isTimedOut(error);

@@ -14,6 +14,56 @@
  *   }),
  * );
  *
+ * @example
+ * import type { Host } from 'skerry/host';
+ * import { type Addressed, type EventClient, Outbox } from 'skerry/protocols/events';
+ *
+ * interface Payment {
+ *   readonly amount: number;
+ *   // The event, and its number in the outbox.
+ *   readonly event: Addressed;
+ *   readonly number: number;
+ * }
+ *
+ * // An outbox publishes each payment once it is durable, which is when `save` resolves.
+ * export async function payments(
+ *   host: Host,
+ *   events: EventClient,
+ *   saved: readonly Payment[],
+ *   save: (payment: Payment) => Promise<void>,
+ * ) {
+ *   const outbox = await Outbox.open(host, events);
+ *   for (const { number, event } of saved) outbox.add(number, event);
+ *   outbox.release(outbox.next - 1);
+ *   return async (amount: number) => {
+ *     const payment: Payment = { amount, event: ['payments/0', { amount }], number: outbox.next };
+ *     outbox.add(payment.number, payment.event);
+ *     await save(payment);
+ *     outbox.release(payment.number);
+ *   };
+ * }
+ *
+ * @example
+ * import type { Host } from 'skerry/host';
+ * import { consume, type EventClient } from 'skerry/protocols/events';
+ *
+ * export const receipts = (host: Host, events: EventClient, print: (event: unknown) => Promise<boolean>) =>
+ *   consume(host.clock, events, {
+ *     topic: 'payments',
+ *     group: 'receipts',
+ *     attempts: 3,
+ *     idleMs: 20,
+ *     handle: ([_partition, _offset, event]) => print(event),
+ *   });
+ *
+ * @example
+ * import { orderClients, shipping } from 'skerry/protocols/events';
+ * import { simulate } from 'skerry/vitest';
+ *
+ * simulate('an order is placed', { protocol: shipping }, (world) =>
+ *   world.use(orderClients, (shop) => shop.place({ id: 7, hasAddress: true })),
+ * );
+ *
  * @module skerry/protocols/events
  */
 

@@ -18,6 +18,7 @@ export interface RaftView extends ReplicaView {
   readonly role: RaftRole;
   /** The latest term that survives a crash. */
   readonly term: number;
+  /** The leader that the server has last heard from. Until its term is on disk, that may be the leader of a later one than `term`. */
   readonly leader: HostId | null;
   /** The latest durable term and the server's durable vote in that term. */
   readonly durableVote: Vote;

@@ -19,6 +19,25 @@
  *   }),
  * );
  *
+ * @example
+ * import { cap, datedClients } from 'skerry/protocols/replication';
+ * import { simulate } from 'skerry/vitest';
+ *
+ * const options = { tooFew: 'read-only' };
+ * simulate('an old price is better than none', { protocol: cap, options }, async (world) => {
+ *   await world.client().put('price', 7);
+ *   await world.sleep('1s');
+ *   world.kill('majority');
+ *   await world.sleep('1s');
+ *   const { value, ageMs } = await world.use(datedClients, (store) => store.read('price'));
+ *   console.log(`${value}, as of ${ageMs} ms ago`);
+ * });
+ *
+ * @example
+ * import { multiPrimaryWith } from 'skerry/protocols/replication';
+ *
+ * export const notes = multiPrimaryWith({ merge: (versions) => versions.join('\n') });
+ *
  * @module skerry/protocols/replication
  */
 export {

@@ -24,6 +24,28 @@
  *   };
  * }
  *
+ * @example
+ * import type { Host } from 'skerry/host';
+ * import { Admission, Deadline } from 'skerry/protocols/traffic';
+ *
+ * type RenderWire = { render(request: { page: string; leftMs: number }): { html: string } };
+ *
+ * export function renderer(host: Host<RenderWire>, render: (page: string) => Promise<string>) {
+ *   const admission = new Admission(4, 20);
+ *   host.on('render', ({ page, leftMs }) =>
+ *     admission.run(new Deadline(host.clock, leftMs), async () => ({ html: await render(page) })),
+ *   );
+ * }
+ *
+ * @example
+ * import { traffic, workClients } from 'skerry/protocols/traffic';
+ * import { simulate } from 'skerry/vitest';
+ *
+ * simulate('a request is retried while a server is down', { protocol: traffic, options: { attempts: 3 } }, async (world) => {
+ *   world.kill('n1');
+ *   for (let at = 0; at < 20; at++) await world.use(workClients, (service) => service.work('a'));
+ * });
+ *
  * @module skerry/protocols/traffic
  */
 export { Admission, Deadline } from './admission.ts';

@@ -32,6 +32,14 @@ export type ShrinkResult =
  * fingerprint. If that is not possible, the result's `reason` explains why.
  *
  * `budget.wallMs` is in real milliseconds. To get the same result on every machine, limit the number of events instead.
+ *
+ * @example
+ * import { loadScenario, shrinkFailure } from 'skerry';
+ *
+ * const loading = await loadScenario('ledger.yaml');
+ * if (!loading.ok) throw new Error(loading.problems[0]?.message);
+ * const { shrunk } = await shrinkFailure(loading.loaded, '17', { budget: { events: 200_000 } });
+ * console.log(shrunk?.after.operations);
  */
 export async function shrinkFailure(
   loaded: Loaded,

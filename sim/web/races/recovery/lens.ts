@@ -97,7 +97,9 @@ export class Lens {
     const usualRaw = this.#effectsIn(usual);
     const usualEffects = usualRaw.map((effect) => this.masks.apply(effect));
     const raw = this.#effectsIn(progress);
-    const masked = raw.map((effect) => this.#withoutRetryNotes(this.#masked(effect), usualEffects, progress));
+    const masked = raw
+      .map((effect) => this.#withoutRetryNotes(this.#masked(effect), usualEffects, progress))
+      .map((effect) => this.#withUsualVersion(effect, usualEffects, progress));
     const order = distinctBy(usual.steps.flatMap(({ access }) => (access ? changedIn(access) : [])));
     const rankOf = ({ source }: WorkEffect) =>
       (source && order.indexOf(generalPlace(source.place, source.store)) + 1) || order.length + 1;
@@ -262,6 +264,38 @@ export class Lens {
       return { ...normal!, actual: value };
     });
     return { ...effect, fields };
+  }
+
+  /**
+   * A trigger may count the updates of a row, including a repeated one that changes nothing else. Such a count gets its usual value if it
+   * is all that differs, if no statement names it, and if the updates account for both its values.
+   */
+  #withUsualVersion(
+    effect: WorkEffect,
+    usualEffects: readonly WorkEffect[],
+    progress: WorkSoFar,
+  ): WorkEffect {
+    const { place, change, noun, fields } = effect;
+    const [usual, another] = usualEffects.filter((other) => other.place === place && other.change === change);
+    if (usual === undefined || another !== undefined || noun !== 'row') return effect;
+    const [version, ...others] = fields.filter((field) => field.value !== fieldOf(usual, field)?.value);
+    const normal = version && fieldOf(usual, version);
+    if (typeof version?.value !== 'number' || typeof normal?.value !== 'number' || others.length > 0)
+      return effect;
+
+    const writesIn = ({ steps }: WorkSoFar) =>
+      steps.flatMap(({ access }) => (access?.writes.includes(place) && access.remote?.summary) || []);
+    const updatesIn = (work: WorkSoFar) => writesIn(work).filter((text) => /^\s*update\b/i.test(text)).length;
+    const [usualUpdates, growth] = [updatesIn(this.#basis.usual), version.value - normal.value];
+    const isCount =
+      normal.value <= usualUpdates + 1 && growth > 0 && growth <= updatesIn(progress) - usualUpdates;
+    const name = version.name.split('.')[0]!.toLowerCase();
+    if (!isCount || writesIn(progress).some((text) => text.toLowerCase().includes(name))) return effect;
+    this.#omit('histories', place, version.name);
+    return {
+      ...effect,
+      fields: fields.map((field) => (field === version ? { ...normal, actual: field.value } : field)),
+    };
   }
 
   /**

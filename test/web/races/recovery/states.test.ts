@@ -388,6 +388,22 @@ test("a key that the user's code writes is no library's, even if it has the same
   expect([balance, failed].map(libraryOf)).toEqual([undefined, 'cache/shop:*']);
 });
 
+test.each<[string, boolean, string, Change]>([
+  ['a version that a trigger has raised again', true, 'update stock set units = 8', stock(8, 2)],
+  ['a number that the statement raises', false, 'update stock set version = version + 1', stock(8, 2)],
+  ['a number that has grown by more than one', false, 'update stock set units = 8', stock(8, 3)],
+  ['a version beside another difference', false, 'update stock set units = units - 1', stock(7, 2)],
+])('after a repeated update, %s is left out: %s', (_, isLeftOut, statement, change) => {
+  const after = (updates: number, left: Change) => ({
+    ...workOf([left], { ok: true }),
+    steps: Array.from({ length: updates }, () => stepOn(left, statement)),
+  });
+  const lens = lensFor(after(1, stock(8, 1)), {});
+  const { fields } = lens.stateOf(after(2, change)).effects[0]!;
+  expect(fields.find(({ name }) => name === 'version')!.value === 1).toBe(isLeftOut);
+  expect(lens.omissions.length > 0).toBe(isLeftOut);
+});
+
 test('the versions of a row that a trigger records are left out, but not the other rows that one adds', () => {
   const placesWith = (added: Change, steps: WorkStep[] = []) => {
     const work = workOf([order(1, 'paid')], {});
