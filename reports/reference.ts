@@ -64,6 +64,10 @@ export function reference({ schema, faults }: ReferenceOf): string {
     'This page lists the keys of a [scenario](../guides/scenarios.md). Only `protocol` or `machines` is required. See [Values](#values) for how to',
     'write durations and probabilities. For completion in your editor, use `node_modules/skerry/schema.json`.',
     '',
+    'The guides describe the keys of [requests](../services/requests.md), [routes of mocks](../services/machines.md#mock-outside-apis) and',
+    '[invariants](../services/verdicts.md#state-invariants-about-the-data). For the options of a protocol, a workload or a check, run `skerry list NAME`.',
+    '',
+    'A scenario gets the default nemesis unless it has `faults`, a script, or `machines` whose functions no client calls.',
     'With a nemesis, each seed [draws the settings that you leave out](../guides/scenarios.md#leave-the-rest-to-the-seeds). The defaults below apply to the rest.',
     '',
     '## Keys',
@@ -132,7 +136,9 @@ function fields(schema: Schema, depth: number, above: Schema['properties'] = {})
   const { properties, required = [], items, anyOf = [], oneOf = [] } = schema;
   if (properties === undefined) {
     if (items !== undefined) return fields(items, depth, above);
-    return [...anyOf, ...oneOf].flatMap((form) => fields(form, depth, above));
+    // A value may be a map or a list of such maps, whose keys are the same.
+    const forms = [...anyOf, ...oneOf].map((form) => fields(form, depth, above).join('\n'));
+    return [...new Set(forms)].filter((form) => form !== '');
   }
   const indent = '  '.repeat(depth);
   if (properties.dist?.const !== undefined) return [`${indent}- ${formatShape(properties, required)}`];

@@ -29,7 +29,7 @@ const keys = {
     .describe(
       'A program that each client runs and calls, such as `./client.js`. By default, clients call the programs of the machines.',
     ),
-  env: variables.optional().describe('The environment variables of that program.'),
+  env: variables.optional().describe('The environment variables of the program in `run`.'),
 };
 
 /**

@@ -274,7 +274,7 @@ const atLeast = map({
   faults: whole(0, 1_000_000).prefault(0).describe('The minimum number of faults that had an effect.'),
 }).describe(
   'The minimum activity that a typical run must show; with less, the verdict is inconclusive. Normally the median ' +
-    'over all seeds must reach these values. If the seeds choose random settings, a tenth of them is enough. If they ' +
+    'over all seeds must reach these values. If the seeds choose random settings, a tenth of the runs is enough. If they ' +
     'choose a random duration, or there are fewer than 20 seeds, one is enough.',
 );
 
@@ -391,7 +391,12 @@ export const scenarioFile = map({
       'Settings that vary between seeds, with their alternative values: `{ nodes: [4], network.duplicate: [1%, 20%] ' +
         '}`. Each seed uses either the value in the file or one of these. Keys are written as for `--set`.',
     ),
-  checks: z.array(check).optional().describe("The checks to apply. Default: the workload's checks."),
+  checks: z
+    .array(check)
+    .optional()
+    .describe(
+      'The checks to apply. Default: those of the workload, and of every contract whose facts are reported.',
+    ),
   invariants: invariants.optional(),
   seeds: z
     .array(seed)

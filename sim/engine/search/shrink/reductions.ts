@@ -2,7 +2,7 @@
 import type { HostId } from '../../../../protocols/host.ts';
 import { isCluster, isClusterOfPrograms } from '../../scenario/cluster.ts';
 import { conditions } from '../../scenario/conditions.ts';
-import { clientIds } from '../../scenario/hosts.ts';
+import { clientIds, isClient } from '../../scenario/hosts.ts';
 import { hostsIn, restrictedTo, withExistingHosts } from '../../scenario/hosts-named.ts';
 import type { Scenario } from '../../scenario/index.ts';
 import type { System } from '../../scenario/machines/system.ts';
@@ -183,7 +183,8 @@ function* withOneHostLess(fault: Fault): Iterable<Fault> {
   if (fault.kind === 'partition' && fault.shape === 'groups') {
     for (const [number, group] of fault.groups.entries()) {
       if (group.length === 1) continue;
-      for (const removed of group) {
+      // A server without a group would reach both sides, which is harder to follow than a clean split.
+      for (const removed of group.filter(isClient)) {
         const smaller = group.filter((id) => id !== removed);
         yield { ...fault, groups: fault.groups.with(number, smaller) };
       }
