@@ -16,7 +16,6 @@ import { brokenWriteIdOf, failsAfterWrite } from './requests/broken-writes.ts';
 import { complaintsIn } from './requests/complaints.ts';
 import { RequestFields } from './requests/fields.ts';
 import { isLogout, isRemoval, nounOf, routeSubject, routeWords } from './requests/names.ts';
-import { RequestPreparation, writesIn } from './requests/preparation.ts';
 import { idsFor, quotationIn } from './requests/quoted-values.ts';
 import {
   effectsOf,
@@ -41,6 +40,7 @@ import {
 } from './requests/sources.ts';
 import { varyStoredValue } from './requests/stored-values.ts';
 import { replaced } from './requests/values.ts';
+import { LearntWalks, writesIn } from './requests/walks.ts';
 import { isRequestTo, routeOf, withSourceVariables } from './scenario/workload.ts';
 import { learntFrom, withCapture } from './sign-in/entry.ts';
 import { SessionGate, tokensIn } from './sign-in/gate.ts';
@@ -214,10 +214,10 @@ export class Learner {
     if (signUp === undefined || knowledge.requests.has(titleOf(signUp.route))) return;
     const { capture: _, ...step } = replaced(signUp.step, 'client', '{key}');
     session.onRoute(titleOf(signUp.route));
-    const jar = session.jar.copy();
+    const jar = session.client.jar.copy();
     await session.save();
     const { seen, missed } = await new RequestSearch(signUp.route, session, { base: { step } }).attempt();
-    session.jar = jar;
+    session.client.jar = jar;
     // If signing up sets cookies, the client is now signed in as the new user.
     const logsOut = seen.response?.changesCookies === true;
     if (hasWorked(seen) && !(logsOut && signIn.renewal.length === 0)) {
@@ -401,7 +401,7 @@ export class Learner {
     if (!mayLackData || isMalformed || hasWorked(attempt.seen)) return;
     session.onRoute(titleOf(route));
     await session.save();
-    const found = await new RequestPreparation(session, route, setback).find(attempt.seen, setback.tried);
+    const found = await new LearntWalks(session, { ...setback, route }, attempt.seen).find(setback.tried);
     if (found === undefined) return session.undo();
     const missed = new RequestSearch(route, session, { base: found }).missedIn(found.seen, found.step);
     await this.#adopt(route, { ...attempt, ...found, missed }, found.after);
@@ -466,8 +466,7 @@ export class Learner {
       return;
     session.startAfresh();
     const again = await session.send(request.step);
-    if (!hasWorked(again))
-      request.after = await new RequestPreparation(session, request.route, request).findWrite(again);
+    if (!hasWorked(again)) request.after = await new LearntWalks(session, request, again).findWrite();
     session.undo();
   }
 

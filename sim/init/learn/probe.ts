@@ -2,7 +2,6 @@
 
 import { writeSync } from 'node:fs';
 import { debuglog, stripVTControlCharacters } from 'node:util';
-import type { ProgramClient } from '../../../protocols/clients.ts';
 import type { Machine } from '../../engine/world/machines/machine.ts';
 import type { Access } from '../../engine/world/programs/accesses.ts';
 import { changedBy, intersect, isSql } from '../../engine/world/programs/footprints.ts';
@@ -12,6 +11,7 @@ import { unguarded } from '../../sandbox/guards/guards.ts';
 import { CookieJar } from '../../web/http/client/cookies.ts';
 import { listens, type Sender, send } from '../../web/http/client/exchange.ts';
 import { bodyText, type Outgoing } from '../../web/http/messages.ts';
+import { connectionOf } from '../../web/http/workload/user.ts';
 import { suspectMockIn } from '../../web/races/judge/leftovers.ts';
 import { quietUs } from '../../web/races/lab/bench.ts';
 import type { DirectedWorld } from '../../web/races/lab/directed-world.ts';
@@ -58,7 +58,6 @@ export class WatchedService {
   readonly #mocks: readonly string[];
   /** How often each route has kept a connection, or has been followed by a crash. */
   readonly #incidents = new Map<string, number>();
-  #client: ProgramClient | undefined;
   #count = 0;
 
   /** @param mocks calls to these machines say nothing about success, since they may also report an error */
@@ -107,10 +106,9 @@ export class WatchedService {
 
   #asClient<T>(use: (sender: Sender) => Promise<T>, jar = new CookieJar()): Promise<T> {
     const { clients } = this.#world;
-    return clients.on('c1', (host) => {
-      this.#client ??= clients.context.connect(host) as ProgramClient;
-      return use({ host, client: this.#client, jar, timeoutMs });
-    });
+    return clients.on('c1', (host) =>
+      use({ host, client: connectionOf(clients.context, host), jar, timeoutMs }),
+    );
   }
 
   async #restart(): Promise<void> {

@@ -12,7 +12,7 @@ import { WorldEnded } from '../../web/races/lab/bench.ts';
 import { Lab, unlessAbandoned } from '../../web/races/lab/lab.ts';
 import { type MoveSequence, Moves } from '../../web/races/moves.ts';
 import { type Call, hasSucceeded, statusOf } from '../../web/races/observation.ts';
-import { PreconditionSearch, type WorkingRequest } from '../../web/races/survey/preconditions.ts';
+import { PreconditionSearch, refusalIn, type WorkingRequest } from '../../web/races/survey/preconditions.ts';
 import type { TestedSystem } from '../../web/races/system.ts';
 import { isWrite } from '../../web/routes/route.ts';
 import type { ListedRequest } from '../../web/serial-support.ts';
@@ -121,7 +121,7 @@ export class Rehearsal {
   async #survey(system: TestedSystem, lab: Lab): Promise<void> {
     const { requests } = system.support;
     const search = new PreconditionSearch(
-      { system, lab, profiles: this.#working },
+      { requests, profiles: this.#working, refusalOf: (name) => refusalIn(lab.lastFootprintOf(name)) },
       new Moves(requests, system.scenario.workload.clients),
     );
     const open = [...this.#requests.values()]

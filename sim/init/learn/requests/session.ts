@@ -1,21 +1,17 @@
-/** One client of the service in one run. Before it sends a template, it sends the requests that produce the template's variables. */
+/** Directs one client while its logins and requests are still being worked out. Before a step, it sends the requests that produce its variables. */
 
 import { CookieJar } from '../../../web/http/client/cookies.ts';
 import { outlastingRateLimit } from '../../../web/http/client/rate-limits.ts';
 import type { Received } from '../../../web/http/messages.ts';
 import { fill } from '../../../web/http/requests/fill.ts';
-import { asWritten } from '../../../web/http/requests/local-steps.ts';
 import type { FullStep } from '../../../web/http/requests/notation.ts';
-import { planRequests, type RequestTemplate } from '../../../web/http/requests/plan.ts';
-import { find } from '../../../web/http/responses/captures.ts';
+import { planRequests, type RequestPlan } from '../../../web/http/requests/plan.ts';
 import { variablesIn } from '../../../web/http/template.ts';
-import { renewSessions, type SentStep } from '../../../web/http/workload/renewal.ts';
+import { Identity } from '../../../web/http/workload/identity.ts';
+import { mayExpireWithin, renewSessions } from '../../../web/http/workload/renewal.ts';
 import type { HeaderTemplates, LearntRequest, ServiceKnowledge, SignIn, ValueSource } from '../knowledge.ts';
 import { hasPassed, hasWorked, isUnauthorized, type Reaction, type ServiceProbe } from './reaction.ts';
 import { literal } from './values.ts';
-
-/** No session is taken to expire sooner. */
-const sessionMsMin = 10_000;
 
 /** Each attempt gets a new `{key}`, so that it conflicts with no earlier one. None is the name of a client, such as `c1`. */
 const keyOf = (count: number): string => String.fromCharCode(100 + (count % 23)) + Math.floor(count / 23);
@@ -25,20 +21,18 @@ export class TrialSession {
   readonly knowledge: ServiceKnowledge;
   /** Is called before a route is tried, so that it can be left out if it ends the run. */
   readonly onRoute: (title: string) => void;
-  jar = new CookieJar();
+  readonly client = new Identity();
   /** The values of the variables. `key` is that of the last request. */
-  readonly values: Record<string, unknown> = { client: 'c1' };
+  readonly values = this.client.values;
   /** The emails that have already been read. */
   readonly mails = new Set<string>();
   /** The requests whose latest responses are still good to use. */
-  readonly #fresh = new Set<string>();
-  /** What the client had in the saved state of the service. */
-  #saved = { jar: new CookieJar(), values: {}, fresh: [] as string[], signedInMs: 0 };
-  /** How each request was last answered with a success, by its id. */
-  readonly #answered = new Map<string, Omit<SentStep, 'request'>>();
+  #fresh = new Set<string>();
+  /** Gives the client what it had in the saved state of the service. */
+  #restore = () => {};
   /** When the sessions were last renewed. */
   #signedInMs = 0;
-  /** Whether a write has worked since then that no undo can take back. */
+  /** Whether a write has worked that no undo can take back. */
   #hasChangedMemory = false;
   #isStranger = false;
   #count = 0;
@@ -48,6 +42,7 @@ export class TrialSession {
     this.onRoute = onRoute;
     this.probe = probe;
     this.knowledge = knowledge;
+    this.values.client = 'c1';
   }
 
   get signIn(): SignIn {
@@ -67,24 +62,16 @@ export class TrialSession {
   /** Makes the present state of the service and of this client the saved one. */
   async save(): Promise<void> {
     await this.probe.save();
-    this.#saved = {
-      jar: this.jar.copy(),
-      values: { ...this.values },
-      fresh: [...this.#fresh],
-      signedInMs: this.#signedInMs,
+    const [restoreClient, fresh, signedInMs] = [this.client.save(), [...this.#fresh], this.#signedInMs];
+    this.#restore = () => {
+      restoreClient();
+      [this.#fresh, this.#signedInMs] = [new Set(fresh), signedInMs];
     };
   }
 
   /** Returns to the saved state. If the service keeps its data in memory, the next request gets new resources instead. */
   undo(): void {
-    if (this.probe.undo()) {
-      const { jar, values, fresh, signedInMs } = this.#saved;
-      this.#signedInMs = signedInMs;
-      this.jar = jar.copy();
-      Object.assign(this.values, values);
-      this.#fresh.clear();
-      for (const id of fresh) this.#fresh.add(id);
-    }
+    if (this.probe.undo()) this.#restore();
     if (this.#hasChangedMemory) this.startAfresh();
     this.#hasChangedMemory = false;
   }
@@ -128,20 +115,20 @@ export class TrialSession {
       values.key = keyOf(this.#keys++);
     values.uuid = `00000000-0000-4000-8000-${String(this.#count).padStart(12, '0')}`;
     values.value = this.#count;
-    const send = () => probe.send(fill(this.#templateOf(step), values, probe.target), this.jar);
+    const [template] = this.#planOf(values, [], [step]).login;
+    const send = () => probe.send(fill(template!, values, probe.target), this.client.jar);
     return outlastingRateLimit(send, async (ms) => {
       await probe.sleep(ms);
       // Otherwise the request would be blamed for a session that has ended during the wait.
-      if (ms > sessionMsMin && step.request !== this.signIn.guarded?.request)
+      if (mayExpireWithin(ms) && step.request !== this.signIn.guarded?.request)
         await this.#renewIfExpired(step);
     });
   }
 
-  #templateOf(step: FullStep): RequestTemplate {
-    const known = Object.entries(this.signIn.headers).filter(([, value]) =>
-      variablesIn(value).every((name) => name in this.values),
-    );
-    return planRequests({ headers: Object.fromEntries(known), observe: [step] }).observe[0]!;
+  /** @param known the variables that have values before the first step. Headers that need others are left out */
+  #planOf(known: object, setup: FullStep[], login: FullStep[]): RequestPlan {
+    const variables = Object.fromEntries(Object.keys(known).map((name) => [name, []]));
+    return planRequests({ headers: this.signIn.headers, variables, setup, login });
   }
 
   /** Sends a request literally, without filling in variables. */
@@ -160,16 +147,12 @@ export class TrialSession {
   }
 
   capture({ id, step }: LearntRequest, response: Received): void {
-    if (this.#answered.get(id)?.response !== response)
-      this.#answered.set(id, { response, values: { ...this.values } });
     const sources = this.knowledge.sources.filter(({ request }) => request === id);
-    for (const [name, query] of [
-      ...sources.map(({ variable, capture }) => [variable, capture] as const),
-      ...Object.entries(step.capture ?? {}),
-    ]) {
-      const [found] = find(query, response) ?? [];
-      if (found !== undefined) this.values[name] = found.value;
-    }
+    const queries = Object.fromEntries(sources.map(({ variable, capture }) => [variable, capture]));
+    this.client.capture(
+      { name: id, capture: { ...queries, ...step.capture } },
+      { values: this.values, response },
+    );
   }
 
   /** Returns the first step that fails, with what has happened to it. */
@@ -189,7 +172,7 @@ export class TrialSession {
   /** Becomes a new client, and sends `login` as a scenario does. */
   logIn() {
     const { login } = this.signIn;
-    if (login.length > 0) this.jar = new CookieJar();
+    if (login.length > 0) this.client.jar = new CookieJar();
     for (const name of login.flatMap(({ step }) => Object.keys(step.capture ?? {}))) delete this.values[name];
     this.values.client = keyOf(this.#keys++);
     this.startAfresh();
@@ -214,30 +197,22 @@ export class TrialSession {
 
   /** Gives all users new sessions, as a run does. Returns whether that has worked. */
   async renewSessions(): Promise<boolean> {
-    const { probe, signIn, values } = this;
-    const plan = planRequests({
-      headers: signIn.headers,
-      variables: Object.fromEntries(Object.keys(signIn.variables ?? {}).map((name) => [name, []])),
-      setup: signIn.setup.map(({ step }) => asWritten(step)),
-      login: signIn.login.map(({ step }) => asWritten(step)),
-    });
-    const sentIn = (stage: 'setup' | 'login') =>
-      plan[stage].map((request, at) => ({
-        request,
-        values,
-        response: undefined,
-        ...this.#answered.get(signIn[stage][at]!.id),
-      }));
+    const { probe, signIn, client, values } = this;
+    const stepsOf = (stage: 'setup' | 'login') => signIn[stage].map(({ step }) => step);
+    const planned = this.#planOf(signIn.variables ?? {}, stepsOf('setup'), stepsOf('login'));
+    const named = (stage: 'setup' | 'login') =>
+      planned[stage].map((request, at) => ({ ...request, name: signIn[stage][at]!.id }));
+    const plan = { target: probe.target, setup: named('setup'), login: named('login') };
     const tokens = variablesIn([signIn.headers, otherUsersOf(signIn)]);
     const secrets = await renewSessions(
-      { target: probe.target, setup: sentIn('setup'), login: sentIn('login'), tokens, known: values },
+      { plan, senders: { setup: client, login: client }, tokens, known: values },
       async (request, jar) =>
         (await outlastingRateLimit(() => probe.send(request, jar), probe.sleep)).response,
     );
     this.#signedInMs = probe.elapsedMs();
     if (typeof secrets === 'string') return false;
     Object.assign(values, secrets.values);
-    this.jar = secrets.jar;
+    client.beginSession(secrets.jar);
     return true;
   }
 
@@ -246,17 +221,17 @@ export class TrialSession {
     const { signIn, probe } = this;
     const isSigningIn =
       this.#isStranger || [...signIn.setup, ...signIn.login].some((request) => request.step === step);
-    if (isSigningIn || probe.elapsedMs() < this.#signedInMs + sessionMsMin) return false;
+    if (isSigningIn || !mayExpireWithin(probe.elapsedMs() - this.#signedInMs)) return false;
     const sender = otherUsersOf(signIn).find((headers) => isSentWith(headers, step));
     return !(await this.isSignedIn(sender)) && this.renewSessions();
   }
 
   /** Performs a task as a new client with cookies of its own. */
   async asStranger<T>(task: () => Promise<T>): Promise<T> {
-    const [{ jar }, { csrf, id_token }] = [this, this.values];
-    [this.jar, this.#isStranger] = [new CookieJar(), true];
+    const [{ jar }, { csrf, id_token }] = [this.client, this.values];
+    [this.client.jar, this.#isStranger] = [new CookieJar(), true];
     const result = await task();
-    [this.jar, this.#isStranger] = [jar, false];
+    [this.client.jar, this.#isStranger] = [jar, false];
     Object.assign(this.values, csrf && { csrf }, id_token && { id_token });
     return result;
   }

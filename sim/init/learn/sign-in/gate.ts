@@ -80,7 +80,8 @@ export class SessionGate {
       if (isWrite(route)) session.undo();
       this.#noteCsrfRequest(route, step, seen);
       // A redirect to a provider may have signed the stranger in.
-      if (session.probe.providers.length > 0 && this.csrfRequests.length === 0) session.jar = new CookieJar();
+      if (session.probe.providers.length > 0 && this.csrfRequests.length === 0)
+        session.client.jar = new CookieJar();
       if (isUnauthorized(seen) && !aboutSessions.test(routeWords(route)))
         this.#guards.push({ route, step, seen });
     }
@@ -192,7 +193,7 @@ export class SessionGate {
     // An earlier attempt may have got the cookie of the session already.
     const hasCookies =
       cookiesOf(response).length > 0 ||
-      (this.isClosed && this.#session.jar.header(new URL(this.#session.probe.target), 0) !== '');
+      (this.isClosed && this.#session.client.jar.header(new URL(this.#session.probe.target), 0) !== '');
     if (hasCookies) await this.fetchCsrf();
     const guarded = hasCookies ? await this.opened({}) : undefined;
     if (guarded !== undefined) return { capture: given, headers: {}, guarded };

@@ -45,7 +45,7 @@ export class PasswordlessSearch {
   /** Leaves the session signed in as the user. If nothing works, the `example` of its `signIn` has the steps that came closest. */
   async run(): Promise<{ readonly user?: Entry; readonly admin?: Entry }> {
     const session = this.#session;
-    session.jar = new CookieJar();
+    session.client.jar = new CookieJar();
     // The gate notes whether the service takes a token apart.
     await this.#gate.credentialOf(bait);
     const secrets = this.#gate.claims ? settingsLike(session.probe.env, ...secretNames) : [];
@@ -143,7 +143,7 @@ export class PasswordlessSearch {
       .sort((left, right) => titleOf(left).length - titleOf(right).length);
     for (const route of routes.slice(0, triedMax.routes)) {
       session.onRoute(titleOf(route));
-      session.jar = new CookieJar();
+      session.client.jar = new CookieJar();
       let credential: Credential | undefined;
       const found = await new RequestSearch(route, session, {
         preferences: (name) => (isCredential(name) ? ['{id_token}'] : []),

@@ -60,7 +60,7 @@ export class SignInSearch {
     let admin = gate.isClosed
       ? ((await this.#signUp('firstAdmin')) ?? (await this.#seededAdmin(passwords)))
       : undefined;
-    const adminJar = session.jar;
+    const adminJar = session.client.jar;
     let user = await this.#signUp('signUp');
     if (user === undefined && gate.isClosed) {
       const found = await new PasswordlessSearch(session, gate, this.#responses).run();
@@ -73,7 +73,7 @@ export class SignInSearch {
       const name = String(session.values.client);
       for (const request of user.steps) request.step = replaced(request.step, 'client', name);
       [admin, user] = [{ ...user, identity: replaced(user.identity, 'client', name) }, undefined];
-    } else if (user === undefined) session.jar = adminJar;
+    } else if (user === undefined) session.client.jar = adminJar;
     const entry = user ?? admin;
     const key = admin === undefined && gate.isClosed ? await this.#configuredKey() : undefined;
     const credential = entry?.credential ?? key;
@@ -104,7 +104,7 @@ export class SignInSearch {
     const session = this.#session;
     const { signIn } = session;
     for (const stage of ['setup', 'login'] as const) {
-      if (stage === 'setup' || signIn.login.length > 0) session.jar = new CookieJar();
+      if (stage === 'setup' || signIn.login.length > 0) session.client.jar = new CookieJar();
       for (const request of signIn[stage]) {
         const seen = await session.perform(request);
         if (seen.response?.answer.kind !== 'success') this.#noteRefusal(request.route, seen);
@@ -149,7 +149,7 @@ export class SignInSearch {
   }
 
   #asStranger(): Promise<LearntRequest[]> {
-    this.#session.jar = new CookieJar();
+    this.#session.client.jar = new CookieJar();
     return this.#gate.fetchCsrf();
   }
 
@@ -195,12 +195,12 @@ export class SignInSearch {
       const [signUp, identity] = [learntFrom(route, { ...found, step }, role), identityIn(step)];
       this.#responses.set(signUp, found.seen.response!);
       const confirmation = await this.#confirm(identity, found.seen.response!, signUp);
-      const { jar } = session;
+      const { jar } = session.client;
       // A login is preferred to the session of the sign-up, since clients can repeat it.
       const login = await this.#logIn([identity], role);
       if (login !== undefined)
         return { ...login, steps: [...before, signUp, ...confirmation, ...login.steps] };
-      session.jar = jar;
+      session.client.jar = jar;
       const credential = await this.#gate.credentialIn(found.seen, tokenOf(role));
       if (credential === undefined) {
         this.#noteRefusal(route, found.seen);
@@ -301,15 +301,15 @@ export class SignInSearch {
   /** A key that the scenario gives to the service as an environment variable. */
   async #configuredKey(): Promise<Credential | undefined> {
     const session = this.#session;
-    const { jar } = session;
+    const { jar } = session.client;
     const keys = Object.entries(session.probe.env).filter(([name]) => guesses.apiKey.test(name));
     let credential: Credential | undefined;
-    session.jar = new CookieJar();
+    session.client.jar = new CookieJar();
     for (const key of new Set(
       keys.map(([, value]) => value.split(',')[0]!).filter((value) => /^[!-~]+$/.test(value)),
     ))
       credential ??= await this.#gate.credentialOf(escapeTemplate(key));
-    session.jar = jar;
+    session.client.jar = jar;
     return credential;
   }
 

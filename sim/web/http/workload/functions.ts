@@ -2,7 +2,7 @@ import type { SetUpFailure } from '../../../engine/scenario/catalogue/content.ts
 import { parseStack } from '../../../engine/source-location.ts';
 import { encodeBody } from '../client/body.ts';
 import type { Outgoing, Received } from '../messages.ts';
-import type { Identity } from './memory.ts';
+import type { Identity } from './identity.ts';
 import { sendUnrecorded } from './set-up.ts';
 import { isSuccess, type User, unlisted } from './user.ts';
 

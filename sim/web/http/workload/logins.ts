@@ -2,17 +2,13 @@
 import type { SetUpFailure, WorkloadContext } from '../../../engine/scenario/catalogue/content.ts';
 import type { CookieJar } from '../client/cookies.ts';
 import { parsed } from '../messages.ts';
-import type { RequestTemplate } from '../requests/plan.ts';
 import { variablesIn } from '../template.ts';
 import { type Credentials, Expiry, type Login, type LoginResponse } from './expiry.ts';
 import { prepare, type WorkloadFunctions } from './functions.ts';
-import { type Identity, newIdentity } from './memory.ts';
-import { renewSessions, type Secrets } from './renewal.ts';
+import { Identity } from './identity.ts';
+import { mayExpireWithin, renewSessions, type Secrets } from './renewal.ts';
 import { sendUnrecorded } from './set-up.ts';
 import type { User } from './user.ts';
-
-/** Hardly any session is shorter. */
-const usualSessionMsMin = 60_000;
 
 const createState = (): { expiry?: Expiry; readonly logins: Map<Identity, Login> } => ({ logins: new Map() });
 
@@ -93,7 +89,7 @@ export class Logins {
     if (login?.client !== this.#user.host.id) return undefined;
     // The users of the set-up have signed in before any client.
     const ageMs = this.#user.plan.setup.length > 0 ? waitedMs : this.#context.elapsedMs() - login.sinceMs;
-    if (ageMs < usualSessionMsMin) return undefined;
+    if (!mayExpireWithin(ageMs)) return undefined;
     const next = await this.#logIn();
     if (typeof next === 'object') this.#expiry.replace(login, next);
     if (typeof next === 'object' || !login.credentials.haveExpired()) return undefined;
@@ -120,20 +116,15 @@ export class Logins {
 
   async #call(functions: WorkloadFunctions): Promise<Secrets | string> {
     if (functions.login === undefined) return 'only a function called login is repeated, and there is none';
-    const identity = newIdentity();
+    const identity = new Identity();
     return (await prepare(this.#user, identity, functions, 'login', true))?.message ?? identity;
   }
 
   #resend(): Promise<Secrets | string> {
     const { plan, memory, host, variables } = this.#user;
-    const sent = (prefix: string) => (request: RequestTemplate) => {
-      const { response, values = {} } = memory.notes.get(prefix + request.name)!;
-      return { request, values, response };
-    };
     const record = {
-      target: plan.target,
-      setup: plan.setup.map(sent('')),
-      login: plan.login.map(sent(`${host.id}.`)),
+      plan,
+      senders: { setup: memory.setup, login: memory.identityOf(host.id) },
       tokens: this.#tokens,
       known: variables.knownValues(host.id),
     };
@@ -163,7 +154,7 @@ export class Logins {
       use() {
         Object.assign(holder.values, tokens);
         for (const identity of holder === memory.setup ? memory.identities : [holder])
-          Object.assign(identity, { jar: jar.copy(), firstJar: jar.copy(), renewed: {} });
+          identity.beginSession(jar);
       },
       haveExpired: () => {
         const { jar: present, renewed } = memory.identityOf(host.id);

@@ -1,10 +1,11 @@
 /** What the clients of one run have learned from responses. It outlasts their restarts, as a browser's storage does. */
 import type { HostId } from '../../../../protocols/host.ts';
 import type { OperationTraits } from '../../serial-support.ts';
-import { CookieJar } from '../client/cookies.ts';
+import type { CookieJar } from '../client/cookies.ts';
 import type { Outgoing, Received } from '../messages.ts';
 import { findAgain, likenessAt } from '../responses/captures.ts';
 import type { Values } from '../template.ts';
+import { Identity } from './identity.ts';
 
 /**
  * A part of an earlier response. Operations contain references in place of captured values, so that they can be repeated in a run
@@ -25,19 +26,6 @@ export const isReference = (value: unknown): value is Reference =>
 /** The values of variables, or references to them. */
 export type Bindings = Readonly<Record<string, unknown>>;
 
-/** What belongs to one client. */
-export interface Identity {
-  jar: CookieJar;
-  /** The cookies that it had before its first operation. */
-  firstJar?: CookieJar;
-  /** What its login has captured. */
-  readonly values: Record<string, unknown>;
-  /** Those of them that later responses have replaced, such as a token that rotates. */
-  readonly renewed: Record<string, Reference>;
-  operations: number;
-  uuids: number;
-}
-
 /** What has become of an operation. */
 export interface Note extends Pick<OperationTraits, 'sent' | 'route' | 'idempotence'> {
   readonly label: string;
@@ -48,8 +36,6 @@ export interface Note extends Pick<OperationTraits, 'sent' | 'route' | 'idempote
 
   /** It belongs to `setup` or `login`. */
   readonly isSetUp?: true;
-  /** For such a request: the values with which it was filled. */
-  values?: Values;
   /** The cookies that it has sent, and those that it has received. */
   readonly jar?: CookieJar;
   response?: Received;
@@ -59,7 +45,7 @@ export interface Note extends Pick<OperationTraits, 'sent' | 'route' | 'idempote
 
 export class Memory {
   /** What the set-up has captured, and its cookies. */
-  readonly setup: Identity = newIdentity();
+  readonly setup = new Identity();
   /** By the label of the operation. */
   readonly notes = new Map<string, Note>();
   /** By variable: each capture with the bindings that belong to it, the latest last. */
@@ -71,20 +57,15 @@ export class Memory {
   }
 
   identityOf(client: HostId): Identity {
-    if (!this.#identities.has(client)) this.#identities.set(client, newIdentity());
+    if (!this.#identities.has(client)) this.#identities.set(client, new Identity());
     return this.#identities.get(client)!;
   }
 
   /** Returns a function that gives all clients their present cookies and tokens again. */
   saveCredentials(): () => void {
-    const saved = [...this.#identities.values()].map((identity) => ({
-      identity,
-      jar: identity.jar.copy(),
-      renewed: { ...identity.renewed },
-    }));
+    const saved = this.identities.map((identity) => identity.save());
     return () => {
-      for (const { identity, jar, renewed } of saved)
-        Object.assign(identity, { jar: jar.copy(), renewed: { ...renewed } });
+      for (const restore of saved) restore();
     };
   }
 
@@ -126,14 +107,6 @@ export class Memory {
     return response && findAgain(bound.at, bound.like, response);
   }
 }
-
-export const newIdentity = (): Identity => ({
-  jar: new CookieJar(),
-  values: {},
-  renewed: {},
-  operations: 0,
-  uuids: 0,
-});
 
 /** For `WorkloadContext.shared`. */
 export const createMemory = (): Memory => new Memory();

@@ -3,23 +3,23 @@ import { CookieJar } from '../client/cookies.ts';
 import type { Outgoing, Received } from '../messages.ts';
 import { fill } from '../requests/fill.ts';
 import { stepTitle } from '../requests/local-steps.ts';
-import type { RequestTemplate } from '../requests/plan.ts';
+import type { RequestPlan, RequestTemplate } from '../requests/plan.ts';
 import { find } from '../responses/captures.ts';
 import type { Values } from '../template.ts';
+import type { Identity } from './identity.ts';
 import { isSuccess } from './user.ts';
 
-/** A step of `setup` or `login`, as it was first sent. */
-export interface SentStep {
-  readonly request: RequestTemplate;
-  readonly values: Values;
-  readonly response: Received | undefined;
-}
+/** Hardly any session is shorter. */
+const sessionMsMin = 10_000;
+
+/** Whether a wait is long enough for a client to doubt its session afterwards. */
+export const mayExpireWithin = (ms: number): boolean => ms >= sessionMsMin;
 
 /** How a client has signed in. */
 export interface SignInRecord {
-  readonly target: string;
-  readonly setup: readonly SentStep[];
-  readonly login: readonly SentStep[];
+  readonly plan: Pick<RequestPlan, 'target' | 'setup' | 'login'>;
+  /** Who has sent the steps of each stage. */
+  readonly senders: Readonly<Record<'setup' | 'login', Identity>>;
   /** The variables that hold tokens: those that these steps capture and that go into headers. */
   readonly tokens: readonly string[];
   /** The present values of the client's variables. */
@@ -39,16 +39,22 @@ export interface Secrets {
  * @returns the new sessions, or what has gone wrong
  */
 export async function renewSessions(
-  { target, setup, login, tokens, known }: SignInRecord,
+  { plan: { target, setup, login }, senders, tokens, known }: SignInRecord,
   send: (request: Outgoing, jar: CookieJar) => Promise<Received | undefined>,
 ): Promise<Secrets | string> {
   const secrets: Secrets = { values: {}, jar: new CookieJar() };
   // A client with a login of its own must not take over the session of another user.
   const setUpJar = login.length > 0 ? new CookieJar() : secrets.jar;
-  const steps = [...setup, ...login].map((step, at) => {
-    const jar = at < setup.length ? setUpJar : secrets.jar;
-    const captured = Object.keys(step.request.capture).filter((name) => tokens.includes(name));
-    return { ...step, jar, gives: [...captured, ...(jar === secrets.jar ? cookiesGivenBy(step) : [])] };
+  const steps = [...setup, ...login].map((request, at) => {
+    const [sender, jar] = at < setup.length ? [senders.setup, setUpJar] : [senders.login, secrets.jar];
+    const { values = known, response } = sender.steps.get(request.name) ?? {};
+    const captured = Object.keys(request.capture).filter((name) => tokens.includes(name));
+    return {
+      request,
+      values,
+      jar,
+      gives: [...captured, ...(jar === secrets.jar ? cookiesGivenBy(response) : [])],
+    };
   });
   const isSource = (at: number) =>
     steps[at]!.gives.some((name) => !steps.slice(at + 1).some(({ gives }) => gives.includes(name)));
@@ -74,7 +80,7 @@ export async function renewSessions(
 }
 
 /** A rolling session sends the same cookie with every response, which does not count. */
-const cookiesGivenBy = ({ response }: SentStep): string[] =>
+const cookiesGivenBy = (response: Received | undefined): string[] =>
   response?.changesCookies ? response.headers.getSetCookie().map((cookie) => cookie.replace(/=.*/, '=')) : [];
 
 /** Returns whether the response has a token. */

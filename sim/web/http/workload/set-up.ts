@@ -9,7 +9,8 @@ import { fill } from '../requests/fill.ts';
 import { staysOnClient, stepTitle } from '../requests/local-steps.ts';
 import { originOf, type RequestTemplate, stepsOf } from '../requests/plan.ts';
 import { capturedMax, find } from '../responses/captures.ts';
-import type { Bindings, Identity } from './memory.ts';
+import type { Identity } from './identity.ts';
+import type { Bindings } from './memory.ts';
 import { isSuccess, type User } from './user.ts';
 
 /** A machine that has not booted yet would ignore a connection, which is then tried again only after a second. */
@@ -109,15 +110,12 @@ export async function sendInOrder(
       if (isServerFailure(response.answer.kind)) return { path, message };
       return { path, message, hint: refusalHint(response.status) };
     }
-    memory.notes.get(label)!.values = values;
     const failure = missingCapture(request, response, true);
     if (failure !== undefined) return failure;
-    for (const [name, query] of Object.entries(capture)) {
-      const all = find(query, response)!;
-      identity.values[name] = all[0]!.value;
-      for (const { at } of isShared ? all.slice(0, capturedMax) : [])
+    identity.capture(request, { values, response });
+    for (const [name, query] of Object.entries(isShared ? capture : {}))
+      for (const { at } of find(query, response)!.slice(0, capturedMax))
         memory.capture(name, { [name]: memory.referenceTo(label, at) });
-    }
   }
   return undefined;
 }

@@ -17,7 +17,8 @@ import { capturedMax, find } from '../responses/captures.ts';
 import { modelReply, wholeReply } from '../responses/replies.ts';
 import { variablesIn } from '../template.ts';
 import type { LoginResponse } from './expiry.ts';
-import { type Bindings, createMemory, type Identity, type Memory, type Note } from './memory.ts';
+import type { Identity } from './identity.ts';
+import { type Bindings, createMemory, type Memory, type Note } from './memory.ts';
 import { References } from './references.ts';
 import { contextOf, Variables } from './variables.ts';
 
@@ -62,6 +63,13 @@ export const unlisted = (name: string, request: Template, variables: readonly st
 
 /** A machine has one network stack for each boot. */
 const createClients = () => new Map<Host<never>, ProgramClient>();
+
+/** What a client sends its requests through. */
+export function connectionOf(context: WorkloadContext, host: Host<never>): ProgramClient {
+  const clients = context.shared!(createClients);
+  if (!clients.has(host)) clients.set(host, context.connect(host) as ProgramClient);
+  return clients.get(host)!;
+}
 
 interface UserOptions {
   readonly plan: RequestPlan;
@@ -116,9 +124,7 @@ export class User {
     this.variables = new Variables(context, plan);
     this.references = new References(context, this.memory);
     this.#context = context;
-    const clients = context.shared!(createClients);
-    this.#client = clients.get(host) ?? context.connect(host);
-    clients.set(host, this.#client);
+    this.#client = connectionOf(context, host);
     this.#identity = this.memory.identityOf(host.id);
     this.#session = context.session(host);
   }

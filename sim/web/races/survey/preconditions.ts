@@ -1,11 +1,11 @@
-/** Suggests the states, values and clients with which a request may succeed. */
+/** Suggests the states, values and clients with which a request may succeed, for the survey and for `skerry init`. */
 
 import { distinctBy } from '../../../check/collections.ts';
-import { writtenBy } from '../../../engine/world/programs/footprints.ts';
+import { type Footprint, writtenBy } from '../../../engine/world/programs/footprints.ts';
 import type { ListedRequest } from '../../serial-support.ts';
-import { type MoveSequence, type Moves, valuesOf } from '../moves.ts';
-import type { Profiler, Situation } from './profiles.ts';
-import { bearingOn, remediesAmong } from './remedies.ts';
+import { labelOf, type MoveSequence, type Moves, sourceOf, valuesOf } from '../moves.ts';
+import type { Situation } from './profiles.ts';
+import { bearingOn, type RefusedRequest, remediesAmong } from './remedies.ts';
 
 /** The number of values of a range that are tried. */
 const valuesMax = 4;
@@ -16,24 +16,34 @@ export interface WorkingRequest {
   readonly situations: readonly Pick<Situation, 'walk' | 'changed'>[];
 }
 
-interface WorkingRequests extends Pick<Profiler, 'system' | 'lab'> {
+/** What is known about the requests of a service. It may grow during the search. */
+interface KnownRequests {
+  readonly requests: readonly ListedRequest[];
+  /** Those that work, by their names. */
   readonly profiles: ReadonlyMap<string, WorkingRequest>;
+  /** What a request has used in its last attempt. */
+  refusalOf(name: string): RefusedRequest;
 }
 
+export const refusalIn = (footprint: Footprint): RefusedRequest => ({
+  read: footprint.flatMap(({ reads }) => reads),
+  written: writtenBy(footprint),
+});
+
 export class PreconditionSearch {
-  readonly #profiler: WorkingRequests;
+  readonly #known: KnownRequests;
   readonly #moves: Moves;
   readonly #requests: readonly ListedRequest[];
 
-  constructor(profiler: WorkingRequests, moves: Moves) {
-    this.#profiler = profiler;
+  constructor(known: KnownRequests, moves: Moves) {
+    this.#known = known;
     this.#moves = moves;
-    this.#requests = profiler.system.support.requests;
+    this.#requests = known.requests;
   }
 
   /** The first walk with which a request has worked. */
   walkOf(name: string): MoveSequence | undefined {
-    return this.#profiler.profiles.get(name)?.situations[0]?.walk;
+    return this.#known.profiles.get(name)?.situations[0]?.walk;
   }
 
   /**
@@ -68,13 +78,15 @@ export class PreconditionSearch {
       const stored = moves.poolsOf(move).filter(({ name, isAddress }) => !isAddress && isSet(name));
       return [moves.shifted(move, stored), move].map((last) => [...state, last]);
     };
+    const sources = Object.values(valuesOf(moves.next(base, request.name)!)).map(sourceOf);
     yield* after(base);
     for (const { writes, varies } of remediesAmong(this.#writesNear(request))) {
       const state = this.#stateAfter(base, writes);
       if (varies === 'nothing') yield* after(state);
       if (varies === 'values') yield* this.withOtherValues(after(state)[1]!);
-      if (varies === 'earlier values' && state.length > 0)
-        for (const move of moves.withOtherValues(state.at(-1)!)) yield* after(state.with(-1, move));
+      if (varies === 'earlier values')
+        for (const other of this.#variedStates(state, writes.length === 0 ? sources : []))
+          yield* after(other);
       if (varies === 'sender') yield* after(state, moves.clientAfter(client));
       if (varies !== 'sender' || writes.length > 0) continue;
       // These need no other state either, so they are cheaper than the remedies that follow.
@@ -88,9 +100,8 @@ export class PreconditionSearch {
 
   /** The walks of the writes that work: the nearest in the list, and then the others by their bearing on the last attempt of a request. */
   #writesNear(request: ListedRequest): MoveSequence[] {
-    const { profiles, lab } = this.#profiler;
-    const footprint = lab.lastFootprintOf(request.name);
-    const refused = { read: footprint.flatMap(({ reads }) => reads), written: writtenBy(footprint) };
+    const { profiles, refusalOf } = this.#known;
+    const refused = refusalOf(request.name);
     const at = this.#requests.indexOf(request);
     const writes = [...this.#requests.slice(0, at).reverse(), ...this.#requests.slice(at + 1)].flatMap(
       ({ name }) => (profiles.get(name)?.hasEffect ? profiles.get(name)!.situations[0]! : []),
@@ -99,6 +110,14 @@ export class PreconditionSearch {
       .slice(1)
       .sort((left, right) => bearingOn(right.changed, refused) - bearingOn(left.changed, refused));
     return [...writes.slice(0, 1), ...others].map(({ walk }) => walk);
+  }
+
+  /** A state with other values in its last move, or in one of the moves with these labels: perhaps only a published event can be booked. */
+  #variedStates(state: MoveSequence, labels: readonly unknown[]): MoveSequence[] {
+    return [...state.entries()]
+      .filter(([at, move]) => at === state.length - 1 || labels.includes(labelOf(move)))
+      .reverse()
+      .flatMap(([at, move]) => this.#moves.withOtherValues(move).map((other) => state.with(at, other)));
   }
 
   /** A write that is repeated gets other values each time. */

@@ -1,8 +1,8 @@
-/** What may make a refused request succeed, the likeliest first. The survey turns each remedy into walks, and `skerry init` into requests. */
+/** What may make a refused request succeed, the likeliest first. `preconditions.ts` turns each remedy into walks. */
 
 import { intersect } from '../../../engine/world/programs/footprints.ts';
 
-export interface Remedy<Write> {
+interface Remedy<Write> {
   /** The writes that come first, in this order. */
   readonly writes: readonly Write[];
   /** What else differs: the values of the request, its sender, or the values of what comes before it. */
@@ -10,7 +10,7 @@ export interface Remedy<Write> {
 }
 
 /** The places that a request has used before it was refused, in order. */
-interface RefusedRequest {
+export interface RefusedRequest {
   readonly read: readonly string[];
   readonly written: readonly string[];
 }

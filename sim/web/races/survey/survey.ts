@@ -10,7 +10,7 @@ import type { InTurn } from '../lab/bench.ts';
 import { unlessAbandoned } from '../lab/lab.ts';
 import { duplicateOf, type MoveSequence, type Moves, valuesOf } from '../moves.ts';
 import { behaviourOf, callsOf, isTurnedAway } from '../observation.ts';
-import { PreconditionSearch } from './preconditions.ts';
+import { PreconditionSearch, refusalIn } from './preconditions.ts';
 import { affects, courseOf, dataOf, type Profiler, type RequestProfile, type Situation } from './profiles.ts';
 
 /** How many walks are tried for a request that is refused, for one that succeeds without a visible effect, and in a hurry. */
@@ -39,8 +39,12 @@ export class RequestSurvey {
   constructor(profiler: Profiler, moves: Moves) {
     this.#profiler = profiler;
     this.#moves = moves;
-    this.#preconditions = new PreconditionSearch(profiler, moves);
     this.#requests = profiler.system.support.requests;
+    const refusalOf = (name: string) => refusalIn(profiler.lab.lastFootprintOf(name));
+    this.#preconditions = new PreconditionSearch(
+      { requests: this.#requests, profiles: profiler.profiles, refusalOf },
+      moves,
+    );
   }
 
   /**
