@@ -303,8 +303,11 @@ export class Learner {
       fields.sent.some(fields.isDangling) &&
       /^\s*(<|null|$)/.test(attempt.seen.response?.text ?? '');
     if (attempt.works && isWrite(route) && !isRemoval(route))
-      for (const placeholder of ['{key}', '{uuid}'] as const)
+      for (const placeholder of ['{key}', '{uuid}'] as const) {
         attempt = await this.#withFixedName(route, attempt, placeholder);
+        // The mail that a request has sent is looked up by this key.
+        session.values.key = attempt.key;
+      }
     if ((attempt.works && !readsNothing) || isRedirect) return this.#adopt(route, attempt);
     if (await this.#tryGiven(route, this.#given.earlier)) return;
     const references = fields.sent
@@ -368,8 +371,9 @@ export class Learner {
     const segments = attempt.step.request.split('?')[0]!.split('/');
     if (!segments.some((segment) => segment.includes(placeholder))) return attempt;
     const fixed = (text: string) => text.replaceAll(placeholder, fixedNames[placeholder]);
-    const step = { ...attempt.step, request: fixed(attempt.step.request) };
+    const step = { ...attempt.step, request: attempt.step.request.replace(/^[^?]*/, fixed) };
     const seen = await this.#session.send(step);
+    const key = String(this.#session.values.key);
     if (!hasWorked(seen)) return attempt;
     // A UUID that has an effect only once identifies the request itself, and must stay fresh.
     if (placeholder === '{uuid}') {
@@ -386,6 +390,7 @@ export class Learner {
       ...attempt,
       step,
       seen,
+      key,
       fields: attempt.fields.filter(({ path: [part] }) => part !== 'parameters'),
     };
   }

@@ -129,6 +129,17 @@ test.each([
   expect(flows['post-purchases']).toMatchObject([{ json: { [name]: '{product_id}' } }]);
 });
 
+test('a write that crashes the service after its success stays, although no captured id cures that', async () => {
+  const flows = await flowsOf({
+    'POST /purchases': ({ body, seen }) => {
+      if (!body.productId) return 400;
+      Object.assign(seen, { changed: ['purchase'], crash: 'TypeError: no receipt' });
+      return 201;
+    },
+  });
+  expect(Object.keys(flows)).toEqual(['post-purchases']);
+});
+
 test('requests share a UUID that the client chooses, unless it can only be used once', async () => {
   const [wallets, payments] = [new Set(), new Set()];
   const withUuid =
@@ -155,10 +166,14 @@ test('a body that the handler treats as a list becomes one', async () => {
   expect(flows['post-tags']).toMatchObject([{ json: [{ name: 'name-{key}' }] }]);
 });
 
-test('a failure is explained by the error in a JSON log, without the rest of its line', async () => {
-  const printed = [JSON.stringify({ level: 50, err: { type: 'TypeError', message: 'no luck' } })];
+test.each([
+  [{ err: { type: 'TypeError', message: 'no luck' } }, '500 no luck'],
+  [{ error: 'TypeError: no luck' }, '500 TypeError: no luck'],
+  [{ message: {}, stack: 'TypeError: no luck\n  at draw' }, '500 TypeError: no luck'],
+])('a failure is explained by the error in the JSON log %j', async (entry, detail) => {
+  const printed = [JSON.stringify({ level: 50, msg: 'request failed', ...entry })];
   const { obstacles } = await learnt({ 'POST /draws': doing({ printed }, () => 500) });
-  expect(obstacles.get('POST /draws')?.detail).toBe('500 no luck');
+  expect(obstacles.get('POST /draws')?.detail).toBe(detail);
 });
 
 test('an optional field is tried although a validator fills in its default', async () => {

@@ -1,8 +1,8 @@
-/** A request that commits data and then fails on the server has a bug. It stays in the scenario, where a run can report it. */
+/** A request that commits data and then answers 500, or crashes after its success, has a bug. It stays in the scenario, where a run can report it. */
 
 import { type ServiceRoute, titleOf } from '../../../web/routes/route.ts';
 import type { LearntRequest } from '../knowledge.ts';
-import { effectsOf, type Reaction } from './reaction.ts';
+import { effectsOf, hasWorked, type Reaction } from './reaction.ts';
 
 /** The id under which it is kept, until a request to its route works. */
 export const brokenWriteIdOf = (route: ServiceRoute): string => `${titleOf(route)} #broken`;
@@ -11,7 +11,7 @@ export const isBrokenWrite = ({ id, route }: LearntRequest): boolean => id === b
 
 /** If the request fails right after a mock has answered, or needs something that is not simulated, the scenario may be to blame instead. */
 export const failsAfterWrite = (seen: Reaction): boolean =>
-  seen.response?.status === 500 &&
+  (seen.response?.status === 500 || (hasWorked(seen) && seen.crash !== undefined)) &&
   effectsOf(seen).length > 0 &&
   !seen.mayBlameMock &&
   seen.lacks === undefined;

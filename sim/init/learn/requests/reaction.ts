@@ -121,10 +121,13 @@ export const plainText = (text: string): string =>
     .replace(/\s+/g, ' ')
     .trim();
 
-/** The message in a line of a JSON log, or else the whole line. */
+/** The error or the message in a line of a JSON log, or else the whole line. */
 export function loggedMessage(line: string): string {
-  const entry = Object(parsed(line));
-  return String(entry.err?.message ?? entry.error?.message ?? entry.message ?? entry.msg ?? line);
+  const { err, error = err, stack, message, msg } = Object(parsed(line));
+  const thrown = [error, stack]
+    .find((part) => typeof part === 'string' && /Error:/.test(part))
+    ?.split('\n')[0];
+  return [err?.message, error?.message, thrown, message, msg, line].find((part) => typeof part === 'string');
 }
 
 /** An error that a reference to nothing may cause, and that the response need not show. */
