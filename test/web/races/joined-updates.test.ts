@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { Change } from '../../../sim/engine/world/programs/changes.ts';
-import { withJoinedUpdates } from '../../../sim/web/races/judge/joined-updates.ts';
+import { replacedRowIn, withJoinedUpdates } from '../../../sim/web/races/judge/joined-updates.ts';
 
 const row = (sides: Partial<Change>): Change => ({ store: 'postgres', place: 'db/wallet', ...sides });
 
@@ -30,4 +30,10 @@ test('rows with different primary keys stay apart', () => {
     row({ key: { id: 2 }, after: { id: 2, cents: 1 } }),
   ];
   expect(withJoinedUpdates(changes)).toEqual(changes);
+});
+
+test('a row that was removed without a successor has not been replaced', () => {
+  const [removed, added] = [row({ before: { cents: 1 } }), row({ after: { cents: 2 } })];
+  expect(replacedRowIn('db/wallet', [removed, added])).toEqual({ cents: 1 });
+  expect(replacedRowIn('db/wallet', [removed])).toBeUndefined();
 });

@@ -29,6 +29,13 @@ export function withJoinedUpdates(changes: readonly Change[]): Change[] {
   return changes.flatMap((change) => replaced.get(change) ?? change);
 }
 
+/** The former content of the row that was updated in a table without a primary key. Undefined unless there is just one. */
+export function replacedRowIn(table: string, changes: readonly Change[]): unknown {
+  const rows = changes.filter(({ place, key }) => place === table && key === undefined);
+  const updates = withJoinedUpdates(rows).filter(({ key }) => key !== undefined);
+  return updates.length === 1 ? updates[0]!.before : undefined;
+}
+
 const sharedColumns = (left: unknown, right: unknown) =>
   Object.entries(Object(left)).filter(
     ([name, value]) => JSON.stringify(value) === JSON.stringify(Object(right)[name]),

@@ -11,6 +11,7 @@ import type { Diagnosis } from './diagnosis.ts';
 import { dataIn, diagnose } from './diagnosis.ts';
 import type { AnswerDifference, DataDifference } from './difference.ts';
 import { changeOf, differingValues } from './difference.ts';
+import { replacedRowIn } from './joined-updates.ts';
 import type { Deviation, Fit } from './judge.ts';
 import { growthOf, isFields, type Mismatch } from './noise.ts';
 import { ignoreEntriesFor, parsed } from './result.ts';
@@ -134,7 +135,10 @@ export function violationOf(
       .flatMap((wrong) =>
         changedData(wrong).map((change) => withAdditions(change, additionsAt(wrong, seen, sample))),
       )
-      .map((change) => withReplacedRow(change, seen)),
+      .map((change) => ({
+        ...change,
+        ...(change.before === undefined && { before: replacedRowIn(change.place, seen.changes) }),
+      })),
   };
   const { about } = shownByOperations(calls.map(({ operation }) => operation));
   return {
@@ -264,14 +268,6 @@ function changedData(wrong: WrongData): ChangedData[] {
       observed: telling(got),
     },
   ];
-}
-
-/** In a table without a primary key, an update removes one row and adds another. */
-function withReplacedRow(change: ChangedData, { changes }: Observed): ChangedData {
-  const [removed, other] = changes.filter(
-    ({ place, key, after }) => place === change.place && !key && after === undefined,
-  );
-  return removed && !other && change.before === undefined ? { ...change, before: removed.before } : change;
 }
 
 /** Undefined for a key or a file, which is a place of its own. */
