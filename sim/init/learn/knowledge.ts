@@ -1,5 +1,6 @@
 /** What has been learnt about a service. It is plain data, so learning can go on in another run or another worker. */
 import type { FullStep, SetUpStep } from '../../web/http/requests/notation.ts';
+import type { WorkingRequest } from '../../web/races/survey/preconditions.ts';
 import type { RouteLink, ServiceRoute } from '../../web/routes/route.ts';
 
 export interface ServiceKnowledge {
@@ -25,6 +26,26 @@ export interface ServiceKnowledge {
   readonly setbacks: Map<string, Setback>;
   /** The first crash or leak of each route, by its title. */
   readonly bugs: Map<string, RouteBug>;
+  /** Only set while a rehearsal is unfinished. */
+  rehearsal?: RehearsalProgress | undefined;
+}
+
+/** How far a rehearsal has come. */
+export interface RehearsalProgress {
+  /** The learnt requests as the rehearsal has left them, serialised. It starts over if they have changed since. */
+  basis: string;
+  /** The requests as they are rehearsed. What is found out goes into the knowledge, so that names and walks stay valid here. */
+  readonly requests: Map<string, LearntRequest>;
+  /** How many of the changes for failed requests have been applied. */
+  fallbacks: number;
+  /** By the names of the listed requests. */
+  readonly working: Map<string, WorkingRequest>;
+  /** The walks that have failed, serialised. */
+  readonly tried: Set<string>;
+  /** The requests that have failed and have worked under none of their names, by their ids. */
+  readonly failures: Map<string, Obstacle>;
+  /** Whether a request has run into a rate limit. */
+  isThrottled: boolean;
 }
 
 export const noKnowledge = (): ServiceKnowledge => ({
@@ -230,4 +251,10 @@ export function forget(knowledge: ServiceKnowledge, id: string, obstacle: Obstac
     if (other.after === id || placeholders.some((placeholder) => text.includes(placeholder)))
       forget(knowledge, other.id, { kind: 'missing', detail: `it needs ${id}` });
   }
+}
+
+/** Leaves out the requests that have failed in the rehearsal so far, and ends it. */
+export function endRehearsal(knowledge: ServiceKnowledge): void {
+  for (const [id, obstacle] of knowledge.rehearsal?.failures ?? []) forget(knowledge, id, obstacle);
+  knowledge.rehearsal = undefined;
 }

@@ -12,11 +12,18 @@ import { WorldEnded } from '../../web/races/lab/bench.ts';
 import { Lab, unlessAbandoned } from '../../web/races/lab/lab.ts';
 import { type MoveSequence, Moves } from '../../web/races/moves.ts';
 import { type Call, hasSucceeded, statusOf } from '../../web/races/observation.ts';
-import { PreconditionSearch, refusalIn, type WorkingRequest } from '../../web/races/survey/preconditions.ts';
+import { PreconditionSearch, refusalIn } from '../../web/races/survey/preconditions.ts';
 import type { TestedSystem } from '../../web/races/system.ts';
 import { isWrite } from '../../web/routes/route.ts';
 import type { ListedRequest } from '../../web/serial-support.ts';
-import { chainOf, forget, type LearntRequest, type ServiceKnowledge } from './knowledge.ts';
+import {
+  chainOf,
+  endRehearsal,
+  forget,
+  type LearntRequest,
+  type RehearsalProgress,
+  type ServiceKnowledge,
+} from './knowledge.ts';
 import { logAttempt } from './probe.ts';
 import { isBrokenWrite } from './requests/broken-writes.ts';
 import { plainText } from './requests/reaction.ts';
@@ -50,55 +57,55 @@ const answerTextOf = (call: Call | undefined): string =>
     ? `${statusOf(call)} ${plainText(call.errorBody ?? JSON.stringify(call.operation.output) ?? '')}`.trim()
     : 'it ends the run';
 
+const basisOf = ({ requests }: ServiceKnowledge): string =>
+  JSON.stringify([...requests.values()].map(({ id, step, after }) => [id, step, after]));
+
+const noProgress = (knowledge: ServiceKnowledge): RehearsalProgress => ({
+  basis: basisOf(knowledge),
+  requests: new Map([...knowledge.requests].map(([id, request]) => [id, { ...request }])),
+  fallbacks: 0,
+  working: new Map(),
+  tried: new Set(),
+  failures: new Map(),
+  isThrottled: false,
+});
+
 export class Rehearsal {
-  /** Whether a request has run into a rate limit. */
-  isThrottled = false;
   readonly #knowledge: ServiceKnowledge;
   readonly #stage: Stage;
-  /** The requests as they are rehearsed. What is found out goes into the knowledge, so that names and walks stay valid here. */
-  readonly #requests: Map<string, LearntRequest>;
-  /** By the names of the listed requests. */
-  readonly #working = new Map<string, WorkingRequest>();
-  readonly #tried = new Set<string>();
-  /** The first answer to each listed request that has not worked. */
-  readonly #failures = new Map<string, string>();
+  readonly #progress: RehearsalProgress;
   #subjects: LearntWorkload['subjects'] = new Map();
 
+  /** Goes on with the unfinished rehearsal in the knowledge, if that was about the same requests. */
   constructor(knowledge: ServiceKnowledge, stage: Stage) {
+    const { rehearsal } = knowledge;
     this.#knowledge = knowledge;
     this.#stage = stage;
-    this.#requests = new Map([...knowledge.requests].map(([id, request]) => [id, { ...request }]));
+    this.#progress = rehearsal?.basis === basisOf(knowledge) ? rehearsal : noProgress(knowledge);
+    knowledge.rehearsal = this.#progress;
+  }
+
+  get isThrottled(): boolean {
+    return this.#progress.isThrottled;
   }
 
   /** Forgets the requests that fail, and those that depend on them. */
   async run(): Promise<void> {
-    const knowledge = this.#knowledge;
+    const [knowledge, progress] = [this.#knowledge, this.#progress];
     await this.#sendAll();
-    for (const fallback of fallbacks) {
-      const changes = this.#failed.flatMap(({ id }) => {
-        const [learnt, request] = [knowledge.requests.get(id), this.#requests.get(id)!];
-        return learnt && !isDeepStrictEqual(fallback(learnt), learnt.step)
-          ? { request, step: fallback(learnt) }
-          : [];
-      });
-      for (const { request, step } of changes) request.step = step;
-      if (changes.length > 0) await this.#sendAll();
+    for (const fallback of fallbacks.slice(progress.fallbacks)) {
+      const changed = [...progress.failures.keys()]
+        .flatMap((id) => knowledge.requests.get(id) ?? [])
+        .filter((learnt) => !isDeepStrictEqual(fallback(learnt), learnt.step));
+      for (const learnt of changed) progress.requests.get(learnt.id)!.step = fallback(learnt);
+      progress.fallbacks += 1;
+      if (changed.length > 0) await this.#sendAll();
     }
-    for (const { id, detail } of this.#failed) forget(knowledge, id, { kind: 'unrepeatable', detail });
-  }
-
-  /** The requests that have worked under none of their names. */
-  get #failed(): { readonly id: string; readonly detail: string }[] {
-    const subjects = [...this.#subjects];
-    const working = subjects.flatMap(([name, { id }]) => (this.#working.has(name) ? id : []));
-    return subjects.flatMap(([name, { id }]) => {
-      const detail = this.#failures.get(name);
-      return detail === undefined || working.includes(id) ? [] : { id, detail };
-    });
+    endRehearsal(knowledge);
   }
 
   async #sendAll(): Promise<void> {
-    const workload = workloadOf({ ...this.#knowledge, requests: this.#requests }, {}, {});
+    const workload = workloadOf({ ...this.#knowledge, requests: this.#progress.requests }, {}, {});
     this.#subjects = workload.subjects;
     await this.#stage.withSystem(workload, (system) =>
       new Lab(system, seed)
@@ -121,10 +128,14 @@ export class Rehearsal {
   async #survey(system: TestedSystem, lab: Lab): Promise<void> {
     const { requests } = system.support;
     const search = new PreconditionSearch(
-      { requests, profiles: this.#working, refusalOf: (name) => refusalIn(lab.lastFootprintOf(name)) },
+      {
+        requests,
+        profiles: this.#progress.working,
+        refusalOf: (name) => refusalIn(lab.lastFootprintOf(name)),
+      },
       new Moves(requests, system.scenario.workload.clients),
     );
-    const open = [...this.#requests.values()]
+    const open = [...this.#progress.requests.values()]
       .filter((request) => !isBrokenWrite(request))
       .flatMap((request) => requests.filter(({ name }) => this.#subjects.get(name) === request))
       .flatMap((last) =>
@@ -133,15 +144,25 @@ export class Rehearsal {
           last,
         })),
       );
-    for (let count = -1; count < this.#working.size; ) {
-      count = this.#working.size;
+    for (let count = -1; count < this.#progress.working.size; ) {
+      count = this.#progress.working.size;
       for (const { listed, last } of open) {
-        if (this.#working.has(listed.name)) continue;
+        if (this.#progress.working.has(listed.name)) continue;
         this.#stage.onRequest(this.#subjects.get(last.name)!.id);
         const failure = await this.#introduce(listed, search, lab);
-        if (failure !== undefined && !this.#failures.has(last.name)) this.#failures.set(last.name, failure);
+        this.#noteResult(this.#subjects.get(last.name)!, failure);
       }
     }
+  }
+
+  /** @param detail the answer to the request or to an earlier step of its flow, if that has failed */
+  #noteResult(request: LearntRequest, detail: string | undefined): void {
+    const { working, failures } = this.#progress;
+    if ([...this.#subjects].some(([name, subject]) => subject === request && working.has(name)))
+      failures.delete(request.id);
+    else if (detail !== undefined && !failures.has(request.id))
+      failures.set(request.id, { kind: 'unrepeatable', detail });
+    this.#progress.basis = basisOf(this.#knowledge);
   }
 
   /** Looks for a walk with which a request works. If none does, returns the answer to the first. */
@@ -152,19 +173,19 @@ export class Rehearsal {
     for (const walk of search.walksTo(listed, () => false)) {
       const name = JSON.stringify([listed.signature, walk]);
       if (walks.set(name, walk).size > walksMax) break;
-      if (this.#tried.has(name)) continue;
+      if (this.#progress.tried.has(name)) continue;
       const call = await this.#attempt(walk, lab, walks.size === 1);
       const isComplete = call?.captured?.includes(undefined) === false;
       if (call && hasWorked(call) && (isComplete || best === undefined)) best = { walk, call };
       if (best?.walk === walk && isComplete) break;
-      this.#tried.add(name);
+      this.#progress.tried.add(name);
       failure ??= answerTextOf(call);
       // No other walk gets past a limit that a fresh start has not lifted.
       if (call && isThrottled(call.operation) && walks.size === 1) break;
     }
     if (best === undefined) return failure;
     const { walk, call } = best;
-    this.#working.set(listed.name, {
+    this.#progress.working.set(listed.name, {
       hasEffect: !listed.isRead,
       situations: [{ walk, changed: changedBy(call.footprint) }],
     });
@@ -185,7 +206,7 @@ export class Rehearsal {
     const isLimited = [...seen.earlier, call].some(({ operation }) => isThrottled(operation));
     const isRemembered = (other: Call) =>
       !hasWorked(other) && !other.isUnsent && other.footprint.length === 0;
-    this.isThrottled ||= isLimited;
+    this.#progress.isThrottled ||= isLimited;
     if (isFresh || !(isLimited || seen.earlier.some(isRemembered) || (isFirst && isRemembered(call))))
       return call;
     lab.noteLastingEffects();

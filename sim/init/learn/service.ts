@@ -20,7 +20,7 @@ import { missedAmong, usualDatabases } from '../reading/environment.ts';
 import { programsOf, type ServiceProject } from '../reading/project.ts';
 import { migrationsIn } from '../stack/schemas.ts';
 import { coverageOf, type RouteCoverage, testsWrite } from './coverage.ts';
-import { forget, noKnowledge, type ServiceKnowledge } from './knowledge.ts';
+import { endRehearsal, forget, noKnowledge, type ServiceKnowledge } from './knowledge.ts';
 import type { Say } from './recording/command.ts';
 import { isTracked, projectOf } from './recording/programs.ts';
 import { record } from './recording/record.ts';
@@ -165,6 +165,7 @@ export async function learnService(
   if (!trial.isLate) dropUnfinished(files);
   else if (trial.knowledge !== undefined) await saveUnfinished(files, trial.knowledge);
   const { knowledge = noKnowledge() } = trial;
+  endRehearsal(knowledge);
   const flows = flowsIn(written);
   const changed = changedRequests(files.written, earlier);
   const workload = workloadOf(knowledge, flows, changed);

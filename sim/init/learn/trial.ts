@@ -126,8 +126,8 @@ export class ServiceTrial {
   /** Why the last run was abandoned. */
   #interruption: Interrupted['reason'] | undefined;
   #isSigningIn = false;
-  /** The real time of the last checkpoint, and how many routes worked then. */
-  #checkpoint = { atMs: 0, working: 0 };
+  /** The real time of the last checkpoint, and how many routes worked and how many requests had failed in the rehearsal then. */
+  #checkpoint = { atMs: 0, working: 0, failed: 0 };
 
   constructor(loaded: Loaded, plan: TrialPlan, host: TrialHost) {
     this.#loaded = loaded;
@@ -392,11 +392,13 @@ export class ServiceTrial {
   }
 
   #turnTo(requestId: string, activity: 'trying' | 'repeating'): void {
-    const { requests, routes } = this.#plan.knowledge;
+    const { requests, routes, rehearsal } = this.#plan.knowledge;
     const working = new Set([...requests.keys()].map((id) => id.split(' #')[0])).size;
     const nowMs = unguarded(() => Date.now());
-    const isDue = working !== this.#checkpoint.working || nowMs >= this.#checkpoint.atMs + checkpointEveryMs;
-    if (isDue) this.#checkpoint = { atMs: nowMs, working };
+    const [failed, last] = [rehearsal?.failures.size ?? 0, this.#checkpoint];
+    const isDue =
+      working !== last.working || failed !== last.failed || nowMs >= last.atMs + checkpointEveryMs;
+    if (isDue) this.#checkpoint = { atMs: nowMs, working, failed };
     this.#route = requestId;
     unguarded(() =>
       this.#host.onProgress({

@@ -8,7 +8,7 @@ import { unwritable } from '../../platform/usage-error.ts';
 import { textIn } from '../../programs/commands/files.ts';
 import { maskedExcept } from '../../programs/secrets/secrets.ts';
 import { writeWithFolder } from '../../sandbox/modules/whole-file.ts';
-import type { ServiceKnowledge } from './knowledge.ts';
+import type { Obstacle, ServiceKnowledge } from './knowledge.ts';
 import { sourceText } from './recording/vocabulary.ts';
 import type { ScenarioFiles } from './scenario/files.ts';
 
@@ -26,14 +26,18 @@ const fingerprintOf = ({ written }: Scenario, data: string): string =>
     .update(JSON.stringify([version(), process.version, written, sourceText('.', isInput), data]))
     .digest('hex');
 
+const withoutDetails = (obstacles: ReadonlyMap<string, Obstacle>): Map<string, Obstacle> =>
+  new Map([...obstacles].map(([title, { kind }]) => [title, { kind }]));
+
 /** What the service has said may be private, and is left out. If the rest has a secret from an env file, nothing is kept. */
 export async function saveUnfinished(scenario: Scenario, knowledge: ServiceKnowledge): Promise<void> {
-  const { signIn, obstacles, bugs } = knowledge;
+  const { signIn, obstacles, bugs, rehearsal } = knowledge;
   if (signIn === undefined || signIn.isUnrepeatable) return dropUnfinished(scenario);
   const bytes = serialize({
     ...knowledge,
     signIn: { ...signIn, refusals: [] },
-    obstacles: new Map([...obstacles].map(([title, { kind }]) => [title, { kind }])),
+    obstacles: withoutDetails(obstacles),
+    rehearsal: rehearsal && { ...rehearsal, failures: withoutDetails(rehearsal.failures) },
     bugs: new Map([...bugs].map(([title, bug]) => [title, { ...bug, detail: undefined }])),
   } satisfies ServiceKnowledge);
   const sent = JSON.stringify([
@@ -41,6 +45,11 @@ export async function saveUnfinished(scenario: Scenario, knowledge: ServiceKnowl
       ({ step, fields }) => [step, fields],
     ),
     [...knowledge.pools],
+    rehearsal && [
+      [...rehearsal.requests.values()].map(({ step, fields }) => [step, fields]),
+      [...rehearsal.working],
+      [...rehearsal.tried],
+    ],
     [...bugs.values()].map(({ what, line }) => [what, line]),
   ]);
   if (maskedExcept(sent, JSON.stringify(scenario.written)) !== sent) return dropUnfinished(scenario);

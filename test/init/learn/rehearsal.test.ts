@@ -1,19 +1,27 @@
 /** What `skerry init` keeps is what the race finder can run. */
 
-import { expect, test } from 'vitest';
-import { noKnowledge, unobserved } from '../../../sim/init/learn/knowledge.ts';
+import { describe, expect, test } from 'vitest';
+import { endRehearsal, noKnowledge, unobserved } from '../../../sim/init/learn/knowledge.ts';
 import { Rehearsal } from '../../../sim/init/learn/rehearsal.ts';
 import { increment, type Process, read } from '../../web/races/memory/steps.ts';
 import { systemOf } from '../../web/races/memory/sweep.ts';
 import { routeNamed } from './fake-service.ts';
 
 /** Each handler is taken to have worked during learning. `post-cart` stands for `POST /cart`. */
-async function rehearsed(handlers: Process['handlers']) {
+function knowledgeOf(handlers: Process['handlers']) {
   const knowledge = noKnowledge();
   for (const id of Object.keys(handlers).map((name) => name.replace('post-', 'POST /')))
     knowledge.requests.set(id, { id, route: routeNamed(id), step: { request: id }, ...unobserved() });
+  return knowledge;
+}
+
+async function rehearsed(
+  handlers: Process['handlers'],
+  knowledge = knowledgeOf(handlers),
+  onRequest = (_id: string) => {},
+) {
   await new Rehearsal(knowledge, {
-    onRequest() {},
+    onRequest,
     withSystem: ({ requests }, task) =>
       task(
         systemOf(() => ({ handlers }), {
@@ -47,4 +55,37 @@ test('a request that has relied on a leftover is put after the write that change
     },
   });
   expect(requests.get('POST /order')?.after).toBe('POST /cart');
+});
+
+describe('an interrupted rehearsal', () => {
+  const handlers = { 'post-cart': adding('db/cart'), 'post-luck': () => 409, 'post-note': adding('db/note') };
+
+  async function checkpointBeforeNote() {
+    const knowledge = knowledgeOf(handlers);
+    let checkpoint = knowledge;
+    await rehearsed(handlers, knowledge, (id) => {
+      if (id === 'POST /note') checkpoint = structuredClone(knowledge);
+    });
+    return checkpoint;
+  }
+
+  test('leaves out what has failed so far, and keeps what it has not reached', async () => {
+    const knowledge = await checkpointBeforeNote();
+    endRehearsal(knowledge);
+    expect([...knowledge.requests.keys()]).toEqual(['POST /cart', 'POST /note']);
+  });
+
+  test.each([
+    ['goes on where it was', () => {}, 'POST /luck'],
+    [
+      'starts over if a request has changed',
+      (step: object) => Object.assign(step, { json: {} }),
+      'POST /cart',
+    ],
+  ])('%s', async (_, change, first) => {
+    const [knowledge, ids] = [await checkpointBeforeNote(), [] as string[]];
+    change(knowledge.requests.get('POST /cart')!.step);
+    await rehearsed(handlers, knowledge, (id) => ids.push(id));
+    expect([ids[0], [...knowledge.requests.keys()]]).toEqual([first, ['POST /cart', 'POST /note']]);
+  });
 });
