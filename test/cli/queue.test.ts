@@ -1,9 +1,15 @@
 /** `skerry run --queue` and `skerry cluster work`, with a real Redis. */
 import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
+import { once } from 'node:events';
 import { readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { afterAll, assert, beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest';
+import { loadScenario } from '../../sim/sweep/load/load.ts';
+import type { JobResult } from '../../sim/sweep/runner/job-data.ts';
+import { QueueRunner } from '../../sim/sweep/runner/queue/sender.ts';
+import { workForQueue } from '../../sim/sweep/runner/queue/worker.ts';
+import { WorkerPool } from '../../sim/sweep/runner/worker-pool.ts';
 import { freePorts } from '../contract/node.ts';
 import { isRelease } from '../release.ts';
 import { readOnlyStore, scenario, workplace } from './skerry.ts';
@@ -92,6 +98,32 @@ describe.skipIf(!hasRedis)('a queue (skipped without redis-server)', { timeout: 
     await start([...command, 'json:races-alone.json']).ended;
     expect(code).toBe(1);
     expect(reportIn('races.json')).toEqual(reportIn('races-alone.json'));
+  });
+
+  test('an interrupted sweep gets the partial result of its worker', async () => {
+    write('stopped.yaml', scenario('raft'));
+    const loading = await loadScenario(join(folder, 'stopped.yaml'));
+    assert(loading.ok);
+    const [interruption, closing] = [new AbortController(), new AbortController()];
+    const partial = { outcome: { seed: '1', isCutShort: true } } as JobResult;
+    const run = vi.spyOn(WorkerPool.prototype, 'run').mockImplementation(async (_, { signal, onStopped }) => {
+      interruption.abort();
+      await once(signal!, 'abort');
+      onStopped!(partial);
+      return 'aborted';
+    });
+    const working = workForQueue(url, { jobs: 1, signal: closing.signal, onTask() {} });
+    const runner = await QueueRunner.open(url, () => {});
+    onTestFinished(async () => {
+      run.mockRestore();
+      runner.close();
+      closing.abort();
+      await working;
+    });
+    const [onResult, onStopped] = [vi.fn(), vi.fn()];
+    const batch = { jobs: [{ seed: '1' }], workers: 1, signal: interruption.signal, onResult, onStopped };
+    expect(await runner.run(loading.loaded, batch)).toBe('aborted');
+    expect([onResult.mock.calls, onStopped.mock.calls]).toEqual([[], [[partial]]]);
   });
 
   /** About 3,000 seeds. */

@@ -94,7 +94,7 @@ const parcelJobsMax = 32;
 /** How long an aborted batch waits for the two parcels of each worker. */
 const idleWaitMs = 6 * parcelMs;
 /** How long it waits for a job that was asked to stop. Loading a large program is a single event, which cannot be interrupted. */
-const stopWaitMs = 15_000;
+export const stopWaitMs = 15_000;
 
 interface Member {
   readonly worker: Worker;

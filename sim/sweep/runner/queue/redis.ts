@@ -12,6 +12,11 @@ export const answerQueue = (sweep: string): string => `skerry-answers-${sweep}`;
 /** Exists while the command that needs the answers is running. */
 export const aliveKey = (sweep: string): string => `skerry:alive:${sweep}`;
 
+/** Exists once the command is ending. Workers then answer with what they have so far. */
+export const stopKey = (sweep: string): string => `skerry:stop:${sweep}`;
+/** How often a busy worker looks for that key. */
+export const stopCheckMs = 250;
+
 /** Some jobs of a sweep. */
 export interface QueuedTask {
   /** Unique for each scenario and command. */
@@ -31,7 +36,12 @@ export interface QueuedTask {
 }
 
 export type BatchAnswer = { readonly first: number } & (
-  | { readonly results: readonly JobResult[] }
+  | {
+      /** Those of the first jobs, or of all unless the sweep was stopped. */
+      readonly results: readonly JobResult[];
+      /** See `Batch.onStopped`. */
+      readonly stopped: readonly JobResult[];
+    }
   /** The jobs could not be performed. */
   | { readonly error: ErrorData }
 );

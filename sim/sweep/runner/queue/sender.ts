@@ -1,9 +1,11 @@
 /** Runs the jobs of a sweep on other machines: BullMQ distributes them, and keeps them until they are answered. */
 
 import { randomUUID } from 'node:crypto';
+import { setTimeout as sleep } from 'node:timers/promises';
 import type { Queue } from 'bullmq';
 import { version } from '../../../platform/installation.ts';
 import { relativePath } from '../../../platform/paths.ts';
+import { stopWaitMs } from '../../../sandbox/threads/workers.ts';
 import type { Loaded } from '../../load/load.ts';
 import type { JobBatch, JobRunner } from '../worker-pool.ts';
 import {
@@ -15,6 +17,8 @@ import {
   type QueuedTask,
   type RedisAccess,
   silenced,
+  stopCheckMs,
+  stopKey,
   taskQueue,
 } from './redis.ts';
 
@@ -66,6 +70,7 @@ export class QueueRunner implements JobRunner {
           try {
             if ('error' in data) throw Object.assign(new Error(data.error.message), data.error);
             for (const [place, result] of data.results.entries()) batch.onResult(data.first + place, result);
+            for (const result of data.stopped) batch.onStopped?.(result);
           } catch (error) {
             end(error);
           }
@@ -87,7 +92,9 @@ export class QueueRunner implements JobRunner {
     try {
       await beat();
       await ended;
-      return signal?.aborted && unanswered.size > 0 ? 'aborted' : 'finished';
+      if (unanswered.size === 0) return 'finished';
+      if (batch.onStopped && isReachable(connection)) await this.#stopWorkers(queue, sweep, unanswered);
+      return 'aborted';
     } finally {
       clearInterval(heart);
       signal?.removeEventListener('abort', abort);
@@ -100,6 +107,24 @@ export class QueueRunner implements JobRunner {
         await Promise.all([leftovers.close(), queue.close()]);
       }
     }
+  }
+
+  /**
+   * Waits for the partial results of the tasks that are under way, for about as long as local workers would get.
+   * @param unanswered loses each task when its answer arrives
+   */
+  async #stopWorkers(
+    queue: Queue<QueuedTask>,
+    sweep: string,
+    unanswered: ReadonlyMap<number, QueuedTask>,
+  ): Promise<void> {
+    const active = (await queue.getActive()).flatMap((entry) =>
+      entry?.data.sweep === sweep ? entry.data.first : [],
+    );
+    await this.#redis.connection.set(stopKey(sweep), 'yes', 'EX', aliveS);
+    if ((await queue.getWorkersCount()) === 0) return;
+    const untilMs = performance.now() + stopCheckMs + stopWaitMs;
+    while (active.some((first) => unanswered.has(first)) && performance.now() < untilMs) await sleep(10);
   }
 
   close(): void {

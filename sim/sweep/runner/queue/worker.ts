@@ -15,6 +15,8 @@ import {
   openRedis,
   type QueuedTask,
   silenced,
+  stopCheckMs,
+  stopKey,
   taskQueue,
 } from './redis.ts';
 
@@ -67,7 +69,14 @@ export async function workForQueue(
     }
     options.onTask(task);
     const pool = idle.pop()!;
-    const answer = await resultsOf(task, program, pool).finally(() => idle.push(pool));
+    const ending = new AbortController();
+    const checkStop = async () =>
+      (await connection.exists(stopKey(task.sweep)).catch(() => 0)) === 1 && ending.abort();
+    await checkStop();
+    const checks = setInterval(() => isReachable(connection) && checkStop(), stopCheckMs);
+    const answer = await resultsOf(task, program, pool, ending.signal);
+    clearInterval(checks);
+    idle.push(pool);
     if (!(await isNeeded())) return;
     const queue = getOrCreate(answers, task.sweep, () =>
       silenced(new bullmq.Queue<BatchAnswer>(answerQueue(task.sweep), { connection })),
@@ -114,8 +123,10 @@ async function resultsOf(
   { first, jobs, watchdogMs }: QueuedTask,
   loaded: Loaded,
   pool: WorkerPool,
+  signal: AbortSignal,
 ): Promise<BatchAnswer> {
   const results: JobResult[] = [];
+  const stopped: JobResult[] = [];
   try {
     await pool.run(loaded, {
       jobs,
@@ -123,9 +134,11 @@ async function resultsOf(
       onResult: (place, result) => {
         results[place] = result;
       },
+      onStopped: (result) => stopped.push(result),
+      signal,
       watchdogMs,
     });
-    return { first, results };
+    return { first, results, stopped };
   } catch (error) {
     return { first, error: errorAsData(error) };
   }
