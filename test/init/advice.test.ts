@@ -50,7 +50,11 @@ test('a budget that has ended before the first request is to be raised, and not 
 
 test('an administrator is only mentioned if a request is sent as one', () => {
   const adminHeaders = { authorization: 'Bearer {admin_token}' };
-  const signIn = { ...writtenSignIn({}, {}), account: 'own', adminHeaders } as const;
+  const signIn = {
+    ...writtenSignIn({}, {}),
+    account: 'own',
+    admin: { headers: adminHeaders, steps: [] },
+  } as const;
   const textWith = (headers: Record<string, string>) =>
     accountLines(signIn, [{ step: { request: 'PUT /stock', headers } }]).join();
   expect(textWith(adminHeaders)).toContain('administrator');

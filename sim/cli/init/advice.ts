@@ -1,7 +1,9 @@
 /** Advice that would mislead unless the facts bear it out. */
+
 import type { Problem } from '../../engine/scenario/problem.ts';
 import { isAboutStep } from '../../init/draft/choose-migrations.ts';
-import type { LearntRequest } from '../../init/learn/knowledge.ts';
+import type { RouteCoverage } from '../../init/learn/coverage.ts';
+import type { LearntRequest, SignIn } from '../../init/learn/knowledge.ts';
 import type { Database } from '../../init/reading/environment.ts';
 import { guesses } from '../../web/guesses.ts';
 import { type ServiceRoute, titleOf } from '../../web/routes/route.ts';
@@ -56,3 +58,14 @@ export const budgetAdvice = (learnt: number): string =>
   learnt > 0
     ? 'run skerry init again to go on, or raise --budget'
     : 'raise --budget, which was too small to learn a first request';
+
+/** What to do about routes that a user with another role might have opened. */
+export const sqliteRoleAdvice = (
+  signIn: SignIn | undefined,
+  { leftOut }: Pick<RouteCoverage, 'leftOut'>,
+): string[] =>
+  signIn?.sqliteRole && signIn.account === 'own' && leftOut.some(({ kind }) => kind === 'refused')
+    ? [
+        `the denied routes may need another value in ${signIn.sqliteRole}, but skerry only sets roles in Postgres. Seed such a user in SQLite, put ADMIN_EMAIL and ADMIN_PASSWORD under "env", and run skerry init again`,
+      ]
+    : [];

@@ -24,7 +24,13 @@ import { guesses } from '../../web/guesses.ts';
 import { asRequest, asWritten } from '../../web/http/requests/local-steps.ts';
 import { isWrite, titleOf } from '../../web/routes/route.ts';
 import type { Terminal } from '../terminal/terminal.ts';
-import { budgetAdvice, isEmptyUpdate, rateLimitAdvice, shellScriptAdvice } from './advice.ts';
+import {
+  budgetAdvice,
+  isEmptyUpdate,
+  rateLimitAdvice,
+  shellScriptAdvice,
+  sqliteRoleAdvice,
+} from './advice.ts';
 import { companionLines, missingHostLines } from './other-services.ts';
 
 /** About this many left-out routes are shown with their responses. */
@@ -62,6 +68,7 @@ export function summaryOf(
     ) ?? [];
   const gaps = [
     ...shellScriptAdvice(project?.databases ?? []),
+    ...sqliteRoleAdvice(knowledge?.signIn, coverage),
     ...(worker
       ? [
           `the script "${worker}" is not started. To test its jobs, add a machine with "run: npm run ${worker}"`,
@@ -174,7 +181,7 @@ export function accountLines(
   requests: readonly Pick<LearntRequest, 'step'>[],
 ): string[] {
   if (signIn === undefined || signIn.isUnrepeatable) return [];
-  const { account, setup, login, adminHeaders, guarded } = signIn;
+  const { account, setup, login, admin, guarded } = signIn;
   const titles = (steps: readonly LearntRequest[]) =>
     steps.flatMap(({ route }) => (isWrite(route) ? titleOf(route) : [])).join(', then ');
   const { secret, by } = Object.assign({}, ...login.map(({ step }) => asWritten(step)));
@@ -184,7 +191,7 @@ export function accountLines(
       signer
         ? `each client ${[signer, titles(login)].filter(Boolean).join(', then sends ')}`
         : `each client signs up: ${titles(login)}`,
-      ...(adminHeaders && requests.some(({ step }) => isSentWith(adminHeaders, step))
+      ...(admin && requests.some(({ step }) => isSentWith(admin.headers, step))
         ? ['an administrator sends the requests that ordinary users are not allowed to send']
         : []),
     ];

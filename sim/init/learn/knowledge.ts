@@ -73,12 +73,14 @@ export interface SignIn {
   headers: HeaderTemplates;
   /** The pools of values that the user's own steps may need. */
   variables?: Readonly<Record<string, unknown>>;
-  /** The headers for requests that only an administrator may make. */
-  adminHeaders?: HeaderTemplates;
+  /** The sender of requests that only an administrator may make. */
+  admin?: OtherAccount;
   /** The headers for requests that must come from a second user, the guest. */
   guestHeaders?: HeaderTemplates;
   /** The users whose roles were set in the database. Undefined until a route has been refused to all others. */
   roles?: readonly RoleAccount[];
+  /** The column that would have been set for such users, had it not been in SQLite: `users.role`. */
+  sqliteRole?: string | undefined;
   /** The last steps of `setup` or `login`, which start a new session for the same account. */
   renewal: LearntRequest[];
   /** A request that is refused without a session. */
@@ -93,12 +95,17 @@ export interface SignIn {
   readonly refusals: string[];
 }
 
-/** A user with another role. Its steps are a part of `setup`, and only get into the scenario if a request has its headers. */
-export interface RoleAccount {
-  /** As SQL: `"role" = 'admin'`. */
-  readonly assignment: string;
+/** A user as whom any client can act. */
+export interface OtherAccount {
+  /** The steps of `setup` that only get into the scenario if a request has these headers. */
   readonly steps: readonly LearntRequest[];
   readonly headers: HeaderTemplates;
+}
+
+/** A user with another role. */
+export interface RoleAccount extends OtherAccount {
+  /** As SQL: `"role" = 'admin'`. */
+  readonly assignment: string;
 }
 
 /** A route that has not worked yet, with the request that has got furthest. */

@@ -45,7 +45,7 @@ import { isRequestTo, routeOf, withSourceVariables } from './scenario/workload.t
 import { learntFrom, withCapture } from './sign-in/entry.ts';
 import { SessionGate, tokensIn } from './sign-in/gate.ts';
 import { fetchMail } from './sign-in/mail.ts';
-import { addRoleAccounts } from './sign-in/roles.ts';
+import { addRoleAccounts, sqliteRoleIn } from './sign-in/roles.ts';
 
 /** Requests that the learner has not found by itself. */
 export interface GivenRequests {
@@ -341,10 +341,11 @@ export class Learner {
     );
     if (refresh && guesses.refresh.test(routeWords(route)))
       yield { authorization: `Bearer {${refresh.variable}}` };
-    if (signIn.adminHeaders) yield signIn.adminHeaders;
+    if (signIn.admin) yield signIn.admin.headers;
     // Such a route answers a wrong password or code with 401.
     if (refusal.response?.status !== 403 && guesses.aboutSessions.test(routeWords(route))) return;
     signIn.roles ??= await addRoleAccounts(session);
+    signIn.sqliteRole = sqliteRoleIn(session.probe.columns);
     yield* signIn.roles.map(({ headers }) => headers);
   }
 

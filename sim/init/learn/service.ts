@@ -168,7 +168,7 @@ export async function learnService(
   endRehearsal(knowledge);
   const flows = flowsIn(written);
   const changed = changedRequests(files.written, earlier);
-  const workload = workloadOf(knowledge, flows, changed);
+  const workload = workloadOf(knowledge, flows, changed, written);
   const ofOwner = [...Object.values(flows), ...Object.values(changed).map(({ steps }) => steps)].flat();
   const learnt = Object.entries(workload.requests).flatMap(([name, steps]) => (name in changed ? [] : steps));
   const coverage = coverageOf(knowledge, ofOwner, [...ofOwner, ...learnt]);

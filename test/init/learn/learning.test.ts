@@ -17,6 +17,10 @@ const serverOf = (routes: string) => `import express from 'express';
   ${routes}
   app.listen(3000);`;
 
+const rolesSchema = `create type role as enum ('buyer', 'clerk', 'admin');
+  create table users (email text, role role not null default 'buyer');
+  create table delivery (units int);`;
+
 function service(name: string, routes: string, files: Readonly<Record<string, string>> = {}) {
   const all = { 'package.json': '{ "type": "module" }', 'server.js': serverOf(routes), ...files };
   for (const [file, text] of Object.entries(all)) write(join(name, file), text);
@@ -341,7 +345,7 @@ workload: { requests: { post-likes: null } }
   });
 
   test('reuses the names that clients choose, fills nested forms, and gets past a route that hangs', async () => {
-    const { out, workload } = await service(
+    const { out, error, workload } = await service(
       'store',
       `const values = new Map();
       app.use(express.urlencoded({ extended: true }));
@@ -350,6 +354,8 @@ workload: { requests: { post-likes: null } }
       app.post('/spin', () => { for (;;); });`,
     ).init();
     expect(out).toContain('POST /spin → it is stuck in an infinite loop');
+    // The worker that takes over goes on from what the lost one had learnt.
+    expect(error.match(/GET \S+favicon/g)).toHaveLength(1);
     expect(workload.requests, out).toEqual({
       'put-kv': { request: 'PUT /kv/key-a', form: { 'entry[text]': 'text-{key}' } },
       'get-kv': 'GET /kv/key-a',
@@ -433,11 +439,7 @@ workload: { requests: { post-likes: null } }
       app.use((req, res, next) => (req.user = sessions[req.get('authorization')?.split('-')[1] - 1])?.end > Date.now() ? next() : res.sendStatus(401));
       app.get('/me', ({ user }, res) => res.json({ email: user.email }));
       app.post('/deliveries', async ({ user }, res) => user.role === 'clerk' ? res.json(await row('insert into delivery values (1) returning *')) : res.sendStatus(403));`,
-        {
-          'schema.sql': `create type role as enum ('buyer', 'clerk', 'admin');
-        create table users (email text, role role not null default 'buyer');
-        create table delivery (units int);`,
-        },
+        { 'schema.sql': rolesSchema },
       );
       const { out, error, workload } = await init();
       expect(workload.leftOut?.['access was denied'], out + error).toBeUndefined();
@@ -448,6 +450,31 @@ workload: { requests: { post-likes: null } }
       expect(ran.code, ran.out + ran.error).toBe(0);
     },
   );
+
+  test.skipIf(!hasServers)('sets a role for a user whose session is in a cookie', async () => {
+    const { out, error, workload } = await service(
+      'cookie-roles',
+      `import pg from 'pg';
+      import session from 'express-session';
+      const db = new pg.Pool({ connectionString: process.env.DATABASE_URL });
+      const row = async (sql, ...values) => (await db.query(sql, values)).rows[0];
+      app.use(express.json(), session({ secret: 's', resave: false, saveUninitialized: false }));
+      app.post('/register', async ({ body }, res) => body.email && body.password ? res.json(await row('insert into users values ($1) returning email', body.email)) : res.sendStatus(400));
+      app.post('/login', async ({ body, session }, res) => {
+        const user = body.password && (await row('select * from users where email = $1', body.email));
+        user ? res.json(session.user = user) : res.sendStatus(401);
+      });
+      app.use(({ session }, res, next) => session.user ? next() : res.sendStatus(401));
+      app.get('/me', ({ session }, res) => res.json(session.user));
+      for (const [path, role] of [['/deliveries', 'clerk'], ['/audits', 'admin']])
+        app.post(path, async ({ session }, res) => session.user.role === role ? res.json(await row('insert into delivery values (1) returning *')) : res.sendStatus(403));`,
+      { 'schema.sql': rolesSchema },
+    ).init();
+    expect(workload.requests, out + error).toMatchObject({
+      'post-deliveries': { headers: { cookie: 'connect.sid={clerk_cookie}' } },
+      'post-audits': { headers: { cookie: 'connect.sid={admin_cookie}' } },
+    });
+  });
 });
 
 test('a password from .env is not used, even if the service prints it', () => {

@@ -1,7 +1,10 @@
 /** How the learner gets past what a service puts in its way. */
 
 import { expect, test } from 'vitest';
+import { sqliteRoleAdvice } from '../../../sim/cli/init/advice.ts';
+import { coverageOf } from '../../../sim/init/learn/coverage.ts';
 import { Learner } from '../../../sim/init/learn/learner.ts';
+import type { Column } from '../../../sim/init/learn/requests/tables.ts';
 import { workloadOf } from '../../../sim/init/learn/scenario/workload.ts';
 import { type FakeHandler, type FakeHandlers, learnt, sessionWith } from './fake-service.ts';
 
@@ -199,4 +202,37 @@ test('a request gets the ids of a thing and of its part, which only an optional 
   });
   expect(flows['post-trips-with-stops']![0]!.capture).toEqual({ trip_id: '$.id', stop_id: '$.stops[*].id' });
   expect(flows['post-bookings']).toMatchObject([{ json: { tripId: '{trip_id}', pickupId: '{stop_id}' } }]);
+});
+
+const withAccounts = (restock: FakeHandler): FakeHandlers => ({
+  'POST /register': ({ body }) => (body.email && body.password ? 201 : 400),
+  'POST /login': ({ body }) => (body.email && body.password ? { token: `session/${body.email}` } : 400),
+  'GET /me': ({ headers }) => (headers.authorization?.includes('session/') ? {} : 401),
+  'PUT /stock': restock,
+});
+
+test('an administrator only logs in if a request is sent as one', async () => {
+  const knowledge = await learnt(
+    withAccounts(() => 204),
+    { env: { ADMIN_EMAIL: 'boss@example.com' } },
+  );
+  const audit = { request: 'GET /audit', headers: { authorization: 'Bearer {admin_token}' } };
+  expect(workloadOf(knowledge, {}, {}).setup).toEqual([]);
+  expect(workloadOf(knowledge, { audit: [audit] }, {}).setup).toHaveLength(1);
+  expect(workloadOf(knowledge, {}, {}, { observe: [audit] }).setup).toHaveLength(1);
+});
+
+test.each([
+  [403, [expect.stringContaining('users.role')]],
+  [204, []],
+])('a role in SQLite is only pointed out if a route is denied (%i)', async (status, advice) => {
+  const role: Column = {
+    ...{ store: 'sqlite', table: 'users', relation: 'users', name: 'role', type: 'text' },
+    ...{ isRequired: false, references: null, options: [], samples: [], values: [] },
+  };
+  const knowledge = await learnt(
+    withAccounts(() => status),
+    { columns: [role] },
+  );
+  expect(sqliteRoleAdvice(knowledge.signIn, coverageOf(knowledge, []))).toEqual(advice);
 });

@@ -238,8 +238,8 @@ export class TrialSession {
 }
 
 /** The headers with which a client acts as each user of the set-up. */
-const otherUsersOf = ({ adminHeaders, guestHeaders, roles = [] }: SignIn): HeaderTemplates[] =>
-  [adminHeaders ?? [], guestHeaders ?? [], roles.map(({ headers }) => headers)].flat();
+const otherUsersOf = ({ admin, guestHeaders, roles = [] }: SignIn): HeaderTemplates[] =>
+  [admin?.headers ?? [], guestHeaders ?? [], roles.map(({ headers }) => headers)].flat();
 
 /** Whether a step is sent as the user who has these headers. */
 export const isSentWith = (headers: HeaderTemplates, step: FullStep): boolean =>

@@ -9,7 +9,7 @@ import { isWrite, type ServiceRoute } from '../../../web/routes/route.ts';
 import type {
   HeaderTemplates,
   LearntRequest,
-  RoleAccount,
+  OtherAccount,
   RouteFeature,
   ServiceKnowledge,
   ValueSource,
@@ -101,8 +101,8 @@ export function neededRequests({ requests, sources }: ServiceKnowledge, wanted: 
   };
 }
 
-/** Whether one of some steps is sent as a user with another role. */
-export const isUsedBy = ({ headers }: RoleAccount, steps: unknown): boolean =>
+/** Whether one of some steps is sent as this user. */
+export const isUsedBy = ({ headers }: OtherAccount, steps: unknown): boolean =>
   variablesIn(steps).some((name) => variablesIn(headers).includes(name));
 
 /** `post-show-seats` for `POST /api/shows/{id}/seats`. */
@@ -127,15 +127,19 @@ function covers(step: FullStep, { route, feature, plainStep, fields }: LearntReq
   return !plainStep || fields.every(({ path }) => path[0] === 'parameters' || sends({ path }));
 }
 
-/** @param written the flows that the user has added or changed, by their names. They take the place of those for the same routes */
+/**
+ * @param written the flows that the user has added or changed, by their names. They take the place of those for the same routes
+ * @param ownSettings the user's workload, whose other keys may need a user of the set-up as well
+ */
 export function workloadOf(
   knowledge: ServiceKnowledge,
   written: LearntWorkload['requests'],
   changed: ChangedRequests,
+  ownSettings: object = {},
 ): LearntWorkload {
   const writtenSteps = Object.values(written).flat();
   const wanted = variablesIn([writtenSteps, Object.values(changed).flatMap(({ steps }) => steps)]);
-  const { setup = [], login = [], renewal = [], roles = [], headers = {} } = knowledge.signIn ?? {};
+  const { setup = [], login = [], renewal = [], admin, roles = [], headers = {} } = knowledge.signIn ?? {};
   const { requests, sources } = neededRequests(knowledge, wanted);
   const names = new Map<string, string>();
   for (const source of sources) names.set(source.variable, freeName(nameOf(source), names.values()));
@@ -214,8 +218,10 @@ export function workloadOf(
   const hasGuest = JSON.stringify([flows, written]).includes('guest');
   const used = variablesIn([named, written]);
   const isNeeded = (request: LearntRequest) => {
-    const role = roles.find(({ steps }) => steps.includes(request));
-    return role ? isUsedBy(role, [named, written]) : hasGuest || !request.isAuxiliary;
+    const account = [admin, ...roles].find((other) => other?.steps.includes(request));
+    return account
+      ? isUsedBy(account, [named, written, changed, ownSettings])
+      : hasGuest || !request.isAuxiliary;
   };
   return {
     subjects,

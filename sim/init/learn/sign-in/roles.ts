@@ -31,6 +31,17 @@ export function rolesIn(column: Column, columns: readonly Column[]): string[] {
   return [...new Set([adminValue(column) ?? [], others].flat())];
 }
 
+/** A column of roles that cannot be set, since the step `sql` only reaches Postgres. */
+export function sqliteRoleIn(columns: readonly Column[]): string | undefined {
+  const found = columns.find(
+    ({ store, table, name }) =>
+      store === 'sqlite' &&
+      guesses.users.test(table) &&
+      (guesses.role.test(name) || guesses.admin.test(name)),
+  );
+  return found && `${found.table}.${found.name}`;
+}
+
 /** Signs up a user for each role, and adds the steps to the set-up. The role is set before the login, since a token may contain it. */
 export async function addRoleAccounts(session: TrialSession): Promise<RoleAccount[]> {
   const { signIn, probe } = session;
@@ -48,7 +59,7 @@ export async function addRoleAccounts(session: TrialSession): Promise<RoleAccoun
     variablesIn(value).includes('token'),
   );
   const others = new OtherUsers(session);
-  const names = ['guest', ...(signIn.adminHeaders ? ['admin'] : [])];
+  const names = ['guest', ...(signIn.admin ? ['admin'] : [])];
   const accounts: RoleAccount[] = [];
   const roles = columns.flatMap((column) =>
     rolesIn(column, probe.columns).map((value) => ({ column, value })),

@@ -83,12 +83,13 @@ export class SignInSearch {
     if (user !== undefined && guest !== undefined) {
       const login = (admin && (await others.send(admin.renewal))) ?? [];
       signIn.setup = [...signIn.setup.slice(0, signIn.setup.length - login.length), ...login];
-      if (admin ?? key)
-        signIn.adminHeaders = admin
-          ? others.headersOf('admin', signIn.setup, admin.credential.headers)
-          : key!.headers;
+      const headers = admin
+        ? others.headersOf('admin', signIn.setup, admin.credential.headers)
+        : key?.headers;
+      // The steps that create an administrator always stay, because the first client might otherwise become one.
+      if (headers) signIn.admin = { headers, steps: login };
       signIn.guestHeaders = others.headersOf('guest', guest, user.credential.headers);
-      others.addToSetUp(guest, signIn.adminHeaders);
+      others.addToSetUp(guest, headers);
       this.#addSources(guest, 'guest');
     }
     Object.assign(signIn, {
@@ -120,7 +121,10 @@ export class SignInSearch {
     }
     signIn.guarded = await this.#gate.opened({});
     if (signIn.login.length > 0 && tokenOf('admin') in session.values)
-      signIn.adminHeaders = replaced(signIn.headers, tokenOf('user'), `{${tokenOf('admin')}}`);
+      signIn.admin = {
+        headers: replaced(signIn.headers, tokenOf('user'), `{${tokenOf('admin')}}`),
+        steps: [],
+      };
     const steps = signIn.login.length > 0 ? signIn.login : signIn.setup;
     const at = steps.findLastIndex(({ route }) =>
       entrances.logIn.some((guess) => guess.test(routeWords(route))),
