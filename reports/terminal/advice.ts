@@ -45,7 +45,7 @@ export function adviceOn(
   if (reason.type === 'undelivered') return undeliveredAdvice(reason, sweep);
   if (reason.type === 'interrupted' && sweep.outcomes.some(({ isCutShort }) => isCutShort)) return undefined;
   if (reason.type === 'interrupted' && sweep.outcomes.map(({ seed }) => seed).join() === previewSeed)
-    return 'A preview cannot pass by itself. Run all seeds, with enough time for them.';
+    return 'The seed "preview" only tries the likeliest races, so it cannot pass by itself. Run all seeds, with enough time for them.';
   if (reason.type === 'never-judged')
     return reason.facts.map(({ type, about }) => `'${type}': ${about}`).join(' ');
   if (reason.type === 'untested-routes') return untestedAdvice(reason.routes, sweep);

@@ -4,7 +4,7 @@ import type { Explored, Nondeterminism, Outcome } from '../../sim/engine/index.t
 import { isMaelstromNode, protocolsOf } from '../../sim/engine/scenario/machines/spec.ts';
 import { neverDelivered } from '../../sim/engine/search/undelivered.ts';
 import { locationText } from '../../sim/engine/source-location.ts';
-import { raceCoveragesOf } from '../../sim/web/races/results.ts';
+import { previewSeed, raceCoveragesOf } from '../../sim/web/races/results.ts';
 import { compact, counted, duration, formatSeeds, grouped, moment, virtual } from '../numbers.ts';
 import { endStateParagraphs } from '../requests/end-states.ts';
 import {
@@ -163,15 +163,7 @@ function failed(result: Result, style: Style): string {
   const shown = findings.filter((finding) => finding.cause === undefined || isNew(result.scenario, finding));
   const blocks = shown.map((finding, index) => {
     const { seed } = finding.outcome;
-    const of = `of ${grouped(result.seedsAsked)}`;
-    // Say "one of" if the seed exceeds the count, as it may in a range or a shard that does not start at 1.
-    const all =
-      result.seedsAsked === 1 || !isCountKnown(result)
-        ? ''
-        : Number(seed) <= result.seedsAsked
-          ? ` ${of}`
-          : ` (one ${of})`;
-    const head = `${index === 0 ? '' : '\n'}${sign} ${name(result, style)}  ${palette.strong(`seed ${seed}`)}${all}`;
+    const head = `${index === 0 ? '' : '\n'}${sign} ${name(result, style)}  ${palette.strong(`seed ${seed}`)}${seedNote(seed, result)}`;
     // One mistake leads to several end states, and the table below shows how they differ.
     const isAlike = shown.slice(0, index).some((earlier) => areAlikeEndStates(earlier, finding));
     return lines(
@@ -186,6 +178,15 @@ function failed(result: Result, style: Style): string {
     ...formatReasons(result, style),
     cutShort(result, style),
   );
+}
+
+/** What follows the seed in the headline of a finding. */
+function seedNote(seed: string, result: Result): string {
+  if (seed === previewSeed) return ' (a quick first search of the likeliest races)';
+  if (result.seedsAsked === 1 || !isCountKnown(result)) return '';
+  const of = `of ${grouped(result.seedsAsked)}`;
+  // Say "one of" if the seed exceeds the count, as it may in a range or a shard that does not start at 1.
+  return Number(seed) <= result.seedsAsked ? ` ${of}` : ` (one ${of})`;
 }
 
 /** What happened, how it came about, and how to see it again. */

@@ -86,11 +86,15 @@ export function evidenceLines(program: UnhealthyProgram, place: string): string[
     ...quoted('It printed:', [...stdout, ...stderr]),
     ...quoted('It crashed with:', hasGivenUp ? [] : crash),
   ];
-  const cure = knownErrorLines(output.join('\n'));
+  const cureIn = (lines: readonly string[]) => knownErrorLines(lines.join('\n'), program.hiddenAddons);
+  const cure = cureIn(output);
+  // A program may have printed a known error, gone on, and then crashed for another reason.
+  const isCause = cureIn(crash.length > 0 && !hasGivenUp ? crash : output).length > 0;
   const mentioned = unset.filter(({ isMentioned }) => isMentioned);
-  if (cure.length > 0) return [...output, ...cure, ...variableLines({ ...program, unset: mentioned }, place)];
+  if (isCause) return [...output, ...cure, ...variableLines({ ...program, unset: mentioned }, place)];
   return [
     ...output,
+    ...cure,
     ...missed.map(({ capability, instead }) =>
       printable(`It did not find ${capability}. If it needs that, ${instead}.`),
     ),

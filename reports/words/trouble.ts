@@ -1,5 +1,7 @@
 /** Why a service fails as a whole, and what cures that, in words. */
 
+import { sslCure } from './known-errors.ts';
+
 export interface Trouble {
   /** Whether it does not start, or all or most of its routes fail. */
   readonly extent: 'start' | 'all' | 'most';
@@ -19,6 +21,7 @@ export interface Trouble {
         readonly variable: string | undefined;
         readonly service: string | undefined;
       }
+    | { readonly kind: 'ssl' }
     | { readonly kind: 'variables'; readonly names: readonly string[] }
     | { readonly kind: 'error'; readonly entry: string; readonly unset: readonly string[] };
   /** What to add to `machines`, or to change there. */
@@ -33,10 +36,10 @@ const subjects = {
 
 /** The headline, and below it the advice. It ends with a colon if the lines of the cure are to follow. */
 export function troubleLines({ extent, detail, cause, cure }: Trouble, file: string): string[] {
-  const lines = (reason: string, advice: string) => [
+  const lines = (reason: string, ...advice: string[]) => [
     `${subjects[extent]}, because ${reason}`,
     ...(detail === undefined ? [] : [`    ${detail}`]),
-    `  ${advice}`,
+    ...advice.map((line) => `  ${line}`),
   ];
   switch (cause.kind) {
     case 'tables': {
@@ -60,6 +63,8 @@ export function troubleLines({ extent, detail, cause, cure }: Trouble, file: str
         cure ? `${variable ? `${source} ` : ''}Write this in ${file}:` : `${source} ${other}`,
       );
     }
+    case 'ssl':
+      return lines("the database client asks for SSL, and skerry's Postgres has no TLS", ...sslCure);
     case 'variables':
       return lines(
         `${cause.names.join(', ')} ${cause.names.length > 1 ? 'have' : 'has'} no value`,

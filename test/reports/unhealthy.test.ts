@@ -45,3 +45,17 @@ test('a program that insists on SSL is told that Postgres has none, and what to 
     /has no TLS.*option ssl/,
   );
 });
+
+test('an addon that skerry has hidden is not to be rebuilt', () => {
+  const path = '/node_modules/zip/addon.node';
+  expect(textOf({ stderr: [`Cannot find module '${path}'`], hiddenAddons: [path] })).not.toContain('rebuild');
+});
+
+test('a known error that a program has survived does not hide other advice', () => {
+  const text = textOf({
+    stderr: ["Cannot find module '/node_modules/zip/addon.node'"],
+    crash: ['TypeError: no region'],
+    unset: [{ name: 'REGION', isMentioned: false }],
+  });
+  expect(text).toContain('REGION');
+});

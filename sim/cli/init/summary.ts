@@ -126,7 +126,7 @@ export function summaryOf(
     ),
     ...absenceLines([trial.outside ?? {}]).map((line) => palette.faint(cut(`- ${line}`))),
     ...gaps.map((gap) => `${doubt} ${gap}`),
-    ...(trouble && trial.health ? startUpLines([trial.health]) : []),
+    ...(trouble && trial.health && trial.trouble?.cause.kind !== 'ssl' ? startUpLines([trial.health]) : []),
   ];
 }
 

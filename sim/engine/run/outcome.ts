@@ -354,6 +354,8 @@ export interface UnhealthyProgram {
   readonly crash?: readonly string[];
   /** Set if it chose to exit with an error status, in which case `crash` only says that. */
   readonly hasGivenUp?: true;
+  /** The paths in its output that are those of native addons which skerry has hidden from it. */
+  readonly hiddenAddons?: readonly string[];
   /** The commands and outside servers that it has not found, each with how to supply it. */
   readonly missed?: readonly { readonly capability: string; readonly instead: string }[];
   /** The environment variables that it has read and not found, each with whether its output or its error names it. */

@@ -65,7 +65,8 @@ async function chooseFor<Result extends StartResult>(
   // A service that migrates itself needs an empty database.
   for (const init of [...(postgres.alternatives ?? []), []]) {
     const { trial } = last;
-    if (hasTables(last) || trial?.unsupported || trial?.failure) break;
+    if (hasTables(last) || trial?.unsupported || trial?.failure || trial?.trouble?.cause.kind === 'ssl')
+      break;
     // If the service does not start, other migrations are unlikely to help, so only try an empty database.
     if (
       trial !== undefined &&

@@ -1,4 +1,5 @@
 /** Gives a program what it lacks to start or to answer at all: variables, tables, a database, or another address, name or user for one. */
+import { insistsOnSsl } from '../../../reports/words/known-errors.ts';
 import { problemLines } from '../../engine/scenario/problem.ts';
 import { guesses } from '../../web/guesses.ts';
 import { preparations } from '../reading/databases.ts';
@@ -138,12 +139,14 @@ function withVariables(draft: TriedDraft): ServiceProject[] {
     names
       .map((name) => [name, plausibleValue(name, program.env[name], databases)] as const)
       .filter(([name, value]) => value !== program.env[name]);
-  const withoutTls = /not support SSL/.test(complaintIn(draft))
+  const withoutTls = insistsOnSsl(complaintIn(draft))
     ? read.filter((name) => settingOf(name) === 'postgres ssl').map((name) => [name, 'false'] as const)
     : [];
   const mode =
     draft.trial?.port === undefined && read.includes('NODE_ENV') ? [['NODE_ENV', 'production'] as const] : [];
-  return [withoutTls, ...[named, suspects].map(changesTo), mode]
+  // Made-up secrets and the production mode do not switch SSL off.
+  const hunches = draft.trial?.trouble?.cause.kind === 'ssl' ? [] : [changesTo(suspects), mode];
+  return [withoutTls, changesTo(named), ...hunches]
     .filter(({ length }) => length > 0)
     .map((changes) => withEnv(draft.project, program, Object.fromEntries(changes)));
 }

@@ -98,3 +98,13 @@ test('a draft is repaired until its routes work, and never so that it ceases to 
     env: { DB_URL: 'db:5432' },
   });
 });
+
+test('a client that insists on SSL is named as the cause, whether the service starts or not', () => {
+  const error = 'Error: The server does not support SSL connections';
+  const health = { host: 'app', entry: 'app', listened: [], stdout: [], stderr: [error] };
+  const troubles = [
+    troubleOf({ entry: 'app', health }, { ...failing, failures: [] }, machines, () => []),
+    troubleWith({}, { rejected: 20, failures: [`500 ${error}`] }),
+  ];
+  for (const trouble of troubles) expect(troubleLines(trouble!, 'a.yaml').join()).toContain('sslmode');
+});

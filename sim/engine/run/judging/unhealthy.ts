@@ -40,7 +40,9 @@ export function healthOf(
   const limit = listened.length === 0 && !needsNoPort ? limits.unstarted : limits.started;
   const [stdout, stderr] = [endOf(output.stdout, limit), endOf(output.stderr, limit)];
   const crash = endOf(crashOf(id, violations)?.message.split('\n') ?? [], limits.unstarted);
-  const words = new Set([...stdout, ...stderr, ...crash].join(' ').match(/\b[A-Z][A-Z\d_]+\b/g));
+  const text = [...stdout, ...stderr, ...crash].join(' ');
+  const hiddenAddons = [...world.programs.absences.hiddenAddons].filter((path) => text.includes(path));
+  const words = new Set(text.match(/\b[A-Z][A-Z\d_]+\b/g));
   const unset = [...unsetVariables].flatMap(([name, isRelevant]) => {
     // A single word such as DEBUG occurs in logs for other reasons.
     const isMentioned = words.has(name) && name !== 'DEBUG' && (isRelevant || name.includes('_'));
@@ -55,6 +57,7 @@ export function healthOf(
     ...(needsNoPort && { needsNoPort }),
     ...(crash.length > 0 && { crash }),
     ...(output.hasGivenUp && { hasGivenUp: true }),
+    ...(hiddenAddons.length > 0 && { hiddenAddons }),
     ...(missed.length > 0 && { missed }),
     ...(unset.length > 0 && {
       unset: unset.filter(({ isMentioned }, at) => isMentioned || at >= unset.length - variablesMax),

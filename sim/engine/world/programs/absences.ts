@@ -64,6 +64,8 @@ export class Absences {
   explainsRequests = (): boolean => true;
   /** The names of the absences that requests have run into. */
   readonly inRequests = new Set<string>();
+  /** The paths of the addons that were made to look absent. */
+  readonly hiddenAddons = new Set<string>();
   readonly #encounters = new Map<string, Encounter>();
   readonly #open = new Set<OpenRequest>();
   /** Pairs of a kind of request and an absence that it is known to tolerate. */

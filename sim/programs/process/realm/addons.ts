@@ -165,7 +165,9 @@ export class Addons {
       if (outermost !== undefined && !isOptional) outermost.missed = key;
       this.#note(name, { signs: [name, basename(file)] });
     }
-    const error = new Error(`Cannot find module '${this.#project.pathOf(file)}'`);
+    const path = this.#project.pathOf(file);
+    this.#system.host.run.absences.hiddenAddons.add(path);
+    const error = new Error(`Cannot find module '${path}'`);
     throw Object.assign(error, { code: 'MODULE_NOT_FOUND' });
   }
 
