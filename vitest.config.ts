@@ -33,7 +33,7 @@ const programs = [
   'test/testing/',
   ...testsIn('web/http', 'load caches races serial-equivalence cases findings sign-in functions logins'),
   ...testsIn('web/http', 'models clusters hung-requests'),
-  'test/web/races/benches.test.ts',
+  ...testsIn('web/races', 'benches preview-workers'),
   ...testsIn(
     'programs/process',
     'maelstrom conformance net network child-processes unsupported machines tls',

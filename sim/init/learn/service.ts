@@ -430,7 +430,11 @@ function fatesOf(knowledge: ServiceKnowledge): RouteFates {
 }
 
 /** If a request makes the service hang, its worker is lost, and another one goes on without that route. */
-async function tryInWorker(worker: WatchedWorker, job: TrialJob, stopping: Stopping): Promise<TrialResult> {
+export async function tryInWorker(
+  worker: WatchedWorker,
+  job: TrialJob,
+  stopping: Stopping,
+): Promise<TrialResult> {
   const channel = new BroadcastChannel(job.channel);
   let route: string | undefined;
   let { knowledge } = job;

@@ -345,7 +345,7 @@ workload: { requests: { post-likes: null } }
   });
 
   test('reuses the names that clients choose, fills nested forms, and gets past a route that hangs', async () => {
-    const { out, error, workload } = await service(
+    const { out, workload } = await service(
       'store',
       `const values = new Map();
       app.use(express.urlencoded({ extended: true }));
@@ -354,8 +354,6 @@ workload: { requests: { post-likes: null } }
       app.post('/spin', () => { for (;;); });`,
     ).init();
     expect(out).toContain('POST /spin → it is stuck in an infinite loop');
-    // The worker that takes over goes on from what the lost one had learnt.
-    expect(error.match(/GET \S+favicon/g)).toHaveLength(1);
     expect(workload.requests, out).toEqual({
       'put-kv': { request: 'PUT /kv/key-a', form: { 'entry[text]': 'text-{key}' } },
       'get-kv': 'GET /kv/key-a',

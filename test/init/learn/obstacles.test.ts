@@ -74,6 +74,17 @@ test('a write that uses up what another has left comes after that one', async ()
   expect(requests.get('POST /orders')?.after).toBe('POST /cart');
 });
 
+test('each request that makes something for a refused one is tried with other values', async () => {
+  const flows = await flowsOf({
+    'POST /events': ({ body: { isHidden } }) =>
+      typeof isHidden === 'boolean' ? { id: `event-${isHidden}` } : 400,
+    'POST /seats': () => ({ id: 'seat-1' }),
+    'POST /shop/bookings': ({ body: { eventId, seatId } }) =>
+      !eventId || !seatId ? 400 : eventId === 'event-false' ? 201 : 409,
+  });
+  expect(flows['post-shop-bookings']).toHaveLength(1);
+});
+
 test('a route that was refused in one run is prepared in the next', async () => {
   let isOpen = false;
   const enter: FakeHandlers = { 'POST /enter': doing({ read: ['door'] }, () => (isOpen ? 204 : 409)) };

@@ -89,6 +89,24 @@ describe('merging', async () => {
     expect(merged(second, again).sweep).toEqual(result.sweep);
   });
 
+  test('of two runs of a seed, a whole one counts before a failure, and that before a suspect, in any order', () => {
+    const failed = whole!.results.find(({ verdict }) => verdict === 'failed')!;
+    const passed = { ...failed, verdict: 'passed' as const, violations: [] };
+    const progress = { unsent: [], tried: [], untried: [], unconfirmed: ['a race'] };
+    const cut = [passed, { ...passed, progress }, failed];
+    const reports = [...cut.map((result) => ({ ...result, isCutShort: true as const })), passed].map(
+      (result, rank) => ({
+        ...whole!,
+        findings: [],
+        sweeps: [{ ...whole!.sweeps[0]!, seeds: 1 }],
+        results: [{ ...result, events: rank }],
+      }),
+    );
+    for (const [rank, report] of reports.entries())
+      for (const [otherRank, other] of reports.entries())
+        expect(merged(report, other).sweep.outcomes[0]!.events).toBe(Math.max(rank, otherRank));
+  });
+
   test('one failure of a kind is reported, with its record', () => {
     const { findings } = merged(first, second, third);
     expect(findings).toHaveLength(1);

@@ -1,15 +1,19 @@
 /** The first finding in a large service, and what a search reports if it is stopped. */
 
-import { describe, expect, test } from 'vitest';
+import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import type { Result } from '../../../reports/result.ts';
 import { progressLines } from '../../../reports/words/progress.ts';
+import type { Violation } from '../../../sim/check/index.ts';
 import { batchesOf } from '../../../sim/engine/search/batches.ts';
 import { judgeSweep } from '../../../sim/engine/search/sweep.ts';
 import type { Access } from '../../../sim/engine/world/programs/accesses.ts';
+import type { Loaded } from '../../../sim/sweep/load/load.ts';
+import { type ExamineOptions, examinerOf } from '../../../sim/sweep/runner/examine.ts';
+import { Preview } from '../../../sim/web/races/preview.ts';
 import { promiseOf } from '../../../sim/web/races/survey/promise.ts';
 import type { Process, Service } from './memory/steps.ts';
 import { increment, insert, mutex, read, write } from './memory/steps.ts';
-import { regressionVerdictOf, seedOf } from './memory/sweep.ts';
+import { regressionVerdictOf, seedOf, systemOf } from './memory/sweep.ts';
 
 const notes = Array.from({ length: 30 }, (_, at) => `note${at}`);
 
@@ -109,6 +113,18 @@ describe('the preview', () => {
     expect(outcome.verdict).toBe('failed');
   });
 
+  test.each([
+    ['vouches for wrong data that requests read', 'data', 'db/stock', [], true],
+    ['does not vouch for a warning', 'warning', 'db/stock', [], false],
+    ['does not vouch for the rows of what may be a sampled log', 'data', 'db/log', [], false],
+    ['vouches for them if an answer is wrong, too', 'data', 'db/log', [{ place: 1 }], true],
+  ])('%s', async (_, severity, place, rows, expected) => {
+    const preview = new Preview(systemOf(warehouse, settingOf(['deliver'])), '1');
+    await preview.lab.during(() => preview.twins().next());
+    const evidence = { type: 'serial', changes: [{ place }], rows, wrongPlace: 1 };
+    expect(preview.vouchesFor({ cause: { severity }, evidence } as unknown as Violation)).toBe(expected);
+  });
+
   test('does not earn a pass', async () => {
     const searched = await seedOf('preview', guarded, settingOf(['deliver', ...notes]));
     expect(searched.outcome.verdict).toBe('passed');
@@ -144,6 +160,28 @@ describe('a search that is stopped', () => {
     expect(await stoppedAt(seed, /colliding deliver/)).toMatch(
       /^inconclusive\nsuspected, .*: race condition in POST \/deliver on db\/stock\ntried: deliver × deliver\n/,
     );
+  });
+
+  test.each([
+    ['an interruption', { signal: AbortSignal.abort() }, 5_000],
+    ['its budget', { deadline: { endOfSweeps: AbortSignal.abort(), leftMs: 0 } }, 5_000],
+    ['its share of the budget', { deadline: { endOfSweeps: AbortSignal.abort(), leftMs: 9_000 } }, 9_000],
+  ])('by %s gives all findings one grace period, and keeps those that miss it', async (_, stop, graceMs) => {
+    const { outcome, ...loaded } = await seedOf('preview', warehouse, settingOf(['deliver']));
+    const ending = AbortSignal.abort();
+    const timeout = vi.spyOn(AbortSignal, 'timeout').mockReturnValue(ending);
+    onTestFinished(() => timeout.mockRestore());
+    const run = vi.fn().mockResolvedValue('aborted');
+    const { examine } = examinerOf(
+      loaded as unknown as Loaded,
+      { ...stop, pool: { run } } as unknown as ExamineOptions,
+    );
+    expect([await examine(outcome, false), await examine(outcome, false)]).toEqual([
+      { outcome },
+      { outcome },
+    ]);
+    expect(timeout.mock.calls).toEqual([[graceMs]]);
+    expect(run.mock.calls.map(([, { signal }]) => signal === ending)).toEqual([true, true]);
   });
 
   test('keeps what it has confirmed, and lists the rest of the agenda', async () => {

@@ -127,7 +127,9 @@ export function loggedMessage(line: string): string {
   const thrown = [error, stack]
     .find((part) => typeof part === 'string' && /Error:/.test(part))
     ?.split('\n')[0];
-  return [err?.message, error?.message, thrown, message, msg, line].find((part) => typeof part === 'string');
+  return (
+    [err?.message, error?.message, thrown, message, msg].find((part) => typeof part === 'string') ?? line
+  );
 }
 
 /** An error that a reference to nothing may cause, and that the response need not show. */
