@@ -2,7 +2,7 @@
 import type { Outcome, UnhealthyProgram } from '../../sim/engine/index.ts';
 import { printable } from '../printable.ts';
 import { indented, type Style } from '../style.ts';
-import { knownErrorLines } from '../words/known-errors.ts';
+import { knownErrorLines, lastWordsOf } from '../words/known-errors.ts';
 
 const programsMax = 3;
 
@@ -88,8 +88,7 @@ export function evidenceLines(program: UnhealthyProgram, place: string): string[
   ];
   const cureIn = (lines: readonly string[]) => knownErrorLines(lines.join('\n'), program.hiddenAddons);
   const cure = cureIn(output);
-  // A program may have printed a known error, gone on, and then crashed for another reason.
-  const isCause = cureIn(crash.length > 0 && !hasGivenUp ? crash : output).length > 0;
+  const isCause = cureIn(lastWordsOf(program)).length > 0;
   const mentioned = unset.filter(({ isMentioned }) => isMentioned);
   if (isCause) return [...output, ...cure, ...variableLines({ ...program, unset: mentioned }, place)];
   return [

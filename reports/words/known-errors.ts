@@ -1,6 +1,12 @@
 /** Errors of well-known packages whose own words do not lead to the cure. */
 
+import type { UnhealthyProgram } from '../../sim/engine/index.ts';
+
 const missingAddon = /Cannot find module '([^']*node_modules\/((?:@[\w.-]+\/)?[\w.-]+)\/[^']*\.node)'/g;
+
+/** The lines that may say why a program has failed. If it has crashed, it has survived the errors that it printed before. */
+export const lastWordsOf = ({ stdout, stderr, crash, hasGivenUp }: UnhealthyProgram): readonly string[] =>
+  crash === undefined || hasGivenUp ? [...stderr, ...stdout] : crash;
 
 /** Whether a text has the error with which `pg` gives up on a server without TLS. */
 export const insistsOnSsl = (text: string): boolean => text.includes('does not support SSL');

@@ -1,5 +1,5 @@
 /** Finds the one cause for which a service does not start or nearly all its routes fail, and the change to its machines that cures it. */
-import { insistsOnSsl } from '../../../reports/words/known-errors.ts';
+import { insistsOnSsl, lastWordsOf } from '../../../reports/words/known-errors.ts';
 import type { Trouble } from '../../../reports/words/trouble.ts';
 import { isCommand } from '../../engine/scenario/machines/command.ts';
 import { guesses } from '../../web/guesses.ts';
@@ -82,8 +82,10 @@ export function troubleOf(
       cure: { [name]: change },
     };
   }
-  const { stdout = [], stderr = [], crash = [] } = health ?? {};
-  const refusal = [...failures, ...crash, ...stderr, ...stdout].find(insistsOnSsl);
+  const refusal =
+    hasStarted && failures.length === 0
+      ? undefined
+      : [...failures, ...(health ? lastWordsOf(health) : [])].find(insistsOnSsl);
   if (refusal !== undefined) return { extent, detail: refusal.trim(), cause: { kind: 'ssl' } };
   if (hasStarted && failures.length < Math.max(1, majority * working)) return undefined;
   const alike = failures.map((detail) => failures.filter((other) => other === detail));

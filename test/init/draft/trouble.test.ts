@@ -107,4 +107,6 @@ test('a client that insists on SSL is named as the cause, whether the service st
     troubleWith({}, { rejected: 20, failures: [`500 ${error}`] }),
   ];
   for (const trouble of troubles) expect(troubleLines(trouble!, 'a.yaml').join()).toContain('sslmode');
+  // This one has fallen back to a plain connection, and only lacks a login.
+  expect(troubleWith({ health }, { rejected: 20, failures: [] })).toBeUndefined();
 });

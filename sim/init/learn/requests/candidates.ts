@@ -7,19 +7,19 @@ import type { TrialSession } from './session.ts';
 export type RefusedStep = Pick<LearntRequest, 'route' | 'step' | 'fields'>;
 
 /** A way to send a request, with what would have to be added to the knowledge for it. */
-export interface Candidate extends Pick<LearntRequest, 'step' | 'after'> {
+export interface RequestCandidate extends Pick<LearntRequest, 'step' | 'after'> {
   readonly added: readonly LearntRequest[];
   readonly sources: readonly ValueSource[];
 }
 
-export interface WorkingCandidate extends Pick<Candidate, 'step' | 'after'> {
+export interface WorkingCandidate extends Pick<RequestCandidate, 'step' | 'after'> {
   readonly seen: Reaction;
 }
 
 /** Begins from the saved state. What the candidate adds to the knowledge only stays if it works. */
 export async function tryCandidate(
   session: TrialSession,
-  { step, after, added, sources }: Candidate,
+  { step, after, added, sources }: RequestCandidate,
 ): Promise<WorkingCandidate | undefined> {
   const { knowledge } = session;
   session.undo();

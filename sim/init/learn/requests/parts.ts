@@ -1,7 +1,7 @@
 /** Guesses that a made-up id stands for a part of what some write creates, such as a stop of a trip. */
 import { guesses } from '../../../web/guesses.ts';
 import type { LearntRequest } from '../knowledge.ts';
-import type { Candidate, RefusedStep } from './candidates.ts';
+import type { RefusedStep, RequestCandidate } from './candidates.ts';
 import { withFields } from './fields.ts';
 import { hasWorked, type Reaction } from './reaction.ts';
 import type { TrialSession } from './session.ts';
@@ -18,7 +18,7 @@ export async function withPartsFrom(
   write: LearntRequest,
   request: RefusedStep,
   refusal: Reaction,
-): Promise<Candidate[]> {
+): Promise<RequestCandidate[]> {
   const ids = request.fields.filter(({ path }) => guesses.id.test(path.at(-1)!));
   const madeUp = ids.findLast(({ value }) => session.sourcesIn(value).length === 0);
   if (madeUp === undefined || !write.changed.includes(refusal.read.at(-1)!)) return [];

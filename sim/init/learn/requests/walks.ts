@@ -11,7 +11,12 @@ import { isWrite, titleOf } from '../../../web/routes/route.ts';
 import type { ListedRequest, RequestVariable } from '../../../web/serial-support.ts';
 import type { LearntRequest, Setback, ValueSource } from '../knowledge.ts';
 import { isBrokenWrite } from './broken-writes.ts';
-import { type Candidate, type RefusedStep, tryCandidate, type WorkingCandidate } from './candidates.ts';
+import {
+  type RefusedStep,
+  type RequestCandidate,
+  tryCandidate,
+  type WorkingCandidate,
+} from './candidates.ts';
 import { withFields } from './fields.ts';
 import { withPartsFrom } from './parts.ts';
 import { effectsOf, type Reaction } from './reaction.ts';
@@ -189,7 +194,7 @@ export class LearntWalks {
   }
 
   /** Undefined if the walk needs a guest who does not exist, or who would be in the same position as the client. */
-  #candidateOf(walk: MoveSequence): Candidate | undefined {
+  #candidateOf(walk: MoveSequence): RequestCandidate | undefined {
     const last = walk.at(-1)!;
     const producer = walk.slice(0, this.#producers.length).find(isVaried);
     if (producer !== undefined) return this.#onOtherThing(producer);
@@ -209,13 +214,13 @@ export class LearntWalks {
     return walk.length > 1 ? this.#asGuest(candidate) : undefined;
   }
 
-  #asGuest({ step, ...candidate }: Candidate): Candidate | undefined {
+  #asGuest({ step, ...candidate }: RequestCandidate): RequestCandidate | undefined {
     const { guestHeaders } = this.#session.signIn;
     return guestHeaders && { ...candidate, step: { ...step, headers: { ...step.headers, ...guestHeaders } } };
   }
 
   /** What a variant of a producer makes gets variables of its own. If it is meant for the guest, as an invitation is, the guest uses it. */
-  #onOtherThing(move: ClientMove): Candidate | undefined {
+  #onOtherThing(move: ClientMove): RequestCandidate | undefined {
     const [producer, variant] = [this.#requestOf(move), this.#stepOf(move)];
     const [write, count] = [this.#writeBehind(producer), this.#session.knowledge.sources.length];
     const isForGuest = JSON.stringify(variant).includes('guest');
