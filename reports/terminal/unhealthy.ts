@@ -2,7 +2,7 @@
 import type { Outcome, UnhealthyProgram } from '../../sim/engine/index.ts';
 import { printable } from '../printable.ts';
 import { indented, type Style } from '../style.ts';
-import { knownErrorLines } from '../words/known-errors.ts';
+import { knownErrorLines, lastWordsOf } from '../words/known-errors.ts';
 
 const programsMax = 3;
 
@@ -86,11 +86,14 @@ export function evidenceLines(program: UnhealthyProgram, place: string): string[
     ...quoted('It printed:', [...stdout, ...stderr]),
     ...quoted('It crashed with:', hasGivenUp ? [] : crash),
   ];
-  const cure = knownErrorLines(output.join('\n'));
+  const cureIn = (lines: readonly string[]) => knownErrorLines(lines.join('\n'), program.hiddenAddons);
+  const cure = cureIn(output);
+  const isCause = cureIn(lastWordsOf(program)).length > 0;
   const mentioned = unset.filter(({ isMentioned }) => isMentioned);
-  if (cure.length > 0) return [...output, ...cure, ...variableLines({ ...program, unset: mentioned }, place)];
+  if (isCause) return [...output, ...cure, ...variableLines({ ...program, unset: mentioned }, place)];
   return [
     ...output,
+    ...cure,
     ...missed.map(({ capability, instead }) =>
       printable(`It did not find ${capability}. If it needs that, ${instead}.`),
     ),

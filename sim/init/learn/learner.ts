@@ -16,7 +16,6 @@ import { brokenWriteIdOf, failsAfterWrite } from './requests/broken-writes.ts';
 import { complaintsIn } from './requests/complaints.ts';
 import { RequestFields } from './requests/fields.ts';
 import { isLogout, isRemoval, nounOf, routeSubject, routeWords } from './requests/names.ts';
-import { RequestPreparation, writesIn } from './requests/preparation.ts';
 import { idsFor, quotationIn } from './requests/quoted-values.ts';
 import {
   effectsOf,
@@ -41,11 +40,12 @@ import {
 } from './requests/sources.ts';
 import { varyStoredValue } from './requests/stored-values.ts';
 import { replaced } from './requests/values.ts';
+import { LearntWalks, writesIn } from './requests/walks.ts';
 import { isRequestTo, routeOf, withSourceVariables } from './scenario/workload.ts';
 import { learntFrom, withCapture } from './sign-in/entry.ts';
 import { SessionGate, tokensIn } from './sign-in/gate.ts';
 import { fetchMail } from './sign-in/mail.ts';
-import { addRoleAccounts } from './sign-in/roles.ts';
+import { addRoleAccounts, sqliteRoleIn } from './sign-in/roles.ts';
 
 /** Requests that the learner has not found by itself. */
 export interface GivenRequests {
@@ -214,10 +214,10 @@ export class Learner {
     if (signUp === undefined || knowledge.requests.has(titleOf(signUp.route))) return;
     const { capture: _, ...step } = replaced(signUp.step, 'client', '{key}');
     session.onRoute(titleOf(signUp.route));
-    const jar = session.jar.copy();
+    const jar = session.client.jar.copy();
     await session.save();
     const { seen, missed } = await new RequestSearch(signUp.route, session, { base: { step } }).attempt();
-    session.jar = jar;
+    session.client.jar = jar;
     // If signing up sets cookies, the client is now signed in as the new user.
     const logsOut = seen.response?.changesCookies === true;
     if (hasWorked(seen) && !(logsOut && signIn.renewal.length === 0)) {
@@ -303,8 +303,11 @@ export class Learner {
       fields.sent.some(fields.isDangling) &&
       /^\s*(<|null|$)/.test(attempt.seen.response?.text ?? '');
     if (attempt.works && isWrite(route) && !isRemoval(route))
-      for (const placeholder of ['{key}', '{uuid}'] as const)
+      for (const placeholder of ['{key}', '{uuid}'] as const) {
         attempt = await this.#withFixedName(route, attempt, placeholder);
+        // The mail that a request has sent is looked up by this key.
+        session.values.key = attempt.key;
+      }
     if ((attempt.works && !readsNothing) || isRedirect) return this.#adopt(route, attempt);
     if (await this.#tryGiven(route, this.#given.earlier)) return;
     const references = fields.sent
@@ -338,10 +341,11 @@ export class Learner {
     );
     if (refresh && guesses.refresh.test(routeWords(route)))
       yield { authorization: `Bearer {${refresh.variable}}` };
-    if (signIn.adminHeaders) yield signIn.adminHeaders;
+    if (signIn.admin) yield signIn.admin.headers;
     // Such a route answers a wrong password or code with 401.
     if (refusal.response?.status !== 403 && guesses.aboutSessions.test(routeWords(route))) return;
     signIn.roles ??= await addRoleAccounts(session);
+    signIn.sqliteRole = sqliteRoleIn(session.probe.columns);
     yield* signIn.roles.map(({ headers }) => headers);
   }
 
@@ -368,8 +372,9 @@ export class Learner {
     const segments = attempt.step.request.split('?')[0]!.split('/');
     if (!segments.some((segment) => segment.includes(placeholder))) return attempt;
     const fixed = (text: string) => text.replaceAll(placeholder, fixedNames[placeholder]);
-    const step = { ...attempt.step, request: fixed(attempt.step.request) };
+    const step = { ...attempt.step, request: attempt.step.request.replace(/^[^?]*/, fixed) };
     const seen = await this.#session.send(step);
+    const key = String(this.#session.values.key);
     if (!hasWorked(seen)) return attempt;
     // A UUID that has an effect only once identifies the request itself, and must stay fresh.
     if (placeholder === '{uuid}') {
@@ -386,6 +391,7 @@ export class Learner {
       ...attempt,
       step,
       seen,
+      key,
       fields: attempt.fields.filter(({ path: [part] }) => part !== 'parameters'),
     };
   }
@@ -401,7 +407,7 @@ export class Learner {
     if (!mayLackData || isMalformed || hasWorked(attempt.seen)) return;
     session.onRoute(titleOf(route));
     await session.save();
-    const found = await new RequestPreparation(session, route, setback).find(attempt.seen, setback.tried);
+    const found = await new LearntWalks(session, { ...setback, route }, attempt.seen).find(setback.tried);
     if (found === undefined) return session.undo();
     const missed = new RequestSearch(route, session, { base: found }).missedIn(found.seen, found.step);
     await this.#adopt(route, { ...attempt, ...found, missed }, found.after);
@@ -466,8 +472,7 @@ export class Learner {
       return;
     session.startAfresh();
     const again = await session.send(request.step);
-    if (!hasWorked(again))
-      request.after = await new RequestPreparation(session, request.route, request).findWrite(again);
+    if (!hasWorked(again)) request.after = await new LearntWalks(session, request, again).findWrite();
     session.undo();
   }
 

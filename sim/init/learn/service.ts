@@ -20,7 +20,7 @@ import { missedAmong, usualDatabases } from '../reading/environment.ts';
 import { programsOf, type ServiceProject } from '../reading/project.ts';
 import { migrationsIn } from '../stack/schemas.ts';
 import { coverageOf, type RouteCoverage, testsWrite } from './coverage.ts';
-import { forget, noKnowledge, type ServiceKnowledge } from './knowledge.ts';
+import { endRehearsal, forget, noKnowledge, type ServiceKnowledge } from './knowledge.ts';
 import type { Say } from './recording/command.ts';
 import { isTracked, projectOf } from './recording/programs.ts';
 import { record } from './recording/record.ts';
@@ -165,9 +165,10 @@ export async function learnService(
   if (!trial.isLate) dropUnfinished(files);
   else if (trial.knowledge !== undefined) await saveUnfinished(files, trial.knowledge);
   const { knowledge = noKnowledge() } = trial;
+  endRehearsal(knowledge);
   const flows = flowsIn(written);
   const changed = changedRequests(files.written, earlier);
-  const workload = workloadOf(knowledge, flows, changed);
+  const workload = workloadOf(knowledge, flows, changed, written);
   const ofOwner = [...Object.values(flows), ...Object.values(changed).map(({ steps }) => steps)].flat();
   const learnt = Object.entries(workload.requests).flatMap(([name, steps]) => (name in changed ? [] : steps));
   const coverage = coverageOf(knowledge, ofOwner, [...ofOwner, ...learnt]);
@@ -429,7 +430,11 @@ function fatesOf(knowledge: ServiceKnowledge): RouteFates {
 }
 
 /** If a request makes the service hang, its worker is lost, and another one goes on without that route. */
-async function tryInWorker(worker: WatchedWorker, job: TrialJob, stopping: Stopping): Promise<TrialResult> {
+export async function tryInWorker(
+  worker: WatchedWorker,
+  job: TrialJob,
+  stopping: Stopping,
+): Promise<TrialResult> {
   const channel = new BroadcastChannel(job.channel);
   let route: string | undefined;
   let { knowledge } = job;

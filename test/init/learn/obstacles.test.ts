@@ -1,7 +1,10 @@
 /** How the learner gets past what a service puts in its way. */
 
 import { expect, test } from 'vitest';
+import { sqliteRoleAdvice } from '../../../sim/cli/init/advice.ts';
+import { coverageOf } from '../../../sim/init/learn/coverage.ts';
 import { Learner } from '../../../sim/init/learn/learner.ts';
+import type { Column } from '../../../sim/init/learn/requests/tables.ts';
 import { workloadOf } from '../../../sim/init/learn/scenario/workload.ts';
 import { type FakeHandler, type FakeHandlers, learnt, sessionWith } from './fake-service.ts';
 
@@ -71,6 +74,17 @@ test('a write that uses up what another has left comes after that one', async ()
   expect(requests.get('POST /orders')?.after).toBe('POST /cart');
 });
 
+test('each request that makes something for a refused one is tried with other values', async () => {
+  const flows = await flowsOf({
+    'POST /events': ({ body: { isHidden } }) =>
+      typeof isHidden === 'boolean' ? { id: `event-${isHidden}` } : 400,
+    'POST /seats': () => ({ id: 'seat-1' }),
+    'POST /shop/bookings': ({ body: { eventId, seatId } }) =>
+      !eventId || !seatId ? 400 : eventId === 'event-false' ? 201 : 409,
+  });
+  expect(flows['post-shop-bookings']).toHaveLength(1);
+});
+
 test('a route that was refused in one run is prepared in the next', async () => {
   let isOpen = false;
   const enter: FakeHandlers = { 'POST /enter': doing({ read: ['door'] }, () => (isOpen ? 204 : 409)) };
@@ -129,6 +143,17 @@ test.each([
   expect(flows['post-purchases']).toMatchObject([{ json: { [name]: '{product_id}' } }]);
 });
 
+test('a write that crashes the service after its success stays, although no captured id cures that', async () => {
+  const flows = await flowsOf({
+    'POST /purchases': ({ body, seen }) => {
+      if (!body.productId) return 400;
+      Object.assign(seen, { changed: ['purchase'], crash: 'TypeError: no receipt' });
+      return 201;
+    },
+  });
+  expect(Object.keys(flows)).toEqual(['post-purchases']);
+});
+
 test('requests share a UUID that the client chooses, unless it can only be used once', async () => {
   const [wallets, payments] = [new Set(), new Set()];
   const withUuid =
@@ -155,10 +180,14 @@ test('a body that the handler treats as a list becomes one', async () => {
   expect(flows['post-tags']).toMatchObject([{ json: [{ name: 'name-{key}' }] }]);
 });
 
-test('a failure is explained by the error in a JSON log, without the rest of its line', async () => {
-  const printed = [JSON.stringify({ level: 50, err: { type: 'TypeError', message: 'no luck' } })];
+test.each([
+  [{ err: { type: 'TypeError', message: 'no luck' } }, '500 no luck'],
+  [{ error: 'TypeError: no luck' }, '500 TypeError: no luck'],
+  [{ message: {}, stack: 'TypeError: no luck\n  at draw' }, '500 TypeError: no luck'],
+])('a failure is explained by the error in the JSON log %j', async (entry, detail) => {
+  const printed = [JSON.stringify({ level: 50, msg: 'request failed', ...entry })];
   const { obstacles } = await learnt({ 'POST /draws': doing({ printed }, () => 500) });
-  expect(obstacles.get('POST /draws')?.detail).toBe('500 no luck');
+  expect(obstacles.get('POST /draws')?.detail).toBe(detail);
 });
 
 test('an optional field is tried although a validator fills in its default', async () => {
@@ -184,4 +213,37 @@ test('a request gets the ids of a thing and of its part, which only an optional 
   });
   expect(flows['post-trips-with-stops']![0]!.capture).toEqual({ trip_id: '$.id', stop_id: '$.stops[*].id' });
   expect(flows['post-bookings']).toMatchObject([{ json: { tripId: '{trip_id}', pickupId: '{stop_id}' } }]);
+});
+
+const withAccounts = (restock: FakeHandler): FakeHandlers => ({
+  'POST /register': ({ body }) => (body.email && body.password ? 201 : 400),
+  'POST /login': ({ body }) => (body.email && body.password ? { token: `session/${body.email}` } : 400),
+  'GET /me': ({ headers }) => (headers.authorization?.includes('session/') ? {} : 401),
+  'PUT /stock': restock,
+});
+
+test('an administrator only logs in if a request is sent as one', async () => {
+  const knowledge = await learnt(
+    withAccounts(() => 204),
+    { env: { ADMIN_EMAIL: 'boss@example.com' } },
+  );
+  const audit = { request: 'GET /audit', headers: { authorization: 'Bearer {admin_token}' } };
+  expect(workloadOf(knowledge, {}, {}).setup).toEqual([]);
+  expect(workloadOf(knowledge, { audit: [audit] }, {}).setup).toHaveLength(1);
+  expect(workloadOf(knowledge, {}, {}, { observe: [audit] }).setup).toHaveLength(1);
+});
+
+test.each([
+  [403, [expect.stringContaining('users.role')]],
+  [204, []],
+])('a role in SQLite is only pointed out if a route is denied (%i)', async (status, advice) => {
+  const role: Column = {
+    ...{ store: 'sqlite', table: 'users', relation: 'users', name: 'role', type: 'text' },
+    ...{ isRequired: false, references: null, options: [], samples: [], values: [] },
+  };
+  const knowledge = await learnt(
+    withAccounts(() => status),
+    { columns: [role] },
+  );
+  expect(sqliteRoleAdvice(knowledge.signIn, coverageOf(knowledge, []))).toEqual(advice);
 });

@@ -60,7 +60,7 @@ export class SignInSearch {
     let admin = gate.isClosed
       ? ((await this.#signUp('firstAdmin')) ?? (await this.#seededAdmin(passwords)))
       : undefined;
-    const adminJar = session.jar;
+    const adminJar = session.client.jar;
     let user = await this.#signUp('signUp');
     if (user === undefined && gate.isClosed) {
       const found = await new PasswordlessSearch(session, gate, this.#responses).run();
@@ -73,7 +73,7 @@ export class SignInSearch {
       const name = String(session.values.client);
       for (const request of user.steps) request.step = replaced(request.step, 'client', name);
       [admin, user] = [{ ...user, identity: replaced(user.identity, 'client', name) }, undefined];
-    } else if (user === undefined) session.jar = adminJar;
+    } else if (user === undefined) session.client.jar = adminJar;
     const entry = user ?? admin;
     const key = admin === undefined && gate.isClosed ? await this.#configuredKey() : undefined;
     const credential = entry?.credential ?? key;
@@ -83,12 +83,13 @@ export class SignInSearch {
     if (user !== undefined && guest !== undefined) {
       const login = (admin && (await others.send(admin.renewal))) ?? [];
       signIn.setup = [...signIn.setup.slice(0, signIn.setup.length - login.length), ...login];
-      if (admin ?? key)
-        signIn.adminHeaders = admin
-          ? others.headersOf('admin', signIn.setup, admin.credential.headers)
-          : key!.headers;
+      const headers = admin
+        ? others.headersOf('admin', signIn.setup, admin.credential.headers)
+        : key?.headers;
+      // The steps that create an administrator always stay, because the first client might otherwise become one.
+      if (headers) signIn.admin = { headers, steps: login };
       signIn.guestHeaders = others.headersOf('guest', guest, user.credential.headers);
-      others.addToSetUp(guest, signIn.adminHeaders);
+      others.addToSetUp(guest, headers);
       this.#addSources(guest, 'guest');
     }
     Object.assign(signIn, {
@@ -104,7 +105,7 @@ export class SignInSearch {
     const session = this.#session;
     const { signIn } = session;
     for (const stage of ['setup', 'login'] as const) {
-      if (stage === 'setup' || signIn.login.length > 0) session.jar = new CookieJar();
+      if (stage === 'setup' || signIn.login.length > 0) session.client.jar = new CookieJar();
       for (const request of signIn[stage]) {
         const seen = await session.perform(request);
         if (seen.response?.answer.kind !== 'success') this.#noteRefusal(request.route, seen);
@@ -120,7 +121,10 @@ export class SignInSearch {
     }
     signIn.guarded = await this.#gate.opened({});
     if (signIn.login.length > 0 && tokenOf('admin') in session.values)
-      signIn.adminHeaders = replaced(signIn.headers, tokenOf('user'), `{${tokenOf('admin')}}`);
+      signIn.admin = {
+        headers: replaced(signIn.headers, tokenOf('user'), `{${tokenOf('admin')}}`),
+        steps: [],
+      };
     const steps = signIn.login.length > 0 ? signIn.login : signIn.setup;
     const at = steps.findLastIndex(({ route }) =>
       entrances.logIn.some((guess) => guess.test(routeWords(route))),
@@ -149,7 +153,7 @@ export class SignInSearch {
   }
 
   #asStranger(): Promise<LearntRequest[]> {
-    this.#session.jar = new CookieJar();
+    this.#session.client.jar = new CookieJar();
     return this.#gate.fetchCsrf();
   }
 
@@ -195,12 +199,12 @@ export class SignInSearch {
       const [signUp, identity] = [learntFrom(route, { ...found, step }, role), identityIn(step)];
       this.#responses.set(signUp, found.seen.response!);
       const confirmation = await this.#confirm(identity, found.seen.response!, signUp);
-      const { jar } = session;
+      const { jar } = session.client;
       // A login is preferred to the session of the sign-up, since clients can repeat it.
       const login = await this.#logIn([identity], role);
       if (login !== undefined)
         return { ...login, steps: [...before, signUp, ...confirmation, ...login.steps] };
-      session.jar = jar;
+      session.client.jar = jar;
       const credential = await this.#gate.credentialIn(found.seen, tokenOf(role));
       if (credential === undefined) {
         this.#noteRefusal(route, found.seen);
@@ -301,15 +305,15 @@ export class SignInSearch {
   /** A key that the scenario gives to the service as an environment variable. */
   async #configuredKey(): Promise<Credential | undefined> {
     const session = this.#session;
-    const { jar } = session;
+    const { jar } = session.client;
     const keys = Object.entries(session.probe.env).filter(([name]) => guesses.apiKey.test(name));
     let credential: Credential | undefined;
-    session.jar = new CookieJar();
+    session.client.jar = new CookieJar();
     for (const key of new Set(
       keys.map(([, value]) => value.split(',')[0]!).filter((value) => /^[!-~]+$/.test(value)),
     ))
       credential ??= await this.#gate.credentialOf(escapeTemplate(key));
-    session.jar = jar;
+    session.client.jar = jar;
     return credential;
   }
 
