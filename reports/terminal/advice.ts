@@ -1,7 +1,8 @@
 /** Advice for scenarios that proved nothing, or did not fail as expected. */
 
+import { didYouMean } from '../../sim/check/names/nearest.ts';
 import type { Outcome, SweepReason, UndeliveredMessage } from '../../sim/engine/index.ts';
-import { protocolsOf } from '../../sim/engine/scenario/machines/spec.ts';
+import { protocolsOf, soleProtocol } from '../../sim/engine/scenario/machines/spec.ts';
 import { previewSeed } from '../../sim/web/races/results.ts';
 import type { Result } from '../result.ts';
 import { varyingAdvice } from '../words/covered.ts';
@@ -40,7 +41,7 @@ const recoveryAdvice =
 /** What to do about a reason why a sweep has proved nothing. */
 export function adviceOn(
   reason: SweepReason,
-  { sweep, scenario: { regression } }: Pick<Result, 'sweep' | 'scenario'>,
+  { sweep, scenario: { regression, machines } }: Pick<Result, 'sweep' | 'scenario'>,
 ): string | undefined {
   if (reason.type === 'undelivered') return undeliveredAdvice(reason, sweep);
   if (reason.type === 'interrupted' && sweep.outcomes.some(({ isCutShort }) => isCutShort)) return undefined;
@@ -69,17 +70,19 @@ export function adviceOn(
   if (reason.type === 'never-worked' && reason.writes.length === 0)
     return `Add a request that writes. ${waiver}`;
   if (reason.type === 'never-changed') return varyingAdvice(reason.idleFields);
-  return reason.type === 'never-succeeded' && reason.isAfterFaults
-    ? recoveryAdvice
-    : proofAdvice[reason.type];
+  if (reason.type === 'never-succeeded' && reason.isAfterFaults) return recoveryAdvice;
+  if (reason.type === 'never-succeeded' && soleProtocol(machines) !== undefined)
+    return `Check that the handlers for this operation return an answer before the client's timeout. ${waiver}`;
+  return proofAdvice[reason.type];
 }
 
-function undeliveredAdvice({ why }: UndeliveredMessage, { outcomes }: Result['sweep']): string {
+function undeliveredAdvice({ why, kind }: UndeliveredMessage, { outcomes }: Result['sweep']): string {
   if (why === 'no-machine')
     return 'Take the names of machines from host.peers, or from the list that a client library gets.';
   const handled = [...new Set(outcomes.flatMap(({ handled = [] }) => handled))].sort();
   const known = handled.length === 0 ? '' : ` There are handlers for ${handled.join(', ')}.`;
-  return `Check its spelling, or add a handler with host.on.${known}`;
+  const suggestion = didYouMean(kind, handled);
+  return `Check its spelling${suggestion === undefined ? '' : ` (${suggestion})`}, or add a handler with host.on.${known}`;
 }
 
 /** One sentence for each problem of the sweep. */

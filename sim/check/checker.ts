@@ -1,6 +1,8 @@
 /** What every checker of histories looks like from outside: a name, options as data, and a function. */
+
 import type { Option } from '../../protocols/options.ts';
 import type { History, Operation } from './history.ts';
+import { withSuggestion } from './names/nearest.ts';
 import type { Verdict } from './verdict.ts';
 
 type PlainOption = Exclude<Option, { type: 'text' }>;
@@ -109,7 +111,9 @@ function valuesOf(
   for (const key of Object.keys(given)) {
     if (Object.hasOwn(options, key)) continue;
     const known = Object.keys(options).join(', ') || 'none';
-    throw new RangeError(`${name} has no option "${key}"; its options are: ${known}`);
+    throw new RangeError(
+      `${name} has no option ${withSuggestion(key, Object.keys(options))}; its options are: ${known}`,
+    );
   }
   return Object.fromEntries(
     Object.entries(options).map(([key, option]) => {

@@ -1,6 +1,6 @@
 /** Parses option values. Errors say what was expected. */
 import { availableParallelism } from 'node:os';
-import { nearest } from '../engine/scenario/nearest.ts';
+import { didYouMean } from '../check/names/nearest.ts';
 import { parseDuration } from '../engine/scenario/notation/units.ts';
 import { removalHint } from '../engine/scenario/removed.ts';
 import type { SeedChoice, Shard } from '../engine/search/seeds.ts';
@@ -136,9 +136,9 @@ export function reporting(asked: readonly string[], known: readonly string[]): R
 }
 
 /** `Did you mean "x"?`, if a name is similar. */
-export function near(name: string, known: readonly string[]): string | undefined {
-  const similar = nearest(name, known);
-  return similar === undefined ? undefined : `Did you mean "${similar}"?`;
+export function near(name: string, known: readonly string[], prefix?: string): string | undefined {
+  const question = didYouMean(name, known, prefix);
+  return question && sentence(question);
 }
 
 /** What to use instead of a command, option or reporter that was removed. Undefined for anything else. */
@@ -154,3 +154,15 @@ export const sentence = (text: string): string =>
     : `${text[0]!.toUpperCase()}${text.slice(1)}${/[.?!:]$/.test(text) || /\d[a-z]*$/.test(text) ? '' : '.'}`;
 
 export const quoted = (text: string): string => JSON.stringify(text);
+
+/** A hint for an argument that is probably the value of an option. */
+export function forgottenOption(
+  word: string,
+): { readonly option: string; readonly hint: string } | undefined {
+  if (/^\d+(\+[\w+-]+)?$/.test(word))
+    return {
+      option: 'seed',
+      hint: `a seed needs a scenario and --seed, as in skerry replay my.yaml --seed ${word}`,
+    };
+  return /^[\w.]+=/.test(word) ? { option: 'set', hint: `did you mean "--set ${word}"?` } : undefined;
+}

@@ -2,7 +2,7 @@
 
 import { UsageError } from '../platform/usage-error.ts';
 import type { JobRunner } from '../sweep/runner/worker-pool.ts';
-import { near, quoted } from './arguments.ts';
+import { forgottenOption, near, quoted, sentence } from './arguments.ts';
 import type { ExitCode } from './exit.ts';
 import type { Terminal } from './terminal/terminal.ts';
 
@@ -106,9 +106,11 @@ export class ParsedArgs {
   atMost(most: number): void {
     const extra = this.positional[most];
     if (extra === undefined) return;
-    const { name, takes } = this.#command;
+    const { name, takes, options } = this.#command;
+    const forgotten = forgottenOption(extra);
     throw new UsageError(
       `unexpected argument "${extra}"`,
+      forgotten && forgotten.option in options ? sentence(forgotten.hint) : undefined,
       `Type skerry ${name}${takes && ` ${takes}`}, or skerry ${name} --help.`,
     );
   }

@@ -132,21 +132,22 @@ async function dispatch(argv: readonly string[], context: CommandContext): Promi
     .alias({ help: 'h', version: 'v' })
     .completion('completion', false, complete)
     .fail((message, error) => {
-      throw message ? explainRejection(message, reached, argv) : error;
+      throw message ? Object.assign(new Error(message), { name: 'YError' }) : error;
     });
   register(parser, commands, []);
   if (argv.length === 0) {
     for (const line of (await parser.getHelp()).split('\n')) terminal.say(line);
     return exitCodes.usage;
   }
-  await parser
-    .parseAsync(argv, {}, (_error, _parsed, text) => {
+  try {
+    await parser.parseAsync(argv, {}, (_error, _parsed, text) => {
       output = text;
-    })
-    .catch((error) => {
-      // After an asynchronous builder, errors of the parser itself bypass `fail`.
-      throw error?.name === 'YError' ? explainRejection(error.message, reached, argv) : error;
     });
+  } catch (error) {
+    // After an asynchronous builder, errors of the parser itself bypass `fail`. Both kinds have this name.
+    const isRejection = error instanceof Error && error.name === 'YError';
+    throw isRejection ? await explainRejection(error.message, reached, argv) : error;
+  }
   if (output !== '') terminal.printText(output.replace(/^[A-Z][a-z ]+:$/gm, terminal.palette.strong));
   return code;
 }

@@ -1,7 +1,7 @@
 /** yargs says what is wrong with a command line; this adds what to type instead. */
-import { nearest } from '../engine/scenario/nearest.ts';
+import { distances, nameDistance } from '../check/names/nearest.ts';
 import { UsageError } from '../platform/usage-error.ts';
-import { near, quoted, replacementOf } from './arguments.ts';
+import { near, quoted, replacementOf, shellWord } from './arguments.ts';
 import { type Command, missingValue } from './command.ts';
 import { type CommandTable, commands } from './commands.ts';
 
@@ -14,11 +14,11 @@ export interface Reached {
 }
 
 /** @param message of yargs, in English */
-export function explainRejection(
+export async function explainRejection(
   message: string,
   { path, commands, command }: Reached,
   argv: readonly string[],
-): UsageError {
+): Promise<UsageError> {
   const name = ['skerry', ...path].join(' ');
   if (command === undefined) return noCommand(name, commands ?? {}, argv[path.length]);
   const { options } = command;
@@ -31,11 +31,9 @@ export function explainRejection(
     const isTyped = (word: string) =>
       word === `--${unknown}` || (/^-[^-]/.test(word) && word.includes(unknown));
     const typed = words.find(isTyped) ?? `--${unknown}`;
-    const shown = Object.keys(options).filter((option) => !options[option]?.hidden);
-    const similar = typed.length > 2 ? nearest(typed.replace(/^-+/, ''), shown) : undefined;
     return new UsageError(
       `${name} has no option ${typed}`,
-      replacementOf(`${name} ${typed}`) ?? (similar && `Did you mean "--${similar}"?`),
+      replacementOf(`${name} ${typed}`) ?? (await optionHint(typed.replace(/^-+/, ''), command)),
       `${name} --help lists the options.`,
     );
   }
@@ -55,6 +53,21 @@ export function explainRejection(
   );
 }
 
+/** Suggests another option, an option that takes this word as its value, or a key of the scenario. */
+async function optionHint(word: string, { options }: Command): Promise<string | undefined> {
+  const shown = Object.keys(options).filter((option) => !options[option]?.hidden);
+  const taker = shown.find((option) =>
+    (options[option]!.suggestions ?? options[option]!.choices)?.includes(word),
+  );
+  if (taker !== undefined) return `Did you mean "--${taker} ${word}"?`;
+  // The notation of scenarios takes long to load, and some commands do without it.
+  const assignment =
+    'set' in options && (await import('../engine/scenario/hints/hints.ts')).assignmentFor(word);
+  return assignment && shown.every((option) => nameDistance(word, option) > assignment.distance)
+    ? `That is a setting of the scenario. For example: --set ${shellWord(assignment.text)}`
+    : near(word, shown, '--');
+}
+
 function noCommand(name: string, table: CommandTable, word: string | undefined): UsageError {
   const names = Object.keys(table);
   const help = `${name} --help explains them.`;
@@ -63,13 +76,12 @@ function noCommand(name: string, table: CommandTable, word: string | undefined):
   }
   if (name === 'skerry' && word === 'completion')
     return new UsageError('skerry completion takes a shell: bash, zsh or fish');
-  if (name === 'skerry' && /^(test|start)$/.test(word))
-    return new UsageError(`skerry has no command ${quoted(word)}`, 'Did you mean "skerry run"?', help);
   const [group] = Object.entries(commands).find(([, entry]) => Object.hasOwn(subcommands(entry), word)) ?? [];
   return new UsageError(
     `${name} has no command ${quoted(word)}`,
-    group === undefined
-      ? (replacementOf(`${name} ${word}`) ?? near(word, names) ?? `Commands: ${names.join(', ')}`)
+    // `test` is also a command of maelstrom, but few who type it mean that.
+    group === undefined || names.some((other) => nameDistance(word, other) === distances.synonym)
+      ? (replacementOf(`${name} ${word}`) ?? near(word, names, `${name} `) ?? `Commands: ${names.join(', ')}`)
       : `Did you mean "skerry ${group} ${word}"?`,
     /\.(ya?ml|json)$/.test(word) ? `To run a scenario: skerry run ${word}` : help,
   );

@@ -1,14 +1,16 @@
 /** Finds and loads the scenarios that arguments refer to. */
+
 import { existsSync } from 'node:fs';
 import { readdir } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { distinctBy } from '../check/collections.ts';
+import { didYouMean } from '../check/names/nearest.ts';
 import type { Problem } from '../engine/index.ts';
 import { joinPath } from '../platform/paths.ts';
 import { badScenarios, UsageError } from '../platform/usage-error.ts';
 import { type Loaded, loadScenario } from '../sweep/load/load.ts';
 import { builtInScenarios, defaultScenario, findScenarios } from '../sweep/load/scenario-files.ts';
-import { near } from './arguments.ts';
+import { forgottenOption } from './arguments.ts';
 
 /** `--set network.loss=5%`. */
 export const setOption = {
@@ -89,8 +91,13 @@ async function explained(problem: Problem): Promise<Problem> {
   const neighbours = await readdir(folder).catch(() => []);
   const paths = neighbours.map((name) => (folder === '.' ? name : joinPath(folder, name)));
   const names = await scenarioNames();
-  const hint = near(problem.file, [...paths, ...names]) ?? 'skerry list shows the built-in scenarios';
-  return { ...problem, hint: hint[0]!.toLowerCase() + hint.slice(1) };
+  const families = names.map(dirname).filter((family) => family !== '.');
+  const hint =
+    forgottenOption(problem.file)?.hint ??
+    (paths.includes(`${problem.file}.yaml`) ? `did you mean "${problem.file}.yaml"?` : undefined) ??
+    didYouMean(problem.file, [...paths, ...families, ...names]) ??
+    'skerry list shows the built-in scenarios';
+  return { ...problem, hint };
 }
 
 export const scenarioNames = async (): Promise<string[]> =>

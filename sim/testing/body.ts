@@ -2,6 +2,7 @@
 
 import { type ClientKind, clientKind } from '../../protocols/clients.ts';
 import { printableInColor } from '../../reports/index.ts';
+import { nearest } from '../check/names/nearest.ts';
 import type { Workload } from '../engine/index.ts';
 import { readValue } from '../engine/scenario/notation/source.ts';
 import { masked } from '../programs/secrets/secrets.ts';
@@ -12,6 +13,7 @@ import type { TestWorld } from '../sweep/test-body/test-world.ts';
 import { SimulationError } from './check.ts';
 import { callingLocation, foreignFrames, type TestLocation } from './commands.ts';
 import { type InputOptions, loadInput, ScenarioError, type ScenarioValue } from './input.ts';
+import { checkOptionNames, scenarioKeys } from './option-names.ts';
 import { type CheckResult, runTest, type TestOptions } from './run-test.ts';
 
 /**
@@ -148,10 +150,39 @@ async function withoutWorkloadOf(bases: BodyOptions['extends']): Promise<Record<
   return Object.fromEntries(Object.keys(Object(Object(source.root).workload)).map((key) => [key, null]));
 }
 
+/** The options of a body that are not keys of its scenario. */
+const ownOptions = [
+  'seeds',
+  'clients',
+  'model',
+  'ownChecks',
+  'priorities',
+  'budgetMs',
+  'shrink',
+  'twice',
+  'signal',
+];
+
+/** @param rest the options that go into the scenario, which reports all other mistakes */
+function checkOwnOptions(name: string, rest: object): void {
+  if ('workload' in rest) {
+    const [message, hint] = [
+      'the test body takes the place of the workload',
+      'for the number of clients, write clients: 3',
+    ];
+    throw new ScenarioError([{ file: name, path: 'workload', code: 'no-effect', message, hint }]);
+  }
+  const misnamed = Object.entries(rest).filter(([key]) =>
+    ownOptions.includes(nearest(key, [...scenarioKeys, ...ownOptions]) ?? ''),
+  );
+  checkOptionNames(name, Object.fromEntries(misnamed), ownOptions);
+}
+
 /** The scenario in which the body takes the place of the workload. */
 async function loadWorld(name: string, options: BodyOptions): Promise<Loaded> {
   const { clients = 3, model = 'kv', ownChecks = [], workloads = [], models = [], ...rest } = options;
   const { seed, seeds, priorities, budgetMs, shrink, twice, signal, ...file } = rest;
+  checkOwnOptions(name, file);
   const body: Workload = {
     name: 'body',
     about: 'The operations that the test body performs.',

@@ -4,10 +4,27 @@ import type { SuggestedCommand } from '../../reports/index.ts';
 import { masked } from '../programs/secrets/secrets.ts';
 import { callingLocation, type TestLocation } from './commands.ts';
 import { type InputOptions, loadInput, type ScenarioValue } from './input.ts';
+import { checkOptionNames } from './option-names.ts';
 import { type CheckResult, runTest, type TestOptions } from './run-test.ts';
 
 /** Options for `check` and `assertHolds`. */
 export interface CheckOptions extends TestOptions, InputOptions {}
+
+export const optionsOfCheck = Object.keys({
+  seeds: true,
+  seed: true,
+  priorities: true,
+  jobs: true,
+  budgetMs: true,
+  bail: true,
+  twice: true,
+  shrink: true,
+  signal: true,
+  set: true,
+  workloads: true,
+  checks: true,
+  models: true,
+} satisfies Record<keyof CheckOptions, true>);
 
 /**
  * Thrown when a simulation does not end as expected. The message explains how the failure happened and how to reproduce it.
@@ -96,5 +113,6 @@ export async function checkAt(
   scenario: string | ScenarioValue,
   options: CheckOptions,
 ): Promise<CheckResult> {
+  checkOptionNames('options', options, optionsOfCheck);
   return runTest(location, await loadInput(scenario, options), options);
 }

@@ -2,9 +2,9 @@
 
 import { isDeepStrictEqual } from 'node:util';
 import { omissionLines } from '../../reports/index.ts';
+import { hintFor } from '../check/names/nearest.ts';
 import { clientIds } from '../engine/scenario/hosts.ts';
 import { postgresPrimaries } from '../engine/scenario/invariants.ts';
-import { hintFor } from '../engine/scenario/nearest.ts';
 import { workloadOf } from '../engine/scenario/notation/workload-model.ts';
 import { masked } from '../programs/secrets/secrets.ts';
 import { ModuleError } from '../sandbox/modules/module-error.ts';
@@ -20,6 +20,7 @@ import { errorFor } from './body.ts';
 import { SimulationError } from './check.ts';
 import { callingLocation } from './commands.ts';
 import { loadInput, ScenarioError } from './input.ts';
+import { checkOptionNames } from './option-names.ts';
 import { runTest, type TestOptions } from './run-test.ts';
 
 /**
@@ -119,9 +120,7 @@ const invalid = (path: string, message: string, hint?: string): ScenarioError =>
 /** @param errors gets what `check` throws, by its message */
 async function loadTest(options: CollideOptions, errors: Map<string | undefined, unknown>): Promise<Loaded> {
   const { scenario: file = 'skerry.yaml', before = [], requests, crashes = false, check } = options;
-  const unknown = Object.keys(options).find((name) => !optionNames.includes(name));
-  if (unknown !== undefined)
-    throw invalid(unknown, `there is no option "${unknown}"`, hintFor(unknown, optionNames));
+  checkOptionNames('collide', options, optionNames);
   if (!Array.isArray(requests) || requests.length < (crashes ? 1 : 2) || requests.length > requestsMax)
     throw invalid(
       'requests',

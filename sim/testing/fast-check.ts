@@ -6,8 +6,10 @@
  *
  * @module skerry/fast-check
  */
+
 import * as fc from 'fast-check';
 import type { HostId } from '../../protocols/host.ts';
+import { withSuggestion } from '../check/names/nearest.ts';
 import { clientIds, type Invocation, numbered, type WrittenScenario } from '../engine/index.ts';
 import {
   type DrawnKind,
@@ -19,6 +21,7 @@ import {
 import { type DrawnInvocation, invocationsOf } from './arbitraries/operations.ts';
 import { byTime, milliseconds, millisecondsIn } from './arbitraries/times.ts';
 import type { ScriptLine, WorkloadValue } from './input.ts';
+import { checkOptionNames } from './option-names.ts';
 
 export type { DrawnKind, FaultLine } from './arbitraries/faults.ts';
 export { type GeneratedScenario, scenario, type WithArbitraries } from './arbitraries/scenarios.ts';
@@ -57,11 +60,13 @@ export interface FaultScheduleOptions {
  * @throws TypeError if a fault kind or the duration is invalid.
  */
 export function faultSchedule(options: FaultScheduleOptions = {}): fc.Arbitrary<FaultLine[]> {
+  checkOptionNames('faultSchedule()', options, ['kinds', 'nodes', 'clients', 'duration', 'maxFaults']);
   const { nodes = 3, clients = 0, duration = '10s', kinds = kindsDefault, maxFaults = 4 } = options;
+  if (typeof kinds === 'string') throw new TypeError(`kinds must be a list, as in kinds: ['${kinds}']`);
   for (const kind of kinds) {
     if (!drawnKinds.includes(kind)) {
       throw new TypeError(
-        `faults of the kind "${kind}" cannot be generated; the supported kinds are ${drawnKinds.join(', ')}`,
+        `faults of the kind ${withSuggestion(kind, drawnKinds)} cannot be generated; the supported kinds are ${drawnKinds.join(', ')}`,
       );
     }
   }
@@ -96,6 +101,7 @@ export type Topology = { nodes: number; network: NonNullable<WrittenScenario['ne
  * await fc.assert(fc.asyncProperty(scenario(clusters), holds()));
  */
 export function topology(options: TopologyOptions = {}): fc.Arbitrary<Topology> {
+  checkOptionNames('topology()', options, ['nodes', 'clients', 'lossMax']);
   const { nodes = { min: 3, max: 5 }, clients = 0, lossMax = 5 } = options;
   const count = typeof nodes === 'number' ? fc.constant(nodes) : fc.integer(nodes);
   const clientMachines = hosts('c', clients);
@@ -191,6 +197,9 @@ export interface ScriptedWorkload extends WorkloadValue {
  * @throws TypeError if the workload has no generator and you did not pass `operations`.
  */
 export function workload(name: string, options: WorkloadOptions = {}): fc.Arbitrary<ScriptedWorkload> {
+  if (typeof name !== 'string')
+    throw new TypeError("workload() takes a name and then options, as in workload('kv', { clients: 3 })");
+  checkOptionNames('workload()', options, ['clients', 'keys', 'duration', 'maxOperations', 'operations']);
   const { clients = 3, keys = 2, duration = '10s', maxOperations = 20, operations } = options;
   const key = fc.constantFrom(...Array.from({ length: keys }, (_, index) => `k${index + 1}`));
   const invocation: fc.Arbitrary<DrawnInvocation> =

@@ -1,16 +1,19 @@
 /** The predicate that runs a generated scenario. */
+
 import { isDeepStrictEqual } from 'node:util';
 import * as fc from 'fast-check';
 import { reasonText, sweepFailureText } from '../../reports/index.ts';
+import { nearest } from '../check/names/nearest.ts';
 import { methodOf } from '../engine/search/method.ts';
 import { seedsBetween } from '../engine/search/seeds.ts';
 import { withVariable } from '../platform/shell.ts';
 import { readFailure } from '../sweep/findings/failure-file.ts';
 import type { Loaded } from '../sweep/load/load.ts';
 import type { GeneratedScenario } from './arbitraries/scenarios.ts';
-import { type CheckOptions, SimulationError, throwUnlessOk } from './check.ts';
+import { type CheckOptions, optionsOfCheck, SimulationError, throwUnlessOk } from './check.ts';
 import { callingLocation, identifyTest, type TestLocation, testCommand } from './commands.ts';
 import { loadInput, ScenarioError, type ScenarioValue } from './input.ts';
+import { checkOptionNames } from './option-names.ts';
 import { endsProperty, PropertyRuns } from './property-runs.ts';
 import { type CheckResult, runTest } from './run-test.ts';
 import { type SeedOptions, seedsFor } from './seeds.ts';
@@ -57,8 +60,13 @@ export type HoldsOptions = Omit<CheckOptions, keyof SeedOptions | 'bail' | 'budg
  * @throws TypeError if you pass `seed` or `seeds`.
  */
 export function holds(options: HoldsOptions = {}): Predicate {
-  if ('seed' in options || 'seeds' in options)
+  if (typeof options === 'string')
+    throw new TypeError(
+      `holds() applies the checks of its scenario: write scenario({ checks: ['${options}'] })`,
+    );
+  if (Object.keys(options).some((name) => nearest(name, optionsOfCheck)?.startsWith('seed')))
     throw new TypeError('fast-check chooses the seeds of holds(): pass seed or numRuns to fc.assert instead');
+  checkOptionNames('holds()', options, optionsOfCheck);
   const property = new Property(callingLocation(), options);
   return Object.assign((value: GeneratedScenario) => property.run(value), { counts: property.counts });
 }

@@ -109,6 +109,10 @@ export class ScenarioError extends TypeError {
 /** @throws ScenarioError the scenario is invalid */
 export async function loadInput(given: string | ScenarioValue, options: InputOptions): Promise<Input> {
   const { set = [] } = options;
+  if (!Array.isArray(set)) {
+    const [message, hint] = ['set must be a list', "for example, set: ['network.loss=5%']"];
+    throw new ScenarioError([{ file: 'options', code: 'invalid-value', expected: ['list'], message, hint }]);
+  }
   if (typeof given === 'string') {
     const unusable = (['workloads', 'checks', 'models'] as const).find((key) => options[key]?.length);
     if (unusable !== undefined) {

@@ -1,6 +1,7 @@
 /** The matchers of `skerry/vitest`, independent of the test runner. */
 
 import { differenceText, printable, printableLines, reasonsText } from '../../reports/index.ts';
+import { withSuggestion } from '../check/names/nearest.ts';
 import {
   formatFinding,
   type History,
@@ -97,7 +98,9 @@ function matchSweep(
   check: string | undefined,
 ): MatcherResult {
   if (check !== undefined && !checks.includes(check) && !outcomes.some((outcome) => breaks(outcome, check))) {
-    throw new TypeError(`"${check}" was not checked; the checks were ${checks.join(', ') || 'none'}`);
+    throw new TypeError(
+      `${withSuggestion(check, checks)} was not checked; the checks were ${checks.join(', ') || 'none'}`,
+    );
   }
   const verdicts = outcomes.map((outcome) => ({ seed: outcome.seed, verdict: verdictOf(outcome, check) }));
   const failed = verdicts.find((entry) => entry.verdict.verdict === 'failed');

@@ -1,5 +1,7 @@
 /** Reads histories in any format, from pieces of text. */
+
 import type { Operation } from '../history.ts';
+import { withSuggestion } from '../names/nearest.ts';
 import { detected, formats, headOf } from './detect.ts';
 import type { HistoryProblem } from './findings.ts';
 import type { Format, FormatOptions, FormatReader } from './format.ts';
@@ -53,7 +55,7 @@ export class HistoryReader {
     const format = formats.get(options.format);
     if (format === undefined) {
       throw new RangeError(
-        `there is no format "${options.format}"; the formats are ${[...formats.keys()].join(', ')}`,
+        `there is no format ${withSuggestion(options.format, formats.keys())}; the formats are ${[...formats.keys()].join(', ')}`,
       );
     }
     this.#begin(format);

@@ -1,5 +1,7 @@
 /** The built-in models. */
+
 import { HistoryError, type Operation } from '../history.ts';
+import { withSuggestion } from '../names/nearest.ts';
 import { counter } from './counter.ts';
 import { risingIds, uniqueIds } from './ids.ts';
 import { appendList } from './lists.ts';
@@ -42,7 +44,9 @@ export const models: ReadonlyMap<string, Model> = new Map(
 export function modelNamed(name: string): Model {
   const model = models.get(name);
   if (model !== undefined) return model;
-  throw new RangeError(`there is no model "${name}"; the models are ${[...models.keys()].join(', ')}`);
+  throw new RangeError(
+    `there is no model ${withSuggestion(name, models.keys())}; the models are ${[...models.keys()].join(', ')}`,
+  );
 }
 
 /** Describes why a model does not understand an operation; undefined if it does. */

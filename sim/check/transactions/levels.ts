@@ -6,6 +6,7 @@
  * theorem 9). The session and real-time variants are those of Daudjee & Salem (VLDB 2006) and of Elle (Kingsbury &
  * Alvaro, *Elle: Inferring Isolation Anomalies from Experimental Observations*, VLDB 2020, §6).
  */
+import { withSuggestion } from '../names/nearest.ts';
 
 /** From weak to strong. They form a lattice; see `weaker`. */
 export const isolationLevels = [
@@ -145,5 +146,7 @@ export const scheduleRules: Readonly<Partial<Record<IsolationLevel, ScheduleRule
 export function isolationLevelNamed(name: string): IsolationLevel {
   const level = isolationLevels.find((known) => known === name);
   if (level !== undefined) return level;
-  throw new RangeError(`there is no isolation level "${name}"; the levels are ${isolationLevels.join(', ')}`);
+  throw new RangeError(
+    `there is no isolation level ${withSuggestion(name, isolationLevels)}; the levels are ${isolationLevels.join(', ')}`,
+  );
 }

@@ -3,7 +3,7 @@
 import { existsSync, realpathSync } from 'node:fs';
 import { mkdir, stat, writeFile } from 'node:fs/promises';
 import { basename, dirname, parse, resolve, sep } from 'node:path';
-import { listed } from '../../engine/scenario/nearest.ts';
+import { listed } from '../../check/names/nearest.ts';
 import { readProject, type ServiceProject } from '../../init/reading/project.ts';
 import {
   asRelative,
@@ -20,7 +20,7 @@ import { joinPath, relativePath, withSlashes } from '../../platform/paths.ts';
 import { shellWord } from '../../platform/shell.ts';
 import { UsageError, unwritable } from '../../platform/usage-error.ts';
 import { defaultScenario } from '../../sweep/load/scenario-files.ts';
-import { milliseconds, quoted } from '../arguments.ts';
+import { milliseconds, near, quoted } from '../arguments.ts';
 import type { Command, CommandContext, ParsedArgs } from '../command.ts';
 import { type ExitCode, exitCodes } from '../exit.ts';
 import type { Terminal } from '../terminal/terminal.ts';
@@ -156,7 +156,11 @@ function knownContract(name: string, record: string | undefined): string {
       'Leave one of them out.',
     );
   if (starterContracts.includes(name)) return name;
-  throw new UsageError(`there is no contract ${quoted(name)}`, `Use ${listed(starterContracts, 'or')}.`);
+  throw new UsageError(
+    `there is no contract ${quoted(name)}`,
+    near(name, starterContracts),
+    `Use ${listed(starterContracts, 'or')}.`,
+  );
 }
 
 async function initProtocol(path: string, terminal: Terminal, contract?: string): Promise<ExitCode> {

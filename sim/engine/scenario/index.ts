@@ -1,9 +1,9 @@
 /** Scenarios as data, and how files write them. */
 
+export { editDistance, hintFor, listed, nearest } from '../../check/names/nearest.ts';
 export { type FaultPage, faultKinds, faultPages } from './faults/kinds.ts';
 export { type System, systemOf } from './machines/system.ts';
 export { isModulePath } from './module-path.ts';
-export { editDistance, hintFor, listed, nearest } from './nearest.ts';
 export {
   type Parsed,
   type Programs,

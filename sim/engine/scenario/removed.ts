@@ -1,3 +1,5 @@
+import type { Path } from './problem.ts';
+
 /** The commands, options, reporters and scenario keys that skerry no longer has, and what replaces each. */
 const replacements: ReadonlyMap<string, string> = new Map([
   ['skerry analyze bisect', 'git bisect run, as in docs/guides/replaying.md'],
@@ -40,3 +42,7 @@ export function removalHint(written: string): string | undefined {
   const advice = replacement === undefined ? fixedBehaviours.get(written) : `use ${replacement}`;
   return advice && `it was removed; ${advice}`;
 }
+
+/** The same for a key of the map at `path`. Users choose the names of machines, so an entry goes by the first key of its kind, such as `balancer`. */
+export const keyRemovalHint = (path: Path, key: string, known: readonly string[]): string | undefined =>
+  removalHint(`${path.at(-1)}.${key}`) ?? removalHint(`${known[0]}.${key}`);

@@ -9,7 +9,7 @@ import {
   statSync,
 } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
-import { hintFor, nearest } from '../../engine/scenario/nearest.ts';
+import { hintFor, nearest } from '../../check/names/nearest.ts';
 import { joinPath, relativePath } from '../../platform/paths.ts';
 import { near } from '../../sandbox/modules/module-error.ts';
 import type { Untyped } from '../../sandbox/modules/node-internals.ts';

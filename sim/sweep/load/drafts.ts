@@ -1,9 +1,9 @@
 /** Reads scenario files, and the files that they extend. */
 
 import { readFile, realpath } from 'node:fs/promises';
-import { dirname, isAbsolute, join, resolve } from 'node:path';
+import { basename, dirname, isAbsolute, join, resolve } from 'node:path';
+import { didYouMean, nearest } from '../../check/names/nearest.ts';
 import { isMap } from '../../check/plain.ts';
-import { nearest } from '../../engine/scenario/nearest.ts';
 import { type Draft, readValue, Source } from '../../engine/scenario/notation/source.ts';
 import { readYaml } from '../../engine/scenario/notation/yaml.ts';
 import type { ProblemDetails } from '../../engine/scenario/problem.ts';
@@ -20,6 +20,14 @@ const isModule = (file: string): boolean => /\.[cm]?[jt]s$/.test(file);
 const isPath = (name: string): boolean =>
   /^\.{1,2}[/\\]|\.(ya?ml|[cm]?[jt]s)$/.test(name) || isAbsolute(name);
 
+/** Whether a file exports a protocol and no scenario. Only a module whose text mentions one is loaded to find out. */
+export async function isProtocolModule(file: string): Promise<boolean> {
+  if (!isModule(file) || !/\broles\b|\bconst protocol\b/.test(await readFile(file, 'utf8'))) return false;
+  const loaded = await loadModule(file, { watch: watchLoading }).catch(() => undefined);
+  const { scenario, default: standard, protocol } = loaded?.exports ?? {};
+  return 'roles' in Object(scenario ?? standard ?? protocol);
+}
+
 /**
  * Reads a YAML file, or a module that exports a scenario, with everything that it inherits.
  * @param extending the files that extend it, outermost first
@@ -29,6 +37,12 @@ export async function readDraft(file: string, extending: readonly string[] = [])
   const chain = [...extending, await realpath(file)];
   if (!isModule(file))
     return withBases(withSecrets(readYaml(await readFile(file, 'utf8'), file), file), dirname(file), chain);
+  if (await isProtocolModule(file)) {
+    const hint = `run a YAML file next to it that has the line protocol: ./${basename(file)}`;
+    throw new ModuleError([
+      { file, code: 'invalid-file', message: 'it is a protocol, not a scenario', hint },
+    ]);
+  }
   const hint = `if this is your service, write a scenario for it first: skerry init ${shellWord(file)}`;
   const mayBeService = extending.length === 0 && !/skerry/.test(await readFile(file, 'utf8'));
   const { exports } = await loadModule(file, { wanted: ['default', 'scenario'], watch: watchLoading }).catch(
@@ -135,9 +149,6 @@ async function unknownBuiltIn(name: string): Promise<ProblemDetails> {
     known,
     suggestion,
     message: `there is no built-in scenario "${name}"`,
-    hint:
-      suggestion === undefined
-        ? `skerry list shows them; for a file, write ./${name}.yaml`
-        : `did you mean "${suggestion}"?`,
+    hint: didYouMean(name, known) ?? `skerry list shows them; for a file, write ./${name}.yaml`,
   };
 }

@@ -1,6 +1,8 @@
 /** Faults that the body of a test injects, written as in scenario files. */
+
 import type { HostId } from '../../../protocols/host.ts';
 import { timedFault } from '../../engine/scenario/faults/timed-fault.ts';
+import { withCures } from '../../engine/scenario/hints/hints.ts';
 import { check } from '../../engine/scenario/notation/issues.ts';
 import { formatPath } from '../../engine/scenario/problem.ts';
 import type { Faults, StartedFault } from '../../engine/world/faults/faults.ts';
@@ -63,10 +65,11 @@ export class TestFaults {
   }
 
   #start(fault: TestFault): StartedFault {
-    const { data, issues } = check(timedFault, { at: '0s', ...fault }, []);
+    const entry = ['faults', 0];
+    const { data, issues } = check(timedFault, { at: '0s', ...fault }, entry);
     if (data === undefined) {
-      const problems = issues.map(({ path, message, hint }) => {
-        const where = path.length === 0 ? '' : `${formatPath(path)}: `;
+      const problems = withCures(issues, { faults: [fault] }, 'javascript').map(({ path, message, hint }) => {
+        const where = path.length === entry.length ? '' : `${formatPath(path.slice(entry.length))}: `;
         return `${where}${message}${hint === undefined ? '' : ` (${hint})`}`;
       });
       throw new TypeError(`invalid fault: ${problems.join('; ')}`);

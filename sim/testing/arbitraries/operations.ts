@@ -1,5 +1,7 @@
 /** Random operations for the built-in workloads. */
+
 import * as fc from 'fast-check';
+import { withSuggestion } from '../../check/names/nearest.ts';
 import type { Invocation } from '../../engine/index.ts';
 
 /** Creates an operation. `place` is its position in the script, from 1, and makes written values unique. */
@@ -38,6 +40,6 @@ export function invocationsOf(workload: string, key: fc.Arbitrary<string>): fc.A
   if (ofWorkload !== undefined) return ofWorkload(key);
   const known = Object.keys(kinds).join(', ');
   throw new TypeError(
-    `the operations of a workload "${workload}" cannot be generated (supported: ${known}); pass your own arbitrary as "operations"`,
+    `the operations of a workload ${withSuggestion(workload, Object.keys(kinds))} cannot be generated (supported: ${known}); pass your own arbitrary as "operations"`,
   );
 }

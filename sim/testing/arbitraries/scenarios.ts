@@ -41,6 +41,10 @@ export type GeneratedScenario = ScenarioValue & {
  * @throws ScenarioError if you use an option that was removed. The message names its replacement.
  */
 export function scenario(written: WithArbitraries<ScenarioValue>): fc.Arbitrary<GeneratedScenario> {
+  if (typeof written !== 'object')
+    throw new TypeError(
+      "scenario() takes an object, as in scenario({ protocol: 'raft' }) or scenario({ extends: './store.yaml' })",
+    );
   const problems = removedFrom(written);
   if (problems.length > 0) throw new ScenarioError(problems);
   return new Scenarios((arbitraryIn(written) ?? fc.constant(written)) as fc.Arbitrary<ScenarioValue>);

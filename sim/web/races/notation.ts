@@ -102,6 +102,15 @@ export interface SerialSettings {
 export const raceNotation: PluginNotation = {
   sections: { premise },
   selfModelKeys: serialKeys,
+  examples: [
+    'workload: { model: self }',
+    'workload: { requests: { <read>: GET /items } }',
+    'workload: { requests: { <add>: { request: POST /items, json: { <name>: tea }, status: 201 } } }',
+    'workload: { setup: [POST /reset], login: [POST /login], observe: [GET /items] }',
+    'workload: { headers: { <accept>: application/json } }',
+    'workload: { variables: { <amount>: { min: 1, max: 9 } } }',
+    'machines: { <payments>: { routes: { <POST /charges>: { status: 201 } } } }',
+  ],
   selfModelChecks: ({ serial }) => [serialEquivalenceCheck, ...(serial?.checks ?? [])],
   scriptIn({ experiment }: SerialSettings) {
     return experiment && { key: 'experiment', script: scriptListing(experiment) };

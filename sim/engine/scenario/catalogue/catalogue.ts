@@ -6,11 +6,11 @@
 import type { Clients } from '../../../../protocols/clients.ts';
 import type { Protocol, Role } from '../../../../protocols/protocol.ts';
 import type { Model } from '../../../check/index.ts';
+import { hintFor, listed, withSuggestion } from '../../../check/names/nearest.ts';
 import type { MessageReader } from '../../world/sockets/bytes.ts';
 import type { MachineKind } from '../machines/kind.ts';
 import { type MachineSpec, type Machines, protocolsOf, soleProtocol } from '../machines/spec.ts';
 import { splitModulePath } from '../module-path.ts';
-import { hintFor, listed } from '../nearest.ts';
 import { unknownName } from '../notation/issues.ts';
 import type { ProblemDetails } from '../problem.ts';
 import type { Scenario } from '../scenario.ts';
@@ -83,9 +83,10 @@ function mismatchIn(catalogue: Catalogue): string | undefined {
     const clash = taken.find((key) => Object.hasOwn(options, key));
     if (clash !== undefined) return `workload "${name}" cannot have an option called "${clash}"`;
     if (model !== undefined && !models.has(model))
-      return `workload "${name}" refers to an unknown model, "${model}"`;
+      return `workload "${name}" refers to an unknown model, ${withSuggestion(model, models.keys())}`;
     const unknown = named.find((check) => !checks.has(check));
-    if (unknown !== undefined) return `workload "${name}" refers to an unknown check, "${unknown}"`;
+    if (unknown !== undefined)
+      return `workload "${name}" refers to an unknown check, ${withSuggestion(unknown, checks.keys())}`;
   }
   return undefined;
 }

@@ -15,6 +15,8 @@ export interface PluginNotation {
   readonly sections: z.ZodRawShape;
   /** Further keys of `workload`, which are only allowed together with `model: self`. */
   readonly selfModelKeys: z.ZodRawShape;
+  /** Valid pieces of scenarios for error messages, written as in `../hints/examples.ts`. */
+  readonly examples: readonly string[];
   /** The default checks of a workload with `model: self`. */
   selfModelChecks(workload: ConfiguredWorkload): readonly string[];
   /** The script that one of those keys stands for. Files then have that key instead of `script`. */

@@ -1,8 +1,8 @@
 /** Validates the entries of a module. Users may write them in plain JavaScript, so their types cannot be trusted. */
 import type { Option } from '../../../../protocols/options.ts';
-import type { Protocol } from '../../../../protocols/protocol.ts';
+import type { Protocol, Role } from '../../../../protocols/protocol.ts';
+import { hintFor, listed, nearest } from '../../../check/names/nearest.ts';
 import { validatePrefixes } from '../hosts.ts';
-import { listed } from '../nearest.ts';
 import { readOptions, writeOption } from '../notation/options.ts';
 
 type Properties = Readonly<Record<string, unknown>>;
@@ -43,10 +43,20 @@ export function validateProtocol(protocol: unknown): string | undefined {
   if (Object.keys(roles).length === 0) return `${called} has no role`;
   const roleError = firstOf(Object.entries(roles), ([role, value]) => {
     const shape = { prefix: 'string', count: 'number', program: 'function' } as const;
-    return validateShape('role', { name: role, ...(value as object) }, shape);
+    return (
+      validateShape('role', { name: role, ...(value as object) }, shape) ??
+      validateFactory(role, value as Role)
+    );
   });
   const nameError = roleError ?? validatePrefixes(roles as Protocol['roles']);
   return nameError === undefined ? validateOptions(called, options) : `${called}: ${nameError}`;
+}
+
+/** Rejects `program: server`. A function that is async, or that takes `host`, is the program itself. */
+function validateFactory(role: string, { program }: Role): string | undefined {
+  if (!/^async\b|^([\w\s$]*\()?\s*host\d*\b/.test(String(program))) return undefined;
+  const name = ['', 'program'].includes(program.name) ? '(host) => { … }' : program.name;
+  return `the "program" of role "${role}" must take the options and return the program; write program: () => ${name}`;
 }
 
 function validateWorkload(workload: unknown): string | undefined {
@@ -76,7 +86,7 @@ function validateCheck(check: unknown): string | undefined {
     case 'history':
       return validateShape('check', check, { judge: 'function' }) ?? validateOptions(called, options);
     default:
-      return `${called} has an unknown kind, "${kind}"`;
+      return `${called} has an unknown kind, "${kind}"; ${hintFor(kind, ['always', 'sometimes', 'finally', 'eventually', 'history'])}`;
   }
 }
 
@@ -114,6 +124,9 @@ const examples: Properties = {
     "needs: clientKind('…') with a name from the protocol's `clients`, and clientKind imported from skerry",
   start: 'start: (options) => ({ observe(observation) { … } })',
   judge: 'judge: ({ history }, options) => passed',
+  roles: "roles: { server: { prefix: 'n', count: 3, program: () => server } }",
+  clients: 'clients: storeContract.clients(client), with a contract from skerry/contracts, or clients: {}',
+  prefix: "prefix: 'n', for machines that are called n1, n2 and so on",
   program: 'program: (…) => async (host) => { … }',
 };
 
@@ -125,7 +138,11 @@ function validateShape(noun: string, entry: unknown, shape: Shape): string | und
   const wrong = Object.keys(shape).find((key) => typeof (properties[key] ?? undefined) !== shape[key]);
   if (wrong === undefined) return undefined;
   const [found, type] = [properties[wrong] ?? undefined, shape[wrong]!];
-  const problem = found === undefined ? `has no "${wrong}"` : `has a ${typeof found} as "${wrong}"`;
+  const misnamed = Object.keys(properties).find(
+    (key) => key !== 'name' && !(key in shape) && nearest(key, [wrong]),
+  );
+  const lack = misnamed === undefined ? `has no "${wrong}"` : `has "${misnamed}" instead of "${wrong}"`;
+  const problem = found === undefined ? lack : `has a ${typeof found} as "${wrong}"`;
   const expected = examples[wrong] ?? `${type === 'object' ? 'an' : 'a'} ${type}`;
   return `${noun} "${name}" ${problem}; expected ${expected}`;
 }

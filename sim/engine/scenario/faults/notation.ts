@@ -1,9 +1,9 @@
 /** How one kind of fault is written in scenario files, together with its documentation. */
 import type { z } from 'zod';
 import type { HostId } from '../../../../protocols/host.ts';
+import { listed } from '../../../check/names/nearest.ts';
 import { isMap } from '../../../check/plain.ts';
 import type { Fault, FaultKind, FaultOf, Targets } from '../../world/spec.ts';
-import { listed } from '../nearest.ts';
 import { type Context, report } from '../notation/issues.ts';
 import type { SourceData } from '../notation/source.ts';
 import type { Path } from '../problem.ts';

@@ -1,6 +1,6 @@
 import { z } from 'zod';
+import { listed } from '../../../check/names/nearest.ts';
 import type { FaultOf } from '../../world/spec.ts';
-import { listed } from '../nearest.ts';
 import { report, whenValid } from '../notation/issues.ts';
 import { hostList, map, nameOf, targets } from '../notation/values.ts';
 import { among, exactlyOne, notation, oneOf, writeTargets } from './notation.ts';

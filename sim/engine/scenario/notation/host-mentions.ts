@@ -1,14 +1,16 @@
 /** Checks the machines that a scenario names. */
+
 import type { HostId } from '../../../../protocols/host.ts';
+import { listed } from '../../../check/names/nearest.ts';
 import { isMap } from '../../../check/plain.ts';
 import { notationOf } from '../faults/kinds.ts';
 import { among, type Mention, mentionsOf } from '../faults/notation.ts';
 import type { Hosts } from '../hosts.ts';
-import { listed } from '../nearest.ts';
 import type { Issue } from '../problem.ts';
 import { unknownName } from './issues.ts';
 import type { Sections } from './schema.ts';
 import type { DataMap } from './source.ts';
+import { targetNames } from './values.ts';
 
 /** Reports every name in the scenario that is not the name of a machine, and links and regions that make no sense. */
 export function hostIssues({ servers, clients }: Hosts, sections: Sections, written: DataMap): Issue[] {
@@ -49,7 +51,9 @@ export function hostIssues({ servers, clients }: Hosts, sections: Sections, writ
     .filter(({ host }) => !known.has(host))
     .map(({ host, path }): Issue => {
       const message = `there is no machine "${host}"`;
-      return { path, code: 'unknown-host', name: host, message, hint };
+      const isTarget = targetNames.some((target) => target === host);
+      const cure = isTarget ? `${hint}; a target such as ${host} stands alone, without brackets` : hint;
+      return { path, code: 'unknown-host', name: host, message, hint: cure };
     });
   return [...strangers, ...linkIssues(sections), ...regionIssues(sections)];
 }

@@ -1,9 +1,9 @@
 /** Turns zod's issues into skerry's problems. It uses their fields, because zod's messages depend on its locale. */
 import { z } from 'zod';
+import { hintFor, listed, nearest } from '../../../check/names/nearest.ts';
 import { isMap } from '../../../check/plain.ts';
-import { hintFor, listed, nearest } from '../nearest.ts';
 import { formatPath, type Issue, type Path, type ProblemDetails } from '../problem.ts';
-import { removalHint } from '../removed.ts';
+import { keyRemovalHint } from '../removed.ts';
 import { type Notation, notText, nounOf, shown } from './units.ts';
 
 /** What zod passes to refinements and transformations. */
@@ -173,7 +173,8 @@ function ofDiscriminator(issue: z.core.$ZodIssueInvalidUnion, path: Path): Issue
   const known = 'options' in issue ? (issue.options ?? []).map(String) : [];
   const name = isMap(input) ? input[discriminator] : undefined;
   if (name !== undefined) return unknownName('distribution', name, known, path);
-  return { path, code: 'missing', message: `${discriminator} is missing`, hint: hintFor('', known) };
+  const hint = `${hintFor('', known)}, as in { dist: uniform, min: 1ms, max: 50ms }`;
+  return { path, code: 'missing', message: `${discriminator} is missing`, hint };
 }
 
 export function unknownName(
@@ -196,7 +197,10 @@ export function unknownName(
     known,
     suggestion,
     message: `unknown ${noun} ${shown(value)}`,
-    hint: hintFor(name, otherwise === undefined || suggestion !== undefined ? known : [...known, otherwise]),
+    hint:
+      otherwise === undefined || suggestion !== undefined
+        ? hintFor(name, known)
+        : hintFor('', [...known, otherwise]),
   };
 }
 
@@ -208,8 +212,7 @@ export const unknownKey = (path: Path, key: string, known: readonly string[]): I
   known,
   suggestion: nearest(key, known),
   message: `unknown key "${key}"`,
-  // Users choose the names of machines, so an entry goes by the first key of its kind, such as `balancer`.
-  hint: removalHint(`${path.at(-1)}.${key}`) ?? removalHint(`${known[0]}.${key}`) ?? hintFor(key, known),
+  hint: keyRemovalHint(path, key, known) ?? hintFor(key, known),
 });
 
 /** If the map lacks the key that says what it is, an unknown key is probably meant to be that one. */

@@ -1,7 +1,9 @@
 /** Turns a text, or a value that a module exports, into a scenario, or into all its problems. */
+
 import { distinctBy } from '../../../check/collections.ts';
 import { isMap } from '../../../check/plain.ts';
 import type { Catalogue } from '../catalogue/catalogue.ts';
+import { examplesFor, withCures } from '../hints/hints.ts';
 import { shortForm } from '../machines/spec.ts';
 import { variedSettings, withIncidents } from '../open.ts';
 import { type Issue, type Problem, type ProblemDetails, parsePath } from '../problem.ts';
@@ -66,13 +68,15 @@ export function parseDraft(draft: Draft, options: Omit<ParseOptions, 'file'>): P
   if (isUnreadable) return { ok: false, problems };
   for (const assignment of options.set ?? []) problems.push(...assign(source, assignment));
   const { scenario, issues } = checkAll(source, options.catalogue);
+  if (scenario !== undefined && issues.length + problems.length === 0) return { ok: true, scenario };
+  const examples = examplesFor(source.root, options.catalogue);
+  const cured = withCures(issues, source.root, source.isText ? 'yaml' : 'javascript', examples);
   // A value that could not be read is missing from the source. Do not report it a second time as missing.
   const reported = new Set(problems.map(locationKey));
-  for (const problem of issues.map((issue) => source.locate(issue))) {
+  for (const problem of cured.map((issue) => source.locate(issue))) {
     const hasLocation = problem.line !== undefined || problem.path !== undefined;
     if (!hasLocation || !reported.has(locationKey(problem))) problems.push(problem);
   }
-  if (scenario !== undefined && problems.length === 0) return { ok: true, scenario };
   // An invalid value with several aliases is one problem.
   return { ok: false, problems: distinctBy(problems).sort(byLocation) };
 }

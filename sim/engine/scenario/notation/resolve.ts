@@ -5,6 +5,7 @@
 import { z } from 'zod';
 import type { OptionValues } from '../../../../protocols/options.ts';
 import type { Protocol } from '../../../../protocols/protocol.ts';
+import { didYouMean, listed, nearest } from '../../../check/names/nearest.ts';
 import { isMap } from '../../../check/plain.ts';
 import { faultInjectors } from '../../world/faults/injectors.ts';
 import { type Catalogue, isBuiltIn, lookUp, workloadKeysOf } from '../catalogue/catalogue.ts';
@@ -15,7 +16,6 @@ import { invariantIssues } from '../invariants.ts';
 import { type MachineSpec, runsProcesses, unnamed } from '../machines/spec.ts';
 import { type System, systemOf } from '../machines/system.ts';
 import { isModulePath } from '../module-path.ts';
-import { listed, nearest } from '../nearest.ts';
 import type { Issue, Path, ProblemDetails } from '../problem.ts';
 import type { CheckSpec, Scenario, WorkloadSpec } from '../scenario.ts';
 import { isComparedSerially } from '../self-model.ts';
@@ -218,7 +218,11 @@ class Resolver {
         hint,
       });
     }
-    this.issues.push(unknownName('protocol', name, [...this.#catalogue.protocols.keys()], path));
+    const known = [...this.#catalogue.protocols.keys()];
+    const hint =
+      didYouMean(name, known) ??
+      'skerry list protocols shows the built-in ones; for your own, write its path, such as ./store.ts';
+    this.issues.push({ ...unknownName('protocol', name, known, path), hint });
     return undefined;
   }
 
@@ -396,12 +400,11 @@ class Resolver {
     const usable = [...this.#catalogue.checks.values()].filter(
       ({ protocols }) => hasOurViews || protocols === undefined,
     );
-    return unknownName(
-      'check',
-      name,
-      usable.map((check) => check.name),
-      path,
-    );
+    const known = usable.map((check) => check.name);
+    return {
+      ...unknownName('check', name, known, path),
+      hint: didYouMean(name, known) ?? 'skerry list checks shows them',
+    };
   }
 
   /** Rejects a model that no check uses, since it would suggest a guarantee that nothing tests. */
@@ -437,7 +440,9 @@ class Resolver {
     const { found } = lookUp(checks, check.name);
     if (found === undefined) {
       const path = ['checks', index, check.name];
-      this.issues.push({ ...this.#unknownCheck(check.name, path), at: 'key' });
+      // Other tools write `{ name: linearizable }`.
+      const named = checks.has(check.shorthand ?? '') && { hint: `write only ${check.shorthand}` };
+      this.issues.push({ ...this.#unknownCheck(check.name, path), at: 'key', ...named });
       return [];
     }
     const path = ['checks', index, check.name];

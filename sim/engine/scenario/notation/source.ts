@@ -58,6 +58,11 @@ export class Source {
     this.root = root;
   }
 
+  /** Whether it was read from a text, rather than copied from a value. */
+  get isText(): boolean {
+    return this.#locations.size > 0;
+  }
+
   setLocation(path: Path, location: SourceLocation): void {
     this.#locations.set(pathKey(path), location);
   }

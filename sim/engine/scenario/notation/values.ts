@@ -269,7 +269,7 @@ export const hostList = z
     }
   });
 
-const targetNames = [
+export const targetNames = [
   'one',
   'minority',
   'majority',

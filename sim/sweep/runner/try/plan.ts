@@ -1,8 +1,8 @@
 /** Turns a scenario and the arguments of `skerry try` into a workload. The scenario needs nothing but its machines. */
 import { existsSync, readFileSync } from 'node:fs';
 import { dirname } from 'node:path';
+import { hintFor } from '../../../check/names/nearest.ts';
 import { isMap } from '../../../check/plain.ts';
-import { hintFor } from '../../../engine/scenario/nearest.ts';
 import { check } from '../../../engine/scenario/notation/issues.ts';
 import type { DataMap, Draft } from '../../../engine/scenario/notation/source.ts';
 import { readYaml } from '../../../engine/scenario/notation/yaml.ts';

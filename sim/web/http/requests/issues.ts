@@ -1,10 +1,10 @@
 /** What can be wrong with the requests of a scenario as a whole. */
 
+import { hintFor } from '../../../check/names/nearest.ts';
 import { entryNamedBy } from '../../../engine/scenario/hosts.ts';
 import { postgresPrimaries } from '../../../engine/scenario/invariants.ts';
 import { jsonPathProblem } from '../../../engine/scenario/json-path.ts';
 import type { Machines } from '../../../engine/scenario/machines/spec.ts';
-import { hintFor } from '../../../engine/scenario/nearest.ts';
 import { unknownName } from '../../../engine/scenario/notation/issues.ts';
 import { needsSelfModel } from '../../../engine/scenario/notation/workload-model.ts';
 import type { Issue } from '../../../engine/scenario/problem.ts';

@@ -1,0 +1,187 @@
+/** Adds the cure to what is wrong with a scenario: where a key belongs, or an example of the right shape. */
+import { distinctBy } from '../../../check/collections.ts';
+import { distances, listed, nameDistance } from '../../../check/names/nearest.ts';
+import { isMap, isObject } from '../../../check/plain.ts';
+import type { Catalogue } from '../catalogue/catalogue.ts';
+import { notationsOf } from '../catalogue/plugin.ts';
+import { formatPath, type Issue, type Path } from '../problem.ts';
+import { keyRemovalHint } from '../removed.ts';
+import { generalExamples, optionExamples, programExamples } from './examples.ts';
+import {
+  homeOf,
+  nameAt,
+  type Place,
+  placesAt,
+  placesIn,
+  placeText,
+  type Syntax,
+  sharedSteps,
+  valueText,
+} from './places.ts';
+
+type UnknownName = Extract<Issue, { readonly known: readonly string[] }>;
+
+/** The examples that suit a scenario as it is written. */
+export function examplesFor(written: unknown, catalogue: Catalogue): string[] {
+  const { protocol: name, workload: section, machines, invariants } = Object(written);
+  const protocol = catalogue.protocols.get(name);
+  const workload =
+    catalogue.workloads.get(section?.type) ??
+    [...catalogue.workloads.values()].find(({ needs }) => protocol && needs.of(protocol));
+  const mayHavePrograms = name === undefined || (machines ?? invariants) !== undefined;
+  return [
+    ...generalExamples,
+    ...optionExamples('options', protocol?.options),
+    ...optionExamples('workload', workload?.options),
+    ...(mayHavePrograms
+      ? [...programExamples, ...notationsOf(catalogue).flatMap(({ examples }) => examples)]
+      : []),
+  ];
+}
+
+/** @param written the scenario as data */
+export function withCures(
+  issues: readonly Issue[],
+  written: unknown,
+  syntax: Syntax,
+  examples: readonly string[] = generalExamples,
+): Issue[] {
+  const hints = new Hints(placesIn(examples), written, syntax);
+  const cured = issues.map((issue) => hints.cure(issue));
+  // A key that is only missing because it is misspelt is no second mistake.
+  const meant = cured.flatMap((issue) =>
+    issue.code === 'unknown-key' && issue.suggestion ? formatPath(issue.path.with(-1, issue.suggestion)) : [],
+  );
+  return cured.filter(({ code, path }) => code !== 'missing' || !meant.includes(formatPath(path)));
+}
+
+/** The value of `--set` for someone who has typed a key of the scenario as an option: `network.loss=5%`. */
+export function assignmentFor(
+  option: string,
+): { readonly text: string; readonly distance: number } | undefined {
+  return placesIn(generalExamples)
+    .filter(
+      ({ path, value }) =>
+        !isMap(value) && path[0] !== 'seeds' && path.length <= 2 && typeof path.at(-1) === 'string',
+    )
+    .map(({ path, value }) => ({
+      text: `${formatPath(path)}=${valueText(value, 'yaml')}`,
+      distance: Math.min(
+        nameDistance(option, formatPath(path)),
+        ...path.map((step) => nameDistance(option, String(step))),
+      ),
+    }))
+    .filter(({ distance }) => distance < distances.misspelt)
+    .sort((left, right) => left.distance - right.distance)[0];
+}
+
+class Hints {
+  readonly #places: readonly Place[];
+  readonly #written: unknown;
+  readonly #syntax: Syntax;
+
+  constructor(places: readonly Place[], written: unknown, syntax: Syntax) {
+    this.#places = places;
+    this.#written = written;
+    this.#syntax = syntax;
+  }
+
+  cure(issue: Issue): Issue {
+    const { code, path, hint } = issue;
+    if ('known' in issue) {
+      const isKey = code === 'unknown-key' || (issue.at === 'key' && path[0] === 'faults');
+      if (isKey) return this.#cureKey(issue);
+      // Where a map or a list is allowed too, the name may have been meant as a part of that.
+      const nested = placesAt(this.#places, path).filter(({ value }) => isObject(value));
+      const isNameOnly =
+        issue.suggestion !== undefined || typeof path.at(-1) === 'number' || issue.at === 'key';
+      return isNameOnly
+        ? issue
+        : this.#withExamples(issue, [...nested.filter((place) => mentions(place, issue.name)), ...nested]);
+    }
+    // The hint for a text such as 1ms..5ms only covers plain values.
+    const mayNest =
+      typeof this.#valueAt(path) === 'string' &&
+      placesAt(this.#places, path).some(({ value }) => isMap(value));
+    const isMisshapen =
+      ((code === 'invalid-value' || code === 'missing') && hint === undefined) ||
+      (code === 'invalid-value' && (mayNest || isObject(this.#valueAt(path)))) ||
+      (code === 'out-of-range' && Array.isArray(this.#valueAt(path)));
+    return isMisshapen ? this.#withExamples(issue, this.#closestTo(path)) : issue;
+  }
+
+  #cureKey(issue: UnknownName): Issue {
+    const { name, known, suggestion } = issue;
+    const [map, value] = [issue.path.slice(0, -1), this.#valueAt(issue.path)];
+    if (keyRemovalHint(map, name, known) !== undefined) return issue;
+    const distance = suggestion === undefined ? Number.POSITIVE_INFINITY : nameDistance(name, suggestion);
+    // Other tools write `type: kill`, where a scenario has `kill: …`.
+    const named = known.find(
+      (key) => typeof value === 'string' && nameDistance(value, key) < distances.misspelt,
+    );
+    const [entry] = named === undefined ? [] : placesAt(this.#places, [...map, named]);
+    if (entry?.parent !== undefined && distance >= distances.misspelt && typeof map.at(-1) === 'number') {
+      const hint = `write ${named} as a key, as in ${placeText(entry.parent, this.#syntax)}`;
+      return { ...issue, suggestion: undefined, hint };
+    }
+    const inner = isMap(value) ? Object.keys(value) : [];
+    if (suggestion === undefined && inner.length > 0 && inner.every((key) => known.includes(key)))
+      return { ...issue, hint: `write ${listed(inner)} in its place, one level up` };
+    const home = homeOf(name, map, Object.keys(Object(this.#valueAt(map))), this.#places);
+    if (home !== undefined && home.distance < distance)
+      return { ...issue, suggestion: undefined, hint: this.#moveHint(name, map, home.place) };
+    if (suggestion === undefined) return issue;
+    const examples = placesAt(this.#places, [...map, suggestion]);
+    const telling = examples.find((example) => mentions(example, name));
+    if (telling !== undefined) return this.#withExamples(issue, [telling]);
+    const fits = examples.some((example) => shapeOf(example.value) === shapeOf(value));
+    return fits ? issue : this.#withExamples(issue, examples.slice(0, 1));
+  }
+
+  #moveHint(key: string, map: Path, home: Place): string {
+    const [name, outer] = [nameAt(home), home.path.at(-2)];
+    const shared = sharedSteps(home, map);
+    // The example begins where its path leaves that of the mistake. A key that moves up is shown with its neighbours.
+    let shown = home.parent ?? home;
+    while (shown.path.length > shared + 1) shown = shown.parent!;
+    const isEntry = typeof outer === 'number' || outer?.startsWith('<');
+    const where =
+      outer === undefined
+        ? 'at the top level'
+        : isEntry
+          ? `in an entry of ${home.path.at(-3)}`
+          : `under ${outer}`;
+    const example = placeText(shown, this.#syntax);
+    return name === key
+      ? `it belongs ${where}, as in ${example}`
+      : `did you mean "${name}" ${where}, as in ${example}?`;
+  }
+
+  /** The examples for a path, or else for the closest value around it that has some. */
+  #closestTo(path: Path): Place[] {
+    const places = placesAt(this.#places, path);
+    return places.length > 0 || path.length === 0 ? places : this.#closestTo(path.slice(0, -1));
+  }
+
+  /** Shows up to two examples of different shapes. */
+  #withExamples(issue: Issue, places: readonly Place[]): Issue {
+    const forms = distinctBy(places, ({ value }) => shapeOf(value)).slice(0, 2);
+    if (forms.length === 0) return issue;
+    const texts = new Set(forms.map((place) => placeText(place, this.#syntax)));
+    const example = [`for example, ${[...texts].join(' or ')}`, forms[0]!.remark ?? []].flat().join('; ');
+    const before =
+      issue.hint === undefined ? '' : issue.hint.endsWith('?') ? `${issue.hint} ` : `${issue.hint}; `;
+    return { ...issue, hint: before + example };
+  }
+
+  #valueAt(path: Path): unknown {
+    return path.reduce((value, step) => Object(value)[step], this.#written);
+  }
+}
+
+const mentions = ({ value }: Place, word: string): boolean => JSON.stringify(value).includes(`"${word}"`);
+
+function shapeOf(value: unknown): string {
+  if (typeof value === 'string') return /^-?\d/.test(value) ? 'amount' : 'name';
+  return Array.isArray(value) ? 'list' : typeof value;
+}

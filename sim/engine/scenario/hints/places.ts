@@ -1,0 +1,109 @@
+/** The values inside of examples, by their paths, and how they are shown. */
+import { distances, nameDistance } from '../../../check/names/nearest.ts';
+import { isMap } from '../../../check/plain.ts';
+import type { SourceData } from '../notation/source.ts';
+import { readYaml } from '../notation/yaml.ts';
+import type { Path } from '../problem.ts';
+
+/** A value in an example. */
+export interface Place {
+  readonly path: Path;
+  readonly value: SourceData;
+  /** The map or list that contains it. Undefined at the top level. */
+  readonly parent: Place | undefined;
+  /** The comment of its example, which is only about the two outermost levels. */
+  readonly remark: string | undefined;
+}
+
+/** The language in which a scenario is written. */
+export type Syntax = 'yaml' | 'javascript';
+
+export function placesIn(examples: readonly string[]): Place[] {
+  return examples.flatMap((example) => {
+    const [, remark] = example.split(' # ');
+    const below = (outer: SourceData, parent?: Place): Place[] =>
+      entriesOf(outer).flatMap(([step, value]) => {
+        const place = {
+          path: [...(parent?.path ?? []), step],
+          value,
+          parent,
+          remark: parent?.parent ? undefined : remark,
+        };
+        return [place, ...below(value, place)];
+      });
+    return below(readYaml(example, '').source.root);
+  });
+}
+
+const entriesOf = (value: SourceData): [string | number, SourceData][] =>
+  Array.isArray(value) ? [...value.entries()] : isMap(value) ? Object.entries(value) : [];
+
+const isAnyName = (step: string): boolean => step.startsWith('<');
+
+/** The number of steps that a path shares with a place, from the top. All entries of a list are alike. */
+export function sharedSteps({ path: own }: Place, path: Path): number {
+  const fits = (step: string | number, other: unknown) =>
+    typeof step === typeof other && (typeof step === 'number' || step === other || isAnyName(step));
+  const different = own.findIndex((step, depth) => !fits(step, path[depth]));
+  return different < 0 ? own.length : different;
+}
+
+export const placesAt = (places: readonly Place[], path: Path): Place[] =>
+  places.filter((place) => place.path.length === path.length && sharedSteps(place, path) === path.length);
+
+/** What is added to the distance of a name that is valid elsewhere. The same key at another level is likelier than a misspelling. */
+const detours = { intoSibling: 0.5, otherLevel: 1.5, deepDown: 2.6, otherSection: 3.5 };
+const distanceMax = distances.related + 2;
+
+/** Its key, or the name that it is in a list. */
+export const nameAt = ({ path, value }: Place): string | undefined =>
+  [path.at(-1), value].find((name) => typeof name === 'string');
+
+/**
+ * Where a key belongs that the map at `path` may not have, with a distance that compares to those of `nameDistance`.
+ * @param siblings the other keys that are written in that map
+ */
+export function homeOf(
+  key: string,
+  path: Path,
+  siblings: readonly unknown[],
+  places: readonly Place[],
+): { readonly place: Place; readonly distance: number } | undefined {
+  const homes = places.flatMap((place) => {
+    const name = nameAt(place);
+    const shared = sharedSteps(place, path);
+    const [up, down] = [path.length - shared, place.path.length - 1 - shared];
+    if (name === undefined || isAnyName(name) || down < 0 || up + down === 0) return [];
+    let detour = down > 2 ? detours.deepDown : detours.otherLevel;
+    if (up > 0 && down > 0) detour = detours.otherSection;
+    else if (down === 1 && siblings.includes(place.path[shared])) detour = detours.intoSibling;
+    // Of two equal names, the one that is fewer levels away wins. An entry of a list is one level further than a key.
+    const levels = up + down + Number(name !== place.path.at(-1));
+    return [{ place, distance: nameDistance(key, name) + detour + levels / 1000 }];
+  });
+  return homes
+    .filter(({ distance }) => distance < distanceMax)
+    .sort((left, right) => left.distance - right.distance)[0];
+}
+
+/** `kill: [n1]`. An entry of a list is shown with its list. */
+export function placeText({ path, value, parent }: Place, syntax: Syntax): string {
+  const key = path.at(-1)!;
+  return typeof key === 'number' ? placeText(parent!, syntax) : entryText(key, value, syntax);
+}
+
+function entryText(key: string, value: SourceData, syntax: Syntax): string {
+  const name = isAnyName(key) ? key.slice(1, -1) : key;
+  return `${syntax === 'yaml' || /^\w+$/.test(name) ? name : `'${name}'`}: ${valueText(value, syntax)}`;
+}
+
+export function valueText(value: SourceData, syntax: Syntax): string {
+  if (Array.isArray(value)) return `[${value.map((entry) => valueText(entry, syntax)).join(', ')}]`;
+  if (isMap(value))
+    return `{ ${Object.entries(value)
+      .map(([key, part]) => entryText(key, part, syntax))
+      .join(', ')} }`;
+  if (typeof value !== 'string') return String(value);
+  const isPlain = syntax === 'yaml' && /^[\w./-][\w./%*< -]*$/.test(value) && Number.isNaN(Number(value));
+  return isPlain ? value : /['\\]/.test(value) ? JSON.stringify(value) : `'${value}'`;
+}
