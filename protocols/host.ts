@@ -490,6 +490,12 @@ export interface Sketch {
    * duration.
    */
   readonly timer?: { readonly leftMs: number; readonly ofMs: number };
+  /** The tally of the machine's own election: who may vote, and whose answers it has received. `null` when there is none to show. */
+  readonly votes?: {
+    readonly voters: readonly HostId[];
+    readonly granted: readonly HostId[];
+    readonly refused: readonly HostId[];
+  } | null;
   /** A hash ring. `arcs` lists the owners of equally sized arcs, and `keys` gives each key's position from 0 to 1. */
   readonly ring?: { readonly arcs: readonly HostId[]; readonly keys: { readonly [key: string]: number } };
 }

@@ -16,7 +16,7 @@ import { Staleness } from '../building-blocks/log/staleness.ts';
 import type { Service } from '../building-blocks/log/state.ts';
 import { recovering } from '../building-blocks/recovering.ts';
 import { logContract } from '../contracts/log.ts';
-import type { Host, HostId, Program, ReplyOf, RequestOf } from '../host.ts';
+import type { Host, HostId, Program, ReplyOf, RequestOf, Sketch } from '../host.ts';
 import { HeardTime } from './cluster-time.ts';
 import { noVote, type Vote, type Voter } from './election.ts';
 import { Leader, type LeaderContext } from './leader.ts';
@@ -73,6 +73,8 @@ class Server implements LeaderContext {
   /** Until it tries to replace the leader. */
   countdown: Countdown | undefined;
   leader: Leader | null = null;
+  /** The votes in its latest election. */
+  tally: Sketch['votes'] = null;
   readonly heardTime: HeardTime;
   readonly statistics = new Statistics();
   readonly #service: Service;
@@ -200,9 +202,10 @@ class Server implements LeaderContext {
   #poll(request: VoteRequest): Promise<boolean> {
     const { host, options, replica } = this;
     const { configuration } = replica;
-    const granted = new Set([host.id]);
+    const tally = { voters: configuration.voters, granted: [host.id], refused: [] as HostId[] };
+    if (!request.preVote) this.tally = tally;
     // A candidate that its latest configuration excludes does not count its own vote (thesis §4.2.2).
-    const hasWon = () => isQuorum(configuration, (voter) => granted.has(voter));
+    const hasWon = () => isQuorum(configuration, (voter) => tally.granted.includes(voter));
     // Every vote counts until the next election, which starts at most this much later.
     const callOptions = { timeoutMs: 2 * options.electionTimeout };
     return new Promise((resolve, reject) => {
@@ -210,7 +213,7 @@ class Server implements LeaderContext {
         const reply = await answerOf(host.call(voter, 'requestVote', request, callOptions));
         if (reply === undefined) return;
         this.onTerm(reply.term);
-        if (reply.granted) granted.add(voter);
+        tally[reply.granted ? 'granted' : 'refused'].push(voter);
         if (hasWon()) resolve(true);
       };
       if (hasWon()) resolve(true);

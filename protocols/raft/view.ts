@@ -7,7 +7,7 @@ import { reportReplica } from '../building-blocks/log/report.ts';
 import type { Countdown } from '../building-blocks/log/silence.ts';
 import { type Live, type ReplicaView, replicaView, updateReplicaView } from '../building-blocks/log/view.ts';
 import { viewKind } from '../building-blocks/view-kind.ts';
-import type { Host, HostId } from '../host.ts';
+import type { Host, HostId, Sketch } from '../host.ts';
 import type { Vote } from './election.ts';
 import type { Leader } from './leader.ts';
 import type { Progress } from './progress.ts';
@@ -47,11 +47,16 @@ interface Seen {
   readonly statistics: Statistics;
   readonly replica: Replica;
   readonly countdown: Countdown | undefined;
+  readonly tally: Sketch['votes'];
 }
 
 export function exposeView(server: Seen): void {
   const { replica } = server;
-  const shown = replicaView(replica, () => (server.role === 'leader' ? undefined : server.countdown?.()));
+  const shown = replicaView(
+    replica,
+    () => (server.role === 'leader' ? undefined : server.countdown?.()),
+    () => (server.role === 'follower' ? null : server.tally),
+  );
   const view: Live<RaftView> & typeof shown = Object.assign(shown, {
     role: server.role,
     term: 0,

@@ -10,6 +10,7 @@ import type { RouteSummary } from '../words/routes.ts';
 import type { TimedAction } from './cluster/actions.ts';
 import type { PageSetup } from './cluster/setup.ts';
 import type { CourseEntry, Lesson } from './lesson/lesson.ts';
+import type { View } from './route.ts';
 
 export interface PageData {
   readonly version: string;
@@ -18,8 +19,13 @@ export interface PageData {
   readonly sweeps?: readonly PageSweep[];
   /** A history that was recorded elsewhere. */
   readonly history?: PageHistory;
-  /** A run to play with. If the page cannot simulate it, the first of `runs` is its recording. */
-  readonly playground?: PageSetup;
+  /**
+   * A run to play with. If there are two, the first is calm and the second has the random faults of the scenario. If the page cannot
+   * simulate them, `runs` has their recordings.
+   */
+  readonly playground?: readonly PageSetup[];
+  /** The view with which a run opens. Default: its counterexample. */
+  readonly firstView?: View;
   readonly lesson?: Lesson;
   /** All lessons of a site. Without `lesson`, the page lists them. */
   readonly course?: readonly CourseEntry[];

@@ -1,10 +1,11 @@
 /** The page of a report, a playground or a lesson: reads its data, and shows the view that the address names. */
+
 import { type ComponentChildren, render } from 'preact';
 import { useEffect, useMemo, useState } from 'preact/hooks';
 import { grouped } from '../numbers.ts';
 import { readActions, type TimedAction, writeActions } from './cluster/actions.ts';
 import { useBranch } from './cluster/branch.ts';
-import { Playground } from './cluster/playground.tsx';
+import { FaultSwitch, Playground } from './cluster/playground.tsx';
 import type { PageSetup } from './cluster/setup.ts';
 import { CounterexampleView } from './counterexample.tsx';
 import type { PageData, PageRun } from './data.ts';
@@ -12,6 +13,7 @@ import { embedded } from './embedded.ts';
 import { EventsView } from './events.tsx';
 import { HistoryView } from './history.tsx';
 import { CourseView, courseTitle } from './lesson/course.tsx';
+import { StoryView } from './lesson/story-view.tsx';
 import { LessonView } from './lesson/view.tsx';
 import { OperationsView } from './operations.tsx';
 import { type PageRoute, readRoute, type View, writeRoute } from './route.ts';
@@ -21,12 +23,15 @@ import { TimeView } from './time.tsx';
 
 const titles: Readonly<Record<View, string>> = {
   counterexample: 'What happened',
+  story: 'Step by step',
   cluster: 'Cluster',
   events: 'Every event',
   operations: 'Operations',
   time: 'Over time',
   scenario: 'Scenario',
 };
+
+const hasStage = (view: View | undefined): boolean => view === 'cluster' || view === 'story';
 
 interface PageProps {
   readonly data: PageData;
@@ -69,10 +74,11 @@ function App({ data }: { readonly data: PageData }) {
   }
   const props = { data, route, go, simulation, actions };
   // Without an overview, the first run comes first.
-  const number = Math.max(1, Math.min(route.run, data.runs.length));
+  const number = Math.max(1, Math.min(route.run, (playground ?? data.runs).length));
   const run = data.runs[number - 1];
   if (lesson !== undefined) return <LessonPage {...props} />;
-  if (playground !== undefined) return <RunPage {...props} number={1} setup={playground} recorded={run} />;
+  if (playground !== undefined)
+    return <RunPage {...props} number={number} setup={playground[number - 1]!} recorded={run} />;
   if (data.history !== undefined) {
     return (
       <Frame data={data} where={data.history.file}>
@@ -151,12 +157,17 @@ interface RunPageProps extends PageProps {
 
 /** All views of one run. A run that was changed by hand takes the place of the recorded one. */
 function RunPage({ data, route, go, simulation, actions, number, setup, recorded }: RunPageProps) {
-  const isEnough = recorded?.isSlim !== true || route.view !== 'cluster';
+  const { firstView = 'counterexample' } = data;
+  const wanted = route.view ?? firstView;
+  const isEnough = recorded?.isSlim !== true || !hasStage(wanted);
   const branch = useBranch(simulation, setup, actions, isEnough ? recorded : undefined);
   const { run } = branch;
-  const views = Object.keys(titles) as View[];
-  const shown = data.playground ? [...new Set<View>(['cluster', ...views])] : views;
-  const view = run === undefined ? 'cluster' : (route.view ?? shown[0]!);
+  // Only the recording knows what shrinking has found out.
+  const explained = (actions.length === 0 && recorded) || run;
+  const shown = [...new Set([firstView, ...(Object.keys(titles) as View[])])].filter(
+    (name) => name !== 'story' || explained?.counterexample !== undefined,
+  );
+  const view = shown.includes(wanted) && (run !== undefined || hasStage(wanted)) ? wanted : 'cluster';
   const change = (newActions: readonly TimedAction[], event: number | undefined) =>
     go({ run: number, view: 'cluster', actions: writeActions(newActions), event });
   const open = (event: number) => go({ run: number, view: 'events', event });
@@ -176,7 +187,7 @@ function RunPage({ data, route, go, simulation, actions, number, setup, recorded
   const seed = recorded?.seed ?? setup.seed;
   return (
     <Frame {...{ data, view, links, seed }} where={setup.name} title={`${setup.name}, seed ${seed}`}>
-      {actions.length > 0 && view !== 'cluster' && (
+      {actions.length > 0 && !hasStage(view) && (
         <p class="notice">
           This is the run that you changed.{' '}
           <a href={writeRoute({ run: number, view })}>Back to the original one</a>
@@ -194,6 +205,23 @@ function RunPage({ data, route, go, simulation, actions, number, setup, recorded
           whyNotRunnable={data.whyNotRunnable}
           atUs={route.event}
           onChange={change}
+          storyLink={writeRoute({ run: number, view: 'story', actions: route.actions })}
+        >
+          {data.playground?.length === 2 && (
+            <FaultSwitch
+              isOn={number === 2}
+              onChange={(isOn) => go({ run: isOn ? 2 : 1, event: undefined, actions: '' })}
+            />
+          )}
+        </Playground>
+      )}
+      {explained && view === 'story' && (
+        <StoryView
+          branch={branch}
+          run={explained}
+          part={route.event ?? 0}
+          onPart={(event) => go({ run: number, view, event })}
+          playgroundLink={writeRoute({ run: number, view: 'cluster', actions: route.actions })}
         />
       )}
       {run && view === 'counterexample' && (
@@ -238,7 +266,7 @@ function Frame({ data, where, title, seed, view, links, children }: FrameProps) 
         </span>
         {links !== undefined && <nav aria-label="Views">{links}</nav>}
       </header>
-      <main class={view === 'cluster' ? 'wide' : view}>{children}</main>
+      <main class={hasStage(view) ? 'wide' : view}>{children}</main>
       <footer>Made by skerry {data.version}. This page works offline and sends nothing.</footer>
     </>
   );

@@ -1,5 +1,5 @@
 /** The address of what is shown, after the `#`: run, view, event, and what was done by hand. */
-const views = ['counterexample', 'cluster', 'events', 'operations', 'time', 'scenario'] as const;
+const views = ['counterexample', 'story', 'cluster', 'events', 'operations', 'time', 'scenario'] as const;
 export type View = (typeof views)[number];
 
 export interface PageRoute {
@@ -7,7 +7,7 @@ export interface PageRoute {
   readonly run: number;
   /** Undefined: the first view of the page. */
   readonly view?: View | undefined;
-  /** An event of the trace. In the cluster view: a time, in microseconds. */
+  /** An event of the trace. In the cluster view: a time, in microseconds. In a story: its part. */
   readonly event?: number | undefined;
   /** The actions, as `writeActions` encodes them. */
   readonly actions?: string | undefined;

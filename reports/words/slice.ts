@@ -176,7 +176,7 @@ export function briefFieldsText(value: unknown): string {
 }
 
 /** Names and identifiers need no quotes. */
-function briefText(value: unknown): string {
+export function briefText(value: unknown): string {
   if (Array.isArray(value)) return `[${value.map(briefText).join(', ')}]`;
   if (isMap(value)) return `{${briefFieldsText(value)}}`;
   if (typeof value === 'number') return String(Math.round(value * 1000) / 1000);

@@ -1,30 +1,36 @@
 /** `skerry play`: writes pages on which a cluster can be watched and broken by hand, with or without a lesson. */
+
 import { spawn } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { readdir, stat } from 'node:fs/promises';
-import { basename, resolve } from 'node:path';
+import { basename, parse, resolve, sep } from 'node:path';
 import { wrapped } from '../../reports/index.ts';
 import type { CourseEntry } from '../../reports/page/lesson/lesson.ts';
 import { catalogue } from '../../scenarios/catalogue.ts';
+import { nearest } from '../check/names/nearest.ts';
 import { buildFinding } from '../engine/index.ts';
 import { joinPath } from '../platform/paths.ts';
 import { shellArguments, shellWord } from '../platform/shell.ts';
 import { badScenarios, UsageError, unwritable } from '../platform/usage-error.ts';
 import { writeWithFolder } from '../sandbox/modules/whole-file.ts';
+import { isProtocolModule } from '../sweep/load/drafts.ts';
 import { expectsFailure, type Loaded } from '../sweep/load/load.ts';
-import { playgroundOf } from '../sweep/load/playground.ts';
+import { calmVariantOf, playgroundOf, playgroundOfModule } from '../sweep/load/playground.ts';
 import { builtInFolder } from '../sweep/load/scenario-files.ts';
 import { LessonError, type LoadedLesson, loadLesson } from '../sweep/pages/lessons/lesson-file.ts';
 import { rehearse } from '../sweep/pages/lessons/rehearsal.ts';
-import { coursePage, lessonPage, playgroundPage } from '../sweep/pages/page.ts';
+import { coursePage, findingPage, lessonPage, playgroundPage } from '../sweep/pages/page.ts';
 import { runFully } from '../sweep/runner/one-run.ts';
+import { reproduce } from '../sweep/runner/reproduce.ts';
 import { findFailingSeed } from '../sweep/runner/sweep.ts';
 import { type JobRunner, withWorkerPool } from '../sweep/runner/worker-pool.ts';
 import { near, quoted } from './arguments.ts';
 import type { Command, CommandContext, ParsedArgs } from './command.ts';
 import { type ExitCode, exitCodes } from './exit.ts';
+import { loadSubject, shrinkingVisibly, warnOfChanges } from './replay/failure.ts';
 import { checkSeed } from './seed.ts';
 import { oneScenario, scenarioNames, setOption } from './targets.ts';
+import { shrinkBudget, shrinkEventsDefault } from './terminal/shrinking.ts';
 import type { Terminal } from './terminal/terminal.ts';
 
 const builtInLessons = joinPath(builtInFolder, 'lessons');
@@ -37,7 +43,7 @@ export const play: Command = {
   options: {
     seed: {
       value: 'S',
-      about: 'The seed of the run. Default: the first one that the scenario pins, or 1',
+      about: 'Start with the run of this seed, including its random faults',
       example: '17',
     },
     set: setOption,
@@ -50,7 +56,8 @@ export const play: Command = {
   examples: [
     ['skerry play', 'list what you can play'],
     ['skerry play raft', 'a cluster of a built-in protocol'],
-    ['skerry play my.yaml', 'your own scenario'],
+    ['skerry play my.yaml', 'your own scenario or protocol, at first without random faults'],
+    ['skerry play .skerry/failures/my-17.json', 'a failure, step by step'],
     ['skerry play 1', 'the first lesson of the course'],
     ['skerry play lessons --site public', 'the course, as a site for your students'],
     ['skerry play my-lesson.md', 'your own lesson'],
@@ -60,7 +67,8 @@ ordinary programs can be watched, but not changed.`,
   run: playCommand,
 };
 
-async function playCommand(given: ParsedArgs, { terminal, pool }: CommandContext): Promise<ExitCode> {
+async function playCommand(given: ParsedArgs, context: CommandContext): Promise<ExitCode> {
+  const { terminal, pool } = context;
   given.atMost(1);
   const [target] = given.positional;
   if (target === undefined) {
@@ -69,7 +77,9 @@ async function playCommand(given: ParsedArgs, { terminal, pool }: CommandContext
   }
   const folder = given.text('site') ?? folderDefault;
   const path =
-    (await writeLessons(target, given, folder, pool)) ?? (await writePlayground(target, given, folder, pool));
+    (await writeLessons(target, given, folder, pool)) ??
+    (await writeStory(target, given, folder, context)) ??
+    (await writePlayground(target, given, folder, pool));
   terminal.print(path);
   const isOpen = terminal.isLive && !given.flag('site') && (await isOpened(path));
   if (!isOpen) terminal.say('Open this page in a browser.');
@@ -90,6 +100,28 @@ async function printOffers({ palette, print, printText, columns }: Terminal): Pr
   print(`${palette.strong('Any protocol or scenario')}: ${palette.command('skerry play raft')}`);
 }
 
+/** Undefined if the target is not a failure file. With a seed, such a file counts as a scenario. */
+async function writeStory(
+  target: string,
+  given: ParsedArgs,
+  folder: string,
+  context: CommandContext,
+): Promise<string | undefined> {
+  if (!/\.json$/i.test(target) || given.flag('seed') || given.flag('set')) return undefined;
+  const subject = await loadSubject(target, {}, context);
+  await warnOfChanges(subject, context);
+  const { loaded, finding } = await withWorkerPool(context.pool, (pool) =>
+    reproduce(subject, {
+      shrunk: 'any',
+      ...shrinkingVisibly(shrinkBudget('budget', undefined, shrinkEventsDefault), pool, context),
+    }),
+  );
+  if (finding.counterexample === undefined)
+    context.terminal.say('This run no longer fails, so the page shows it without a story.');
+  const page = await findingPage(loaded, { ...finding, replay: `skerry replay ${subject.words}` }, 'story');
+  return write(folder, parse(target).name, page);
+}
+
 async function writePlayground(
   target: string,
   given: ParsedArgs,
@@ -100,24 +132,57 @@ async function writePlayground(
   const loaded = await scenarioOf(target, set);
   const sought = async () => (expectsFailure(loaded) ? findFailingSeed(loaded, { pool }) : undefined);
   const seed = checkSeed(given.text('seed')) ?? (await sought()) ?? loaded.scenario.seeds[0] ?? '1';
-  const record = async () => {
-    const finding = buildFinding(loaded.scenario, await runFully(loaded, seed, { pool }), loaded.catalogue);
-    return { ...finding, replay: `skerry replay ${shellArguments([target, '--seed', seed], set)}` };
+  const record = async (variant: Loaded, its: string) => {
+    const finding = buildFinding(variant.scenario, await runFully(variant, its, { pool }), variant.catalogue);
+    const isReplayable = variant === loaded && !(await isProtocolModule(loaded.file));
+    return {
+      ...finding,
+      replay: isReplayable ? `skerry replay ${shellArguments([target, '--seed', seed], set)}` : '',
+    };
   };
-  return write(folder, loaded.name.replace(/\W+/g, '-'), await playgroundPage(loaded, seed, record));
+  // Whoever names a seed, a known bug or a built-in scenario has come for its faults.
+  const wantsFaults =
+    given.flag('seed') ||
+    expectsFailure(loaded) ||
+    resolve(loaded.file).startsWith(builtInFolder + sep) ||
+    catalogue.protocols.has(target);
+  const page = await playgroundPage(loaded, seed, record, wantsFaults ? undefined : calmVariantOf(loaded));
+  return write(folder, loaded.name.replace(/\W+/g, '-'), page);
 }
 
 async function scenarioOf(target: string, set: readonly string[]): Promise<Loaded> {
   // Most protocols are called like the folder of their scenarios.
   const isFile = (await stat(target).catch(() => undefined))?.isFile() === true;
-  const hint = near(target, [...catalogue.protocols.keys()]);
-  const isKnown =
-    existsSync(target) || catalogue.protocols.has(target) || (await scenarioNames()).includes(target);
-  if (!isKnown && hint !== undefined) throw new UsageError(`there is no protocol ${quoted(target)}`, hint);
-  if (isFile || !catalogue.protocols.has(target)) return oneScenario(target, set, 'played');
-  const loading = await playgroundOf(target, set);
+  if (!(isFile ? await isProtocolModule(target) : catalogue.protocols.has(target))) {
+    await rejectMisnamed(target);
+    return oneScenario(target, set, 'played');
+  }
+  const loading = await (isFile ? playgroundOfModule : playgroundOf)(target, set);
   if (!loading.ok) throw badScenarios(loading.problems);
   return loading.loaded;
+}
+
+/** @throws UsageError the target is neither a path nor the name of something built in */
+async function rejectMisnamed(target: string): Promise<void> {
+  const scenarios = await scenarioNames();
+  const topics = (await lessonsIn(builtInLessons)).map((file) => parse(file).name.replace(/^\d+-/, ''));
+  const isFamily = !topics.includes(target) && scenarios.some((name) => name.startsWith(`${target}/`));
+  if (
+    target.includes('.') ||
+    [target, `${target}.yaml`].some(existsSync) ||
+    scenarios.includes(target) ||
+    isFamily
+  )
+    return;
+  const numbered = /^lessons?\W*0*(\d+)$/.exec(target)?.[1];
+  const lesson = numbered ?? topics.indexOf(nearest(target, topics) ?? '') + 1;
+  const others = scenarios.filter((name) => !name.startsWith('lessons/'));
+  const hint = numbered ? undefined : near(target, ['lessons', ...catalogue.protocols.keys(), ...others]);
+  throw new UsageError(
+    `there is no protocol, scenario or lesson ${quoted(target)}`,
+    hint,
+    lesson === 0 ? 'skerry play lists the lessons and presets.' : `For the lesson: skerry play ${lesson}`,
+  );
 }
 
 /** The Markdown files of a folder that have a scenario next to them, in the order of their names. */

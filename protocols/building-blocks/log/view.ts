@@ -21,7 +21,11 @@ export interface ReplicaView {
 export type Live<T> = { -readonly [K in keyof T]: T[K] };
 type LiveReplicaView = Live<ReplicaView> & { readonly log: Live<ReplicaView['log']> };
 
-export const replicaView = (replica: Replica, timer?: () => Sketch['timer']): LiveReplicaView => ({
+export const replicaView = (
+  replica: Replica,
+  timer?: () => Sketch['timer'],
+  votes?: () => Sketch['votes'],
+): LiveReplicaView => ({
   commitIndex: 0,
   savedTo: 0,
   lastApplied: 0,
@@ -33,7 +37,7 @@ export const replicaView = (replica: Replica, timer?: () => Sketch['timer']): Li
     prefixHashAt: (index) => replica.log.prefixHashAt(index),
   },
   snapshots: replica.snapshots,
-  sketch: () => sketchOf(replica, timer?.()),
+  sketch: () => ({ votes: votes?.(), ...sketchOf(replica, timer?.()) }),
 });
 
 export function updateReplicaView(view: LiveReplicaView, replica: Replica): void {

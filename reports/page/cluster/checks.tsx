@@ -1,58 +1,62 @@
 /** The guarantees of the scenario, judged up to the time that is shown. */
+
 import { spoken } from '../../style.ts';
 import { plainContradiction } from '../../words/plain.ts';
+import { reasonText } from '../../words/reasons.ts';
 import { capitalized } from '../../words/sentences.ts';
 import { Named } from '../text.tsx';
+import { type CheckState, checkStatesAt, cutsShort } from './check-states.ts';
 import type { ClusterScene } from './scene.ts';
 import type { PageSetup } from './setup.ts';
 import { withoutOwnerIds } from './words.ts';
 
+const looks: Readonly<Record<CheckState['status'], readonly [tone: string, sign: string]>> = {
+  violated: ['violated', '✕'],
+  holds: ['holds', '✓'],
+  'holds so far': ['holds', '✓'],
+  'no violation so far': ['holds', '✓'],
+  'no violation found': ['holds', '✓'],
+  'judged at the end': ['waits', '○'],
+  undecided: ['undecided', '?'],
+  'not judged': ['waits', '–'],
+  'nothing to judge': ['waits', '–'],
+};
+
 export function Checks({
   scene: { playback, nowUs },
-  setup,
+  setup: { guarantees },
 }: {
   readonly scene: ClusterScene;
   readonly setup: PageSetup;
 }) {
-  const violations = playback.violations.filter(({ atUs }) => atUs <= nowUs);
-  const undecided = playback.run.outcome.reasons.flatMap((reason) =>
-    reason.type === 'check' ? [reason.check] : [],
-  );
-  const names = [...new Set([...violations.map(({ check }) => check), ...Object.keys(setup.guarantees)])];
-  if (names.length === 0) return null;
+  const states = checkStatesAt(playback, guarantees, nowUs);
+  const obstacle = playback.run.outcome.reasons.find(cutsShort);
+  if (states.length === 0) return null;
   return (
     <section class="card checks" aria-label="Checks">
-      <h2>
-        Checks <span class="faint">up to now</span>
-      </h2>
+      <h2>Checks</h2>
       <ul aria-live="polite">
-        {names.map((name) => {
-          const violation = violations.find(({ check }) => check === name);
-          const isUndecided = nowUs >= playback.endUs && undecided.includes(name);
-          const [tone, sign] = violation
-            ? ['violated', '✕']
-            : isUndecided
-              ? ['undecided', '?']
-              : ['holds', '✓'];
+        {states.map(({ name, status, violation }) => {
+          const [tone, sign] = looks[status];
           const text = violation && (plainContradiction(violation) ?? violation.message);
           return (
-            <li key={name} class={tone} title={setup.guarantees[name]}>
+            <li key={name} class={tone} title={guarantees[name]?.about}>
               <b>
-                <span role="img" aria-label={tone}>
-                  {sign}
-                </span>{' '}
+                <span aria-hidden="true">{sign}</span>
                 {spoken(name)}
               </b>
+              <small>{status}</small>
               {text !== undefined && (
                 <p>
                   <Named text={capitalized(withoutOwnerIds(text))} names={[]} />
                 </p>
               )}
-              {text === undefined && names.length <= 2 && <p class="faint">{setup.guarantees[name]}</p>}
+              {text === undefined && states.length <= 2 && <p class="faint">{guarantees[name]?.about}</p>}
             </li>
           );
         })}
       </ul>
+      {obstacle && <p class="error">This run ends early: {reasonText(obstacle)}</p>}
     </section>
   );
 }

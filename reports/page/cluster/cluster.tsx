@@ -8,7 +8,7 @@ import { ByHand } from './by-hand.tsx';
 import { Checks } from './checks.tsx';
 import { Choices, Inspector } from './inspector.tsx';
 import { isCrowd } from './layout.ts';
-import { Panels, Story } from './panels.tsx';
+import { LatestEvents, Panels } from './panels.tsx';
 import { Playback } from './playback.ts';
 import { type Player, prefersStillness } from './player.ts';
 import { RequestForm } from './request.tsx';
@@ -23,7 +23,8 @@ interface ClusterProps {
   readonly player: Player;
   /** Undefined if the run can only be watched. */
   readonly editing: Editing | undefined;
-  readonly isLesson?: boolean;
+  /** A lesson hides the future and the details. A story tells the events and the violation by itself. */
+  readonly purpose: 'playground' | 'lesson' | 'story';
   readonly spotlight?: string | undefined;
   /** What introduces the run. */
   readonly children: ComponentChildren;
@@ -32,15 +33,8 @@ interface ClusterProps {
 export const usePlayback = ({ run, actions }: Branch): Playback | undefined =>
   useMemo(() => run?.run && new Playback(run.run, actions), [run]);
 
-export function Cluster({
-  branch,
-  playback,
-  player,
-  editing,
-  isLesson = false,
-  spotlight,
-  children,
-}: ClusterProps) {
+export function Cluster({ branch, playback, player, editing, purpose, spotlight, children }: ClusterProps) {
+  const isLesson = purpose === 'lesson';
   const [selection, setSelection] = useState<Selection>();
   useEffect(() => setSelection(undefined), [branch.setup]);
   const scene = useMemo(() => playback && sceneAt(playback, player.nowUs), [playback, player.nowUs]);
@@ -56,7 +50,7 @@ export function Cluster({
   const controls = scene && editing && controlsOf(scene, branch, editing, player, makeRoom);
   return (
     <div
-      class={`cluster ${hasPanels ? 'with-panels' : ''} ${isLesson ? 'taught' : ''}`}
+      class={`cluster ${hasPanels ? 'with-panels' : ''} ${purpose === 'playground' ? '' : 'taught'}`}
       aria-busy={branch.isBusy}
       // After a click, the space bar should play the run rather than press the same button again.
       onPointerUp={({ target }) => (target as Element).closest('button')?.blur()}
@@ -98,11 +92,13 @@ export function Cluster({
               )}
           </ByHand>
         )}
+        {scene && purpose !== 'story' && <Checks scene={scene} setup={branch.setup} />}
         {scene && editing && (
           <Shortcuts {...{ scene, selection, controls, onSelect }} isBusy={branch.isBusy} />
         )}
-        {scene && <Checks scene={scene} setup={branch.setup} />}
-        {scene && <Story scene={scene} isBrief={isLesson} onSeek={player.seek} />}
+        {scene && purpose !== 'story' && (
+          <LatestEvents scene={scene} isBrief={isLesson} onSeek={player.seek} />
+        )}
       </div>
     </div>
   );

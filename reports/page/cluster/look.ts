@@ -1,11 +1,13 @@
 /** Decides what to draw of a machine, from the state that it exposes and from its sketch. */
+
 import type { SketchChange } from '../../../sim/engine/index.ts';
 import { short } from '../short.ts';
+import type { Stage } from './transactions.ts';
 
 export type State = Readonly<Record<string, unknown>>;
-export type Drawn = Pick<SketchChange, 'data' | 'log' | 'ring'>;
+export type Drawn = Pick<SketchChange, 'data' | 'log' | 'ring' | 'votes'>;
 
-export interface Look extends Pick<Drawn, 'log' | 'ring'> {
+export interface Look extends Pick<Drawn, 'log' | 'ring' | 'votes'> {
   readonly role: string | undefined;
   readonly isLeader: boolean;
   /** `term 3`. */
@@ -15,7 +17,8 @@ export interface Look extends Pick<Drawn, 'log' | 'ring'> {
   /** Anything else that is worth a line. */
   readonly facts: readonly string[];
   readonly locks: readonly Lock[];
-  readonly transactions: readonly Stage[];
+  /** The sagas that the machine is running. */
+  readonly sagas: readonly Stage[];
 }
 
 /** A lock as one machine sees it. */
@@ -27,13 +30,6 @@ export interface Lock {
   /** How long the lock lasts, counted from when `renewal` last changed. */
   readonly leftMs: number | undefined;
   readonly renewal: string;
-}
-
-/** How far a transaction or saga is on one machine. */
-interface Stage {
-  readonly transaction: string;
-  readonly text: string;
-  readonly tone: 'good' | 'bad' | 'open';
 }
 
 const factsMax = 3;
@@ -66,8 +62,9 @@ export function lookOf(exposed: State, drawn: Drawn): Look {
     ),
     facts: isKnown ? accountsIn(state) : factsIn(state),
     locks: locksIn(state),
-    transactions: stagesIn(state),
+    sagas: sagasIn(state),
     ...(log && { log }),
+    ...(drawn.votes && { votes: drawn.votes }),
     ...(drawn.ring && { ring: drawn.ring }),
   };
 }
@@ -153,23 +150,10 @@ function locksIn({ locked, held }: State): Lock[] {
   ];
 }
 
-function stagesIn({ ballots, sagas, effects }: State): Stage[] {
-  const decided = recordsIn(ballots).map(({ transaction, vote, decision }): Stage => {
-    const name = String(transaction);
-    if (decision === 'commit') return { transaction: name, text: 'committed', tone: 'good' };
-    if (decision === 'abort') return { transaction: name, text: 'aborted', tone: 'bad' };
-    return { transaction: name, text: vote === undefined ? 'undecided' : `voted ${vote}`, tone: 'open' };
-  });
-  const running = Object.entries(isRecord(sagas) ? sagas : {}).map(([transaction, saga]): Stage => {
+function sagasIn({ sagas }: State): Stage[] {
+  return Object.entries(isRecord(sagas) ? sagas : {}).map(([transaction, saga]): Stage => {
     const { state, name } = saga as State;
     const verb = state === 'compensating' ? 'undoing' : state === 'parked' ? 'parked at' : 'doing';
     return { transaction, text: `${verb} ${name ?? 'a step'}`, tone: 'open' };
   });
-  const done = recordsIn(effects).map(({ saga, kind }): Stage => {
-    const transaction = String(saga);
-    return kind === 'done'
-      ? { transaction, text: 'done', tone: 'good' }
-      : { transaction, text: 'undone', tone: 'bad' };
-  });
-  return [...new Map([...decided, ...running, ...done].map((stage) => [stage.transaction, stage])).values()];
 }

@@ -10,6 +10,8 @@ import { lockText, storyText, withoutOwnerIds } from './words.ts';
 
 const logColumns = 10;
 const transactionsMax = 3;
+/** With more servers than this, only those that take part in a transaction have a row. */
+const idleRowsMax = 5;
 const storyLines = 5;
 
 interface PanelProps {
@@ -118,13 +120,19 @@ function Locks({ scene: { machines, nowUs } }: PanelProps) {
   );
 }
 
-function Transactions({ scene }: PanelProps) {
-  const involved = scene.machines.filter(({ isServer, look }) => isServer && look.transactions.length > 0);
-  const names = [
-    ...new Set(involved.flatMap(({ look }) => look.transactions.map(({ transaction }) => transaction))),
-  ];
-  if (names.length === 0) return null;
-  const shown = names.slice(-transactionsMax);
+function Transactions({ scene: { machines, playback, nowUs } }: PanelProps) {
+  const shown = playback.transactions.latest(transactionsMax, nowUs);
+  if (shown.length === 0) return null;
+  const involved = machines
+    .map(({ host, status, isServer, look }) => {
+      const stageOf = (name: string) =>
+        look.sagas.find(({ transaction }) => transaction === name) ??
+        playback.transactions.stageAt(name, host, nowUs);
+      return { host, status, isServer, stages: shown.map(stageOf) };
+    })
+    .filter(
+      ({ isServer, stages }) => (isServer && playback.servers.length <= idleRowsMax) || stages.some(Boolean),
+    );
   return (
     <section class="card transactions" aria-label="Transactions">
       <h2>Transactions</h2>
@@ -133,18 +141,20 @@ function Transactions({ scene }: PanelProps) {
           <tr>
             <td />
             {shown.map((name) => (
-              <th key={name}>{name}</th>
+              <th key={name}>
+                {name === shown.at(-1) && <b>latest: </b>}
+                {name}
+              </th>
             ))}
           </tr>
         </thead>
         <tbody>
-          {involved.map(({ host, status, look }) => (
+          {involved.map(({ host, status, stages }) => (
             <tr key={host} class={`is-${status}`}>
               <th>{host}</th>
-              {shown.map((name) => {
-                const stage = look.transactions.find(({ transaction }) => transaction === name);
-                return <td key={name}>{stage && <span class={`chip ${stage.tone}`}>{stage.text}</span>}</td>;
-              })}
+              {stages.map((stage, column) => (
+                <td key={shown[column]}>{stage && <span class={`chip ${stage.tone}`}>{stage.text}</span>}</td>
+              ))}
             </tr>
           ))}
         </tbody>
@@ -185,12 +195,12 @@ function Ring({ scene: { machines, playback } }: PanelProps) {
   );
 }
 
-interface StoryProps extends PanelProps {
+interface LatestEventsProps extends PanelProps {
   readonly isBrief: boolean;
   readonly onSeek: (atUs: number) => void;
 }
 
-export function Story({ scene: { playback, nowUs }, isBrief, onSeek }: StoryProps) {
+export function LatestEvents({ scene: { playback, nowUs }, isBrief, onSeek }: LatestEventsProps) {
   const { story, servers, clients } = playback;
   const told = countWhile(story, ({ atUs }) => atUs <= nowUs);
   const names = isCrowd(servers) ? clients : [...servers, ...clients];

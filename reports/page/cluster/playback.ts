@@ -1,4 +1,5 @@
 /** A recorded run that can be looked at at any time. The cluster view is a function of this, and of a time. */
+
 import { countWhile } from '../../../sim/check/collections.ts';
 import type { FaultFacts, Operation, TraceEvent, Violation } from '../../../sim/engine/index.ts';
 import type { PageRun } from '../data.ts';
@@ -6,6 +7,7 @@ import type { TimedAction } from './actions.ts';
 import { Flights, middleOf } from './flights.ts';
 import { type Drawn, type Look, lookOf, type State } from './look.ts';
 import { Track } from './track.ts';
+import { Transactions } from './transactions.ts';
 
 type Recorded = NonNullable<PageRun['run']>;
 
@@ -75,6 +77,7 @@ export class Playback {
   /** When the last of the machines that start with the run has started. */
   readonly startUs: number;
   readonly flights: Flights;
+  readonly transactions: Transactions;
   readonly faults: readonly Lasting[];
   /** What is worth telling, in order. */
   readonly story: readonly TraceEvent[];
@@ -85,7 +88,7 @@ export class Playback {
   /** Numbers the values that machines store, in the order of their appearance. */
   readonly values = new Map<string, number>();
   /** Whether a machine ever has a log, a lock, a transaction or a ring. */
-  hasPanels = false;
+  hasPanels: boolean;
   readonly #tracks: ReadonlyMap<string, MachineTracks>;
   readonly #isServer: ReadonlySet<string>;
   /** For partitions that do not say what they cut: the links on which they dropped something. */
@@ -104,6 +107,8 @@ export class Playback {
     const bootedUs = trace.findLast((event) => event.type === 'boot' && event.incarnation === 1)?.atUs ?? 0;
     this.startUs = Math.min(this.endUs, bootedUs + settlingUs);
     this.faults = this.#followTrace();
+    this.transactions = new Transactions(trace);
+    this.hasPanels = this.transactions.latest(1, this.endUs).length > 0;
     this.#followStates();
     for (const operation of run.history) {
       this.#tracks.get(operation.client ?? '')?.operation.set(operation.callUs ?? 0, operation);
@@ -233,15 +238,15 @@ export class Playback {
       let state = before?.state;
       if ('fields' in change) state = change.fields === null ? undefined : { ...state, ...change.fields };
       else {
-        const { timer, data, log, ring } = change;
+        const { timer, data, log, ring, votes } = change;
         if (timer !== undefined)
           tracks.timer.set(atUs, timer === null ? undefined : { ...timer, kind: 'own' });
-        if (!(data || log || ring)) continue;
+        if (!(data || log || ring) && votes === undefined) continue;
         drawings.set(host, { ...drawings.get(host), ...change });
       }
       const look = state === undefined ? (before?.look ?? blank) : lookOf(state, drawings.get(host) ?? {});
       tracks.shown.set(atUs, { look, state });
-      this.hasPanels ||= Boolean(look.log ?? look.ring ?? look.locks[0] ?? look.transactions[0]);
+      this.hasPanels ||= Boolean(look.log ?? look.ring ?? look.locks[0]);
       followLease(tracks, atUs, look, before?.look);
       for (const value of look.values) if (!this.values.has(value)) this.values.set(value, this.values.size);
     }

@@ -1,4 +1,5 @@
 /** The cluster view of a scenario or of a failure, without a lesson. */
+import type { ComponentChildren } from 'preact';
 import { useEffect } from 'preact/hooks';
 import { type TimedAction, tools } from './actions.ts';
 import type { Branch } from './branch.ts';
@@ -13,9 +14,20 @@ interface PlaygroundProps {
   /** The time that the address names. Without one, the run plays from its start. */
   readonly atUs: number | undefined;
   readonly onChange: (actions: readonly TimedAction[], atUs: number) => void;
+  /** The address of the story of the run, for when it fails. */
+  readonly storyLink: string;
+  readonly children: ComponentChildren;
 }
 
-export function Playground({ branch, actions, whyNotRunnable, atUs, onChange }: PlaygroundProps) {
+export function Playground({
+  branch,
+  actions,
+  whyNotRunnable,
+  atUs,
+  onChange,
+  storyLink,
+  children,
+}: PlaygroundProps) {
   const playback = usePlayback(branch);
   const player = usePlayer(branch.isBusy ? undefined : playback, atUs);
   const isReady = playback !== undefined;
@@ -23,11 +35,12 @@ export function Playground({ branch, actions, whyNotRunnable, atUs, onChange }: 
     if (!isReady || atUs !== undefined) return;
     player.seek(playback.startUs);
     if (!prefersStillness()) player.play();
-  }, [isReady]);
+  }, [isReady, branch.setup]);
   const { scenario, system } = branch.setup;
   return (
     <Cluster
       {...{ branch, playback, player }}
+      purpose="playground"
       editing={whyNotRunnable === undefined ? { tools, actions, onChange } : undefined}
     >
       <h1>{scenario.name}</h1>
@@ -35,6 +48,36 @@ export function Playground({ branch, actions, whyNotRunnable, atUs, onChange }: 
       {whyNotRunnable !== undefined && (
         <p class="notice">This is a recording. The page cannot change the run: {whyNotRunnable}.</p>
       )}
+      {children}
+      {branch.run?.counterexample &&
+        playback?.violations.some((violation) => violation.atUs <= player.nowUs) && (
+          <p>
+            <a href={storyLink}>See step by step how this run failed</a>
+          </p>
+        )}
     </Cluster>
+  );
+}
+
+/** Chooses between the calm run and the one with the scenario's random faults. */
+export function FaultSwitch({
+  isOn,
+  onChange,
+}: {
+  readonly isOn: boolean;
+  readonly onChange: (isOn: boolean) => void;
+}) {
+  return (
+    <button
+      type="button"
+      class="card fault-switch"
+      role="switch"
+      aria-checked={isOn}
+      onClick={() => onChange(!isOn)}
+    >
+      <i />
+      <b>Random faults</b>
+      <span class="faint">{isOn ? 'on, at full load' : 'off'}</span>
+    </button>
   );
 }

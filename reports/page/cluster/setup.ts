@@ -12,5 +12,14 @@ export interface PageSetup {
   /** The functions that clients can be asked to perform. */
   readonly operations: readonly string[];
   /** What the checks guarantee, by their names. Coverage points guarantee nothing. */
-  readonly guarantees: Readonly<Record<string, string>>;
+  readonly guarantees: Readonly<Record<string, Guarantee>>;
+}
+
+export interface Guarantee {
+  readonly about: string;
+  /**
+   * `each turn`: a violation ends the run at once. `in hindsight`: the finished history is judged, and shows when a violation became
+   * evident. `at the end`: it says nothing about earlier times.
+   */
+  readonly judged: 'each turn' | 'in hindsight' | 'at the end';
 }

@@ -121,7 +121,7 @@ function Caption({ machine, scene, job }: Pick<MachineProps, 'machine' | 'scene'
     );
   }
   const title = [look.role ?? job, look.term].filter(Boolean).join(' · ');
-  const stage = look.transactions.at(-1);
+  const stage = look.sagas.at(-1) ?? scene.playback.transactions.currentAt(machine.host, scene.nowUs);
   const chips = [
     ...(status === 'paused' ? [{ text: 'paused', tone: 'open' }] : []),
     ...faults.flatMap(troubleText).map((text) => ({ text, tone: 'open' })),
@@ -135,6 +135,7 @@ function Caption({ machine, scene, job }: Pick<MachineProps, 'machine' | 'scene'
   return (
     <p class="caption">
       {title !== '' && <span class="title">{title}</span>}
+      {look.votes && <Tally {...look.votes} />}
       {shown.map(({ text, tone }) => (
         <span key={text} class={`chip ${tone}`}>
           {text}
@@ -142,6 +143,21 @@ function Caption({ machine, scene, job }: Pick<MachineProps, 'machine' | 'scene'
       ))}
       {chips.length > shown.length && <span class="chip plainly">+{chips.length - shown.length}</span>}
     </p>
+  );
+}
+
+/** A dot for each voter: filled if its vote has arrived, and crossed if it has refused. */
+function Tally({ voters, granted, refused }: NonNullable<MachineNow['look']['votes']>) {
+  const count = voters.filter((voter) => granted.includes(voter)).length;
+  const answerOf = (voter: string) =>
+    granted.includes(voter) ? 'granted' : refused.includes(voter) ? 'refused' : 'awaited';
+  return (
+    <span class={`chip tally ${2 * count > voters.length ? 'good' : 'open'}`}>
+      {voters.map((voter) => (
+        <i key={voter} class={answerOf(voter)} />
+      ))}
+      {count} of {voters.length} votes
+    </span>
   );
 }
 

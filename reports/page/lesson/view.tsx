@@ -4,13 +4,13 @@ import { useEffect, useMemo, useState } from 'preact/hooks';
 import { isFault, type TimedAction } from '../cluster/actions.ts';
 import { useBranch } from '../cluster/branch.ts';
 import { Cluster, usePlayback } from '../cluster/cluster.tsx';
-import { useKeys } from '../cluster/keys.ts';
 import { Playback } from '../cluster/playback.ts';
 import { type Player, usePlayer } from '../cluster/player.ts';
 import type { Simulation } from '../simulation.ts';
 import { isFair, openingOf, reachedUs, solve } from './challenge.ts';
 import { type CueMoment, passageOf, withNames } from './cues.ts';
 import type { Challenge, CourseEntry, Html, Lesson } from './lesson.ts';
+import { Progress, Turns } from './stepping.tsx';
 
 const none: readonly TimedAction[] = [];
 
@@ -69,20 +69,22 @@ export function LessonView({
     onChange(solution, solution[0]!.atUs - 1);
     player.playPart(solution[0]!.atUs - 1, endUs ?? Number.POSITIVE_INFINITY);
   };
-  // Page Up and Page Down are the keys that the remote controls of lecturers send.
-  useKeys(
-    isChallenge ? {} : { PageDown: () => onPart(part + 1), PageUp: () => onPart(Math.max(0, part - 1)) },
-  );
+  const onward = part === 0 ? 'Watch what happens' : isAnswer ? 'To the challenge' : 'Next';
   const next = course?.[course.findIndex(({ name }) => name === lesson.name) + 1];
   return (
     <Cluster
       {...{ branch, playback, player }}
       editing={isChallenge ? { tools: challenge.tools, actions, onChange } : undefined}
-      isLesson
+      purpose="lesson"
       spotlight={isStep && player.nowUs === passage?.until.atUs ? passage.until.host : undefined}
     >
       <section class="card narration" aria-label="Lesson">
-        <Progress {...{ lesson, part, onPart }} />
+        <Progress
+          {...{ part, onPart }}
+          title={lesson.title}
+          around={['Prediction', 'Answer', 'Challenge']}
+          steps={steps.length}
+        />
         <div aria-live="polite">
           {part === 0 && <Question {...{ lesson, guess }} onGuess={setGuess} />}
           {isStep && <Told title={steps[index]!.title} html={steps[index]!.html} names={names} />}
@@ -100,57 +102,17 @@ export function LessonView({
         {playback !== undefined && passage === undefined && (
           <p class="error">This step waits for an event that does not happen in this run.</p>
         )}
-        <div class="offers turns">
-          {part > 0 && (
-            <button type="button" onClick={() => onPart(part - 1)}>
-              Back
-            </button>
-          )}
-          {isStep && (
-            <button type="button" onClick={perform}>
-              Again
-            </button>
-          )}
-          {!isChallenge && (
-            <button key="next" type="button" class="primary" onClick={() => onPart(part + 1)}>
-              {part === 0 ? 'Watch what happens' : isAnswer ? 'To the challenge' : 'Next'}
-            </button>
-          )}
+        <Turns
+          {...{ part, onPart }}
+          next={isChallenge ? undefined : onward}
+          onAgain={isStep ? perform : undefined}
+        >
           {isChallenge && course && (
             <a href={`${next?.name ?? 'index'}.html`}>{next ? `Next: ${next.title}` : 'All lessons'}</a>
           )}
-        </div>
+        </Turns>
       </section>
     </Cluster>
-  );
-}
-
-function Progress({
-  lesson: { title, steps },
-  part,
-  onPart,
-}: Pick<LessonProps, 'lesson' | 'part' | 'onPart'>) {
-  const names = ['Prediction', ...steps.map((_, index) => `Step ${index + 1}`), 'Answer', 'Challenge'];
-  return (
-    <header>
-      <h1>{title}</h1>
-      <span class="part">
-        {part > 0 && part <= steps.length ? `${names[part]} of ${steps.length}` : names[part]}
-      </span>
-      <div class="progress">
-        {names.map((name, position) => (
-          <button
-            key={name}
-            type="button"
-            class={position <= part ? 'reached' : ''}
-            title={name}
-            aria-label={name}
-            aria-current={position === part ? 'step' : undefined}
-            onClick={() => onPart(position)}
-          />
-        ))}
-      </div>
-    </header>
   );
 }
 

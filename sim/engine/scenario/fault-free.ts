@@ -6,19 +6,14 @@ import type { Scenario } from './scenario.ts';
 /** Such a run ends when its driver or observer ends it. */
 const endlessUs = 24 * 3_600_000_000;
 
-/** The scenario without faults, checks and varied settings. */
-export function faultFreeScenario(scenario: Scenario): Scenario {
-  const { nemesis, buggify, varied, temporary, regression, without, invariants, ...rest } = scenario;
-  const { script, ...workload } = scenario.workload;
+/** The scenario without a nemesis, unreliable links and varied settings. The faults that it lists remain. */
+export function withoutRandomFaults(scenario: Scenario): Scenario {
+  const { nemesis, buggify, varied, temporary, without, ...rest } = scenario;
   const { between, reset, ...network } = scenario.network;
   const never = [0, 1] as const;
   return {
     ...rest,
     machines: withoutMachineFaults(scenario.machines),
-    name: '',
-    about: '',
-    durationUs: endlessUs,
-    recoveryUs: 0,
     network: {
       ...network,
       links: [],
@@ -27,6 +22,19 @@ export function faultFreeScenario(scenario: Scenario): Scenario {
       corrupt: never,
       reorder: { ...network.reorder, odds: never },
     },
+  };
+}
+
+/** The scenario without faults, checks and varied settings. */
+export function faultFreeScenario(scenario: Scenario): Scenario {
+  const { regression, invariants, ...rest } = withoutRandomFaults(scenario);
+  const { script, ...workload } = scenario.workload;
+  return {
+    ...rest,
+    name: '',
+    about: '',
+    durationUs: endlessUs,
+    recoveryUs: 0,
     clocks: { skewUs: 0 },
     workload,
     faults: [],

@@ -1,14 +1,21 @@
-/** The scenario with which a protocol is played: no faults, few operations, and messages that are slow enough to be seen. */
+/** The scenarios with which protocols are played: no faults, few operations, and messages that are slow enough to be seen. */
+
+import { basename } from 'node:path';
 import { catalogue } from '../../../scenarios/catalogue.ts';
 import { readScenario } from '../../engine/index.ts';
-import { type Loading, loadFromValue } from './load.ts';
+import { withoutRandomFaults } from '../../engine/scenario/fault-free.ts';
+import { readValue } from '../../engine/scenario/notation/source.ts';
+import { isOpen } from '../../engine/scenario/open.ts';
+import { nothingRequired } from '../../engine/scenario/regression.ts';
+import { isComparedSerially } from '../../engine/scenario/self-model.ts';
+import { sha256 } from '../../platform/program-hash.ts';
+import { type Loaded, type Loading, loadFromValue, loadScenario } from './load.ts';
 
 /** @param set replaces values, as `--set` does */
 export async function playgroundOf(protocol: string, set: readonly string[]): Promise<Loading> {
   const read = (more: object) => {
     const network = { latency: { dist: 'uniform', min: '8ms', max: '14ms' } };
     const value = {
-      schema: 1,
       name: protocol,
       protocol,
       duration: '15s',
@@ -34,4 +41,36 @@ export async function playgroundOf(protocol: string, set: readonly string[]): Pr
   };
   const parsed = usual.ok && usual.scenario.workload.type === 'kv' ? read({ ...store, ...paper }) : usual;
   return parsed.ok ? { ok: true, loaded: await loadFromValue(protocol, protocol, parsed.scenario) } : parsed;
+}
+
+/** The default scenario for the module of a user's protocol. Of a store, it asks only for reads and writes. */
+export async function playgroundOfModule(file: string, set: readonly string[]): Promise<Loading> {
+  const load = (more: object) =>
+    loadScenario(file, { set, draft: readValue({ protocol: `./${basename(file)}`, ...more }, file) });
+  const usual = await load({});
+  return usual.ok && usual.loaded.scenario.workload.type === 'kv'
+    ? load({ workload: { cas: 0, deletes: 0 } })
+    : usual;
+}
+
+const calmWorkload = { clients: 2, keys: 2, rate: 4 };
+
+/**
+ * A scenario without its random faults, and with few operations unless it asks for more. Undefined if it has no such faults, or
+ * describes one course of events.
+ */
+export function calmVariantOf(loaded: Loaded): Loaded | undefined {
+  const { nemesis, buggify, network, workload, regression } = loaded.scenario;
+  const isLossy = [network.loss, network.duplicate].some(([hits]) => hits > 0);
+  const isRandom = (nemesis ?? buggify) !== undefined || (isLossy && workload.script === undefined);
+  if (!isRandom || regression !== undefined || isComparedSerially(workload)) return undefined;
+  const lighter = Object.entries(calmWorkload).filter(([key]) => isOpen(loaded.scenario, `workload.${key}`));
+  const scenario = {
+    ...withoutRandomFaults(loaded.scenario),
+    workload: { ...workload, ...Object.fromEntries(lighter) },
+    core: 'all',
+    atLeast: nothingRequired,
+    seeds: [],
+  } as const;
+  return { ...loaded, scenario, hash: sha256(JSON.stringify(scenario)) };
 }

@@ -14,7 +14,7 @@ import {
   statusOf,
   unusedIgnoreLines,
 } from '../../../reports/index.ts';
-import type { PageSetup } from '../../../reports/page/cluster/setup.ts';
+import type { Guarantee, PageSetup } from '../../../reports/page/cluster/setup.ts';
 import type { PageData, PageHistory, PageRun, PageSweep } from '../../../reports/page/data.ts';
 import { fitted, slimmed } from '../../../reports/page/excerpt.ts';
 import type { CourseEntry, Lesson } from '../../../reports/page/lesson/lesson.ts';
@@ -23,6 +23,7 @@ import { engineLimits } from '../../../reports/words/engines.ts';
 import { routeSummaries } from '../../../reports/words/routes.ts';
 import { catalogue as builtIn } from '../../../scenarios/catalogue.ts';
 import {
+  type Check,
   formatScenario,
   hostsOf,
   type Scenario,
@@ -45,9 +46,13 @@ const seedsDrawn = 2_000;
 const slowestShown = 3;
 
 /** The text of a page that explains one failure. */
-export async function findingPage(loaded: Loaded, finding: ReportedFinding): Promise<string> {
+export async function findingPage(
+  loaded: Loaded,
+  finding: ReportedFinding,
+  firstView?: PageData['firstView'],
+): Promise<string> {
   const simulator = await simulatorOf([loaded], outcomesOf(finding));
-  return pageWith(simulator, { runs: [pageRun(loaded, finding)] });
+  return pageWith(simulator, { runs: [pageRun(loaded, finding)], firstView });
 }
 
 /** A result with the scenario as it was loaded. */
@@ -117,17 +122,31 @@ function paceOf({ outcomes }: Sweep): PageSweep['pace'] {
 
 /**
  * The text of a page on which a run can be watched and changed.
- * @param record runs it; only called if the protocol is a user's, or if the page cannot run it itself
+ * @param record runs a scenario; only called if the protocol is a user's, or if the page cannot run it itself
+ * @param calm the variant without random faults, if the page is to begin with one
  */
 export async function playgroundPage(
   loaded: Loaded,
   seed: string,
-  record: () => Promise<ReportedFinding>,
+  record: (variant: Loaded, seed: string) => Promise<ReportedFinding>,
+  calm?: Loaded,
 ): Promise<string> {
-  const tried = loaded.module === undefined ? undefined : await record();
-  const simulator = await simulatorOf([loaded], tried && outcomesOf(tried));
-  const runs = 'whyNotRunnable' in simulator ? [pageRun(loaded, tried ?? (await record()))] : [];
-  return pageWith(simulator, { runs, playground: { ...setupOf(loaded), seed } });
+  const variants = calm === undefined ? [loaded] : [calm, loaded];
+  // A seed may name a strategy, which would need faults.
+  const seedOf = (variant: Loaded) => (variant === calm ? '1' : seed);
+  const recordAll = async () => {
+    const findings: ReportedFinding[] = [];
+    for (const variant of variants) findings.push(await record(variant, seedOf(variant)));
+    return findings;
+  };
+  const tried = loaded.module === undefined ? undefined : await recordAll();
+  const simulator = await simulatorOf([loaded], tried?.flatMap(outcomesOf));
+  const recorded = 'whyNotRunnable' in simulator ? (tried ?? (await recordAll())) : [];
+  return pageWith(simulator, {
+    runs: recorded.map((finding) => pageRun(loaded, finding)),
+    playground: variants.map((variant) => ({ ...setupOf(variant), seed: seedOf(variant) })),
+    firstView: 'cluster',
+  });
 }
 
 /**
@@ -152,7 +171,9 @@ export function setupOf({
 }: Pick<Loaded, 'name' | 'scenario' | 'catalogue'>): PageSetup {
   const system = systemOf(scenario, catalogue);
   const workload = workloadOf(scenario.workload, catalogue);
-  const checks = scenario.checks.flatMap((check) => catalogue.checks.get(check.name) ?? []);
+  const checks = [...scenario.checks, ...(scenario.standbyChecks ?? [])].flatMap(
+    (check) => catalogue.checks.get(check.name) ?? [],
+  );
   return {
     name,
     scenario,
@@ -163,9 +184,14 @@ export function setupOf({
     guarantees: Object.fromEntries(
       checks
         .filter(({ kind, everywhere }) => kind !== 'sometimes' && !everywhere)
-        .map((check) => [check.name, check.about]),
+        .map((check) => [check.name, { about: check.about, judged: timingOf(check) }]),
     ),
   };
+}
+
+function timingOf(check: Check): Guarantee['judged'] {
+  if (check.kind === 'always') return 'each turn';
+  return check.kind === 'history' && !check.needsLoad && !check.readsAgain ? 'in hindsight' : 'at the end';
 }
 
 /** Includes the servers that only some seeds have. */

@@ -168,8 +168,7 @@ test('heartbeats are routine, and time passes more slowly for other messages', a
 
 test.each([
   ['redlock-pause', 'locks'],
-  ['commit-blocked', 'transactions'],
-  ['order-undone', 'transactions'],
+  ['order-undone', 'sagas'],
   ['outdated-ring', 'ring'],
   ['asynchronous-failover', 'log'],
   ['stale-set', 'values'],

@@ -1,0 +1,65 @@
+/** What can truthfully be said about each check at one time of a run. */
+import type { RunReason, Violation } from '../../../sim/engine/index.ts';
+import { checksIn } from '../../../sim/engine/scenario/standby-checks.ts';
+import type { Playback } from './playback.ts';
+import type { PageSetup } from './setup.ts';
+
+export interface CheckState {
+  readonly name: string;
+  readonly status:
+    | 'violated'
+    | 'holds'
+    | 'holds so far'
+    | 'no violation so far'
+    | 'no violation found'
+    | 'judged at the end'
+    | 'undecided'
+    | 'not judged'
+    | 'nothing to judge';
+  readonly violation?: Violation | undefined;
+}
+
+/** Any other reason has cut the run short, before its history and its end were judged. */
+const reasonsOfWholeRuns: readonly RunReason['type'][] = [
+  'check',
+  'missing-facts',
+  'no-operations',
+  'idle-fault',
+];
+
+export const cutsShort = ({ type }: RunReason): boolean => !reasonsOfWholeRuns.includes(type);
+
+/** Violated checks come first. Those of a contract are included if the machines report to it. */
+export function checkStatesAt(
+  { run: { outcome, scenario }, violations, endUs }: Pick<Playback, 'run' | 'violations' | 'endUs'>,
+  guarantees: PageSetup['guarantees'],
+  nowUs: number,
+): CheckState[] {
+  const { reasons, skippedChecks = [] } = outcome;
+  const seen = violations.filter(({ atUs }) => atUs <= nowUs);
+  const timingOf = (name: string) => guarantees[name]?.judged ?? 'each turn';
+  const isFinished =
+    !reasons.some(cutsShort) && violations.every(({ check }) => timingOf(check) !== 'each turn');
+  // A run that has failed, or that repeats a failure, does not say which other checks were undecided.
+  const isConclusive = isFinished && violations.length === 0 && scenario.regression === undefined;
+  const statusOf = (name: string): CheckState['status'] => {
+    const judged = timingOf(name);
+    const isUndecided = reasons.some((reason) => 'check' in reason && reason.check === name);
+    if (skippedChecks.includes(name) && !violations.some(({ check }) => check === name))
+      return 'nothing to judge';
+    if (nowUs < endUs) {
+      if (judged === 'each turn') return 'holds so far';
+      return judged === 'in hindsight' && isFinished && !isUndecided
+        ? 'no violation so far'
+        : 'judged at the end';
+    }
+    if (isUndecided) return 'undecided';
+    if (judged !== 'each turn' && !isFinished) return 'not judged';
+    return isConclusive ? 'holds' : 'no violation found';
+  };
+  const applied = checksIn(scenario, [outcome]).flatMap(({ name }) => (name in guarantees ? name : []));
+  return [...new Set([...seen.map(({ check }) => check), ...applied])].map((name) => {
+    const violation = seen.find(({ check }) => check === name);
+    return { name, status: violation ? 'violated' : statusOf(name), violation };
+  });
+}

@@ -1,0 +1,109 @@
+/** The steps of a counterexample in whole sentences, for readers who do not know the notation of diagrams. */
+import { groupBy } from '../../sim/check/collections.ts';
+import type {
+  CounterexampleStep,
+  MessagePassage,
+  Repetition,
+  StateDifference,
+} from '../../sim/engine/index.ts';
+import { moment, span } from '../numbers.ts';
+import { listed } from './faults.ts';
+import { messageName } from './messages.ts';
+import { stepSentence } from './sentences.ts';
+import { briefFieldsText, briefLossTexts, briefText, type Exchange } from './slice.ts';
+
+/** At least one sentence, each without its full stop. The first says what has happened, and the others give details. */
+export function storySentences(step: CounterexampleStep, names: readonly string[]): string[] {
+  switch (step.type) {
+    case 'exchange':
+      return [...exchangeSentences(step), ...repetitionSentences(step.repetition)];
+    case 'change':
+      return [`On ${listed(step.hosts)}, ${listed(step.differences.map(differenceText))}`];
+    case 'restart':
+      return [
+        `${listed(step.hosts)} restarted`,
+        `With the restart, ${listed(step.differences.map(differenceText))}`,
+      ];
+    case 'timeout':
+      return [`${step.host} gave up waiting for ${listed(step.awaited)} to answer ${quoted(step.message)}`];
+    case 'timer':
+      return [`A timer of ${step.host} fired after ${span(step.atUs - step.setUs)}`];
+    case 'event': {
+      const { event, others = [], repetition } = step;
+      if (event.type !== 'fact') break;
+      const { type: name, ...fields } = event.fact;
+      const who = listed([...others, event.host ?? ''].sort());
+      const details = briefFieldsText(fields);
+      return [`${who} reported “${name}”${details && ` (${details})`}`, ...repetitionSentences(repetition)];
+    }
+  }
+  return [stepSentence(step, names)];
+}
+
+const quoted = (message: string): string => `“${messageName(message, {})}”`;
+
+const ends = (passages: readonly MessagePassage[], side: 'from' | 'to'): string =>
+  listed([...new Set(passages.map((passage) => passage[side]))].sort());
+
+function exchangeSentences({ requests, answers }: Exchange): string[] {
+  const passages = requests.length > 0 ? requests : answers;
+  const [from, to, name] = [
+    ends(passages, 'from'),
+    ends(passages, 'to'),
+    quoted(passages[0]!.message.replace(/ answer$/, '')),
+  ];
+  const said = ({ gist }: MessagePassage) => (gist === undefined ? '' : `said: ${briefFieldsText(gist)}`);
+  return [
+    requests.length > 0 ? `${from} sent ${name} to ${to}` : `${from} answered ${name} from ${to}`,
+    ...sentencesAbout('message', requests, said),
+    ...sentencesAbout('message', requests, fateText),
+    ...[...groupBy(answers, answerText)]
+      .filter(([, [first]]) => requests.length > 0 || first!.gist !== undefined)
+      .map(([text, alike]) => `${ends(alike, 'from')} ${text}`),
+    ...sentencesAbout('answer', answers, fateText),
+  ];
+}
+
+/** One sentence for all passages of which the same can be said. */
+function sentencesAbout(
+  noun: string,
+  passages: readonly MessagePassage[],
+  predicateOf: (passage: MessagePassage) => string,
+): string[] {
+  const side = passages.every(({ to }) => to === passages[0]!.to) ? 'from' : 'to';
+  return [...groupBy(passages, predicateOf)].flatMap(([predicate, alike]) => {
+    const which = alike.length === passages.length ? '' : ` ${side} ${ends(alike, side)}`;
+    return predicate === '' ? [] : `The ${noun}${which} ${predicate}`;
+  });
+}
+
+function answerText({ role, gist }: MessagePassage): string {
+  const verb = role === 'refusal' ? 'refused' : role === 'reset' ? 'failed' : 'answered';
+  return gist === undefined ? verb : `${verb}: ${briefFieldsText(gist)}`;
+}
+
+function fateText({ lost, isCopy, isLate, isTooLate, isUnanswered, sent, ended }: MessagePassage): string {
+  if (lost !== undefined) return `was ${briefLossTexts[lost]}`;
+  const fates = [
+    isCopy && 'arrived a second time',
+    isLate && `was under way for ${span(ended.atUs - sent.atUs)}`,
+    isTooLate && 'came too late to count',
+    isUnanswered && 'got no answer',
+  ].filter((fate) => fate !== undefined);
+  return fates.length === 0 ? '' : listed(fates);
+}
+
+const repetitionSentences = (repetition: Repetition | undefined): string[] =>
+  repetition === undefined
+    ? []
+    : [
+        `${repetition.varies ? 'Much the same' : 'This'} happened ${repetition.times} times between ${moment(repetition.fromUs)} and ${moment(repetition.untilUs)}`,
+      ];
+
+function differenceText(difference: StateDifference): string {
+  const field = `“${difference.path}”`;
+  if (difference.type !== 'set')
+    return `${field} ${difference.type === 'added' ? 'gained' : 'lost'} ${briefText(difference.entry)}`;
+  const { from = null, to } = difference;
+  return `${field} ${from === null ? 'became' : `changed from ${briefText(from)} to`} ${briefText(to)}`;
+}
