@@ -54,7 +54,7 @@ const programs = [
   'test/sweep/pages/',
 ];
 /** Playwright enables async hooks for good, which slows down every later simulation in its process. So these run last. */
-const inBrowser = ['test/sweep/pages/', 'test/site.test.ts'];
+const inBrowser = ['test/sweep/pages/', 'test/cli/play.test.ts', 'test/site.test.ts'];
 /** `npm run check` runs these, which only read the source code. */
 const houseRules = ['test/house.test.ts', 'test/house/'];
 const onlyPrograms = process.env.SKERRY_PROGRAMS === '1';

@@ -1,4 +1,5 @@
 /** The steps of a counterexample in whole sentences, for readers who do not know the notation of diagrams. */
+
 import { groupBy } from '../../sim/check/collections.ts';
 import type {
   CounterexampleStep,
@@ -9,6 +10,7 @@ import type {
 import { moment, span } from '../numbers.ts';
 import { listed } from './faults.ts';
 import { messageName } from './messages.ts';
+import { plainFact } from './plain-facts.ts';
 import { stepSentence } from './sentences.ts';
 import { briefFieldsText, briefLossTexts, briefText, type Exchange } from './slice.ts';
 
@@ -30,11 +32,21 @@ export function storySentences(step: CounterexampleStep, names: readonly string[
       return [`A timer of ${step.host} fired after ${span(step.atUs - step.setUs)}`];
     case 'event': {
       const { event, others = [], repetition } = step;
+      const sides =
+        'fault' in event && 'groups' in event.fault ? event.fault.groups.map((group) => listed(group)) : [];
+      if (sides.length === 2) {
+        const text =
+          event.type === 'fault'
+            ? `A partition cut ${sides[0]} off from ${sides[1]}`
+            : `The partition that cut ${sides[0]} off from ${sides[1]} healed`;
+        return [text, ...repetitionSentences(repetition)];
+      }
       if (event.type !== 'fact') break;
-      const { type: name, ...fields } = event.fact;
-      const who = listed([...others, event.host ?? ''].sort());
-      const details = briefFieldsText(fields);
-      return [`${who} reported “${name}”${details && ` (${details})`}`, ...repetitionSentences(repetition)];
+      const hosts = [...others, event.host ?? ''].sort();
+      return [
+        `${hosts.length > 1 ? 'Each of ' : ''}${listed(hosts)} ${plainFact(event)}`,
+        ...repetitionSentences(repetition),
+      ];
     }
   }
   return [stepSentence(step, names)];
@@ -52,14 +64,13 @@ function exchangeSentences({ requests, answers }: Exchange): string[] {
     ends(passages, 'to'),
     quoted(passages[0]!.message.replace(/ answer$/, '')),
   ];
-  const said = ({ gist }: MessagePassage) => (gist === undefined ? '' : `said: ${briefFieldsText(gist)}`);
   return [
     requests.length > 0 ? `${from} sent ${name} to ${to}` : `${from} answered ${name} from ${to}`,
-    ...sentencesAbout('message', requests, said),
+    ...sentencesAbout('message', requests, contentsText),
     ...sentencesAbout('message', requests, fateText),
-    ...[...groupBy(answers, answerText)]
-      .filter(([, [first]]) => requests.length > 0 || first!.gist !== undefined)
-      .map(([text, alike]) => `${ends(alike, 'from')} ${text}`),
+    ...(requests.length > 0
+      ? [...groupBy(answers, answerText)].map(([text, alike]) => `${ends(alike, 'from')} ${text}`)
+      : sentencesAbout('answer', answers, contentsText)),
     ...sentencesAbout('answer', answers, fateText),
   ];
 }
@@ -75,6 +86,11 @@ function sentencesAbout(
     const which = alike.length === passages.length ? '' : ` ${side} ${ends(alike, side)}`;
     return predicate === '' ? [] : `The ${noun}${which} ${predicate}`;
   });
+}
+
+function contentsText({ role, gist }: MessagePassage): string {
+  const verb = role === 'refusal' ? 'was a refusal' : role === 'reset' ? 'was an error' : 'said';
+  return gist === undefined ? '' : `${verb}: ${briefFieldsText(gist)}`;
 }
 
 function answerText({ role, gist }: MessagePassage): string {

@@ -125,3 +125,21 @@ test('a failure file with an edited scenario', slow, async () => {
   write('edited.json', JSON.stringify(failure));
   for (const command of ['replay', 'run']) await refused([command, 'edited.json'], 'edited.json: ');
 });
+
+test.each([
+  ['run raft --runs 5', '--seeds'],
+  ['run raft --nodes 5', '--set nodes='],
+  ['run raft --delay 5ms', '--set network.latency='],
+  ['run raft --verbose', '--reporter verbose'],
+  ['run raft nodes=5', '--set nodes=5'],
+  ['replay 17', '--seed 17'],
+  ['replay raft/partition 17', '--seed 17'],
+  ['simulate', 'skerry run'],
+  ['init bank --from 2pc', '"atomic-commit"'],
+  ['play quorum', 'skerry play 4'],
+  ['play lesson8', 'skerry play 8'],
+])('skerry %s suggests %s', slow, (line, cure) => refused(line.split(' '), cure));
+
+test('a protocol that is run as a scenario gets the line that a scenario needs', slow, () =>
+  refused(['run', fixture('sound')], 'protocol: ./sound.ts'),
+);

@@ -1,6 +1,7 @@
 /** The guarantees of the scenario, judged up to the time that is shown. */
 
 import { spoken } from '../../style.ts';
+import { listed } from '../../words/faults.ts';
 import { plainContradiction } from '../../words/plain.ts';
 import { reasonText } from '../../words/reasons.ts';
 import { capitalized } from '../../words/sentences.ts';
@@ -29,9 +30,13 @@ export function Checks({
   readonly scene: ClusterScene;
   readonly setup: PageSetup;
 }) {
-  const states = checkStatesAt(playback, guarantees, nowUs);
+  const all = checkStatesAt(playback, guarantees, nowUs);
+  const idle = all.filter(({ status }) => status === 'nothing to judge');
+  // A store gets the checks of a replicated log, too, and most stores have none.
+  const isFolded = idle.length > 2;
+  const states = all.filter((state) => !(isFolded && idle.includes(state)));
   const obstacle = playback.run.outcome.reasons.find(cutsShort);
-  if (states.length === 0) return null;
+  if (all.length === 0) return null;
   return (
     <section class="card checks" aria-label="Checks">
       <h2>Checks</h2>
@@ -56,6 +61,14 @@ export function Checks({
           );
         })}
       </ul>
+      {isFolded && (
+        <details>
+          <summary>{idle.length} checks have nothing to judge</summary>
+          <p class="faint">
+            The machines report too little in this run for {listed(idle.map(({ name }) => spoken(name)))}.
+          </p>
+        </details>
+      )}
       {obstacle && <p class="error">This run ends early: {reasonText(obstacle)}</p>}
     </section>
   );

@@ -23,8 +23,9 @@ interface ClusterProps {
   readonly player: Player;
   /** Undefined if the run can only be watched. */
   readonly editing: Editing | undefined;
-  /** A lesson hides the future and the details. A story tells the events and the violation by itself. */
-  readonly purpose: 'playground' | 'lesson' | 'story';
+  readonly isLesson?: boolean;
+  /** Takes the place of the checks and the latest events. */
+  readonly summary?: ComponentChildren;
   readonly spotlight?: string | undefined;
   /** What introduces the run. */
   readonly children: ComponentChildren;
@@ -33,8 +34,16 @@ interface ClusterProps {
 export const usePlayback = ({ run, actions }: Branch): Playback | undefined =>
   useMemo(() => run?.run && new Playback(run.run, actions), [run]);
 
-export function Cluster({ branch, playback, player, editing, purpose, spotlight, children }: ClusterProps) {
-  const isLesson = purpose === 'lesson';
+export function Cluster({
+  branch,
+  playback,
+  player,
+  editing,
+  isLesson = false,
+  summary,
+  spotlight,
+  children,
+}: ClusterProps) {
   const [selection, setSelection] = useState<Selection>();
   useEffect(() => setSelection(undefined), [branch.setup]);
   const scene = useMemo(() => playback && sceneAt(playback, player.nowUs), [playback, player.nowUs]);
@@ -50,7 +59,7 @@ export function Cluster({ branch, playback, player, editing, purpose, spotlight,
   const controls = scene && editing && controlsOf(scene, branch, editing, player, makeRoom);
   return (
     <div
-      class={`cluster ${hasPanels ? 'with-panels' : ''} ${purpose === 'playground' ? '' : 'taught'}`}
+      class={`cluster ${hasPanels ? 'with-panels' : ''} ${isLesson ? 'taught' : ''}`}
       aria-busy={branch.isBusy}
       // After a click, the space bar should play the run rather than press the same button again.
       onPointerUp={({ target }) => (target as Element).closest('button')?.blur()}
@@ -80,7 +89,10 @@ export function Cluster({ branch, playback, player, editing, purpose, spotlight,
         {scene && editing && (
           <ByHand {...{ branch, editing, player }}>
             {controls === undefined && (
-              <p class="faint">The run is in its recovery phase. Go back in time to change something.</p>
+              <p class="faint">
+                The run is {scene.nowUs < scene.playback.endUs ? 'in its recovery phase' : 'over'}. Go back in
+                time to change something.
+              </p>
             )}
             {controls && !selection && <Invitation tools={controls.tools} />}
             {controls &&
@@ -92,13 +104,12 @@ export function Cluster({ branch, playback, player, editing, purpose, spotlight,
               )}
           </ByHand>
         )}
-        {scene && purpose !== 'story' && <Checks scene={scene} setup={branch.setup} />}
+        {summary}
+        {scene && !summary && <Checks scene={scene} setup={branch.setup} />}
         {scene && editing && (
           <Shortcuts {...{ scene, selection, controls, onSelect }} isBusy={branch.isBusy} />
         )}
-        {scene && purpose !== 'story' && (
-          <LatestEvents scene={scene} isBrief={isLesson} onSeek={player.seek} />
-        )}
+        {scene && !summary && <LatestEvents scene={scene} isBrief={isLesson} onSeek={player.seek} />}
       </div>
     </div>
   );

@@ -37,7 +37,7 @@ export function layOut(
   const radius = em * (isNarrow || servers.length > 7 ? 1.4 : 1.9);
   // Beside the corners of a small cluster, there is room for long descriptions.
   const isRoomy = !isNarrow && servers.length <= 4;
-  const margin = isCrowd(servers) ? em : radius + (isRoomy ? 1.8 : 3.8) * em;
+  const margin = isCrowd(servers) ? em : radius + (isRoomy ? 1.8 : 4.6) * em;
   const top = isNarrow && clients.length > 0 ? 8 * em : 0;
   const shift = !isNarrow && clients.length === 1 ? 4 * em : 0;
   const side = isNarrow
@@ -51,6 +51,7 @@ export function layOut(
   const ry = (height - top) / 2 - margin;
   const rx = Math.min(
     width / 2 - side,
+    isRoomy && servers.length > 2 ? width - centre.x - radius - 8.5 * em : width,
     (servers.length <= 3 ? 1 : servers.length === 4 || isCrowd(servers) ? 1.4 : 1.9) * ry,
   );
   const captionAt = ({ x, y }: Point): Place['caption'] => {

@@ -131,7 +131,7 @@ function Transactions({ scene: { machines, playback, nowUs } }: PanelProps) {
       return { host, status, isServer, stages: shown.map(stageOf) };
     })
     .filter(
-      ({ isServer, stages }) => (isServer && playback.servers.length <= idleRowsMax) || stages.some(Boolean),
+      ({ isServer, stages }) => isServer && (playback.servers.length <= idleRowsMax || stages.some(Boolean)),
     );
   return (
     <section class="card transactions" aria-label="Transactions">

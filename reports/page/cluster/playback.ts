@@ -6,6 +6,7 @@ import type { PageRun } from '../data.ts';
 import type { TimedAction } from './actions.ts';
 import { Flights, middleOf } from './flights.ts';
 import { type Drawn, type Look, lookOf, type State } from './look.ts';
+import { reportedStates } from './reported-states.ts';
 import { Track } from './track.ts';
 import { Transactions } from './transactions.ts';
 
@@ -226,7 +227,8 @@ export class Playback {
   }
 
   #followStates(): void {
-    const changes = [...this.run.states, ...(this.run.sketches ?? [])].sort(
+    const { trace, states, sketches = [] } = this.run;
+    const changes = [...states, ...reportedStates(trace, states), ...sketches].sort(
       (left, right) => left.atUs - right.atUs,
     );
     const drawings = new Map<string, Drawn>();
@@ -270,6 +272,8 @@ const isLasting = ({ fault }: FaultFacts): boolean =>
 
 function isTold(event: TraceEvent): boolean {
   if (event.type === 'boot') return event.incarnation > 1;
+  // The stage shows such a state, which changes too often to be told.
+  if (event.type === 'fact') return !event.isStanding;
   // Kills and pauses already appear in the story as events of their machines.
   if (event.type === 'fault' || event.type === 'heal') {
     const { kind } = event.fault;

@@ -40,7 +40,6 @@ export function Playground({
   return (
     <Cluster
       {...{ branch, playback, player }}
-      purpose="playground"
       editing={whyNotRunnable === undefined ? { tools, actions, onChange } : undefined}
     >
       <h1>{scenario.name}</h1>
@@ -77,7 +76,7 @@ export function FaultSwitch({
     >
       <i />
       <b>Random faults</b>
-      <span class="faint">{isOn ? 'on, at full load' : 'off'}</span>
+      <span class="faint">{isOn ? 'on' : 'off'}</span>
     </button>
   );
 }

@@ -1,7 +1,9 @@
 /** Short texts for the stage and its panels. */
+
 import type { TraceEvent } from '../../../sim/engine/index.ts';
 import { traceEventText } from '../../words/events.ts';
 import { plainOperation, plainRequest } from '../../words/plain.ts';
+import { plainFact } from '../../words/plain-facts.ts';
 import { short } from '../short.ts';
 import type { Lock } from './look.ts';
 import type { MachineNow, Playback } from './playback.ts';
@@ -57,6 +59,7 @@ export function storyText(event: TraceEvent, { run: { history } }: Playback, isB
     // Without a verb, the function alone would not say that it has ended.
     if (text !== undefined) return text === `${host}: ${event.f}` ? `${text} succeeded` : text;
   }
+  if (event.type === 'fact') return `${host} ${plainFact(event)}`;
   if (event.type === 'kill') return `${host} crashed`;
   if (event.type === 'boot') return `${host} restarted`;
   if (event.type === 'resume') return `${host} resumed`;

@@ -16,7 +16,7 @@ import { type StoryStep, storyOf } from './story.ts';
 
 /** A step plays at most as long as this many messages take, one after another. The rest of a gap is skipped. */
 const flightsPlayedMax = 3;
-const earlierStepsMax = 6;
+const earlierStepsMax = 8;
 
 interface StoryProps {
   readonly branch: Branch;
@@ -53,7 +53,13 @@ export function StoryView({ branch, run, onPart, playgroundLink, ...props }: Sto
     </p>
   );
   return (
-    <Cluster {...{ branch, playback, player }} editing={undefined} purpose="story" spotlight={step?.host}>
+    <Cluster
+      {...{ branch, playback, player }}
+      editing={undefined}
+      isLesson
+      summary={<EarlierSteps steps={steps.slice(0, Math.max(0, part - 1))} {...{ names, onPart }} />}
+      spotlight={step?.host}
+    >
       <section class="card narration" aria-label="Story">
         <Progress
           {...{ part, onPart }}
@@ -68,8 +74,8 @@ export function StoryView({ branch, run, onPart, playgroundLink, ...props }: Sto
               <p>{branch.setup.system}</p>
               {promise}
               <p>
-                This run violates {guarantee ? 'that' : `“${spoken(check)}”`}. The story tells only what led
-                there.
+                This run violates {guarantee ? 'that guarantee' : `“${spoken(check)}”`}. The story tells only
+                what led there.
               </p>
               {neededSettingTexts(run).map(sentence)}
             </>
@@ -99,7 +105,6 @@ export function StoryView({ branch, run, onPart, playgroundLink, ...props }: Sto
           {isEnd && <a href={playgroundLink}>Explore this run</a>}
         </Turns>
       </section>
-      {part > 1 && <EarlierSteps steps={steps.slice(0, part - 1)} {...{ names, onPart }} />}
     </Cluster>
   );
 }
@@ -126,8 +131,9 @@ function EarlierSteps({
   names,
   onPart,
 }: { readonly steps: readonly StoryStep[]; readonly names: readonly string[] } & Pick<StoryProps, 'onPart'>) {
+  if (steps.length === 0) return null;
   return (
-    <section class="card story earlier" aria-label="Earlier steps">
+    <section class="card story" aria-label="Earlier steps">
       <h2>Earlier steps</h2>
       <ol>
         {[...steps.entries()]

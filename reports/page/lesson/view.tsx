@@ -75,7 +75,7 @@ export function LessonView({
     <Cluster
       {...{ branch, playback, player }}
       editing={isChallenge ? { tools: challenge.tools, actions, onChange } : undefined}
-      purpose="lesson"
+      isLesson
       spotlight={isStep && player.nowUs === passage?.until.atUs ? passage.until.host : undefined}
     >
       <section class="card narration" aria-label="Lesson">

@@ -57,7 +57,7 @@ export function nameDistance(typed: string, known: string): number {
   // A member of a family, such as `transactions/saga`, also goes by its last part.
   const member = known.slice(known.lastIndexOf('/') + 1);
   if (lettersOf(typed) === lettersOf(member)) return distances.same + (isKnownBad(known) ? 0.2 : 0.1);
-  const meanings = isKnownBad(known) ? [] : [known, member].flatMap(synonymsOf);
+  const meanings = isKnownBad(known) ? [] : (plainSynonyms.get(known) ?? plainSynonyms.get(member) ?? []);
   if (meanings.includes(plain)) return distances.synonym + (known === member ? 0 : 0.05);
   if (plain === plainly(member)) return distances.synonym + 0.1;
   const typos = Math.min(typosIn(typed, known), typosIn(typed, member) + 1);
@@ -78,8 +78,9 @@ const lettersOf = (name: string): string => name.toLowerCase().replace(/[-_: ]/g
 /** Without case, separators and plural, so that `Restart_afters` is `restartAfter`. */
 const plainly = (name: string): string => lettersOf(name).replace(/(?<=sh)es$|(?<=..[^s])s$/, '');
 
-const synonymsOf = (name: string): string[] =>
-  Object.hasOwn(synonyms, name) ? synonyms[name]!.split(' ').map(plainly) : [];
+const plainSynonyms: ReadonlyMap<string, readonly string[]> = new Map(
+  Object.entries(synonyms).map(([name, others]) => [name, others.split(' ').map(plainly)]),
+);
 
 /** Infinite if more than a third of the letters differ. */
 function typosIn(typed: string, known: string): number {

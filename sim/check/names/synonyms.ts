@@ -76,7 +76,7 @@ export const synonyms: Readonly<Record<string, string>> = {
   kind: 'type fault name',
   weight: 'probability chance',
   targets: 'nodes hosts machines servers who victims on',
-  groups: 'sides between components sets nodes',
+  groups: 'sides between components sets',
   isolate: 'targets one leader',
   'one-way': 'asymmetric unidirectional',
   halves: 'half majority minority split',

@@ -59,7 +59,7 @@ export const generalExamples: readonly string[] = [
   'buggify: true',
   'buggify: { active: 25%, fires: 25% }',
   'without: [clock]',
-  'vary: { <nodes>: [3, 5] }',
+  'vary: { <nodes>: [5, 7] }',
   'checks: [linearizable, { <progress>: { within: 2s } }]',
   'seeds: [17] # these run first; for a number of runs, use --seeds 100, or the option seeds of a test',
   'expect: failed',

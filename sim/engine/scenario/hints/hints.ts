@@ -21,6 +21,9 @@ import {
 
 type UnknownName = Extract<Issue, { readonly known: readonly string[] }>;
 
+/** A file with more problems than this is hardly a scenario, and searching for all their cures would take long. */
+const curedMax = 50;
+
 /** The examples that suit a scenario as it is written. */
 export function examplesFor(written: unknown, catalogue: Catalogue): string[] {
   const { protocol: name, workload: section, machines, invariants } = Object(written);
@@ -47,7 +50,7 @@ export function withCures(
   examples: readonly string[] = generalExamples,
 ): Issue[] {
   const hints = new Hints(placesIn(examples), written, syntax);
-  const cured = issues.map((issue) => hints.cure(issue));
+  const cured = issues.map((issue, index) => (index < curedMax ? hints.cure(issue) : issue));
   // A key that is only missing because it is misspelt is no second mistake.
   const meant = cured.flatMap((issue) =>
     issue.code === 'unknown-key' && issue.suggestion ? formatPath(issue.path.with(-1, issue.suggestion)) : [],
@@ -93,11 +96,10 @@ class Hints {
       if (isKey) return this.#cureKey(issue);
       // Where a map or a list is allowed too, the name may have been meant as a part of that.
       const nested = placesAt(this.#places, path).filter(({ value }) => isObject(value));
+      const telling = nested.find((place) => mentions(place, issue.name));
       const isNameOnly =
         issue.suggestion !== undefined || typeof path.at(-1) === 'number' || issue.at === 'key';
-      return isNameOnly
-        ? issue
-        : this.#withExamples(issue, [...nested.filter((place) => mentions(place, issue.name)), ...nested]);
+      return isNameOnly ? issue : this.#withExamples(issue, telling ? [telling] : nested);
     }
     // The hint for a text such as 1ms..5ms only covers plain values.
     const mayNest =
@@ -105,7 +107,7 @@ class Hints {
       placesAt(this.#places, path).some(({ value }) => isMap(value));
     const isMisshapen =
       ((code === 'invalid-value' || code === 'missing') && hint === undefined) ||
-      (code === 'invalid-value' && (mayNest || isObject(this.#valueAt(path)))) ||
+      (code === 'invalid-value' && mayNest) ||
       (code === 'out-of-range' && Array.isArray(this.#valueAt(path)));
     return isMisshapen ? this.#withExamples(issue, this.#closestTo(path)) : issue;
   }
@@ -157,10 +159,13 @@ class Hints {
       : `did you mean "${name}" ${where}, as in ${example}?`;
   }
 
-  /** The examples for a path, or else for the closest value around it that has some. */
+  /** The examples for a path, or else for the closest value around it that has some, if they are maps or lists. */
   #closestTo(path: Path): Place[] {
-    const places = placesAt(this.#places, path);
-    return places.length > 0 || path.length === 0 ? places : this.#closestTo(path.slice(0, -1));
+    for (let { length } = path; length > 0; length--) {
+      const places = placesAt(this.#places, path.slice(0, length));
+      if (places.length > 0) return places.filter(({ value }) => length === path.length || isObject(value));
+    }
+    return [];
   }
 
   /** Shows up to two examples of different shapes. */

@@ -1,4 +1,5 @@
 /** The values inside of examples, by their paths, and how they are shown. */
+import { getOrCreate } from '../../../check/collections.ts';
 import { distances, nameDistance } from '../../../check/names/nearest.ts';
 import { isMap } from '../../../check/plain.ts';
 import type { SourceData } from '../notation/source.ts';
@@ -18,21 +19,24 @@ export interface Place {
 /** The language in which a scenario is written. */
 export type Syntax = 'yaml' | 'javascript';
 
-export function placesIn(examples: readonly string[]): Place[] {
-  return examples.flatMap((example) => {
-    const [, remark] = example.split(' # ');
-    const below = (outer: SourceData, parent?: Place): Place[] =>
-      entriesOf(outer).flatMap(([step, value]) => {
-        const place = {
-          path: [...(parent?.path ?? []), step],
-          value,
-          parent,
-          remark: parent?.parent ? undefined : remark,
-        };
-        return [place, ...below(value, place)];
-      });
-    return below(readYaml(example, '').source.root);
-  });
+const placesByExample = new Map<string, Place[]>();
+
+export const placesIn = (examples: readonly string[]): Place[] =>
+  examples.flatMap((example) => getOrCreate(placesByExample, example, () => readExample(example)));
+
+function readExample(example: string): Place[] {
+  const [, remark] = example.split(' # ');
+  const below = (outer: SourceData, parent?: Place): Place[] =>
+    entriesOf(outer).flatMap(([step, value]) => {
+      const place = {
+        path: [...(parent?.path ?? []), step],
+        value,
+        parent,
+        remark: parent?.parent ? undefined : remark,
+      };
+      return [place, ...below(value, place)];
+    });
+  return below(readYaml(example, '').source.root);
 }
 
 const entriesOf = (value: SourceData): [string | number, SourceData][] =>
@@ -75,7 +79,8 @@ export function homeOf(
     const [up, down] = [path.length - shared, place.path.length - 1 - shared];
     if (name === undefined || isAnyName(name) || down < 0 || up + down === 0) return [];
     let detour = down > 2 ? detours.deepDown : detours.otherLevel;
-    if (up > 0 && down > 0) detour = detours.otherSection;
+    // What only resembles a key further up says little about the section that it was written in.
+    if (up > 0 && (down > 0 || name !== key)) detour = detours.otherSection;
     else if (down === 1 && siblings.includes(place.path[shared])) detour = detours.intoSibling;
     // Of two equal names, the one that is fewer levels away wins. An entry of a list is one level further than a key.
     const levels = up + down + Number(name !== place.path.at(-1));

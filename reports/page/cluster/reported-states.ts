@@ -1,0 +1,44 @@
+/** Many protocols report facts to a contract, and expose nothing. The stage then shows the state that follows from their facts. */
+import type { TraceEvent, TraceEventOf } from '../../../sim/engine/index.ts';
+import type { State } from './look.ts';
+
+interface StateChange {
+  readonly atUs: number;
+  readonly host: string;
+  /** Null removes all fields. */
+  readonly fields: State | null;
+}
+
+/** The changes of the machines that have none in `exposed`. */
+export function reportedStates(trace: readonly TraceEvent[], exposed: readonly StateChange[]): StateChange[] {
+  const exposing = new Set(exposed.flatMap(({ host, fields }) => (fields === null ? [] : host)));
+  const reporting = new Set<string>();
+  return trace.flatMap((event): StateChange[] => {
+    const { type, atUs, host } = event;
+    if (host === undefined || exposing.has(host)) return [];
+    // A restart forgets all fields, and leaves a blank picture.
+    if (type === 'boot' && reporting.has(host)) return [null, {}].map((fields) => ({ atUs, host, fields }));
+    const fields = type === 'fact' ? fieldsOf(event) : undefined;
+    if (fields === undefined) return [];
+    reporting.add(host);
+    return [{ atUs, host, fields }];
+  });
+}
+
+function fieldsOf({ contract, fact }: TraceEventOf<'fact'>): State | undefined {
+  switch (`${contract}/${fact.type}`) {
+    case 'replicated-log/state':
+      return {
+        role: fact.isLeader ? 'leader' : 'server',
+        term: fact.term,
+        committed: `${fact.commitIndex} of ${fact.lastIndex}`,
+      };
+    case 'cache/stores':
+    case 'cache/caches':
+      return { data: fact.entries };
+    case 'atomic-commit/gained':
+      return { gained: fact.amount };
+    default:
+      return undefined;
+  }
+}

@@ -1,0 +1,111 @@
+/** What the cluster view says about checks, transactions, elections and failures. Needs no browser. */
+import { describe, expect, test } from 'vitest';
+import { checkStatesAt } from '../../../reports/page/cluster/check-states.ts';
+import { lookOf } from '../../../reports/page/cluster/look.ts';
+import { Playback } from '../../../reports/page/cluster/playback.ts';
+import { reportedStates } from '../../../reports/page/cluster/reported-states.ts';
+import { storyOf } from '../../../reports/page/lesson/story.ts';
+import { PlaygroundBranches } from '../../../reports/page/simulator/branches.ts';
+import { catalogue } from '../../../scenarios/catalogue.ts';
+import type { CounterexampleStep } from '../../../sim/engine/index.ts';
+import { loadedNamed, recorded } from '../../determinism/runs.ts';
+
+async function lesson(name: string): Promise<Playback> {
+  const branches = new PlaygroundBranches(catalogue, (scenario, seed) => recorded({ scenario }, seed));
+  const { scenario } = await loadedNamed(`lessons/${name}`);
+  return new Playback(
+    (await branches.run({ name, scenario, seed: scenario.seeds[0] ?? '1', actions: [] })).run!,
+  );
+}
+
+describe('the checks', () => {
+  const guarantees = {
+    safe: { about: '', judged: 'each turn' },
+    linear: { about: '', judged: 'in hindsight' },
+    live: { about: '', judged: 'at the end' },
+    standby: { about: '', judged: 'each turn' },
+  } as const;
+  const scenario = {
+    checks: [{ name: 'safe' }, { name: 'linear' }, { name: 'live' }],
+    standbyChecks: [{ name: 'standby' }],
+  };
+  function statusAt(nowUs: number, outcome: object = {}, violations: object[] = []) {
+    const playback = { run: { scenario, outcome: { reasons: [], ...outcome } }, violations, endUs: 10 };
+    return Object.fromEntries(
+      checkStatesAt(playback as never, guarantees, nowUs).map(({ name, status }) => [name, status]),
+    );
+  }
+
+  test('only hold for good at the end', () => {
+    expect(statusAt(5)).toEqual({
+      safe: 'holds so far',
+      linear: 'no violation so far',
+      live: 'judged at the end',
+    });
+    expect(statusAt(10)).toEqual({ safe: 'holds', linear: 'holds', live: 'holds' });
+  });
+
+  test('claim nothing about a history that was never judged', () => {
+    const violations = [{ check: 'safe', atUs: 10 }];
+    expect(statusAt(5, {}, violations)).toMatchObject({ safe: 'holds so far', linear: 'judged at the end' });
+    expect(statusAt(10, {}, violations)).toEqual({
+      safe: 'violated',
+      linear: 'not judged',
+      live: 'not judged',
+    });
+    expect(statusAt(10, { reasons: [{ type: 'missing-method' }] }).linear).toBe('not judged');
+    expect(statusAt(10, { reasons: [{ type: 'check', check: 'linear' }] }).linear).toBe('undecided');
+  });
+
+  test('include those of a contract to which machines report, and give no tick without facts', () => {
+    expect(statusAt(5, { joinedChecks: ['standby'], skippedChecks: ['safe'] })).toMatchObject({
+      standby: 'holds so far',
+      safe: 'nothing to judge',
+    });
+  });
+});
+
+test('in two-phase commit, machines show the state of the current transaction', async () => {
+  const { transactions } = await lesson('08-transactions');
+  const at = (ms: number) => ['t1', 'p1'].map((host) => transactions.currentAt(host, ms * 1000)?.text);
+  expect(at(400)).toEqual(['committed', 'committed']);
+  expect(at(510)).toEqual([undefined, undefined]);
+  expect(at(570)).toEqual(['collecting votes', undefined]);
+  expect(at(1000)).toEqual([undefined, 'voted yes']);
+  expect(at(3000)[1]).toBe('aborted');
+});
+
+test('in a split vote, a candidate counts two votes for it and two against, and drops its tally as a follower', async () => {
+  const playback = await lesson('05-raft-split-vote');
+  const looks = playback.stopsUs.map((atUs) => playback.machineAt('n2', atUs).look);
+  const tallies = looks.map(({ votes }) => [votes?.granted.length, votes?.refused.length]);
+  expect(tallies).toContainEqual([1, 0]);
+  expect(tallies).toContainEqual([2, 2]);
+  expect(looks.filter(({ role, votes }) => role === 'follower' && votes)).toEqual([]);
+});
+
+test('a machine that exposes nothing is drawn from its facts', () => {
+  const fact = { type: 'state', term: 2, isLeader: true, lastIndex: 1, commitIndex: 0 };
+  const trace = [{ type: 'fact', host: 'n1', atUs: 1, contract: 'replicated-log', fact }] as never;
+  expect(lookOf(reportedStates(trace, [])[0]!.fields!, {})).toMatchObject({ isLeader: true, term: 'term 2' });
+  expect(reportedStates(trace, [{ host: 'n1', atUs: 0, fields: {} }])).toEqual([]);
+});
+
+test('a story tells retries once, and stops while a message is on its way', () => {
+  const ask = (atUs: number, gist: string): CounterexampleStep => {
+    const way = { message: 'acquire', sent: { event: 0, atUs: atUs - 4 }, ended: { event: 0, atUs } };
+    const requests = [{ ...way, from: 'c1', to: 'n1', role: 'call' }] as const;
+    return {
+      type: 'exchange',
+      event: 0,
+      atUs,
+      requests,
+      answers: [{ ...way, from: 'n1', to: 'c1', role: 'refusal', gist }],
+    };
+  };
+  const story = storyOf([...[10, 20, 30, 40].map((atUs) => ask(atUs, 'busy')), ask(50, 'gone')], []);
+  expect(story.map(({ untilUs, sentences }) => [untilUs, sentences.join()])).toEqual([
+    [8, expect.stringMatching(/busy.* 4 /)],
+    [48, expect.stringContaining('gone')],
+  ]);
+});

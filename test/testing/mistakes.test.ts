@@ -1,0 +1,46 @@
+/** Mistakes in calls of the library get their cure, too. */
+import * as fc from 'fast-check';
+import { expect, test } from 'vitest';
+import type { Host } from '../../protocols/host.ts';
+import { checkBody } from '../../sim/testing/body.ts';
+import { check } from '../../sim/testing/check.ts';
+import { faultSchedule, holds, scenario, topology, workload } from '../../sim/testing/fast-check.ts';
+import { matchLinearizable } from '../../sim/testing/matchers.ts';
+
+const raft = { protocol: 'raft' };
+const body = (options: object) => checkBody('a test', { ...raft, ...options }, () => {});
+const property = (keys: object) => holds()(fc.sample(scenario({ ...raft, ...keys }), 1)[0]!);
+const server = (host: Host) => host.log('started');
+const withRole = (role: object) =>
+  check({
+    protocol: {
+      name: 'own',
+      about: '',
+      options: {},
+      clients: {},
+      roles: { node: { prefix: 'n', ...role } as never },
+    },
+  });
+
+test.each<[cure: string, call: () => unknown]>([
+  ['"seeds"', () => check(raft, { numRuns: 5 } as never)],
+  ['in the scenario', () => check(raft, { nodes: 5 } as never)],
+  ["set: ['", () => check(raft, { set: { nodes: 5 } } as never)],
+  ['"budgetMs"', () => body({ budget: 5 })],
+  ['clients: 3', () => body({ workload: { clients: 5 } })],
+  ["network: { latency: '20ms'", () => body({ latency: '5ms' })],
+  ['"electionTimeout"', () => property({ options: { election_timeout: fc.constant('1s') } })],
+  ['fc.assert', () => holds({ numRuns: 5 } as never)],
+  ["checks: ['linearizable']", () => holds('linearizable' as never)],
+  ['extends', () => scenario('store.yaml' as never)],
+  ['"kill"', () => faultSchedule({ kinds: ['crash' as never] })],
+  ['"maxFaults"', () => faultSchedule({ maxLength: 3 } as never)],
+  ['"nodes"', () => topology({ servers: 3 } as never)],
+  ["workload('kv'", () => workload({ type: 'kv' } as never)],
+  ['"kv"', () => workload('register')],
+  ['"queue"', () => matchLinearizable([], 'fifo')],
+  ['program: () => server', () => withRole({ count: 1, program: server })],
+  ['"replicas"', () => withRole({ replicas: 1, program: () => server })],
+])('the error names %s', async (cure, call) => {
+  await expect((async () => call())()).rejects.toThrow(cure);
+});
