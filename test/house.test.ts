@@ -292,6 +292,7 @@ const layers: readonly Layer[] = [
     at: ['reports/'],
     mayImport: [
       'sim/check/collections.ts',
+      'sim/check/names/nearest.ts',
       'sim/check/plain.ts',
       'sim/check/with-texts.ts',
       'sim/engine/explain/notes.ts',

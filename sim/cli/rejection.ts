@@ -56,6 +56,8 @@ export async function explainRejection(
 /** Suggests another option, an option that takes this word as its value, or a key of the scenario. */
 async function optionHint(word: string, { options }: Command): Promise<string | undefined> {
   const shown = Object.keys(options).filter((option) => !options[option]?.hidden);
+  if (shown.some((option) => word === `no-${option}` && options[option]!.value === undefined))
+    return `Leave it out: --${word.slice(3)} is off by default.`;
   const taker = shown.find((option) =>
     (options[option]!.suggestions ?? options[option]!.choices)?.includes(word),
   );

@@ -47,7 +47,7 @@ test('--budget has parts', async () => {
 test('help and errors are in English in every locale', async () => {
   vi.stubEnv('LC_ALL', 'de_DE.UTF-8');
   expect((await skerryHere('--help')).out).toContain('Commands:');
-  expect((await skerryHere('run', '--sed')).error).toContain('Did you mean "--seed"?');
+  expect((await skerryHere('run', '--sed')).error).toContain('Did you mean "--seed"');
 });
 
 test('the help has at most twelve commands', () => {

@@ -2,7 +2,7 @@
 
 import type { SketchChange } from '../../../sim/engine/index.ts';
 import { short } from '../short.ts';
-import type { Stage } from './transactions.ts';
+import type { TransactionStage } from './transactions.ts';
 
 export type State = Readonly<Record<string, unknown>>;
 export type Drawn = Pick<SketchChange, 'data' | 'log' | 'ring' | 'votes'>;
@@ -18,7 +18,7 @@ export interface Look extends Pick<Drawn, 'log' | 'ring' | 'votes'> {
   readonly facts: readonly string[];
   readonly locks: readonly Lock[];
   /** The sagas that the machine is running. */
-  readonly sagas: readonly Stage[];
+  readonly sagas: readonly TransactionStage[];
 }
 
 /** A lock as one machine sees it. */
@@ -150,8 +150,8 @@ function locksIn({ locked, held }: State): Lock[] {
   ];
 }
 
-function sagasIn({ sagas }: State): Stage[] {
-  return Object.entries(isRecord(sagas) ? sagas : {}).map(([transaction, saga]): Stage => {
+function sagasIn({ sagas }: State): TransactionStage[] {
+  return Object.entries(isRecord(sagas) ? sagas : {}).map(([transaction, saga]): TransactionStage => {
     const { state, name } = saga as State;
     const verb = state === 'compensating' ? 'undoing' : state === 'parked' ? 'parked at' : 'doing';
     return { transaction, text: `${verb} ${name ?? 'a step'}`, tone: 'open' };

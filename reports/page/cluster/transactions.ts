@@ -3,7 +3,7 @@ import { addTo, countWhile } from '../../../sim/check/collections.ts';
 import type { TraceEvent, TraceEventOf } from '../../../sim/engine/index.ts';
 
 /** How far a transaction or saga is on one machine. */
-export interface Stage {
+export interface TransactionStage {
   readonly transaction: string;
   readonly text: string;
   readonly tone: 'good' | 'bad' | 'open';
@@ -12,7 +12,7 @@ export interface Stage {
 interface Change {
   readonly atUs: number;
   readonly host: string;
-  readonly stage: Stage | undefined;
+  readonly stage: TransactionStage | undefined;
   /** Whether a crash ends the stage. */
   readonly isVolatile: boolean;
 }
@@ -53,12 +53,12 @@ export class Transactions {
     return this.#begun.slice(Math.max(0, end - count), end).map(({ name }) => name);
   }
 
-  stageAt(transaction: string, host: string, nowUs: number): Stage | undefined {
+  stageAt(transaction: string, host: string, nowUs: number): TransactionStage | undefined {
     return this.#changeAt(transaction, host, nowUs)?.stage;
   }
 
   /** What a machine is in the middle of. The result of a transaction is only current until the next transaction or operation begins. */
-  currentAt(host: string, nowUs: number): Stage | undefined {
+  currentAt(host: string, nowUs: number): TransactionStage | undefined {
     const changes = this.latest(recentMax, nowUs).map((name) => this.#changeAt(name, host, nowUs));
     const newest = changes.at(-1);
     const calledUs = this.#callsUs[countWhile(this.#callsUs, (atUs) => atUs <= nowUs) - 1] ?? 0;
@@ -76,7 +76,7 @@ export class Transactions {
   }
 }
 
-function stageOf({ fact }: TraceEventOf<'fact'>): Omit<Stage, 'transaction'> | undefined {
+function stageOf({ fact }: TraceEventOf<'fact'>): Omit<TransactionStage, 'transaction'> | undefined {
   switch (fact.type) {
     case 'begun':
       return 'participants' in fact ? { text: 'collecting votes', tone: 'open' } : undefined;

@@ -8,9 +8,9 @@ import { formatPath, type Issue, type Path } from '../problem.ts';
 import { keyRemovalHint } from '../removed.ts';
 import { generalExamples, optionExamples, programExamples } from './examples.ts';
 import {
+  type ExamplePlace,
   homeOf,
   nameAt,
-  type Place,
   placesAt,
   placesIn,
   placeText,
@@ -49,7 +49,11 @@ export function withCures(
   syntax: Syntax,
   examples: readonly string[] = generalExamples,
 ): Issue[] {
-  const hints = new Hints(placesIn(examples), written, syntax);
+  // Reading all examples takes a while. Only a key may belong into another section.
+  const relevant = examples.filter((example) =>
+    issues.some(({ at, path }) => at === 'key' || example.includes(String(path[0]))),
+  );
+  const hints = new Hints(placesIn(relevant), written, syntax);
   const cured = issues.map((issue, index) => (index < curedMax ? hints.cure(issue) : issue));
   // A key that is only missing because it is misspelt is no second mistake.
   const meant = cured.flatMap((issue) =>
@@ -79,11 +83,11 @@ export function assignmentFor(
 }
 
 class Hints {
-  readonly #places: readonly Place[];
+  readonly #places: readonly ExamplePlace[];
   readonly #written: unknown;
   readonly #syntax: Syntax;
 
-  constructor(places: readonly Place[], written: unknown, syntax: Syntax) {
+  constructor(places: readonly ExamplePlace[], written: unknown, syntax: Syntax) {
     this.#places = places;
     this.#written = written;
     this.#syntax = syntax;
@@ -140,7 +144,7 @@ class Hints {
     return fits ? issue : this.#withExamples(issue, examples.slice(0, 1));
   }
 
-  #moveHint(key: string, map: Path, home: Place): string {
+  #moveHint(key: string, map: Path, home: ExamplePlace): string {
     const [name, outer] = [nameAt(home), home.path.at(-2)];
     const shared = sharedSteps(home, map);
     // The example begins where its path leaves that of the mistake. A key that moves up is shown with its neighbours.
@@ -160,7 +164,7 @@ class Hints {
   }
 
   /** The examples for a path, or else for the closest value around it that has some, if they are maps or lists. */
-  #closestTo(path: Path): Place[] {
+  #closestTo(path: Path): ExamplePlace[] {
     for (let { length } = path; length > 0; length--) {
       const places = placesAt(this.#places, path.slice(0, length));
       if (places.length > 0) return places.filter(({ value }) => length === path.length || isObject(value));
@@ -169,14 +173,13 @@ class Hints {
   }
 
   /** Shows up to two examples of different shapes. */
-  #withExamples(issue: Issue, places: readonly Place[]): Issue {
+  #withExamples(issue: Issue, places: readonly ExamplePlace[]): Issue {
     const forms = distinctBy(places, ({ value }) => shapeOf(value)).slice(0, 2);
     if (forms.length === 0) return issue;
     const texts = new Set(forms.map((place) => placeText(place, this.#syntax)));
     const example = [`for example, ${[...texts].join(' or ')}`, forms[0]!.remark ?? []].flat().join('; ');
-    const before =
-      issue.hint === undefined ? '' : issue.hint.endsWith('?') ? `${issue.hint} ` : `${issue.hint}; `;
-    return { ...issue, hint: before + example };
+    const isQuestion = 'suggestion' in issue && issue.suggestion !== undefined;
+    return { ...issue, hint: [issue.hint ?? [], example].flat().join(isQuestion ? ' ' : '; ') };
   }
 
   #valueAt(path: Path): unknown {
@@ -184,7 +187,8 @@ class Hints {
   }
 }
 
-const mentions = ({ value }: Place, word: string): boolean => JSON.stringify(value).includes(`"${word}"`);
+const mentions = ({ value }: ExamplePlace, word: string): boolean =>
+  JSON.stringify(value).includes(`"${word}"`);
 
 function shapeOf(value: unknown): string {
   if (typeof value === 'string') return /^-?\d/.test(value) ? 'amount' : 'name';

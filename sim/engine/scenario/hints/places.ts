@@ -1,5 +1,4 @@
 /** The values inside of examples, by their paths, and how they are shown. */
-import { getOrCreate } from '../../../check/collections.ts';
 import { distances, nameDistance } from '../../../check/names/nearest.ts';
 import { isMap } from '../../../check/plain.ts';
 import type { SourceData } from '../notation/source.ts';
@@ -7,11 +6,11 @@ import { readYaml } from '../notation/yaml.ts';
 import type { Path } from '../problem.ts';
 
 /** A value in an example. */
-export interface Place {
+export interface ExamplePlace {
   readonly path: Path;
   readonly value: SourceData;
   /** The map or list that contains it. Undefined at the top level. */
-  readonly parent: Place | undefined;
+  readonly parent: ExamplePlace | undefined;
   /** The comment of its example, which is only about the two outermost levels. */
   readonly remark: string | undefined;
 }
@@ -19,14 +18,11 @@ export interface Place {
 /** The language in which a scenario is written. */
 export type Syntax = 'yaml' | 'javascript';
 
-const placesByExample = new Map<string, Place[]>();
+export const placesIn = (examples: readonly string[]): ExamplePlace[] => examples.flatMap(readExample);
 
-export const placesIn = (examples: readonly string[]): Place[] =>
-  examples.flatMap((example) => getOrCreate(placesByExample, example, () => readExample(example)));
-
-function readExample(example: string): Place[] {
+function readExample(example: string): ExamplePlace[] {
   const [, remark] = example.split(' # ');
-  const below = (outer: SourceData, parent?: Place): Place[] =>
+  const below = (outer: SourceData, parent?: ExamplePlace): ExamplePlace[] =>
     entriesOf(outer).flatMap(([step, value]) => {
       const place = {
         path: [...(parent?.path ?? []), step],
@@ -45,14 +41,14 @@ const entriesOf = (value: SourceData): [string | number, SourceData][] =>
 const isAnyName = (step: string): boolean => step.startsWith('<');
 
 /** The number of steps that a path shares with a place, from the top. All entries of a list are alike. */
-export function sharedSteps({ path: own }: Place, path: Path): number {
+export function sharedSteps({ path: steps }: ExamplePlace, path: Path): number {
   const fits = (step: string | number, other: unknown) =>
     typeof step === typeof other && (typeof step === 'number' || step === other || isAnyName(step));
-  const different = own.findIndex((step, depth) => !fits(step, path[depth]));
-  return different < 0 ? own.length : different;
+  const different = steps.findIndex((step, depth) => !fits(step, path[depth]));
+  return different < 0 ? steps.length : different;
 }
 
-export const placesAt = (places: readonly Place[], path: Path): Place[] =>
+export const placesAt = (places: readonly ExamplePlace[], path: Path): ExamplePlace[] =>
   places.filter((place) => place.path.length === path.length && sharedSteps(place, path) === path.length);
 
 /** What is added to the distance of a name that is valid elsewhere. The same key at another level is likelier than a misspelling. */
@@ -60,7 +56,7 @@ const detours = { intoSibling: 0.5, otherLevel: 1.5, deepDown: 2.6, otherSection
 const distanceMax = distances.related + 2;
 
 /** Its key, or the name that it is in a list. */
-export const nameAt = ({ path, value }: Place): string | undefined =>
+export const nameAt = ({ path, value }: ExamplePlace): string | undefined =>
   [path.at(-1), value].find((name) => typeof name === 'string');
 
 /**
@@ -71,8 +67,8 @@ export function homeOf(
   key: string,
   path: Path,
   siblings: readonly unknown[],
-  places: readonly Place[],
-): { readonly place: Place; readonly distance: number } | undefined {
+  places: readonly ExamplePlace[],
+): { readonly place: ExamplePlace; readonly distance: number } | undefined {
   const homes = places.flatMap((place) => {
     const name = nameAt(place);
     const shared = sharedSteps(place, path);
@@ -92,7 +88,7 @@ export function homeOf(
 }
 
 /** `kill: [n1]`. An entry of a list is shown with its list. */
-export function placeText({ path, value, parent }: Place, syntax: Syntax): string {
+export function placeText({ path, value, parent }: ExamplePlace, syntax: Syntax): string {
   const key = path.at(-1)!;
   return typeof key === 'number' ? placeText(parent!, syntax) : entryText(key, value, syntax);
 }
