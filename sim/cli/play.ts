@@ -20,6 +20,7 @@ import { builtInFolder } from '../sweep/load/scenario-files.ts';
 import { LessonError, type LoadedLesson, loadLesson } from '../sweep/pages/lessons/lesson-file.ts';
 import { rehearse } from '../sweep/pages/lessons/rehearsal.ts';
 import { coursePage, findingPage, lessonPage, playgroundPage } from '../sweep/pages/page.ts';
+import { blamed } from '../sweep/runner/blame.ts';
 import { runFully } from '../sweep/runner/one-run.ts';
 import { reproduce } from '../sweep/runner/reproduce.ts';
 import { findFailingSeed } from '../sweep/runner/sweep.ts';
@@ -132,8 +133,11 @@ async function writePlayground(
   const loaded = await scenarioOf(target, set);
   const sought = async () => (expectsFailure(loaded) ? findFailingSeed(loaded, { pool }) : undefined);
   const seed = checkSeed(given.text('seed')) ?? (await sought()) ?? loaded.scenario.seeds[0] ?? '1';
-  const record = async (variant: Loaded, its: string) => {
-    const finding = buildFinding(variant.scenario, await runFully(variant, its, { pool }), variant.catalogue);
+  const record = async (variant: Loaded, variantSeed: string) => {
+    const outcome = await runFully(variant, variantSeed, { pool }).catch((error) => {
+      throw blamed(error, variant);
+    });
+    const finding = buildFinding(variant.scenario, outcome, variant.catalogue);
     const isReplayable = variant === loaded && !(await isProtocolModule(loaded.file));
     return {
       ...finding,

@@ -143,3 +143,12 @@ test.each([
 test('a protocol that is run as a scenario gets the line that a scenario needs', slow, () =>
   refused(['run', fixture('sound')], 'protocol: ./sound.ts'),
 );
+
+test('play names the method that a client lacks', slow, () => {
+  const roles = "{ node: { prefix: 'n', count: 1, program: () => () => {} } }";
+  write(
+    'bare.ts',
+    `export const protocol = { name: 'bare', about: '', options: {}, roles: ${roles}, clients: { kv: () => ({}) } };`,
+  );
+  return refused(['play', 'bare.ts'], /method.*(get|put)/);
+});

@@ -112,6 +112,7 @@ export const synonyms: Readonly<Record<string, string>> = {
   // Protocols, contracts, workloads and models
   'two-phase-commit': '2pc xa',
   'three-phase-commit': '3pc',
+  transactions: '2pc 3pc twoPhaseCommit',
   raft: 'consensus paxos multiPaxos vsr zab',
   pbft: 'bft byzantine',
   leaderless: 'dynamo cassandra quorum abd',
