@@ -47,13 +47,15 @@ export function layOut(
     : clients.length > 0
       ? (servers.length <= 3 ? 13 : 15) * em - shift
       : 6 * em;
-  const centre = { x: width / 2 + shift, y: (height + top) / 2 };
+  // The servers end where the descriptions on their right begin.
+  const right = isRoomy && servers.length > 2 ? width - radius - 10.5 * em : width;
   const ry = (height - top) / 2 - margin;
   const rx = Math.min(
     width / 2 - side,
-    isRoomy && servers.length > 2 ? width - centre.x - radius - 8.5 * em : width,
+    (right - side - shift) / 2,
     (servers.length <= 3 ? 1 : servers.length === 4 || isCrowd(servers) ? 1.4 : 1.9) * ry,
   );
+  const centre = { x: Math.min(width / 2 + shift, right - rx), y: (height + top) / 2 };
   const captionAt = ({ x, y }: Point): Place['caption'] => {
     if (isRoomy && Math.abs(y - centre.y) > em) return x < centre.x - em ? 'left' : 'right';
     return y < centre.y - em ? 'above' : 'below';

@@ -13,10 +13,11 @@ import type { Loaded } from '../load/load.ts';
  * for example while it created a program from its options, or if its client lacks a method, and otherwise the error itself.
  */
 export function blamed(error: unknown, { module, modules, file }: Loaded): unknown {
-  if (!(error instanceof WorkerError) || error.phase !== 'work' || module === undefined) return error;
+  if (!(error instanceof Error) || module === undefined) return error;
   const thrown = error.message.replace(/^a job of a worker threw: /, '');
   if (error.stack?.startsWith(missingMethodError))
     return new UsageError(`${file}: ${thrown}`, 'Add it to the client.');
+  if (!(error instanceof WorkerError) || error.phase !== 'work') return error;
   const [innermost] = framesOf(error.stack ?? '');
   const files = [module, ...modules.map((path) => resolve(dirname(module), path))];
   if (innermost === undefined || !files.includes(innermost.file)) return error;
