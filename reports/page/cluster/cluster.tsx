@@ -8,7 +8,7 @@ import { ByHand } from './by-hand.tsx';
 import { Checks } from './checks.tsx';
 import { Choices, Inspector } from './inspector.tsx';
 import { isCrowd } from './layout.ts';
-import { Panels, Story } from './panels.tsx';
+import { LatestEvents, Panels } from './panels.tsx';
 import { Playback } from './playback.ts';
 import { type Player, prefersStillness } from './player.ts';
 import { RequestForm } from './request.tsx';
@@ -24,6 +24,8 @@ interface ClusterProps {
   /** Undefined if the run can only be watched. */
   readonly editing: Editing | undefined;
   readonly isLesson?: boolean;
+  /** Takes the place of the checks and the latest events. */
+  readonly summary?: ComponentChildren;
   readonly spotlight?: string | undefined;
   /** What introduces the run. */
   readonly children: ComponentChildren;
@@ -38,6 +40,7 @@ export function Cluster({
   player,
   editing,
   isLesson = false,
+  summary,
   spotlight,
   children,
 }: ClusterProps) {
@@ -86,7 +89,10 @@ export function Cluster({
         {scene && editing && (
           <ByHand {...{ branch, editing, player }}>
             {controls === undefined && (
-              <p class="faint">The run is in its recovery phase. Go back in time to change something.</p>
+              <p class="faint">
+                The run is {scene.nowUs < scene.playback.endUs ? 'in its recovery phase' : 'over'}. Go back in
+                time to change something.
+              </p>
             )}
             {controls && !selection && <Invitation tools={controls.tools} />}
             {controls &&
@@ -98,11 +104,12 @@ export function Cluster({
               )}
           </ByHand>
         )}
+        {summary}
+        {scene && !summary && <Checks scene={scene} setup={branch.setup} />}
         {scene && editing && (
           <Shortcuts {...{ scene, selection, controls, onSelect }} isBusy={branch.isBusy} />
         )}
-        {scene && <Checks scene={scene} setup={branch.setup} />}
-        {scene && <Story scene={scene} isBrief={isLesson} onSeek={player.seek} />}
+        {scene && !summary && <LatestEvents scene={scene} isBrief={isLesson} onSeek={player.seek} />}
       </div>
     </div>
   );

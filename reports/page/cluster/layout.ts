@@ -37,7 +37,7 @@ export function layOut(
   const radius = em * (isNarrow || servers.length > 7 ? 1.4 : 1.9);
   // Beside the corners of a small cluster, there is room for long descriptions.
   const isRoomy = !isNarrow && servers.length <= 4;
-  const margin = isCrowd(servers) ? em : radius + (isRoomy ? 1.8 : 3.8) * em;
+  const margin = isCrowd(servers) ? em : radius + (isRoomy ? 1.8 : 4.6) * em;
   const top = isNarrow && clients.length > 0 ? 8 * em : 0;
   const shift = !isNarrow && clients.length === 1 ? 4 * em : 0;
   const side = isNarrow
@@ -47,12 +47,15 @@ export function layOut(
     : clients.length > 0
       ? (servers.length <= 3 ? 13 : 15) * em - shift
       : 6 * em;
-  const centre = { x: width / 2 + shift, y: (height + top) / 2 };
+  // The servers end where the descriptions on their right begin.
+  const right = isRoomy && servers.length > 2 ? width - radius - 10.5 * em : width;
   const ry = (height - top) / 2 - margin;
   const rx = Math.min(
     width / 2 - side,
+    (right - side - shift) / 2,
     (servers.length <= 3 ? 1 : servers.length === 4 || isCrowd(servers) ? 1.4 : 1.9) * ry,
   );
+  const centre = { x: Math.min(width / 2 + shift, right - rx), y: (height + top) / 2 };
   const captionAt = ({ x, y }: Point): Place['caption'] => {
     if (isRoomy && Math.abs(y - centre.y) > em) return x < centre.x - em ? 'left' : 'right';
     return y < centre.y - em ? 'above' : 'below';
