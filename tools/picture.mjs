@@ -76,7 +76,7 @@ for (const colorScheme of ['light', 'dark']) {
 
 // The diagram of a failure.
 for (const colorScheme of ['light', 'dark']) {
-  const view = await browser.newPage({ colorScheme, viewport: { width: 1000, height: 800 } });
+  const view = await browser.newPage({ colorScheme, viewport: { width: 1360, height: 800 } });
   await view.goto(pathToFileURL(join(folder, 'failure.html')).href);
   await view.locator('.board').screenshot({ path: join(root, `docs/images/page-${colorScheme}.png`) });
 }

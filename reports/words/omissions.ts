@@ -30,6 +30,7 @@ const titles: Readonly<Record<Omission['reason'], string>> = {
   dead: 'entries of a cache that are no longer looked up',
   routine: 'what even reads change, if a request did not get through',
   arrival: 'the order in which requests make a change that even reads make',
+  window: 'counts that even reads raise and none looks at, if their key has expired in only one of two runs',
   gauge: 'numbers that even reads record and none looks at, if they are higher when requests overlap',
   'idle-notes': 'how often a worker makes the same note in a log that no request reads',
   touched: 'leftovers in timestamps',

@@ -17,6 +17,7 @@ import { shortForm } from '../../sim/engine/scenario/machines/spec.ts';
 
 type Draft = {
   name: string;
+  about: string;
   expect: Scenario['expect'];
   atLeast: Scenario['atLeast'];
   outcomes: Outcome[];
@@ -43,6 +44,7 @@ export function report(script: readonly string[]): string {
 
 const draft = (name: string): Draft => ({
   name,
+  about: '',
   expect: { verdict: 'passed' },
   atLeast: { operations: 1, overlapping: [0, 1], faults: 0 },
   outcomes: [],
@@ -54,6 +56,9 @@ const draft = (name: string): Draft => ({
 function fact(to: Draft, word: string, rest: readonly string[], value: string): void {
   const last = to.outcomes.at(-1);
   switch (word) {
+    case 'about':
+      to.about = value;
+      return;
     case 'expect':
       to.expect = { verdict: 'failed', ...(rest[2] !== undefined && { by: rest[2] }) };
       return;
@@ -174,10 +179,11 @@ function logStep(atUs: number, text: string): CounterexampleStep {
 }
 
 function resultOf(from: Draft): Result {
-  const { name, expect, atLeast, wallMs, stopped, nondeterministic } = from;
+  const { name, about, expect, atLeast, wallMs, stopped, nondeterministic } = from;
   const file = `scenarios/${name}.yaml`;
   const scenario = {
     name,
+    about,
     machines: shortForm('raft'),
     nodes: { node: 5 },
     expect,

@@ -164,6 +164,7 @@ export type ExcuseName =
   | 'routine'
   | 'arrival'
   | 'gauge'
+  | 'window'
   | 'idle-notes'
   | 'touched'
   | 'unread'

@@ -104,6 +104,18 @@ const probed = (observation: Observed, status: number) => ({ ...observation, pro
 const probedCounter: SerialBehaviour = (count) => probed(counter(count, 0), 200);
 const probedTransfer: SerialBehaviour = (count) => probed(transfer(count, 0), 200);
 
+/** Each request and each probe raises the count of a rate limit. */
+function limited(count: number, lifetimeMs: number): Observed {
+  const counting = () => call(200, 0, { footprint: footprintOf('w cache/rate') });
+  const key: Change = {
+    store: 'redis',
+    place: 'cache/rate',
+    after: { value: `${count}`, expires: true },
+    lifetimeMs,
+  };
+  return seen([counting(), counting()], [key], { probes: [counting()] });
+}
+
 const hanging = (count: number): Observed => ({
   ...counter(count, 0),
   probes: [{ ...read(0), operation: { ...read(0).operation, type: 'info', answer: undefined } }],
@@ -732,6 +744,25 @@ const examples: Record<ExcuseName, Examples> = {
       ],
     ],
   },
+  window: {
+    excuses: [
+      [
+        'a rate limit whose window ends during the serial run',
+        limited(3, 4000),
+        () => limited(1, 10_000),
+        'passed',
+      ],
+    ],
+    reports: [
+      ['a lower count in a key of the same age', limited(1, 10_000), () => limited(3, 9900), 'data'],
+      [
+        'a lower count that a request looks at',
+        { ...limited(1, 10_000), earlier: [call(200, 0, { footprint: footprintOf('r cache/rate') })] },
+        () => limited(3, 4000),
+        'data',
+      ],
+    ],
+  },
   gauge: {
     excuses: [
       ['a higher peak of requests in flight', metered(200, 2), () => metered(200, 1), 'passed'],
@@ -894,7 +925,16 @@ describe.each(Object.entries(examples))('the row %s', (name, { excuses, reports 
 
 // An entry of `ignore` names a field, and soft refusals, chains, counts and times depend on the form of their values.
 const { varying, routine } = examples;
-const dependent = ['ignored', 'varying', 'soft-refusal', 'touched', 'routine', 'gauge', 'idle-notes'];
+const dependent = [
+  'ignored',
+  'varying',
+  'soft-refusal',
+  'touched',
+  'routine',
+  'gauge',
+  'window',
+  'idle-notes',
+];
 const indifferent = Object.entries(examples).flatMap(([name, each]) =>
   dependent.includes(name) ? [] : each,
 );

@@ -87,6 +87,26 @@ export function measuresOverlap(difference: DataDifference, evidence: Comparison
   );
 }
 
+/** No window of a rate limit is shorter. */
+const windowMsMin = 1000;
+
+/**
+ * Whether the same writes have left a lower count in a younger key, which no request queries. Requests take longer one at a time, so the
+ * window of a rate limit may end during one run and not during the other.
+ */
+export function hasBegunNewWindow(difference: DataDifference, evidence: ComparisonEvidence): boolean {
+  const countIn = ({ after }: Change) => Number(Object(after).value);
+  const [lower, higher] = changesOf(difference).sort((left, right) => countIn(left) - countIn(right));
+  if (lower?.lifetimeMs === undefined || higher?.lifetimeMs === undefined) return false;
+  const writes = writesTo(lower.place, evidence.seen);
+  return (
+    countIn(lower) <= writes &&
+    lower.lifetimeMs >= higher.lifetimeMs + windowMsMin &&
+    writes === writesTo(lower.place, evidence.serial.samples[0]!) &&
+    !isQueried(difference, evidence)
+  );
+}
+
 /** Whether a field of a change also varies between serial runs. */
 const varies = (change: Change, field: FieldPath, { noise }: ComparisonEvidence): boolean =>
   noise.some(

@@ -13,6 +13,7 @@ import { behaviourOf, callsOf, hasFault, hasSucceeded } from '../observation.ts'
 import type { ExcuseName } from '../results.ts';
 import {
   followsOtherOrder,
+  hasBegunNewWindow,
   isDeadEntry,
   isOnlyTouched,
   isRoutine,
@@ -264,6 +265,13 @@ export const excuseTable: readonly (Excuse | Exclusion)[] = [
     basis: 'control run',
     needsSurvey: true,
     covers: ofRoutine(measuresOverlap),
+  },
+  // The further control is the serial order itself, which makes just as many writes to the key.
+  {
+    name: 'window',
+    basis: 'control run',
+    needsSurvey: true,
+    covers: ofRoutine(hasBegunNewWindow),
   },
   // The control is the serial order itself, in which a worker makes the same note after each job.
   {
