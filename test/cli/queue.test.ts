@@ -100,16 +100,18 @@ describe.skipIf(!hasRedis)('a queue (skipped without redis-server)', { timeout: 
     expect(reportIn('races.json')).toEqual(reportIn('races-alone.json'));
   });
 
-  test('an interrupted sweep gets the partial result of its worker', async () => {
+  test('an interrupted sweep gets the results that its worker has, even if an earlier job has none', async () => {
     write('stopped.yaml', scenario('raft'));
     const loading = await loadScenario(join(folder, 'stopped.yaml'));
     assert(loading.ok);
     const [interruption, closing] = [new AbortController(), new AbortController()];
     const partial = { outcome: { seed: '1', isCutShort: true } } as JobResult;
-    const run = vi.spyOn(WorkerPool.prototype, 'run').mockImplementation(async (_, { signal, onStopped }) => {
+    const hang = { outcome: { seed: '2' } } as JobResult;
+    const run = vi.spyOn(WorkerPool.prototype, 'run').mockImplementationOnce(async (_, batch) => {
+      batch.onResult(1, hang);
       interruption.abort();
-      await once(signal!, 'abort');
-      onStopped!(partial);
+      await once(batch.signal!, 'abort');
+      batch.onStopped!(partial);
       return 'aborted';
     });
     const working = workForQueue(url, { jobs: 1, signal: closing.signal, onTask() {} });
@@ -121,9 +123,10 @@ describe.skipIf(!hasRedis)('a queue (skipped without redis-server)', { timeout: 
       await working;
     });
     const [onResult, onStopped] = [vi.fn(), vi.fn()];
-    const batch = { jobs: [{ seed: '1' }], workers: 1, signal: interruption.signal, onResult, onStopped };
+    const jobs = [{ seed: '1' }, { seed: '2' }];
+    const batch = { jobs, workers: 1, signal: interruption.signal, onResult, onStopped };
     expect(await runner.run(loading.loaded, batch)).toBe('aborted');
-    expect([onResult.mock.calls, onStopped.mock.calls]).toEqual([[], [[partial]]]);
+    expect([onResult.mock.calls, onStopped.mock.calls]).toEqual([[[1, hang]], [[partial]]]);
   });
 
   /** About 3,000 seeds. */

@@ -37,8 +37,8 @@ export interface QueuedTask {
 
 export type BatchAnswer = { readonly first: number } & (
   | {
-      /** Those of the first jobs, or of all unless the sweep was stopped. */
-      readonly results: readonly JobResult[];
+      /** Each with the place of its job in the task. Any of them may be missing if the sweep was stopped. */
+      readonly results: readonly (readonly [place: number, result: JobResult])[];
       /** See `Batch.onStopped`. */
       readonly stopped: readonly JobResult[];
     }

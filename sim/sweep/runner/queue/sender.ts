@@ -69,7 +69,7 @@ export class QueueRunner implements JobRunner {
           if (!unanswered.delete(data.first)) return;
           try {
             if ('error' in data) throw Object.assign(new Error(data.error.message), data.error);
-            for (const [place, result] of data.results.entries()) batch.onResult(data.first + place, result);
+            for (const [place, result] of data.results) batch.onResult(data.first + place, result);
             for (const result of data.stopped) batch.onStopped?.(result);
           } catch (error) {
             end(error);

@@ -125,15 +125,13 @@ async function resultsOf(
   pool: WorkerPool,
   signal: AbortSignal,
 ): Promise<BatchAnswer> {
-  const results: JobResult[] = [];
+  const results: [number, JobResult][] = [];
   const stopped: JobResult[] = [];
   try {
     await pool.run(loaded, {
       jobs,
       workers: 1,
-      onResult: (place, result) => {
-        results[place] = result;
-      },
+      onResult: (place, result) => results.push([place, result]),
       onStopped: (result) => stopped.push(result),
       signal,
       watchdogMs,
