@@ -168,21 +168,24 @@ export class Rehearsal {
   /** Looks for a walk with which a request works. If none does, returns the answer to the first. */
   async #introduce(listed: ListedRequest, search: PreconditionSearch, lab: Lab): Promise<string | undefined> {
     const walks = new Map<string, MoveSequence>();
+    const tried = new Set<string>();
     let failure: string | undefined;
     let best: { readonly walk: MoveSequence; readonly call: Call } | undefined;
     for (const walk of search.walksTo(listed, () => false)) {
       const name = JSON.stringify([listed.signature, walk]);
       if (walks.set(name, walk).size > walksMax) break;
-      if (this.#progress.tried.has(name)) continue;
+      if (tried.has(name) || this.#progress.tried.has(name)) continue;
       const call = await this.#attempt(walk, lab, walks.size === 1);
       const isComplete = call?.captured?.includes(undefined) === false;
       if (call && hasWorked(call) && (isComplete || best === undefined)) best = { walk, call };
       if (best?.walk === walk && isComplete) break;
-      this.#progress.tried.add(name);
+      tried.add(name);
       failure ??= answerTextOf(call);
       // No other walk gets past a limit that a fresh start has not lifted.
       if (call && isThrottled(call.operation) && walks.size === 1) break;
     }
+    // An interrupted search must start over, because it has lost its best walk and what the refusal has read.
+    for (const name of tried) this.#progress.tried.add(name);
     if (best === undefined) return failure;
     const { walk, call } = best;
     this.#progress.working.set(listed.name, {

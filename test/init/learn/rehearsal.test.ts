@@ -1,7 +1,12 @@
 /** What `skerry init` keeps is what the race finder can run. */
 
 import { describe, expect, test } from 'vitest';
-import { endRehearsal, noKnowledge, unobserved } from '../../../sim/init/learn/knowledge.ts';
+import {
+  endRehearsal,
+  noKnowledge,
+  type ServiceKnowledge,
+  unobserved,
+} from '../../../sim/init/learn/knowledge.ts';
 import { Rehearsal } from '../../../sim/init/learn/rehearsal.ts';
 import { increment, type Process, read } from '../../web/races/memory/steps.ts';
 import { systemOf } from '../../web/races/memory/sweep.ts';
@@ -46,14 +51,17 @@ test('a request that no longer works is left out', async () => {
   expect(obstacles.get('POST /luck')?.kind).toBe('unrepeatable');
 });
 
+const shopWithDistantCart = (onOrder = () => {}): Process['handlers'] => ({
+  'post-cart': adding('db/cart'),
+  ...Object.fromEntries([...'abcdefghijklmnopqrst'].map((name) => [`post-note${name}`, adding('db/note')])),
+  *'post-order'() {
+    onOrder();
+    return (yield* read('db/cart')) > 0 ? 200 : 409;
+  },
+});
+
 test('a request that has relied on a leftover is put after the write that changes what it reads, however far away that is listed', async () => {
-  const { requests } = await rehearsed({
-    'post-cart': adding('db/cart'),
-    ...Object.fromEntries([...'abcdefghijklmnopqrst'].map((name) => [`post-note${name}`, adding('db/note')])),
-    *'post-order'() {
-      return (yield* read('db/cart')) > 0 ? 200 : 409;
-    },
-  });
+  const { requests } = await rehearsed(shopWithDistantCart());
   expect(requests.get('POST /order')?.after).toBe('POST /cart');
 });
 
@@ -73,6 +81,15 @@ describe('an interrupted rehearsal', () => {
     const knowledge = await checkpointBeforeNote();
     endRehearsal(knowledge);
     expect([...knowledge.requests.keys()]).toEqual(['POST /cart', 'POST /note']);
+  });
+
+  test('finds the precondition of the request at which it was interrupted', async () => {
+    const checkpoints: ServiceKnowledge[] = [];
+    const shop = shopWithDistantCart(() => checkpoints.push(structuredClone(knowledge)));
+    const knowledge = knowledgeOf(shop);
+    await rehearsed(shop, knowledge);
+    const { requests } = await rehearsed(shop, checkpoints.at(-1));
+    expect(requests.get('POST /order')?.after).toBe('POST /cart');
   });
 
   test.each([
