@@ -101,6 +101,34 @@ test('a route that was refused in one run is prepared in the next', async () => 
   expect(session.knowledge.requests.get('POST /enter')?.after).toBe('PUT /door');
 });
 
+test("a write is not taken for a logout if the session has expired while another user's login waited", async () => {
+  let nowMs = 0;
+  const session = sessionWith(
+    {
+      'POST /login': () => ({ token: nowMs + 30_000 }),
+      'POST /staff/login': () => (nowMs < 60_000 ? 429 : 200),
+      'GET /me': ({ headers }) => (Number(headers.authorization) > nowMs ? 200 : 401),
+      'POST /stations': () => 201,
+    },
+    {
+      elapsedMs: () => nowMs,
+      async sleep(ms) {
+        nowMs += ms;
+      },
+    },
+  );
+  const step = { request: 'POST /login', capture: { token: '$.token' } };
+  Object.assign(session.signIn, {
+    login: [{ id: 'login', step }],
+    headers: { authorization: '{token}' },
+    guarded: { request: 'GET /me' },
+  });
+  await session.logIn();
+  await session.asStranger(() => session.send({ request: 'POST /staff/login' }));
+  await session.send({ request: 'POST /stations' });
+  expect(await session.isSignedIn()).toBe(true);
+});
+
 test('all sessions are renewed when they expire during the wait for a rate limit', async () => {
   let nowMs = 0;
   const userOf = (authorization = '') => {

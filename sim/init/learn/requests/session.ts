@@ -30,8 +30,10 @@ export class TrialSession {
   #fresh = new Set<string>();
   /** Gives the client what it had in the saved state of the service. */
   #restore = () => {};
-  /** When the sessions were last renewed. */
-  #signedInMs = 0;
+  /** When the session of each user was last renewed, by the user's headers. */
+  #signedInMs = new Map<HeaderTemplates, number>();
+  /** The number of long waits for a rate limit, and how many there had been when the client last checked its own session. */
+  readonly #waits = { all: 0, checked: 0 };
   /** Whether a write has worked that no undo can take back. */
   #hasChangedMemory = false;
   #isStranger = false;
@@ -62,10 +64,12 @@ export class TrialSession {
   /** Makes the present state of the service and of this client the saved one. */
   async save(): Promise<void> {
     await this.probe.save();
-    const [restoreClient, fresh, signedInMs] = [this.client.save(), [...this.#fresh], this.#signedInMs];
+    const [restoreClient, fresh, signedInMs] = [this.client.save(), [...this.#fresh], [...this.#signedInMs]];
+    const { checked } = this.#waits;
     this.#restore = () => {
       restoreClient();
-      [this.#fresh, this.#signedInMs] = [new Set(fresh), signedInMs];
+      this.#waits.checked = checked;
+      [this.#fresh, this.#signedInMs] = [new Set(fresh), new Map(signedInMs)];
     };
   }
 
@@ -100,6 +104,7 @@ export class TrialSession {
   /** @param keepsKey whether it continues the flow of the request before it */
   async send(step: FullStep, keepsKey = false): Promise<Reaction> {
     await this.#produce(step);
+    await this.#catchUp(step);
     const seen = await this.#sendPatiently(step, keepsKey);
     return isUnauthorized(seen) && (await this.#renewIfExpired(step))
       ? this.#sendPatiently(step, true)
@@ -119,10 +124,23 @@ export class TrialSession {
     const send = () => probe.send(fill(template!, values, probe.target), this.client.jar);
     return outlastingRateLimit(send, async (ms) => {
       await probe.sleep(ms);
-      // Otherwise the request would be blamed for a session that has ended during the wait.
-      if (mayExpireWithin(ms) && step.request !== this.signIn.guarded?.request)
-        await this.#renewIfExpired(step);
+      if (!mayExpireWithin(ms) || step.request === this.signIn.guarded?.request) return;
+      this.#waits.all += 1;
+      await this.#catchUp(step);
     });
+  }
+
+  /** Renews the client's session if it has ended during a wait. A step that works without it would otherwise be taken for a logout. */
+  async #catchUp(step: FullStep): Promise<void> {
+    const waits = this.#waits;
+    if (waits.checked === waits.all || this.#isSigningIn(step)) return;
+    waits.checked = waits.all;
+    if (!(await this.isSignedIn())) await this.renewSessions([]);
+  }
+
+  #isSigningIn(step: FullStep): boolean {
+    const { setup, login } = this.signIn;
+    return this.#isStranger || [...setup, ...login].some((request) => request.step === step);
   }
 
   /** @param known the variables that have values before the first step. Headers that need others are left out */
@@ -195,35 +213,39 @@ export class TrialSession {
     return (await this.performAll(this.signIn.renewal)) === undefined && this.isSignedIn();
   }
 
-  /** Gives all users new sessions, as a run does. Returns whether that has worked. */
-  async renewSessions(): Promise<boolean> {
+  /** Gives the client and some other users new sessions, as a run does. Returns whether that has worked. */
+  async renewSessions(others = otherUsersOf(this.signIn)): Promise<boolean> {
     const { probe, signIn, client, values } = this;
     const stepsOf = (stage: 'setup' | 'login') => signIn[stage].map(({ step }) => step);
     const planned = this.#planOf(signIn.variables ?? {}, stepsOf('setup'), stepsOf('login'));
     const named = (stage: 'setup' | 'login') =>
       planned[stage].map((request, at) => ({ ...request, name: signIn[stage][at]!.id }));
     const plan = { target: probe.target, setup: named('setup'), login: named('login') };
-    const tokens = variablesIn([signIn.headers, otherUsersOf(signIn)]);
+    const users = [signIn.headers, ...others];
+    const [tokens, startMs] = [variablesIn(users), probe.elapsedMs()];
     const secrets = await renewSessions(
       { plan, senders: { setup: client, login: client }, tokens, known: values },
       async (request, jar) =>
         (await outlastingRateLimit(() => probe.send(request, jar), probe.sleep)).response,
     );
-    this.#signedInMs = probe.elapsedMs();
+    for (const user of users) this.#signedInMs.set(user, startMs);
     if (typeof secrets === 'string') return false;
     Object.assign(values, secrets.values);
     client.beginSession(secrets.jar);
     return true;
   }
 
-  /** Renews all sessions if that of a step's sender no longer opens what it has opened before. Returns whether it has done so. */
+  /** Renews the session of a step's sender if it no longer opens what it has opened before. Returns whether it has done so. */
   async #renewIfExpired(step: FullStep): Promise<boolean> {
     const { signIn, probe } = this;
-    const isSigningIn =
-      this.#isStranger || [...signIn.setup, ...signIn.login].some((request) => request.step === step);
-    if (isSigningIn || !mayExpireWithin(probe.elapsedMs() - this.#signedInMs)) return false;
     const sender = otherUsersOf(signIn).find((headers) => isSentWith(headers, step));
-    return !(await this.isSignedIn(sender)) && this.renewSessions();
+    const hasExpired = async () =>
+      mayExpireWithin(probe.elapsedMs() - (this.#signedInMs.get(sender ?? signIn.headers) ?? 0)) &&
+      !(await this.isSignedIn(sender));
+    const renew = () => this.renewSessions(sender ? [sender] : []);
+    if (this.#isSigningIn(step) || !(await hasExpired()) || !(await renew())) return false;
+    // The client logs in last, and may have waited for a rate limit until the sender's new session was over.
+    return !(await hasExpired()) || renew();
   }
 
   /** Performs a task as a new client with cookies of its own. */
