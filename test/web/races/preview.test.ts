@@ -69,6 +69,30 @@ describe('the promise of a request', () => {
 });
 
 describe('the preview', () => {
+  test('starts afresh if sessions have ended while it learnt other requests', async () => {
+    const service = withNotes(() => {
+      let hasExpired = false;
+      return {
+        *wait() {
+          hasExpired = true;
+          yield* increment('db/notes');
+          return 200;
+        },
+        *deliver() {
+          return hasExpired ? 401 : yield* deliver();
+        },
+      };
+    });
+    const { outcome } = await seedOf(
+      'preview',
+      service,
+      settingOf(['wait', 'deliver', ...notes]),
+      undefined,
+      bailing,
+    );
+    expect(outcome.verdict).toBe('failed');
+  });
+
   test('finds a lost update before it has sent the later requests, and saves a test for it', async () => {
     const setting = settingOf(['deliver', ...notes]);
     const { outcome, activities } = await seedOf('preview', warehouse, setting, undefined, bailing);

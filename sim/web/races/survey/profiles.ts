@@ -31,7 +31,7 @@ import { type Lab, unlessAbandoned } from '../lab/lab.ts';
 import { forever, longerRetentionUs } from '../lab/retention.ts';
 import { duplicateOf, type MoveSequence, Moves, withValues } from '../moves.ts';
 import type { Call, Observed } from '../observation.ts';
-import { behaviourOf, comparedAccessesOf, hasSucceeded } from '../observation.ts';
+import { behaviourOf, comparedAccessesOf, hasSucceeded, rejectionCountOf } from '../observation.ts';
 import { declaresBackground, finishesLater, type TestedSystem } from '../system.ts';
 import { idleFieldsOf } from './idle-writes.ts';
 import { commonLoads, isRemembered, kindOfLoad, loadsBeyond, loadsOf } from './loads.ts';
@@ -103,6 +103,8 @@ export class Profiler {
   readonly failing = new Set<string>();
   /** The first attempt of each request and behaviour that has ended with an error after a write. */
   readonly #errors = new Map<string, { readonly walk: MoveSequence; readonly seen: Observed }>();
+  /** The requests whose sketches were rejected even after a fresh start. */
+  readonly #rejected = new Set<string>();
   /** What has led to the first situation of each profile. */
   readonly #observations = new WeakMap<RequestProfile, Observed>();
   #idleTasks = new Set<string>();
@@ -306,7 +308,7 @@ export class Profiler {
     const move = walk.at(-1)!;
     const settleUs = system.support.isRead(move) ? 0 : system.scenario.recoveryUs;
     const experiment = { ...this.experimentOf(walk.slice(0, -1), [move]), settleUs };
-    const seen = await unlessAbandoned(lab.observe(experiment, alone));
+    const seen = await unlessAbandoned(this.#observeSignedIn(experiment));
     const isLate = seen !== undefined && this.#goesOnLater(move, seen);
     const situation = seen && this.#situationOf(walk, seen, isLate);
     if (situation === undefined) return undefined;
@@ -320,6 +322,16 @@ export class Profiler {
     };
     this.#observations.set(profile, seen!);
     return profile;
+  }
+
+  /** Each sketch lets time pass, in which sessions may expire. So a rejection only counts once a fresh start has shown one, too. */
+  async #observeSignedIn(experiment: Experiment): Promise<Observed> {
+    const [{ f }, { isFresh }] = [experiment.round[0]!, this.lab];
+    const first = await this.lab.observe(experiment, alone);
+    if (rejectionCountOf(first) === 0 || this.#rejected.has(f)) return first;
+    const seen = isFresh ? first : await this.lab.observe(experiment, alone, 'cold');
+    if (rejectionCountOf(seen) > 0) this.#rejected.add(f);
+    return seen;
   }
 
   /** A write may only queue a job in another state or with other values than in its first situation. This finds the first that does. */
