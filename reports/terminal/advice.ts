@@ -19,6 +19,8 @@ const proofAdvice: Partial<Record<SweepReason['type'], string>> = {
   'never-succeeded': `Check that the request has the path, body and credentials that the system expects. ${waiver}`,
   'never-worked':
     'Check the login and the bodies of the requests, or add a read that shows what they write. If a response means that a write has worked, say so with its status, as in status: 200.',
+  'locked-out':
+    'Let the service allow more logins under test, so that all clients take part in the collisions.',
   'open-end-states':
     'Look at the rows with a question mark. Fix those that are wrong, and accept the others. From then on, any new one fails.',
   'ended-at-finding':

@@ -62,6 +62,8 @@ export function reasonText(reason: RunReason | SweepReason): string {
       return `no write has changed anything, so no read could be stale: ${idleFieldsText(reason.idleFields)}`;
     case 'untested-routes':
       return untestedText(reason.routes);
+    case 'locked-out':
+      return reason.text;
     case 'open-end-states':
       return `after a fault, the work can end in ${counted(reason.count, 'state')} that only you can judge`;
     case 'undecided-suspect':

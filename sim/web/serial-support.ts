@@ -26,6 +26,8 @@ export interface SerialSupport<Context> {
   traitsOf(context: Context, operation: Operation): OperationTraits;
   /** Returns a function that gives all clients their present cookies and tokens again. */
   saveCredentials(context: Context): () => void;
+  /** Why a client seems to have had no valid session since the set-up, if there is such a client. */
+  lockOutIn?(context: Context): string | undefined;
   /** Gives a client a new session. Resolves with false if it has none. */
   logInAgain?(context: Context, host: Host<never>): Promise<boolean>;
 }

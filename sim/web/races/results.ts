@@ -13,6 +13,8 @@ export interface RaceResults {
   /** For each reason in `notCompared`: how often a comparison has needed it. */
   readonly excused?: Readonly<Partial<Record<Omission['reason'], number>>>;
   readonly undecidedSuspects?: readonly UndecidedSuspect[];
+  /** Why a client seems to have taken part in the experiments without a valid session. */
+  readonly lockOut?: string;
   /** One for each request whose work was followed until it came to rest. */
   readonly endStates?: readonly EndStateTable[];
   /** What was tried, if the seed is a part of an agenda. */

@@ -301,7 +301,9 @@ class RaceRun {
     this.#pump.heartbeat.hasPartialResult = true;
     const steady = withIgnore(steadyScenario(scenario), [...this.#system.ignore, ...ambient, ...sampled]);
     const system = this.#systemOf(steady);
-    const lab = new Lab(system, this.#seed, agenda.retentionsUs);
+    const lockOuts: string[] = [];
+    const onLockOut = (text: string) => lockOuts.push(text);
+    const lab = new Lab({ ...system, onLockOut }, this.#seed, agenda.retentionsUs);
     lab.unusedIgnores = agenda.unusedIgnores;
     if (index === 0) lab.concerns.push(...agenda.concerns);
     const search = this.#searchIn({
@@ -345,7 +347,10 @@ class RaceRun {
       // Without a model, it is up to the random runs to show that all requests work.
       this.#lacksModel
         ? onlyKinds(total, () => false)
-        : withResults(onlyKinds(total, isSelected), { raceCoverage }),
+        : withResults(onlyKinds(total, isSelected), {
+            raceCoverage,
+            ...(lockOuts[0] && { lockOut: lockOuts[0] }),
+          }),
       search,
       omissions,
       parts[index]![0],

@@ -19,6 +19,8 @@ export type WebReason =
   | { readonly type: 'untested-routes'; readonly routes: readonly string[] }
   /** Work can end in states that neither pass nor fail by themselves, and that nobody has accepted. */
   | { readonly type: 'open-end-states'; readonly count: number }
+  /** A limit on logins seems to have left a client without a valid session. */
+  | { readonly type: 'locked-out'; readonly text: string }
   /** An accepted finding has kept experiments from being tried. */
   | { readonly type: 'hidden-by-finding'; readonly hidden: readonly HiddenExperiments[] }
   /** An experiment has gone wrong, and a fresh start could neither confirm nor refute that. */
@@ -40,8 +42,8 @@ export function unprovenByExperiments(scenario: Scenario, outcomes: readonly Out
 }
 
 /**
- * End states without a verdict, routes without requests, suspects without a verdict, and experiments that a finding has hidden. In a sweep that has not failed, that
- * finding is an accepted one.
+ * Clients without sessions, end states and suspects without a verdict, routes without requests, and experiments that a finding has hidden.
+ * In a sweep that has not failed, that finding is an accepted one.
  */
 export function untestedIn(
   outcomes: readonly Outcome[],
@@ -51,7 +53,9 @@ export function untestedIn(
   const undecided = distinctBy(
     outcomes.flatMap(({ methodResults }) => methodResults?.undecidedSuspects ?? []),
   );
+  const [lockOut] = outcomes.flatMap(({ methodResults }) => methodResults?.lockOut ?? []);
   return [
+    ...(lockOut === undefined ? [] : [{ type: 'locked-out' as const, text: lockOut }]),
     ...(count === 0 ? [] : [{ type: 'open-end-states' as const, count }]),
     ...(routes.length === 0 ? [] : [{ type: 'untested-routes' as const, routes }]),
     ...(hidden.length === 0 ? [] : [{ type: 'hidden-by-finding' as const, hidden }]),

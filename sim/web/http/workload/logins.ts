@@ -6,11 +6,15 @@ import { variablesIn } from '../template.ts';
 import { type Credentials, Expiry, type Login, type LoginResponse } from './expiry.ts';
 import { prepare, type WorkloadFunctions } from './functions.ts';
 import { Identity } from './identity.ts';
+import { createOldSessions } from './old-sessions.ts';
 import { mayExpireWithin, renewSessions, type Secrets } from './renewal.ts';
 import { sendUnrecorded } from './set-up.ts';
 import type { User } from './user.ts';
 
 const createState = (): { expiry?: Expiry; readonly logins: Map<Identity, Login> } => ({ logins: new Map() });
+
+/** The tokens of the set-up's users that have been renewed after a wait for a rate limit. */
+const createCaughtUp = () => new Set<string>();
 
 export function expiryOf(context: WorkloadContext): Expiry {
   const state = context.shared!(createState);
@@ -87,17 +91,34 @@ export class Logins {
   async catchUp(waitedMs: number): Promise<SetUpFailure | undefined> {
     const login = this.#login;
     if (login?.client !== this.#user.host.id) return undefined;
+    const caughtUp = this.#context.shared!(createCaughtUp);
     // The users of the set-up have signed in before any client.
-    const ageMs = this.#user.plan.setup.length > 0 ? waitedMs : this.#context.elapsedMs() - login.sinceMs;
+    const renewsSetUp = this.#user.plan.setup.length > 0 && caughtUp.size === 0;
+    const ageMs = renewsSetUp ? waitedMs : this.#context.elapsedMs() - login.sinceMs;
     if (!mayExpireWithin(ageMs)) return undefined;
-    const next = await this.#logIn();
-    if (typeof next === 'object') this.#expiry.replace(login, next);
-    if (typeof next === 'object' || !login.credentials.haveExpired()) return undefined;
+    const next = await this.#logIn(this.#tokens.filter((name) => !caughtUp.has(name)));
+    if (typeof next === 'object') {
+      this.#expiry.replace(login, next);
+      this.#shareSetUpTokens();
+      return undefined;
+    }
+    this.#context.shared!(createOldSessions).add(login.client, next, this.#context.elapsedMs());
+    if (!login.credentials.haveExpired()) return undefined;
     return {
       path: ['workload', 'login'],
       message: `the session of ${login.client} has expired while other clients waited for a rate limit, and ${next}`,
       hint: 'let the service allow more logins under test, or write clients: 2 in the workload',
     };
+  }
+
+  /** If each client repeated the logins of the set-up, they would use up the rate limit, and might end each other's sessions. */
+  #shareSetUpTokens(): void {
+    const [{ plan, memory }, { values }] = [this.#user, this.#holder];
+    for (const name of this.#functions ? [] : this.#tokens) {
+      if (!(name in values) || plan.login.some(({ capture }) => name in capture)) continue;
+      memory.setup.values[name] = values[name];
+      this.#context.shared!(createCaughtUp).add(name);
+    }
   }
 
   /** Logs in again, whether or not that is due. Resolves with whether it has tried. */
@@ -108,9 +129,9 @@ export class Logins {
   }
 
   /** Resolves with new credentials, or with what has gone wrong. */
-  async #logIn(): Promise<Credentials | string> {
+  async #logIn(tokens = this.#tokens): Promise<Credentials | string> {
     this.#user.host.log('logs in again');
-    const secrets = await (this.#functions ? this.#call(this.#functions) : this.#resend());
+    const secrets = await (this.#functions ? this.#call(this.#functions) : this.#resend(tokens));
     return typeof secrets === 'string' ? secrets : this.#credentialsOf(secrets);
   }
 
@@ -120,12 +141,12 @@ export class Logins {
     return (await prepare(this.#user, identity, functions, 'login', true))?.message ?? identity;
   }
 
-  #resend(): Promise<Secrets | string> {
+  #resend(tokens: readonly string[]): Promise<Secrets | string> {
     const { plan, memory, host, variables } = this.#user;
     const record = {
       plan,
       senders: { setup: memory.setup, login: memory.identityOf(host.id) },
-      tokens: this.#tokens,
+      tokens,
       known: variables.knownValues(host.id),
     };
     return renewSessions(record, (request, jar) =>

@@ -19,6 +19,7 @@ import { variablesIn } from '../template.ts';
 import type { LoginResponse } from './expiry.ts';
 import type { Identity } from './identity.ts';
 import { type Bindings, createMemory, type Memory, type Note } from './memory.ts';
+import { createOldSessions } from './old-sessions.ts';
 import { References } from './references.ts';
 import { contextOf, Variables } from './variables.ts';
 
@@ -256,7 +257,9 @@ export class User {
     note.response = response;
     identity.jar.adopt(jar, label);
     const captured = isSuccess(response) ? this.#capture(request, label, chosen, note) : {};
-    this.logins?.observe({ f, isRead, sentMs, status: response.status, isSuccess: isSuccess(response) });
+    const observed = { f, isRead, sentMs, status: response.status, isSuccess: isSuccess(response) };
+    if (this.logins) this.logins.observe(observed);
+    else this.#context.shared!(createOldSessions).observe(this.host.id, observed);
     if (this.logins !== undefined && original === undefined) await this.logins.renew();
     return { label, bindings: { ...chosen, ...captured }, response, reply };
   }

@@ -21,6 +21,7 @@ import { readerOf, runAtRate } from './flows.ts';
 import { prepare, runTurns, type WorkloadFunctions } from './functions.ts';
 import { expiryOf, Logins } from './logins.ts';
 import { createMemory } from './memory.ts';
+import { createOldSessions } from './old-sessions.ts';
 import { serialSupportOf } from './serial-support.ts';
 import { awaitPrograms, sendInOrder, tryCaptures } from './set-up.ts';
 import { User } from './user.ts';
@@ -117,6 +118,7 @@ function configure(
     ...(recordsResponses && {
       serial: {
         ...serialSupportOf(plan, spec),
+        lockOutIn: (context) => context.shared!(createOldSessions).lockOut,
         logInAgain: (context, host) =>
           new Logins(context, userOn(context as Context, host), functionsOf(context as Context)).renewNow(),
       },

@@ -82,6 +82,8 @@ export interface BenchedSystem extends Declarations {
   readonly support: SerialSupport<WorkloadContext>;
   readonly launch: LaunchWorld;
   stagingOf(experiment: Experiment): Staging;
+  /** Is called when a world ends in which a client seems to have had no valid session. */
+  onLockOut?(text: string): void;
 }
 
 export interface BenchOptions extends Pick<Staging, 'holdBoot'> {

@@ -237,6 +237,8 @@ export class EngineBench extends Bench {
   }
 
   close(): Promise<Outcome> {
+    const lockOut = this.#world.clients && this.system.support.lockOutIn?.(this.#clients.context);
+    if (lockOut !== undefined) this.system.onLockOut?.(lockOut);
     return this.#world.close();
   }
 
