@@ -4,7 +4,6 @@ import type {
   CounterexampleStep,
   Operation,
   SourceLocation,
-  StatementRole,
   TraceEventOf,
   Violation,
 } from '../../sim/engine/index.ts';
@@ -19,7 +18,7 @@ import { type EndStateGrid, gridOf } from '../words/end-states.ts';
 import { packageRelative, packageRelativeText } from '../words/locations.ts';
 import { crashFix, duplicateFix, remedies } from '../words/patterns.ts';
 import { repetitionText } from '../words/slice.ts';
-import { briefly, outcomeText, placeText, queryText } from '../words/statements.ts';
+import { briefly, outcomeText, placeText, queryText, roleNotes } from '../words/statements.ts';
 import { effectTexts } from '../words/stores.ts';
 import { valueText } from '../words/values.ts';
 import { type Side, sidesOf } from './sides.ts';
@@ -96,27 +95,8 @@ export interface ConflictMark {
 export type Explainable = Pick<ReportedFinding, 'counterexample' | 'sources' | 'guide'>;
 type Statement = TraceEventOf<'statement'>;
 
-const notes: Readonly<Record<StatementRole, string>> = {
-  'stale read': 'reads data that is about to change',
-  change: 'changes that data',
-  'stale write': 'acts on what it read, which is now stale',
-  'early write': 'does this before its own change is committed',
-  write: 'changes data that the other request uses',
-  committed: 'makes this change permanent',
-  failed: 'fails to make this change',
-  'cached read': 'reads data that its replica then keeps',
-  struck: 'meets the fault here',
-  repeated: 'makes this change again',
-  retried: 'keeps trying this',
-  load: 'loads the entry',
-  'repeated load': 'loads it, too',
-  'takes the lock': 'takes a lock',
-  'keeps the connection': 'sends this last statement, and then keeps the connection',
-  waits: 'waits here',
-};
-
 const withoutTheRest = { committed: ', but not the writes that belong with it' };
-const consequences: Partial<Record<Pattern, Partial<typeof notes>>> = {
+const consequences: Partial<Record<Pattern, Partial<typeof roleNotes>>> = {
   'missing transaction': withoutTheRest,
   'dual write': withoutTheRest,
   'pool deadlock': { waits: ' for a second one' },
@@ -285,7 +265,7 @@ export function requestTable({ counterexample, sources = {}, guide }: Explainabl
     const { callers = [] } = statementOf(step)!;
     const where = lineOf(statementOf(step)!, sources);
     const place = where === undefined ? '' : locationText(where);
-    const note = `${columns[owners.indexOf(ownerOf(step)!)]!.name} ${notes[roleOf(step)!]}${(pattern && consequences[pattern]?.[roleOf(step)!]) ?? ''}`;
+    const note = `${columns[owners.indexOf(ownerOf(step)!)]!.name} ${roleNotes[roleOf(step)!]}${(pattern && consequences[pattern]?.[roleOf(step)!]) ?? ''}`;
     const caller = callers[callers.map(locationText).indexOf(place) + 1];
     return { note, where, caller: caller && packageRelativeText(caller), source: sources[place] };
   });

@@ -1,12 +1,13 @@
 /** The message of a failing test: what failed, how it came about, and what to type next. */
 
 import type { Finding, Shrunk, Sweep } from '../../sim/engine/index.ts';
+import { neverDelivered } from '../../sim/engine/search/undelivered.ts';
 import { locationText } from '../../sim/engine/source-location.ts';
 import { printableLines } from '../printable.ts';
 import type { ReportedFinding } from '../result.ts';
 import { plainStyle } from '../style.ts';
 import { exclusionTexts } from '../words/assumptions.ts';
-import { reasonText } from '../words/reasons.ts';
+import { reasonText, undeliveredText } from '../words/reasons.ts';
 import { unsupportedText } from '../words/unsupported.ts';
 import { counterexampleLines, settingLines, violationText } from './counterexample.ts';
 import { shrunkLine } from './shrunk.ts';
@@ -58,6 +59,8 @@ export function testFailureText(failure: TestFailure): string {
     lines.push(...exclusionTexts(finding).map((text) => `  ${text}`));
     if (shrunk !== undefined && isSmaller(shrunk)) lines.push(shrunkLine(shrunk));
     lines.push(...reasons.map((reason) => `  ${reasonText(reason)}`), ...unhealthyLines(outcome, plainStyle));
+    if (verdict === 'inconclusive')
+      lines.push(...neverDelivered([outcome]).map((message) => `  ${undeliveredText(message)}`));
   }
   const files = Object.entries({ 'failure file': file, page }).flatMap(([what, path]) =>
     path === undefined ? [] : [{ what, command: path }],

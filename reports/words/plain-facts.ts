@@ -42,11 +42,11 @@ function knownFact({ contract, fact }: Reported): string | undefined {
       return Array.isArray(members)
         ? given([access], `counted ${listed(members)} as a ${access} quorum`)
         : undefined;
+    case 'lock/accepted':
+      return given([fact.key], `accepted a write to ${lockText(fact)}`);
     case 'lock/holds': {
       if (!Array.isArray(locks)) return undefined;
-      const held = locks.map(
-        ({ key, token }) => `"${key}"${typeof token === 'number' ? ` with token ${token}` : ''}`,
-      );
+      const held = locks.map(lockText);
       return given(
         locks.map(({ key }) => key),
         `now held ${held.length === 0 ? 'no lock' : listed(held)}`,
@@ -56,6 +56,9 @@ function knownFact({ contract, fact }: Reported): string | undefined {
       return undefined;
   }
 }
+
+const lockText = ({ key, token }: Reported['fact']): string =>
+  `"${key}"${typeof token === 'number' ? ` with token ${token}` : ''}`;
 
 function logStateText({ term, isLeader, lastIndex, commitIndex }: Reported['fact']): string {
   const log = [

@@ -1,10 +1,30 @@
 /** SQL statements and Redis commands in words. */
-import type { TraceEventOf } from '../../sim/engine/index.ts';
+import type { StatementRole, TraceEventOf } from '../../sim/engine/index.ts';
 import { moment } from '../numbers.ts';
 import { cut } from '../printable.ts';
 import { packageRelativeText } from './locations.ts';
 
 const lengthMax = 240;
+
+/** What a request does with a statement that has a role in a failure. */
+export const roleNotes: Readonly<Record<StatementRole, string>> = {
+  'stale read': 'reads data that is about to change',
+  change: 'changes that data',
+  'stale write': 'acts on what it read, which is now stale',
+  'early write': 'does this before its own change is committed',
+  write: 'changes data that the other request uses',
+  committed: 'makes this change permanent',
+  failed: 'fails to make this change',
+  'cached read': 'reads data that its replica then keeps',
+  struck: 'meets the fault here',
+  repeated: 'makes this change again',
+  retried: 'keeps trying this',
+  load: 'loads the entry',
+  'repeated load': 'loads it, too',
+  'takes the lock': 'takes a lock',
+  'keeps the connection': 'sends this last statement, and then keeps the connection',
+  waits: 'waits here',
+};
 
 /** `update stock set n = $1 [4] → UPDATE 1  (api.ts:12)`. */
 export function statementText(statement: TraceEventOf<'statement'>): string {
@@ -114,7 +134,7 @@ export const placeText = ({ host, connection }: TraceEventOf<'statement'>): stri
   connection === undefined ? host : `${host}#${connection}`;
 
 /** `c2's "book"`, or `POST /hooks` for a request that is no named operation. Undefined for background work. */
-function requestText({ request, task }: TraceEventOf<'statement'>): string | undefined {
+export function requestText({ request, task }: TraceEventOf<'statement'>): string | undefined {
   if (request !== undefined) return `${request.client}'s "${request.name}"`;
   return task.name === 'background' ? undefined : task.name;
 }

@@ -6,13 +6,17 @@ import type {
   MessagePassage,
   Repetition,
   StateDifference,
+  TraceEventOf,
 } from '../../sim/engine/index.ts';
 import { moment, span } from '../numbers.ts';
 import { listed } from './faults.ts';
+import { packageRelativeText } from './locations.ts';
 import { messageName } from './messages.ts';
 import { plainFact } from './plain-facts.ts';
-import { stepSentence } from './sentences.ts';
+import { capitalized, stepSentence } from './sentences.ts';
 import { briefFieldsText, briefLossTexts, briefText, type Exchange } from './slice.ts';
+import { briefly, outcomeText, queryText, requestText, roleNotes } from './statements.ts';
+import { effectTexts } from './stores.ts';
 
 /** At least one sentence, each without its full stop. The first says what has happened, and the others give details. */
 export function storySentences(step: CounterexampleStep, names: readonly string[]): string[] {
@@ -41,6 +45,8 @@ export function storySentences(step: CounterexampleStep, names: readonly string[
             : `The partition that cut ${sides[0]} off from ${sides[1]} healed`;
         return [text, ...repetitionSentences(repetition)];
       }
+      if (event.type === 'statement')
+        return [...statementSentences(event, step), ...repetitionSentences(repetition)];
       if (event.type !== 'fact') break;
       const hosts = [...others, event.host ?? ''].sort();
       return [
@@ -50,6 +56,22 @@ export function storySentences(step: CounterexampleStep, names: readonly string[
     }
   }
   return [stepSentence(step, names)];
+}
+
+function statementSentences(
+  statement: TraceEventOf<'statement'>,
+  { role, missed }: Extract<CounterexampleStep, { type: 'event' }>,
+): string[] {
+  const { client, host, where } = statement;
+  const [brief, request] = [briefly(statement), requestText(statement)];
+  const query = `“${queryText(brief)}”`;
+  const action = client === host ? `ran ${query}` : `sent ${query} to ${host}`;
+  return [
+    `${client} ${action} ${outcomeText(brief)}`.trimEnd(),
+    ...effectTexts(statement, missed).map((text) => capitalized(text)),
+    ...(role ? [`${request ?? client} ${roleNotes[role]}`] : request ? [`This was part of ${request}`] : []),
+    ...(where ? [`The code is at ${packageRelativeText(where)}`] : []),
+  ];
 }
 
 const quoted = (message: string): string => `“${messageName(message, {})}”`;

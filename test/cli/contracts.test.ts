@@ -145,7 +145,7 @@ test.each([
     "in the fact 'voted', Participant is not one of its fields",
   ],
   ["report(() => ({ type: 'gained' }));", "in the fact 'gained', amount is not a number"],
-  ["try { report({ type: 'vote' }); } catch {}", "has no fact of type \"vote\"; it has 'begun', 'voted'"],
+  ["try { report({ type: 'vote' }); } catch {}", 'has no fact of type "vote" (did you mean "voted"?)'],
   ["host.report({ type: 'voted' });", "report needs a contract from 'skerry/contracts'"],
 ])('the wrong fact in %s fails the run', async (line, message) => {
   const { report } = await reported('run', bank(`wrong-${line.length}`, line), '--seed', '1', '--no-shrink');

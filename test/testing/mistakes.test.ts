@@ -3,7 +3,7 @@ import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { Host } from '../../protocols/host.ts';
 import { checkBody } from '../../sim/testing/body.ts';
-import { check } from '../../sim/testing/check.ts';
+import { assertHolds, check } from '../../sim/testing/check.ts';
 import { faultSchedule, holds, scenario, topology, workload } from '../../sim/testing/fast-check.ts';
 import { matchLinearizable } from '../../sim/testing/matchers.ts';
 
@@ -21,6 +21,14 @@ const withRole = (role: object) =>
       roles: { node: { prefix: 'n', ...role } as never },
     },
   });
+const withServer = (program: (host: Host<{ ask(request: null): null }>) => unknown) => {
+  const ids = (host: Parameters<typeof program>[0]) => ({
+    generate: () => host.call('n1', 'ask', null, { timeoutMs: 100 }),
+  });
+  const roles = { node: { prefix: 'n', count: 1, program: () => program as never } };
+  const protocol = { name: 'own', about: '', options: {}, clients: { ids }, roles };
+  return assertHolds({ protocol, duration: '1s', faults: [], checks: [] }, { seeds: 1, shrink: false });
+};
 
 test.each<[cure: string, call: () => unknown]>([
   ['"seeds"', () => check(raft, { numRuns: 5 } as never)],
@@ -40,6 +48,10 @@ test.each<[cure: string, call: () => unknown]>([
   ['"kv"', () => workload('register')],
   ['"queue"', () => matchLinearizable([], 'fifo')],
   ['program: () => server', () => withRole({ count: 1, program: server })],
+  ['program: () => (host)', () => withRole({ count: 1, program: (node: Host) => node.log('started') })],
+  ['host.expose(() =>', () => withServer((host) => host.expose({} as never))],
+  ['{ timeoutMs: 300 }', () => withServer((host) => host.call('n1', 'ask', null, undefined as never))],
+  ['a handler for "ask"', () => withServer(() => {})],
   ['"replicas"', () => withRole({ replicas: 1, program: () => server })],
 ])('the error names %s', async (cure, call) => {
   await expect((async () => call())()).rejects.toThrow(cure);

@@ -29,6 +29,14 @@ const reasonsOfWholeRuns: readonly RunReason['type'][] = [
 
 export const cutsShort = ({ type }: RunReason): boolean => !reasonsOfWholeRuns.includes(type);
 
+/** A run that ends for one of these reasons does not report its violations. */
+const reasonsWithoutViolations: readonly RunReason['type'][] = [
+  'nondeterminism',
+  'unsupported',
+  'service',
+  'aborted',
+];
+
 /** Violated checks come first. Those of a contract are included if the machines report to it. */
 export function checkStatesAt(
   { run: { outcome, scenario }, violations, endUs }: Pick<Playback, 'run' | 'violations' | 'endUs'>,
@@ -42,14 +50,19 @@ export function checkStatesAt(
     !reasons.some(cutsShort) && violations.every(({ check }) => timingOf(check) !== 'each turn');
   // A run that has failed, or that repeats a failure, does not say which other checks were undecided.
   const isConclusive = isFinished && violations.length === 0 && scenario.regression === undefined;
+  const isUnjudged = reasons.some(({ type }) => reasonsWithoutViolations.includes(type));
+  const isVacuous = reasons.some(({ type }) => type === 'no-operations');
   const statusOf = (name: string): CheckState['status'] => {
     const judged = timingOf(name);
-    const isUndecided = reasons.some((reason) => 'check' in reason && reason.check === name);
+    const isUndecided = isVacuous || reasons.some((reason) => 'check' in reason && reason.check === name);
     if (skippedChecks.includes(name) && !violations.some(({ check }) => check === name))
       return 'nothing to judge';
+    if (isUnjudged) return 'not judged';
     if (nowUs < endUs) {
-      if (judged === 'each turn') return 'holds so far';
-      return judged === 'in hindsight' && isFinished && !isUndecided
+      if (judged === 'each turn') return isUndecided ? 'undecided' : 'holds so far';
+      // A violation without a time is shown at the end, but may have happened long before.
+      const failsAtEnd = violations.some(({ check, atUs }) => check === name && atUs >= endUs);
+      return judged === 'in hindsight' && isFinished && !isUndecided && !failsAtEnd
         ? 'no violation so far'
         : 'judged at the end';
     }

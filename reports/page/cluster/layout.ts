@@ -37,7 +37,7 @@ export function layOut(
   const radius = em * (isNarrow || servers.length > 7 ? 1.4 : 1.9);
   // Beside the corners of a small cluster, there is room for long descriptions.
   const isRoomy = !isNarrow && servers.length <= 4;
-  const margin = isCrowd(servers) ? em : radius + (isRoomy ? 1.8 : 4.6) * em;
+  const margin = isCrowd(servers) ? em : radius + (isRoomy ? 1.8 : 5.1) * em;
   const top = isNarrow && clients.length > 0 ? 8 * em : 0;
   const shift = !isNarrow && clients.length === 1 ? 4 * em : 0;
   const side = isNarrow

@@ -123,7 +123,7 @@ export class Playback {
       if (!isRoutine && !this.#isServer.has(from)) this.#tracks.get(from)?.asked.set(sentUs, to);
     }
     const losses = new Set(trace.filter((event) => event.type === 'lost' && event.why === 'lost'));
-    this.story = trace.filter(
+    this.story = withoutRestatedFacts(trace).filter(
       (event) => isTold(event) || (losses.size <= lossesToldMax && losses.has(event)),
     );
     this.violations = outcome.violations
@@ -269,6 +269,22 @@ export class Playback {
 
 const isLasting = ({ fault }: FaultFacts): boolean =>
   fault.kind !== 'members' && !('skipUs' in fault) && !(fault.kind === 'packet' && fault.once === true);
+
+/** The events of the built-in protocols that say the same as a fact, with the type of that fact. */
+const restatedFacts = new Map([
+  ['vote granted', 'voted'],
+  ['prepared', 'voted'],
+  ['committed', 'decided'],
+]);
+
+function withoutRestatedFacts(trace: readonly TraceEvent[]): TraceEvent[] {
+  const reported = new Set(
+    trace.flatMap((event) => (event.type === 'fact' ? `${event.host} ${event.fact.type}` : [])),
+  );
+  return trace.filter(
+    (event) => event.type !== 'log' || !reported.has(`${event.host} ${restatedFacts.get(event.name)}`),
+  );
+}
 
 function isTold(event: TraceEvent): boolean {
   if (event.type === 'boot') return event.incarnation > 1;

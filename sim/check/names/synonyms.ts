@@ -127,6 +127,7 @@ export const synonyms: Readonly<Record<string, string>> = {
   'replicated-log': 'raft paxos consensus',
   'replicated-store': 'kv register quorum keyValue',
   lock: 'mutex lease',
+  'locks/raft': 'lease mutex',
   kv: 'register casRegister keyValue linKv map store readWrite replicatedStore replicatedLog',
   transfer: 'bank transaction atomicCommit',
   book: 'saga',

@@ -1,7 +1,7 @@
 /** Loads users' modules (protocols and scenarios) in TypeScript or JavaScript. */
 import { realpath, stat } from 'node:fs/promises';
 import { createRequire } from 'node:module';
-import { dirname, resolve } from 'node:path';
+import { dirname, extname, resolve } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import type { Problem, ProblemDetails } from '../../engine/scenario/problem.ts';
 import type { Mutant } from '../../engine/search/mutation.ts';
@@ -156,7 +156,11 @@ export async function realFile(file: string): Promise<string> {
   if (found instanceof Error) {
     const problem: ProblemDetails =
       found.code === 'ENOENT'
-        ? { code: 'not-found', message: 'there is no such module' }
+        ? {
+            code: 'not-found',
+            message: 'there is no such module',
+            ...(extname(file) === '' && { hint: suffixHint }),
+          }
         : { code: 'unreadable', message: `it cannot be read (${found.code})` };
     throw new ModuleError([{ file: name, ...problem }]);
   }

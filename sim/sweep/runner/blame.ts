@@ -23,6 +23,6 @@ export function blamed(error: unknown, { module, modules, file }: Loaded): unkno
   if (innermost === undefined || !files.includes(innermost.file)) return error;
   return new UsageError(
     `${file}: its protocol threw before the run began, at ${locationText(innermost)}: ${thrown}`,
-    'A role should only build its program from the options. Move code that can fail into the program.',
+    'A role should only build its program from the options, as in program: () => server. Move code that can fail into the program.',
   );
 }

@@ -61,6 +61,7 @@ test('every section that people write has an example', () => {
 test.each([
   ['protocol: 2pc', '"transactions/two-phase-commit"'],
   ['protocol: vector-clock', '"clocks/vector"'],
+  ['protocol: lease', '"locks/raft"'],
   ['protocol: mine', 'skerry list protocols'],
   ['network: { delay: 5ms }', '"latency"'],
   ['network: { min_message_latency: 5ms }', '"latency"'],

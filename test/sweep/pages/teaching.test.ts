@@ -57,6 +57,13 @@ describe('the checks', () => {
     expect(statusAt(10, { reasons: [{ type: 'check', check: 'linear' }] }).linear).toBe('undecided');
   });
 
+  test('get no tick from a run that says nothing about them', () => {
+    expect(statusAt(5, { reasons: [{ type: 'check', check: 'safe' }] }).safe).toBe('undecided');
+    expect(statusAt(10, { reasons: [{ type: 'no-operations' }] }).safe).toBe('undecided');
+    expect(statusAt(10, { reasons: [{ type: 'nondeterminism' }] }).safe).toBe('not judged');
+    expect(statusAt(5, {}, [{ check: 'linear', atUs: 10 }]).linear).toBe('judged at the end');
+  });
+
   test('include those of a contract to which machines report, and give no tick without facts', () => {
     expect(statusAt(5, { joinedChecks: ['standby'], skippedChecks: ['safe'] })).toMatchObject({
       standby: 'holds so far',
@@ -84,11 +91,30 @@ test('in a split vote, a candidate counts two votes for it and two against, and 
   expect(looks.filter(({ role, votes }) => role === 'follower' && votes)).toEqual([]);
 });
 
+test('a vote is told once', async () => {
+  const { story } = await lesson('05-raft-split-vote');
+  expect(story.some((event) => event.type === 'fact' && event.fact.type === 'voted')).toBe(true);
+  expect(story.filter((event) => event.type === 'log' && event.name === 'vote granted')).toEqual([]);
+});
+
 test('a machine that exposes nothing is drawn from its facts', () => {
   const fact = { type: 'state', term: 2, isLeader: true, lastIndex: 1, commitIndex: 0 };
   const trace = [{ type: 'fact', host: 'n1', atUs: 1, contract: 'replicated-log', fact }] as never;
   expect(lookOf(reportedStates(trace, [])[0]!.fields!, {})).toMatchObject({ isLeader: true, term: 'term 2' });
   expect(reportedStates(trace, [{ host: 'n1', atUs: 0, fields: {} }])).toEqual([]);
+});
+
+test('a story says what part a statement plays in a race', () => {
+  const event = {
+    type: 'statement',
+    client: 'api',
+    host: 'db',
+    text: 'select 1',
+    task: { name: 'POST /book' },
+  };
+  expect(storyOf([{ type: 'event', atUs: 1, event, role: 'stale read' } as never], [])[0]!.sentences).toEqual(
+    ['api sent “select 1” to db', 'POST /book reads data that is about to change'],
+  );
 });
 
 test('a story tells retries once, and stops while a message is on its way', () => {

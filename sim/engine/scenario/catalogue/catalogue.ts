@@ -153,7 +153,7 @@ export function withModule(catalogue: Catalogue, name: string, exports: unknown)
   if (error !== undefined) return failed(error);
   const { protocols = [] } = module;
   const all = single === undefined ? protocols : [single, ...protocols];
-  if (all.length === 0) return failed('it exports no protocol');
+  if (all.length === 0) return failed('it exports no protocol; write export const protocol = { … }');
   const isNamed = wanted !== undefined || (single === undefined && all.length > 1);
   const protocol = isNamed ? all.find((exported) => exported.name === wanted) : all[0];
   if (protocol === undefined) {

@@ -52,9 +52,21 @@ export function validateProtocol(protocol: unknown): string | undefined {
   return nameError === undefined ? validateOptions(called, options) : `${called}: ${nameError}`;
 }
 
-/** Rejects `program: server`. A function that is async, or that takes `host`, is the program itself. */
+/** Whether the source is that of a program: it is async, or its parameter is called `host` or is used like one. */
+function isProgram(source: string): boolean {
+  const parameter = /^(?:[\w\s$]*\()?\s*(\w*)/.exec(source)![1]!;
+  if (/^async\b/.test(source) || /^host\d*$/.test(parameter)) return true;
+  const uses = new RegExp(
+    String.raw`(?<![\w$.])${parameter}\.(on|expose|log|report|call|send|accept|mount)\(`,
+  );
+  // An inner function may have a parameter of the same name.
+  const declarations = new RegExp(String.raw`\b${parameter}\s*(\)?\s*=>|\)\s*\{)`, 'g');
+  return parameter !== '' && uses.test(source) && source.match(declarations)?.length === 1;
+}
+
+/** Rejects `program: server`. */
 function validateFactory(role: string, { program }: Role): string | undefined {
-  if (!/^async\b|^([\w\s$]*\()?\s*host\d*\b/.test(String(program))) return undefined;
+  if (!isProgram(String(program))) return undefined;
   const name = ['', 'program'].includes(program.name) ? '(host) => { … }' : program.name;
   return `the "program" of role "${role}" must take the options and return the program; write program: () => ${name}`;
 }
@@ -124,6 +136,7 @@ const examples: Properties = {
     "needs: clientKind('…') with a name from the protocol's `clients`, and clientKind imported from skerry",
   start: 'start: (options) => ({ observe(observation) { … } })',
   judge: 'judge: ({ history }, options) => passed',
+  options: 'a table of options, or options: {}',
   roles: "roles: { server: { prefix: 'n', count: 3, program: () => server } }",
   clients: 'clients: storeContract.clients(client), with a contract from skerry/contracts, or clients: {}',
   prefix: "prefix: 'n', for machines that are called n1, n2 and so on",

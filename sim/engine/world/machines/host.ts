@@ -112,8 +112,11 @@ class SimulatedHost<W extends Wire> implements Host<W>, Omit<ProcessHost, keyof 
     const incarnation = this.#incarnation;
     const world = incarnation.machine.world;
     const destination = world.find(to);
+    if (!(options?.timeoutMs > 0))
+      throw new RangeError(
+        `timeoutMs is ${options?.timeoutMs}; expected a positive number, as in host.call(to, kind, request, { timeoutMs: 300 })`,
+      );
     const { timeoutMs, signal } = options;
-    if (!(timeoutMs > 0)) throw new RangeError(`timeoutMs is ${timeoutMs}; expected a positive number`);
     const sent = this.#kinds.of(kind);
     if (!incarnation.effect(sent)) return neverSettles();
     if (signal?.aborted) return Promise.reject(new TimedOut(`${kind} to ${to} was aborted`));
@@ -164,6 +167,8 @@ class SimulatedHost<W extends Wire> implements Host<W>, Omit<ProcessHost, keyof 
   }
 
   expose(view: () => object): void {
+    if (typeof view !== 'function')
+      throw new TypeError('expose takes a function, as in host.expose(() => ({ count }))');
     const { views, machine } = this.#incarnation;
     const exposed = { prefix: this.#prefix, view: () => actingAs(machine.world, undefined, view) };
     const index = views.findIndex(({ prefix }) => prefix === this.#prefix);

@@ -1,5 +1,6 @@
 /** The facts that one incarnation of a program reports to the checks of contracts. */
 import type { Fact, FactKind, FactTable, Reportable } from '../../../../protocols/building-blocks/fact.ts';
+import { withSuggestion } from '../../../check/names/nearest.ts';
 import { actingAs } from './actor.ts';
 import type { MachineContext } from './context.ts';
 import { deepCopyOf, HiddenFieldsError } from './copy.ts';
@@ -140,7 +141,9 @@ function problemOfFact({ name, facts }: FactTable, fact: Fact): string | undefin
   const kind = Object.hasOwn(facts, fact?.type) ? facts[fact.type] : undefined;
   if (kind === undefined) {
     const types = Object.keys(facts).map((type) => `'${type}'`);
-    return `the contract ${name} has no fact of type ${JSON.stringify(fact?.type)}; it has ${types.join(', ')}`;
+    if (typeof fact?.type !== 'string')
+      return `a fact must be an object whose "type" is one of ${types.join(', ')}`;
+    return `the contract ${name} has no fact of type ${withSuggestion(fact.type, Object.keys(facts))}; it has ${types.join(', ')}`;
   }
   const problem = kind.problemOf(fact);
   return problem && `in the fact '${kind.type}', ${problem.slice(1)}; a valid one is ${kind.example}`;

@@ -5,7 +5,7 @@
 
 import { distinctBy, groupBy } from '../../../check/collections.ts';
 import type { Change } from '../../../engine/world/programs/changes.ts';
-import { isSql } from '../../../engine/world/programs/footprints.ts';
+import { intersect, isSql } from '../../../engine/world/programs/footprints.ts';
 import { hiddenValue, noSuccess, success } from '../../end-states.ts';
 import { expiresSoon } from '../judge/bookkeeping.ts';
 import type { OtherRequests } from '../judge/difference.ts';
@@ -268,7 +268,8 @@ export class Lens {
 
   /**
    * A trigger may count the updates of a row, including a repeated one that changes nothing else. Such a count gets its usual value if it
-   * is all that differs, if no statement names it, and if the updates account for both its values.
+   * is all that differs, if no statement names it, if the updates account for both its values, and if no stored function, which may write
+   * anything, was called more often than usual.
    */
   #withUsualVersion(
     effect: WorkEffect,
@@ -283,14 +284,30 @@ export class Lens {
     if (typeof version?.value !== 'number' || typeof normal?.value !== 'number' || others.length > 0)
       return effect;
 
-    const writesIn = ({ steps }: WorkSoFar) =>
-      steps.flatMap(({ access }) => (access?.writes.includes(place) && access.remote?.summary) || []);
-    const updatesIn = (work: WorkSoFar) => writesIn(work).filter((text) => /^\s*update\b/i.test(text)).length;
+    const callsIn = ({ steps }: WorkSoFar) =>
+      steps.filter(
+        ({ access }) =>
+          access &&
+          intersect(
+            access.writes.filter((name) => name !== place),
+            [place],
+          ),
+      ).length;
+    if (callsIn(progress) > callsIn(this.#basis.usual)) return effect;
+
+    const statements = progress.steps.flatMap(
+      ({ access }) => (access?.writes.includes(place) && access.remote?.summary) || [],
+    );
+    const updatesIn = ({ steps }: WorkSoFar) =>
+      steps.filter(
+        ({ access }) =>
+          access?.remote?.changed.includes(place) && /^\s*update\b/i.test(access.remote.summary),
+      ).length;
     const [usualUpdates, growth] = [updatesIn(this.#basis.usual), version.value - normal.value];
     const isCount =
       normal.value <= usualUpdates + 1 && growth > 0 && growth <= updatesIn(progress) - usualUpdates;
     const name = version.name.split('.')[0]!.toLowerCase();
-    if (!isCount || writesIn(progress).some((text) => text.toLowerCase().includes(name))) return effect;
+    if (!isCount || statements.some((text) => text.toLowerCase().includes(name))) return effect;
     this.#omit('histories', place, version.name);
     return {
       ...effect,

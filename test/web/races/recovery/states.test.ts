@@ -404,6 +404,26 @@ test.each<[string, boolean, string, Change]>([
   expect(lens.omissions.length > 0).toBe(isLeftOut);
 });
 
+test.each([
+  ['a stored function', 'db/*', 'select count_sale()', true],
+  [
+    'the trigger of another table, beside an update of no rows',
+    'db/sales',
+    'update sales set paid = true',
+    false,
+  ],
+])('a number is no version if it was raised again by %s', (_, place, statement, isUpdated) => {
+  const after = (times: number) => {
+    const left = stock(8, times);
+    const update = stepOn(left, 'update stock set units = 8');
+    if (!isUpdated) Object.assign(update.access!.remote!, { changed: [] });
+    const steps = [update, stepOn({ ...left, place }, statement)];
+    return { ...workOf([left], { ok: true }), steps: Array.from({ length: times }, () => steps).flat() };
+  };
+  const { fields } = lensFor(after(1), {}).stateOf(after(2)).effects[0]!;
+  expect(fields.find(({ name }) => name === 'version')!.value).toBe(2);
+});
+
 test('the versions of a row that a trigger records are left out, but not the other rows that one adds', () => {
   const placesWith = (added: Change, steps: WorkStep[] = []) => {
     const work = workOf([order(1, 'paid')], {});
