@@ -8,7 +8,9 @@ import { quotes } from './patterns-page.ts';
 
 const filesIn = (folders: readonly string[], ending: RegExp): string[] =>
   folders
-    .flatMap((folder) => readdirSync(folder, { recursive: true, encoding: 'utf8' }).map((name) => join(folder, name)))
+    .flatMap((folder) =>
+      readdirSync(folder, { recursive: true, encoding: 'utf8' }).map((name) => join(folder, name)),
+    )
     .filter((file) => ending.test(file) && !file.includes('node_modules'));
 
 const docs = filesIn(['docs'], /\.md$/);
@@ -16,7 +18,9 @@ const otherPages = [
   ...['README.md', 'ARCHITECTURE.md', 'CHANGELOG.md', 'CONTRIBUTING.md', 'scenarios/packages/README.md'],
   ...filesIn(['examples', 'protocols', 'reports', 'sim', 'test'], /README\.md$/),
 ];
-const source = filesIn(['sim', 'reports'], /\.tsx?$/).map((file) => readFileSync(file, 'utf8')).join();
+const source = filesIn(['sim', 'reports'], /\.tsx?$/)
+  .map((file) => readFileSync(file, 'utf8'))
+  .join();
 
 const prose = (page: string): string => readFileSync(page, 'utf8').replace(/^```[\s\S]*?^```$/gm, '');
 

@@ -99,7 +99,7 @@ describe('check', () => {
     expect(failure?.counterexample?.check).toBe('linearizable');
     expect(failure?.counterexample?.steps).toContainEqual(
       expect.objectContaining({
-        event: expect.objectContaining({ type: 'fault', hosts: ['n1', 'c2'] }),
+        event: expect.objectContaining({ type: 'fault', hosts: ['n1', 'n2', 'c2'] }),
       }),
     );
     expect(text).toContain(violationText(failure!.outcome.violations[0]!));
