@@ -89,6 +89,7 @@ const layers: readonly Layer[] = [
   portable('sim/engine/kernel', ['seedrandom/lib/alea.js']),
   portable('sim/engine/world', [
     'sim/engine/kernel',
+    'sim/check/names/nearest.ts',
     'protocols/host.ts',
     'protocols/building-blocks/fact.ts',
     'protocols/building-blocks/message.ts',
