@@ -104,6 +104,14 @@ const probed = (observation: Observed, status: number) => ({ ...observation, pro
 const probedCounter: SerialBehaviour = (count) => probed(counter(count, 0), 200);
 const probedTransfer: SerialBehaviour = (count) => probed(transfer(count, 0), 200);
 
+/** Each request and each probe adds itself to a list. */
+function recent(...value: string[]): Observed {
+  const noting = () => call(200, 0, { footprint: footprintOf('w cache/recent') });
+  return seen([noting(), noting()], [{ store: 'redis', place: 'cache/recent', after: { value } }], {
+    probes: [noting()],
+  });
+}
+
 /** Each request and each probe raises the count of a rate limit. */
 function limited(count: number, lifetimeMs: number): Observed {
   const counting = () => call(200, 0, { footprint: footprintOf('w cache/rate') });
@@ -733,8 +741,21 @@ const examples: Record<ExcuseName, Examples> = {
         arrivingInTurn,
         'passed',
       ],
+      [
+        'a capped list that has dropped the other request',
+        recent('read', 'a'),
+        () => recent('read', 'b'),
+        'passed',
+      ],
     ],
     reports: [
+      [
+        'a wrong entry in a list that has dropped none',
+        recent('read', 'a', 'a'),
+        () => recent('read', 'b', 'a'),
+        'data',
+      ],
+      ['a capped list that is too short', recent('read'), () => recent('read', 'b'), 'data'],
       ['a session that names neither request', arriving(7, 0), arrivingInTurn, 'data'],
       [
         'two tables that follow different orders, if reads change neither',

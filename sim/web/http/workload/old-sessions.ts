@@ -13,7 +13,7 @@ interface OldSession {
   /** Why logging in again has not worked. */
   readonly failure: string;
   readonly atMs: number;
-  /** The operations that have got 401. */
+  /** The operations that have got 401 or 403. */
   readonly rejected: Set<string>;
 }
 
@@ -30,7 +30,8 @@ export class OldSessions {
     if (this.#sessions.size === 0) return;
     if (isSuccess) getOrCreate(this.#served, f, () => new Set<string>()).add(client);
     const session = this.#sessions.get(client);
-    if (session && status === 401 && sentMs < session.atMs + telltaleMs) session.rejected.add(f);
+    if (session && (status === 401 || status === 403) && sentMs < session.atMs + telltaleMs)
+      session.rejected.add(f);
   }
 
   /** Describes a session that was rejected for an operation which has only worked for others. */
@@ -40,7 +41,7 @@ export class OldSessions {
     );
     return (
       session &&
-      `${session.client} gets 401 where other clients succeed. Its session may have expired while they waited for a rate limit, ` +
+      `${session.client} is rejected where other clients succeed. Its session may have expired while they waited for a rate limit, ` +
         `and ${session.failure} when it logged in again`
     );
   }

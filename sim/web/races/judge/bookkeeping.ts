@@ -75,15 +75,35 @@ export function followsOtherOrder(
   return isSql(change) && !explains(serial) && orders.filter(isPermutation).some(explains);
 }
 
+/** Whether both runs have written to the place equally often, and no request has been seen to query it. */
+function isOnlyWritten(difference: DataDifference, evidence: ComparisonEvidence): boolean {
+  const { place } = changeOf(difference);
+  return (
+    writesTo(place, evidence.seen) === writesTo(place, evidence.serial.samples[0]!) &&
+    !isQueried(difference, evidence)
+  );
+}
+
+/** Whether a capped list in Redis has dropped other entries than in the serial run. Which it drops depends on the order of their arrival. */
+export function keepsOtherEntries(difference: DataDifference, evidence: ComparisonEvidence): boolean {
+  const [{ store, place, before }, { seen }] = [changeOf(difference), evidence];
+  const [kept, usual] = changesOf(difference).map(({ after }) => Object(after).value);
+  if (store !== 'redis' || !Array.isArray(kept) || kept.length !== usual?.length) return false;
+  const writers = [...callsOf(seen), ...seen.probes].filter(({ footprint }) =>
+    writtenBy(footprint).includes(place),
+  );
+  return (
+    kept.length < (Object(before).value?.length ?? 0) + writers.length && isOnlyWritten(difference, evidence)
+  );
+}
+
 /** Whether the usual writes have stored numbers that no request queries, and that are higher by at most one for each rival. */
 export function measuresOverlap(difference: DataDifference, evidence: ComparisonEvidence): boolean {
-  const { place } = changeOf(difference);
   const found = differingValues(difference);
   return (
     found.length > 0 &&
     found.every((each) => isIncrease(each) && growthOf(each) < evidence.seen.calls.length) &&
-    writesTo(place, evidence.seen) === writesTo(place, evidence.serial.samples[0]!) &&
-    !isQueried(difference, evidence)
+    isOnlyWritten(difference, evidence)
   );
 }
 
@@ -98,12 +118,10 @@ export function hasBegunNewWindow(difference: DataDifference, evidence: Comparis
   const countIn = ({ after }: Change) => Number(Object(after).value);
   const [lower, higher] = changesOf(difference).sort((left, right) => countIn(left) - countIn(right));
   if (lower?.lifetimeMs === undefined || higher?.lifetimeMs === undefined) return false;
-  const writes = writesTo(lower.place, evidence.seen);
   return (
-    countIn(lower) <= writes &&
+    countIn(lower) <= writesTo(lower.place, evidence.seen) &&
     lower.lifetimeMs >= higher.lifetimeMs + windowMsMin &&
-    writes === writesTo(lower.place, evidence.serial.samples[0]!) &&
-    !isQueried(difference, evidence)
+    isOnlyWritten(difference, evidence)
   );
 }
 

@@ -17,6 +17,7 @@ import {
   isDeadEntry,
   isOnlyTouched,
   isRoutine,
+  keepsOtherEntries,
   lacksIdleNotes,
   mayHeal,
   mayRecordAttempt,
@@ -252,12 +253,15 @@ export const excuseTable: readonly (Excuse | Exclusion)[] = [
     needsSurvey: true,
     covers: ofLeftovers(isRoutine),
   },
-  // The further control is another serial order of the same requests.
+  // The further control is another serial order of the same requests. For a capped list, it is the serial order itself, which drops as many entries.
   {
     name: 'arrival',
     basis: 'control run',
     needsSurvey: true,
-    covers: ofRoutine(followsOtherOrder),
+    covers: ofRoutine(
+      (difference, evidence) =>
+        followsOtherOrder(difference, evidence) || keepsOtherEntries(difference, evidence),
+    ),
   },
   // The further controls are all requests of the survey, none of which has queried such data.
   {
