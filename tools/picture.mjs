@@ -67,7 +67,9 @@ for (const colorScheme of ['light', 'dark']) {
   });
   await view.goto(pathToFileURL(join(folder, race)).href);
   await view.locator('.requests').waitFor();
-  const rest = view.locator('footer, main > section:not(:has(.requests, .listing)), main > section > .faint');
+  const rest = view.locator(
+    '.top, footer, main > section:not(:has(.requests, .listing)), main > section > .faint',
+  );
   await rest.evaluateAll((elements) => {
     for (const element of elements) element.remove();
   });
