@@ -100,3 +100,8 @@ test.each([
 test('a scenario in a test gets its examples in JavaScript', () => {
   expect(problemsOf({ workload: 'kv' })[0]?.hint).toContain("{ type: 'kv'");
 });
+
+test('a key beside the name of a fault is placed under that fault', () => {
+  const problems = problemsOf({ faults: [{ at: '1s', type: 'kill', node: 'n1' }] });
+  expect(problems.map(({ hint }) => hint).join()).toContain('"targets" under kill');
+});

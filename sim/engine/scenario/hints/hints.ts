@@ -122,9 +122,9 @@ class Hints {
     if (keyRemovalHint(map, name, known) !== undefined) return issue;
     const distance = suggestion === undefined ? Number.POSITIVE_INFINITY : nameDistance(name, suggestion);
     // Other tools write `type: kill`, where a scenario has `kill: …`.
-    const named = known.find(
-      (key) => typeof value === 'string' && nameDistance(value, key) < distances.misspelt,
-    );
+    const keyNamedBy = (text: unknown) =>
+      known.find((key) => typeof text === 'string' && nameDistance(text, key) < distances.misspelt);
+    const named = keyNamedBy(value);
     const [entry] = named === undefined ? [] : placesAt(this.#places, [...map, named]);
     if (entry?.parent !== undefined && distance >= distances.misspelt && typeof map.at(-1) === 'number') {
       const hint = `write ${named} as a key, as in ${placeText(entry.parent, this.#syntax)}`;
@@ -133,7 +133,10 @@ class Hints {
     const inner = isMap(value) ? Object.keys(value) : [];
     if (suggestion === undefined && inner.length > 0 && inner.every((key) => known.includes(key)))
       return { ...issue, hint: `write ${listed(inner)} in its place, one level up` };
-    const home = homeOf(name, map, Object.keys(Object(this.#valueAt(map))), this.#places);
+    const siblings = Object.entries(Object(this.#valueAt(map))).map(([key, other]) =>
+      known.includes(key) ? key : (keyNamedBy(other) ?? key),
+    );
+    const home = homeOf(name, map, siblings, this.#places);
     if (home !== undefined && home.distance < distance)
       return { ...issue, suggestion: undefined, hint: this.#moveHint(name, map, home.place) };
     if (suggestion === undefined) return issue;
