@@ -103,7 +103,7 @@ describe.runIf(hasPackages && hasServers)(`findings (${withoutPackages}; ${witho
     [
       'of POST /silent/{id} within api',
       ['POST /silent/1'],
-      /Pattern: missing response.*fixes\.md#missing-response/s,
+      /Pattern: missing response.*Usual fix: Look for a path/s,
     ],
   ])('a hang %s', async (name, requests, explanation) => {
     const { findings, text } = await reportOf(
