@@ -83,6 +83,10 @@ beforeAll(async () => {
 
 afterAll(() => rm(work, { recursive: true }));
 
+test('the package contains none of the dependencies that are installed for the scenarios', async () => {
+  expect(await new Project(work).output(`tar -tzf ${tarball}`)).not.toContain('/node_modules/');
+});
+
 test('publint finds no fault with the package', async () => {
   const pack = { tarball: new Uint8Array(await readFile(tarball)).buffer };
   expect((await publint({ pack, level: 'warning' })).messages).toEqual([]);
