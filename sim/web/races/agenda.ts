@@ -89,6 +89,7 @@ export async function agendaOf(given: TestedSystem): Promise<Agenda> {
       await survey.findOccupants(burstSizes.large);
     }
     await profiler.repeatReads();
+    await profiler.slowDownRead();
     if (targeted === undefined) await profiler.findSlowWork(mayBreakSteps(allowed, lab));
   });
   outcomes.push(...lab.outcomes);

@@ -165,16 +165,21 @@ export type ExcuseName =
   | 'dead'
   | 'routine'
   | 'arrival'
+  | 'capped'
   | 'gauge'
   | 'window'
   | 'idle-notes'
   | 'touched'
   | 'unread'
-  | 'healed';
+  | 'duplicate'
+  | 'healed'
+  | 'library'
+  | 'attempts'
+  | 'copies'
+  | 'histories';
 
 /**
- * What end states leave out (`recovery/lens.ts`): the data of a `library`, `expiring` keys, a job's notes on its `attempts`, harmless
- * `copies`, the `histories` of rows, and the `texts` of files. The others are runs that are lacking:
+ * What end states never show (`recovery/lens.ts`): `expiring` keys, and the `texts` of files. The others are runs that are lacking:
  * - `unbroken`: the work does not succeed or does not end even without a fault, so no step was broken.
  * - `unpaired`: a second piece of the same work is refused.
  * - `loop-steps`: the work repeats a step more often than it was broken.
@@ -183,7 +188,7 @@ export type ExcuseName =
  * - `other-state`: a regression test has reached an end state that only a sweep can have judged.
  */
 export type RecoveryGap =
-  | ('library' | 'expiring' | 'attempts' | 'copies' | 'histories' | 'texts')
+  | ('expiring' | 'texts')
   | ('unbroken' | 'unpaired' | 'loop-steps' | 'second-faults' | 'missed' | 'other-state');
 
 /** Something that a pass says nothing about. */

@@ -112,6 +112,38 @@ function recent(...value: string[]): Observed {
   });
 }
 
+const cappedList = (title: string, kept: string, usual: string, verdict: string): JudgedCase => [
+  title,
+  recent(...kept.split(' ')),
+  () => recent(...usual.split(' ')),
+  verdict,
+  { control: ({ probes }) => (probes.length > 0 ? recent('read') : recent('b', 'a')) },
+];
+
+/**
+ * A request stores its idempotency key and changes `db/log`, and is then sent again.
+ * @param attempts the accesses of both attempts. Each write is conditional on a column `version`
+ */
+function retried(
+  title: string,
+  logAfter: (attempts: number) => Change[],
+  verdict: string,
+  attempts = ['r db/keys, w db/keys, w db/log', 'r db/keys, w db/log'],
+): JudgedCase {
+  const syntax = { command: 'update', condition: { key: '', parameters: [], equated: ['version'] } } as const;
+  const footprint = attempts.flatMap((texts) => {
+    const task = { name: 'POST /things' };
+    return texts.split(', ').map((text) => access(text, 0, { task, syntax }));
+  });
+  const stored = added('keys', 1);
+  const twice = seen([call(200, undefined, { wasRepeated: true, footprint })], [...stored, ...logAfter(2)]);
+  return [title, twice, () => seen([ok], [...stored, ...logAfter(1)]), verdict];
+}
+const logOf = (text: string) => (count: number) => times(count, (id) => row('log', undefined, { id, text }));
+const raising =
+  (column: string, step = 1) =>
+  (count: number) => [row('log', { [column]: 0 }, { [column]: count * step })];
+
 /** Each request and each probe raises the count of a rate limit. */
 function limited(count: number, lifetimeMs: number): Observed {
   const counting = () => call(200, 0, { footprint: footprintOf('w cache/rate') });
@@ -298,6 +330,21 @@ const tracing = (rewrites: boolean) =>
     { hasServers: true, requests: { show: 'GET /', add: 'POST /' } },
   );
 
+/** A request that has taken more than 200 ms adds a row to `db/slow`. */
+const loggingSlowRequests = searchOf(
+  ({ nowMs }) => {
+    function* timed(work: steps.Steps<number>): steps.Steps<steps.Reply> {
+      const [startMs, n] = [nowMs(), yield* work];
+      if (nowMs() - startMs > 200) yield* steps.insert('db/slow', 'a request');
+      return [200, { n }];
+    }
+    return {
+      handlers: { show: () => timed(steps.read('db/usage')), add: () => timed(steps.increment('db/usage')) },
+    };
+  },
+  { hasServers: true, requests: { show: 'GET /', add: 'POST /' } },
+);
+
 const lostIncrement = (entry: string, verdict: string): JudgedCase => [
   `a lost increment of usage.n with ignore: [${entry}]`,
   seen([ok, ok], counted(1)),
@@ -307,7 +354,7 @@ const lostIncrement = (entry: string, verdict: string): JudgedCase => [
 ];
 
 /** If a row is asked about differences, the first example that it excuses must be reported without that row. */
-const examples: Record<ExcuseName, Examples> = {
+const examples: Partial<Record<ExcuseName, Examples>> = {
   ignored: {
     excuses: [
       lostIncrement('n', 'passed'),
@@ -426,6 +473,7 @@ const examples: Record<ExcuseName, Examples> = {
         'passed',
       ],
       ['a table that gets a sample of the reads', tracing(false), 'passed'],
+      ['a table that gets the slow requests', loggingSlowRequests, 'passed'],
     ],
     reports: [
       [
@@ -741,21 +789,8 @@ const examples: Record<ExcuseName, Examples> = {
         arrivingInTurn,
         'passed',
       ],
-      [
-        'a capped list that has dropped the other request',
-        recent('read', 'a'),
-        () => recent('read', 'b'),
-        'passed',
-      ],
     ],
     reports: [
-      [
-        'a wrong entry in a list that has dropped none',
-        recent('read', 'a', 'a'),
-        () => recent('read', 'b', 'a'),
-        'data',
-      ],
-      ['a capped list that is too short', recent('read'), () => recent('read', 'b'), 'data'],
       ['a session that names neither request', arriving(7, 0), arrivingInTurn, 'data'],
       [
         'two tables that follow different orders, if reads change neither',
@@ -763,6 +798,15 @@ const examples: Record<ExcuseName, Examples> = {
         arrivingInTurn,
         'data',
       ],
+    ],
+  },
+  capped: {
+    excuses: [cappedList('a capped list that has dropped the other request', 'read a', 'read b', 'passed')],
+    reports: [
+      cappedList('an entry that no request adds one at a time', 'read c', 'read b', 'data'),
+      cappedList('an entry that is there twice', 'a a', 'read b', 'data'),
+      cappedList('a wrong entry in a list that has dropped none', 'read a a', 'read b a', 'data'),
+      cappedList('a capped list that is too short', 'read', 'read b', 'data'),
     ],
   },
   window: {
@@ -874,6 +918,29 @@ const examples: Record<ExcuseName, Examples> = {
       ],
     ],
   },
+  duplicate: {
+    excuses: [
+      retried('a duplicate that is logged with its path', logOf('POST /things'), 'warning'),
+      retried('a duplicate that passes an optimistic lock', raising('version'), 'warning'),
+    ],
+    reports: [
+      retried('a duplicate that queues a second email', logOf('Thank you'), 'error'),
+      retried('a duplicate that raises a count', raising('sold'), 'data'),
+      retried('a duplicate that adds an amount by compare-and-set', raising('version', 50), 'data'),
+      retried('a second entry in a log that a request reads', logOf('/things'), 'data', [
+        'w db/keys, w db/log',
+        'r db/keys, r db/log, w db/log',
+      ]),
+      retried('a retry that never looks for the first attempt', raising('version'), 'data', [
+        'w db/keys, w db/log',
+        'w db/log',
+      ]),
+      retried('a retry that counts again while it finishes the work', raising('version'), 'data', [
+        'w db/keys, w db/log',
+        'r db/keys, w db/log, w db/orders',
+      ]),
+    ],
+  },
   healed: {
     excuses: [
       ['a crash that leaves a lock to expire', locking(lock), transfer, 'warning'],
@@ -945,7 +1012,7 @@ describe.each(Object.entries(examples))('the row %s', (name, { excuses, reports 
 });
 
 // An entry of `ignore` names a field, and soft refusals, chains, counts and times depend on the form of their values.
-const { varying, routine } = examples;
+const [varying, routine] = [examples.varying!, examples.routine!];
 const dependent = [
   'ignored',
   'varying',
@@ -955,6 +1022,7 @@ const dependent = [
   'gauge',
   'window',
   'idle-notes',
+  'duplicate',
 ];
 const indifferent = Object.entries(examples).flatMap(([name, each]) =>
   dependent.includes(name) ? [] : each,
@@ -1077,6 +1145,7 @@ describe('a counter of conflicts', () => {
   });
 });
 
-test('the table has one row for each excuse that a report can name', () => {
-  expect(excuseTable.map(({ name }) => name).sort()).toEqual(Object.keys(examples).sort());
+test('each row of the table has examples here, unless it only applies to end states', () => {
+  const rows = excuseTable.filter((each) => Object(each).appliedIn !== 'recovery/lens.ts');
+  expect(rows.map(({ name }) => name).sort()).toEqual(Object.keys(examples).sort());
 });

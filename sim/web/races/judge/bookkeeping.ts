@@ -1,4 +1,4 @@
-/** Tells the bookkeeping of a service from its own data. Each exported function is the condition of a row in `excuses.ts`. */
+/** Tells the bookkeeping of a service from its own data. These are the conditions of rows in `excuses.ts`. */
 
 import type { Change } from '../../../engine/world/programs/changes.ts';
 import {
@@ -76,24 +76,11 @@ export function followsOtherOrder(
 }
 
 /** Whether both runs have written to the place equally often, and no request has been seen to query it. */
-function isOnlyWritten(difference: DataDifference, evidence: ComparisonEvidence): boolean {
+export function isOnlyWritten(difference: DataDifference, evidence: ComparisonEvidence): boolean {
   const { place } = changeOf(difference);
   return (
     writesTo(place, evidence.seen) === writesTo(place, evidence.serial.samples[0]!) &&
     !isQueried(difference, evidence)
-  );
-}
-
-/** Whether a capped list in Redis has dropped other entries than in the serial run. Which it drops depends on the order of their arrival. */
-export function keepsOtherEntries(difference: DataDifference, evidence: ComparisonEvidence): boolean {
-  const [{ store, place, before }, { seen }] = [changeOf(difference), evidence];
-  const [kept, usual] = changesOf(difference).map(({ after }) => Object(after).value);
-  if (store !== 'redis' || !Array.isArray(kept) || kept.length !== usual?.length) return false;
-  const writers = [...callsOf(seen), ...seen.probes].filter(({ footprint }) =>
-    writtenBy(footprint).includes(place),
-  );
-  return (
-    kept.length < (Object(before).value?.length ?? 0) + writers.length && isOnlyWritten(difference, evidence)
   );
 }
 
@@ -126,7 +113,7 @@ export function hasBegunNewWindow(difference: DataDifference, evidence: Comparis
 }
 
 /** Whether a field of a change also varies between serial runs. */
-const varies = (change: Change, field: FieldPath, { noise }: ComparisonEvidence): boolean =>
+export const varies = (change: Change, field: FieldPath, { noise }: Pick<SerialRuns, 'noise'>): boolean =>
   noise.some(
     ({ reason, path }) => reason === 'varying' && path.join() === [groupOf(change), ...field].join(),
   );

@@ -3,7 +3,7 @@
  * declares, or on a control run. The name of a field and the look of a value excuse nothing. A pass lists and counts the rows that it has needed.
  *
  * To add a row, first add the service that needs it to the generator's catalogue. `excuses.test.ts` has an example that each row excuses,
- * and one that it must still report.
+ * and one that it must still report. Those for end states are in `recovery/states.test.ts`.
  */
 
 import { answerOf, isServerFailure, isThrottled } from '../../../check/index.ts';
@@ -17,16 +17,17 @@ import {
   isDeadEntry,
   isOnlyTouched,
   isRoutine,
-  keepsOtherEntries,
   lacksIdleNotes,
   mayHeal,
   mayRecordAttempt,
   measuresOverlap,
 } from './bookkeeping.ts';
+import { addedAndDropped, isCappedList } from './capped-lists.ts';
 import type { Control } from './controls.ts';
 import { goneAfterWaiting, rejectedByTime, rejectionsIn } from './controls.ts';
 import type { AnswerDifference, ComparisonEvidence, DataDifference, SerialDifference } from './difference.ts';
 import { callsAt, changeOf, isQueried, isSurplus } from './difference.ts';
+import { isTraceOfDuplicate } from './duplicates.ts';
 import { isHarmless } from './second-success.ts';
 
 interface Row {
@@ -128,8 +129,8 @@ export const excuseTable: readonly (Excuse | Exclusion)[] = [
     appliedIn: 'agenda.ts',
   },
 
-  // The same read, sent again and again during the survey, only sometimes adds a row (`survey/sampled-logs.ts`). For a rare
-  // sample, the control is a serial order with other random numbers.
+  // The same read, sent again and again during the survey, and once slowly, only sometimes adds a row (`survey/sampled-logs.ts`).
+  // For a rare sample, the control is a serial order with other random numbers.
   {
     name: 'sampled',
     basis: 'control run',
@@ -253,15 +254,19 @@ export const excuseTable: readonly (Excuse | Exclusion)[] = [
     needsSurvey: true,
     covers: ofLeftovers(isRoutine),
   },
-  // The further control is another serial order of the same requests. For a capped list, it is the serial order itself, which drops as many entries.
+  // The further control is another serial order of the same requests.
   {
     name: 'arrival',
     basis: 'control run',
     needsSurvey: true,
-    covers: ofRoutine(
-      (difference, evidence) =>
-        followsOtherOrder(difference, evidence) || keepsOtherEntries(difference, evidence),
-    ),
+    covers: ofRoutine(followsOtherOrder),
+  },
+  {
+    name: 'capped',
+    basis: 'control run',
+    needsSurvey: true,
+    covers: ofRoutine(isCappedList),
+    control: addedAndDropped,
   },
   // The further controls are all requests of the survey, none of which has queried such data.
   {
@@ -298,12 +303,43 @@ export const excuseTable: readonly (Excuse | Exclusion)[] = [
       (difference, evidence) => mayRecordAttempt(difference, evidence) && !isQueried(difference, evidence),
     ),
   },
+  // The control is the first attempt of the same request, whose work the retry has skipped.
+  {
+    name: 'duplicate',
+    basis: 'control run',
+    leavesWarning: true,
+    covers: ofLeftovers(isTraceOfDuplicate),
+  },
   {
     name: 'healed',
     basis: 'control run',
     leavesWarning: true,
     covers: ofLeftovers(mayHeal),
     control: goneAfterWaiting,
+  },
+
+  // The last four rows only apply to end states. The control of the first two is the idle system, which shows who polls a place.
+  {
+    name: 'library',
+    basis: 'control run',
+    appliedIn: 'recovery/lens.ts',
+  },
+  {
+    name: 'attempts',
+    basis: 'control run',
+    appliedIn: 'recovery/lens.ts',
+  },
+  // HTTP declares that PUT and DELETE are idempotent, and queues that they deliver a message at least once.
+  {
+    name: 'copies',
+    basis: 'declaration',
+    appliedIn: 'recovery/lens.ts',
+  },
+  // The control is the same work without a fault, in which no statement names the table or column either.
+  {
+    name: 'histories',
+    basis: 'control run',
+    appliedIn: 'recovery/lens.ts',
   },
 ];
 

@@ -1,5 +1,5 @@
 /**
- * Finds the tables into which a service writes a sample of its requests, chosen by the clock or by chance. No two runs need agree on
+ * Finds the tables into which a service writes a sample of its requests, chosen by the clock, by chance or by their duration. No two runs need agree on
  * them. The evidence is that the same read sometimes adds a row and sometimes does not, and that no request looks at the table.
  */
 
