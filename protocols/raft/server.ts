@@ -127,6 +127,10 @@ class Server implements LeaderContext {
     return this.#vote.latest.term;
   }
 
+  get isTermDurable(): boolean {
+    return this.durableVote.term === this.#term;
+  }
+
   get durableVote(): Vote {
     return this.#vote.durable;
   }

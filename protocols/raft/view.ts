@@ -18,7 +18,7 @@ export interface RaftView extends ReplicaView {
   readonly role: RaftRole;
   /** The latest term that survives a crash. */
   readonly term: number;
-  /** The leader that the server has last heard from. Until its term is on disk, that may be the leader of a later one than `term`. */
+  /** The leader of `term`, if the server follows it. The leader of a later term only shows once that term is on disk. */
   readonly leader: HostId | null;
   /** The latest durable term and the server's durable vote in that term. */
   readonly durableVote: Vote;
@@ -42,6 +42,7 @@ interface Seen {
   readonly host: Pick<Host, 'expose' | 'report'>;
   readonly role: RaftRole;
   readonly durableVote: Vote;
+  readonly isTermDurable: boolean;
   readonly leaderId: HostId | null;
   readonly leader: Pick<Leader, 'followers' | 'reads'> | null;
   readonly lags: RaftView['lags'];
@@ -76,7 +77,7 @@ export function exposeView(server: Seen): void {
     view.role = server.role;
     view.durableVote = server.durableVote;
     view.term = view.durableVote.term;
-    view.leader = server.leaderId;
+    view.leader = server.isTermDurable ? server.leaderId : null;
     view.configuration = replica.configuration;
     view.followers = server.leader?.followers ?? null;
     view.reads = server.leader?.reads ?? null;

@@ -101,6 +101,12 @@ export function adviceFor(result: Result): string[] {
     return [
       'Give it less data, or raise the limit, as in --budget event=30s. If it never ends on real Node either, it is an endless loop.',
     ];
+  const isOwnError = first?.reasons[0]?.type === 'aborted' && first.reasons[0].where !== undefined;
+  const hasBegun = sweep.outcomes.some(({ events }) => events > 0);
+  if (isOwnError && !hasBegun && protocolsOf(scenario.machines).length > 0)
+    return [
+      'No machine had started yet. A role gets the options, not the host, and must only return its program, as in program: () => server.',
+    ];
   if (result.stopped === 'interrupt' || result.sweep.reasons.some(({ type }) => type === 'aborted-seeds'))
     return [];
   const { atLeast } = scenario;

@@ -55,6 +55,16 @@ describe('a mistake is named', () => {
     expect(code).toBe(exitCodes.violation);
   });
 
+  // Its rejections would end up in the test runner, unless it has a process of its own.
+  const built = workplace('built');
+  test('a role that runs its program instead of returning it', async () => {
+    built.write('eager.ts', starterProtocol('eager').replace('() => server', '(h) => server(h)'));
+    const file = built.write('eager.yaml', 'protocol: ./eager.ts');
+    const { code, out } = await built.skerry('run', file, '--seeds', '1');
+    expect(out).toContain('must only return its program, as in program: () => server');
+    expect(code).toBe(exitCodes.usage);
+  });
+
   test('a method that the client lacks', async () => {
     const { code, out, error } = await runWith('method');
     expect(error).toContain('the workload "kv" needs the method put');

@@ -88,7 +88,7 @@ export const synonyms: Readonly<Record<string, string>> = {
   // Workloads and machines
   type: 'kind name testName contract model',
   clients: 'concurrency threads workers users processes actors',
-  rate: 'rps qps tps throughput opsPerSecond',
+  rate: 'rps qps tps throughput opsPerSecond ops operations',
   script: 'operations ops steps commands history',
   client: 'process',
   f: 'op operation function action method type',

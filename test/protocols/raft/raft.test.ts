@@ -171,6 +171,9 @@ test.each(Object.entries(variants))('figure 3 holds under faults: %s', { timeout
   assertHolds({ ...rough, ...variant }, { seeds: long ? 200 : 4 }),
 );
 
+test('a server never exposes the leader of one term together with another term', () =>
+  assertHolds({ protocol: 'raft', checks: [{ agrees: 'leader per term' }] }, { seeds: 1 }));
+
 test('thesis §6.3 with too few sessions outcomes are unknown, but the map is correct', async () => {
   const { nemesis: _, ...faultFree } = rough;
   const workload = { type: 'kv', clients: 5, rate: 120, keys: 3 };
