@@ -36,7 +36,6 @@ const titles: Readonly<Record<Omission['reason'], string>> = {
   'idle-notes': 'how often a worker makes the same note in a log that no request reads',
   touched: 'leftovers in timestamps',
   unread: "leftovers in logs, statistics, files and workers' records that no request reads",
-  duplicate: 'the log entries and lock versions of retries that the service has recognised as duplicates',
   healed: 'leftovers in keys that were seen to expire within an hour',
   library: 'in end states, the bookkeeping of libraries',
   expiring: 'in end states, keys that expire within an hour',

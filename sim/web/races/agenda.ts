@@ -19,6 +19,7 @@ import { Moves } from './moves.ts';
 import { type Meeting, meetingsOf, titleOfRound } from './survey/pairs.ts';
 import { Profiler } from './survey/profiles.ts';
 import { SampledLogs } from './survey/sampled-logs.ts';
+import { slowDownRequests } from './survey/slow-requests.ts';
 import { ambientIn, othersIn, surveyedSystem } from './survey/surroundings.ts';
 import { RequestSurvey } from './survey/survey.ts';
 import { targetedMeeting } from './survey/targeted.ts';
@@ -89,7 +90,7 @@ export async function agendaOf(given: TestedSystem): Promise<Agenda> {
       await survey.findOccupants(burstSizes.large);
     }
     await profiler.repeatReads();
-    await profiler.slowDownRead();
+    await slowDownRequests(profiler, logs);
     if (targeted === undefined) await profiler.findSlowWork(mayBreakSteps(allowed, lab));
   });
   outcomes.push(...lab.outcomes);

@@ -171,7 +171,6 @@ export type ExcuseName =
   | 'idle-notes'
   | 'touched'
   | 'unread'
-  | 'duplicate'
   | 'healed'
   | 'library'
   | 'attempts'

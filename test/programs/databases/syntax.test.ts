@@ -31,11 +31,6 @@ test('an update or upsert in Postgres says which parameter each column gets', ()
   });
 });
 
-test('a condition in Postgres lists the columns that must equal something', () => {
-  const { condition } = inPostgres('update a set n = 1 where id = $1 and "a"."Version" = 3 and stock >= 1');
-  expect(condition!.equated).toEqual(['id', 'Version']);
-});
-
 test.each([
   ['Postgres', inPostgres],
   ['SQLite', inSqlite],

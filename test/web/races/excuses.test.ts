@@ -120,30 +120,6 @@ const cappedList = (title: string, kept: string, usual: string, verdict: string)
   { control: ({ probes }) => (probes.length > 0 ? recent('read') : recent('b', 'a')) },
 ];
 
-/**
- * A request stores its idempotency key and changes `db/log`, and is then sent again.
- * @param attempts the accesses of both attempts. Each write is conditional on a column `version`
- */
-function retried(
-  title: string,
-  logAfter: (attempts: number) => Change[],
-  verdict: string,
-  attempts = ['r db/keys, w db/keys, w db/log', 'r db/keys, w db/log'],
-): JudgedCase {
-  const syntax = { command: 'update', condition: { key: '', parameters: [], equated: ['version'] } } as const;
-  const footprint = attempts.flatMap((texts) => {
-    const task = { name: 'POST /things' };
-    return texts.split(', ').map((text) => access(text, 0, { task, syntax }));
-  });
-  const stored = added('keys', 1);
-  const twice = seen([call(200, undefined, { wasRepeated: true, footprint })], [...stored, ...logAfter(2)]);
-  return [title, twice, () => seen([ok], [...stored, ...logAfter(1)]), verdict];
-}
-const logOf = (text: string) => (count: number) => times(count, (id) => row('log', undefined, { id, text }));
-const raising =
-  (column: string, step = 1) =>
-  (count: number) => [row('log', { [column]: 0 }, { [column]: count * step })];
-
 /** Each request and each probe raises the count of a rate limit. */
 function limited(count: number, lifetimeMs: number): Observed {
   const counting = () => call(200, 0, { footprint: footprintOf('w cache/rate') });
@@ -330,20 +306,28 @@ const tracing = (rewrites: boolean) =>
     { hasServers: true, requests: { show: 'GET /', add: 'POST /' } },
   );
 
-/** A request that has taken more than 200 ms adds a row to `db/slow`. */
-const loggingSlowRequests = searchOf(
-  ({ nowMs }) => {
-    function* timed(work: steps.Steps<number>): steps.Steps<steps.Reply> {
-      const [startMs, n] = [nowMs(), yield* work];
-      if (nowMs() - startMs > 200) yield* steps.insert('db/slow', 'a request');
-      return [200, { n }];
-    }
-    return {
-      handlers: { show: () => timed(steps.read('db/usage')), add: () => timed(steps.increment('db/usage')) },
-    };
-  },
-  { hasServers: true, requests: { show: 'GET /', add: 'POST /' } },
-);
+/** A request that has taken more than 200 ms adds a row to `db/events`. */
+const loggingSlowRequests = (write: () => steps.Steps<number>) =>
+  searchOf(
+    ({ nowMs }) => {
+      function* timed(work: steps.Steps<number>): steps.Steps<steps.Reply> {
+        const [startMs, n] = [nowMs(), yield* work];
+        if (nowMs() - startMs > 200) yield* steps.insert('db/events', 'a request');
+        return [200, { n }];
+      }
+      return {
+        handlers: { show: () => timed(steps.read('db/usage')), add: () => timed(write()) },
+      };
+    },
+    { hasServers: true, requests: { show: 'GET /', add: 'POST /' } },
+  );
+
+function* grantBonus(): steps.Steps<number> {
+  if (yield* steps.read('db/usage')) return 1;
+  yield* steps.insert('db/events', 'a bonus');
+  yield* steps.write('db/usage', 1);
+  return 1;
+}
 
 const lostIncrement = (entry: string, verdict: string): JudgedCase => [
   `a lost increment of usage.n with ignore: [${entry}]`,
@@ -473,7 +457,11 @@ const examples: Partial<Record<ExcuseName, Examples>> = {
         'passed',
       ],
       ['a table that gets a sample of the reads', tracing(false), 'passed'],
-      ['a table that gets the slow requests', loggingSlowRequests, 'passed'],
+      [
+        'a table that gets the slow requests',
+        loggingSlowRequests(() => steps.increment('db/usage')),
+        'passed',
+      ],
     ],
     reports: [
       [
@@ -483,6 +471,7 @@ const examples: Partial<Record<ExcuseName, Examples>> = {
         'data',
       ],
       ['a lost row in such a table, if a request reads it', tracing(true), 'data'],
+      ['a second bonus in a table that also gets the slow requests', loggingSlowRequests(grantBonus), 'data'],
     ],
   },
   overload: {
@@ -918,29 +907,6 @@ const examples: Partial<Record<ExcuseName, Examples>> = {
       ],
     ],
   },
-  duplicate: {
-    excuses: [
-      retried('a duplicate that is logged with its path', logOf('POST /things'), 'warning'),
-      retried('a duplicate that passes an optimistic lock', raising('version'), 'warning'),
-    ],
-    reports: [
-      retried('a duplicate that queues a second email', logOf('Thank you'), 'error'),
-      retried('a duplicate that raises a count', raising('sold'), 'data'),
-      retried('a duplicate that adds an amount by compare-and-set', raising('version', 50), 'data'),
-      retried('a second entry in a log that a request reads', logOf('/things'), 'data', [
-        'w db/keys, w db/log',
-        'r db/keys, r db/log, w db/log',
-      ]),
-      retried('a retry that never looks for the first attempt', raising('version'), 'data', [
-        'w db/keys, w db/log',
-        'w db/log',
-      ]),
-      retried('a retry that counts again while it finishes the work', raising('version'), 'data', [
-        'w db/keys, w db/log',
-        'r db/keys, w db/log, w db/orders',
-      ]),
-    ],
-  },
   healed: {
     excuses: [
       ['a crash that leaves a lock to expire', locking(lock), transfer, 'warning'],
@@ -1022,7 +988,6 @@ const dependent = [
   'gauge',
   'window',
   'idle-notes',
-  'duplicate',
 ];
 const indifferent = Object.entries(examples).flatMap(([name, each]) =>
   dependent.includes(name) ? [] : each,

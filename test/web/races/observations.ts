@@ -48,17 +48,7 @@ export function call(status: number, output?: unknown, more: Partial<Call> = {})
     { status, headers: new Headers(), body: null },
   );
   const times = { call: 0, return: 9, callUs: 0, returnUs: 9_000 };
-  const request = { url: route.name.split(' ').at(-1)! };
-  const operation = {
-    process: 0,
-    client: 'c1',
-    f: route.name,
-    title: route.name,
-    request,
-    answer,
-    output,
-    ...times,
-  };
+  const operation = { process: 0, client: 'c1', f: route.name, title: route.name, answer, output, ...times };
   return {
     operation: { ...operation, type: status < 500 ? 'ok' : 'info' },
     route,

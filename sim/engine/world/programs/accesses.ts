@@ -175,12 +175,7 @@ export interface SqlSyntax {
   /** The columns that an update or upsert in Postgres sets, each with the number of its parameter, or 0 if its value is not a plain parameter. */
   readonly assigned?: Readonly<Record<string, number>>;
   /** The `WHERE` clause of an update or a delete. Equal clauses have the same `key`, and `parameters` are the numbers of those it uses. */
-  readonly condition?: {
-    readonly key: string;
-    readonly parameters: readonly number[];
-    /** In Postgres: the columns to the left of an `=`. */
-    readonly equated?: readonly string[];
-  };
+  readonly condition?: { readonly key: string; readonly parameters: readonly number[] };
 }
 
 /** What a statement asks for. The log of accesses and the trace both have this. */

@@ -106,18 +106,12 @@ function syntaxOf({ write, takesLock, sharesLock }: Found, first: object = {}): 
   };
   if (write === undefined || whereClause === undefined) return syntax;
   const parameters: number[] = [];
-  const equated: string[] = [];
   const tree = JSON.stringify(whereClause, (name, value) => {
     if (name === 'ParamRef') parameters.push(value.number);
-    if (name === 'A_Expr' && value.name[0].String?.sval === '=' && value.lexpr?.ColumnRef)
-      equated.push(value.lexpr.ColumnRef.fields.at(-1).String?.sval);
     // Positions in the text depend on comments and spaces.
     return /location$|_(start|end)$/.test(name) ? undefined : value;
   });
-  return {
-    ...syntax,
-    condition: { key: createHash('sha256').update(tree).digest('base64url'), parameters, equated },
-  };
+  return { ...syntax, condition: { key: createHash('sha256').update(tree).digest('base64url'), parameters } };
 }
 
 function assignmentOf(target: object): [column: string, parameter: number] {

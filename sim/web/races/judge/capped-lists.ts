@@ -21,7 +21,7 @@ function entriesIn(side: Change['after']): unknown[] {
   return Array.isArray(value) ? value : [];
 }
 
-/** Whether both runs have dropped equally many entries from a list that no request queries. */
+/** Whether a list that no request queries is equally long after the same number of writes, and too short to have an entry from each writer. */
 export function isCappedList(difference: DataDifference, evidence: ComparisonEvidence): boolean {
   const [{ store, place, before, after }, { seen }] = [changeOf(difference), evidence];
   const { length } = entriesIn(after);
@@ -33,7 +33,10 @@ export function isCappedList(difference: DataDifference, evidence: ComparisonEvi
   return length < entriesIn(before).length + writers.length && isOnlyWritten(difference, evidence);
 }
 
-/** Stops the serial order before it drops its entries. It must have added each of the unexpected ones, and at least as often. */
+/**
+ * Each unexpected entry must also occur one at a time. To see entries before they are dropped, this plays the probes alone, and ever
+ * shorter beginnings of the serial order, which differ by as many requests as the list has entries.
+ */
 export const addedAndDropped: Control = {
   subjectOf: (difference, { experiment, serial }) =>
     JSON.stringify([experiment, serial.order, changeOf(difference as DataDifference)]),

@@ -27,7 +27,6 @@ import type { Control } from './controls.ts';
 import { goneAfterWaiting, rejectedByTime, rejectionsIn } from './controls.ts';
 import type { AnswerDifference, ComparisonEvidence, DataDifference, SerialDifference } from './difference.ts';
 import { callsAt, changeOf, isQueried, isSurplus } from './difference.ts';
-import { isTraceOfDuplicate } from './duplicates.ts';
 import { isHarmless } from './second-success.ts';
 
 interface Row {
@@ -302,13 +301,6 @@ export const excuseTable: readonly (Excuse | Exclusion)[] = [
     covers: ofLeftovers(
       (difference, evidence) => mayRecordAttempt(difference, evidence) && !isQueried(difference, evidence),
     ),
-  },
-  // The control is the first attempt of the same request, whose work the retry has skipped.
-  {
-    name: 'duplicate',
-    basis: 'control run',
-    leavesWarning: true,
-    covers: ofLeftovers(isTraceOfDuplicate),
   },
   {
     name: 'healed',

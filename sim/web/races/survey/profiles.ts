@@ -525,20 +525,6 @@ export class Profiler {
     }
   }
 
-  /** Holds back the last query of one read, as a collision would. That shows `SampledLogs` where the service logs its slow requests. */
-  async slowDownRead(): Promise<void> {
-    const firsts = [...this.profiles.values()].map(({ situations }) => situations[0]!);
-    const lastQueryOf = ({ call }: Situation) =>
-      call.footprint.findLastIndex(({ writes }) => writes.length === 0);
-    const read = firsts.find((first) => first.call.isRead && lastQueryOf(first) >= 0);
-    if (read === undefined || !firsts.some(({ call }) => call.footprint.some(isSql))) return;
-    const held: ClientMove = {
-      ...read.walk.at(-1)!,
-      interrupt: { by: 'others', after: lastQueryOf(read) + 1 },
-    };
-    await unlessAbandoned(this.lab.observe(this.experimentOf(stateOf(read), [held])));
-  }
-
   /** Whether a move gets another answer if it follows itself. */
   async changesItsAnswer(walk: MoveSequence, second: ClientMove): Promise<boolean> {
     const experiment = this.experimentOf(walk.slice(0, -1), [walk.at(-1)!, second]);

@@ -1,17 +1,20 @@
 /**
- * Finds the tables into which a service writes a sample of its requests, chosen by the clock, by chance or by their duration. No two runs need agree on
- * them. The evidence is that the same read sometimes adds a row and sometimes does not, and that no request looks at the table.
+ * Finds the tables into which a service writes a sample of its requests, chosen by the clock, by chance or by their duration. No two runs
+ * need agree on them. The evidence is that the same read sometimes adds a row and sometimes does not, that no request looks at the table,
+ * and that no write keeps rows of its own there.
  */
 
-import { addTo } from '../../../check/collections.ts';
+import { addTo, getOrCreate } from '../../../check/collections.ts';
 import type { Access } from '../../../engine/world/programs/accesses.ts';
 import { changedBy, isSql } from '../../../engine/world/programs/footprints.ts';
 import type { Call, Observed } from '../observation.ts';
-import { hasSucceeded, statusOf } from '../observation.ts';
+import { behaviourOf, hasSucceeded, statusOf } from '../observation.ts';
 
 export class SampledLogs {
   /** For each read and status: the tables to which each of its calls has added rows. */
   readonly #additions = new Map<string, string[][]>();
+  /** For each table, and each write with its behaviour: the different numbers of insertions that it has made there. */
+  readonly #insertions = new Map<string, Map<string, Set<number>>>();
   readonly #added = new Set<string>();
   readonly #used = new Set<string>();
 
@@ -25,6 +28,22 @@ export class SampledLogs {
     for (const table of all.flatMap(additionsOf)) this.#added.add(table);
     for (const call of all.filter((each) => each.isRead && hasSucceeded(each)))
       addTo(this.#additions, `${call.operation.f} ${statusOf(call)}`, additionsOf(call));
+    for (const call of all.filter(({ isRead, wasRepeated }) => !isRead && !wasRepeated))
+      for (const table of this.candidates) this.#countInsertions(call, table);
+  }
+
+  #countInsertions(call: Call, table: string): void {
+    const footprint = call.footprint.filter(({ writes }) => !writes.includes(table));
+    const write = `${call.operation.f} ${behaviourOf({ ...call, footprint, ignores: () => false })}`;
+    const byWrite = getOrCreate(this.#insertions, table, () => new Map<string, Set<number>>());
+    getOrCreate(byWrite, write, () => new Set()).add(call.footprint.length - footprint.length);
+  }
+
+  /** Whether a write always adds to a table, and sometimes adds more. Only those further rows can be samples. */
+  #isShared(table: string): boolean {
+    return [...(this.#insertions.get(table)?.values() ?? [])].some(
+      (counts) => counts.size > 1 && !counts.has(0),
+    );
   }
 
   /** Whether anything has done more with a place than add rows to it. */
@@ -40,7 +59,7 @@ export class SampledLogs {
   /** The sampled logs that are known so far, as entries for `ignore`. */
   get tables(): string[] {
     const sporadic = [...this.#additions.values()].flatMap(sporadicIn);
-    return [...new Set(sporadic)].filter((table) => !this.#used.has(table));
+    return [...new Set(sporadic)].filter((table) => !this.#used.has(table) && !this.#isShared(table));
   }
 }
 

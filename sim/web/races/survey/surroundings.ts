@@ -18,7 +18,7 @@ export const surveyedSystem = (given: TestedSystem, logs: SampledLogs): TestedSy
   },
 });
 
-const situationsIn = ({ profiles }: Profiler): Situation[] =>
+export const situationsIn = ({ profiles }: Profiler): Situation[] =>
   [...profiles.values()].flatMap(({ situations }) => situations);
 
 /** What changes without any request, and is never written by one. */

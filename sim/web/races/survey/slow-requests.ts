@@ -1,0 +1,32 @@
+/** Collisions make requests slow, and a service may log those. The survey therefore slows some down without any rival, as a control. */
+
+import { distinctBy } from '../../../check/collections.ts';
+import { isSql } from '../../../engine/world/programs/footprints.ts';
+import type { ClientMove } from '../experiment.ts';
+import { unlessAbandoned } from '../lab/lab.ts';
+import { type Profiler, type Situation, stateOf } from './profiles.ts';
+import type { SampledLogs } from './sampled-logs.ts';
+import { situationsIn } from './surroundings.ts';
+
+/** Lets `logs` see one slow read, and then a slow copy of each write that adds to a table which seems to be sampled. */
+export async function slowDownRequests(profiler: Profiler, logs: SampledLogs): Promise<void> {
+  const situations = situationsIn(profiler);
+  const read = situations.find((situation) => situation.call.isRead && lastQueryOf(situation) > 0);
+  if (read === undefined || !situations.some(({ call }) => call.footprint.some(isSql))) return;
+  const hold = (situation: Situation, point: { readonly after: number; readonly on?: string }) => {
+    const held: ClientMove = { ...situation.walk.at(-1)!, interrupt: { by: 'others', ...point } };
+    return unlessAbandoned(profiler.lab.observe(profiler.experimentOf(stateOf(situation), [held])));
+  };
+  await hold(read, { after: lastQueryOf(read) });
+  for (const table of logs.tables) {
+    const writers = situations.filter(
+      ({ call }) => !call.isRead && call.footprint.some(({ writes }) => writes.includes(table)),
+    );
+    for (const writer of distinctBy(writers, ({ call }) => call.operation.f))
+      await hold(writer, { after: 1, on: table });
+  }
+}
+
+/** The number of the last access that only reads, from 1. Zero if there is none. */
+const lastQueryOf = ({ call }: Situation): number =>
+  call.footprint.findLastIndex(({ writes }) => writes.length === 0) + 1;
