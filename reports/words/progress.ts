@@ -11,7 +11,7 @@ export function progressLines({ sweep: { outcomes }, stopped }: Result): string[
   const progress = progressIn(outcomes);
   if (progress === undefined || stopped === 'bail' || !outcomes.some(({ isCutShort }) => isCutShort))
     return [];
-  const { unsent, tried, untried, unconfirmed } = progress;
+  const { unsent, blocked, tried, untried, unconfirmed } = progress;
   const rest =
     untried.length + raceCoveragesOf(outcomes).length > 0
       ? 'further states and schedules of the others'
@@ -21,6 +21,11 @@ export function progressLines({ sweep: { outcomes }, stopped }: Result): string[
     `tried: ${abridged(tried, namesMax) || 'no collision yet'}`,
     `not tried: ${[abridged(untried, namesMax), rest].filter(Boolean).join('; ')}`,
     ...(unsent.length > 0 ? [`not even sent: ${abridged(unsent, namesMax)}`] : []),
+    ...(blocked.length > 0
+      ? [
+          `could not be sent, because a request that must come first has failed: ${abridged(blocked, namesMax)}`,
+        ]
+      : []),
     "To get further, allow more time, or choose a route with --route 'POST /path'.",
   ];
 }

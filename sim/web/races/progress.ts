@@ -2,10 +2,40 @@
 
 import { distinctBy } from '../../check/collections.ts';
 import type { Outcome } from '../../engine/run/outcome.ts';
+import type { ListedRequest } from '../serial-support.ts';
 import type { SearchProgress } from './results.ts';
 import { raceCoveragesOf } from './results.ts';
+import { prerequisitesOf } from './survey/preconditions.ts';
 
 type Searched = Pick<Outcome, 'methodResults'>;
+
+/**
+ * The selected writes that a survey has not sent, by the reason. Requests with the same signature count as one.
+ * @param sent by the name of each request that was sent: false if it has only failed
+ */
+export function unsentWrites(
+  requests: readonly ListedRequest[],
+  sent: ReadonlyMap<string, boolean>,
+): Pick<SearchProgress, 'unsent' | 'blocked'> {
+  const signaturesOf = (holds: (name: string) => unknown) =>
+    new Set(requests.flatMap(({ name, signature }) => (holds(name) ? signature : [])));
+  const [tried, working] = [signaturesOf((name) => sent.has(name)), signaturesOf((name) => sent.get(name))];
+  const waiting = requests.filter(({ signature }) => !tried.has(signature));
+  const failing = new Set(
+    requests.filter(({ signature }) => tried.has(signature) && !working.has(signature)),
+  );
+  const isBlocked = (request: ListedRequest) =>
+    prerequisitesOf(request, requests).some((choices) => choices.every((other) => failing.has(other)));
+  for (let count = 0; count < failing.size; ) {
+    count = failing.size;
+    for (const request of waiting.filter(isBlocked)) failing.add(request);
+  }
+  const writes = waiting.filter(({ isRead, isSelected }) => isSelected && !isRead);
+  return {
+    unsent: writes.filter((write) => !failing.has(write)).map(({ name }) => name),
+    blocked: writes.filter((write) => failing.has(write)).map(({ name }) => name),
+  };
+}
 
 /** The progress of all seeds together. Undefined if each of them is a whole part or a random run. */
 export function progressIn(outcomes: readonly Searched[]): SearchProgress | undefined {
@@ -16,10 +46,12 @@ export function progressIn(outcomes: readonly Searched[]): SearchProgress | unde
   const collided = coverages.flatMap((coverage) => coverage.collided.map((pair) => pair.join(' × ')));
   const tried = distinctBy([...joined('tried'), ...collided]);
   const confirmed = outcomes.flatMap(({ methodResults }) => Object.keys(methodResults?.scripts ?? {}));
+  const isNeverSent = (f: string) =>
+    coverages.length === 0 && all.every(({ unsent, blocked }) => unsent.includes(f) || blocked.includes(f));
+  const blocked = joined('blocked').filter(isNeverSent);
   return {
-    unsent: joined('unsent').filter(
-      (f) => coverages.length === 0 && all.every(({ unsent }) => unsent.includes(f)),
-    ),
+    unsent: joined('unsent').filter((f) => isNeverSent(f) && !blocked.includes(f)),
+    blocked,
     tried,
     untried: joined('untried').filter((name) => !tried.includes(name)),
     unconfirmed: joined('unconfirmed').filter((name) => !confirmed.includes(name)),

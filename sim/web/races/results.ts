@@ -33,8 +33,10 @@ export interface RaceResults {
 export const previewSeed = 'preview';
 
 export interface SearchProgress {
-  /** The writes that have not been sent yet. */
+  /** The writes whose turn has not come yet. */
   readonly unsent: readonly string[];
+  /** The writes that could not be sent, because they need a request that has only failed so far. */
+  readonly blocked: readonly string[];
   /** The requests and pairs that have had some experiments, such as `book × cancel`. */
   readonly tried: readonly string[];
   /** Those that are on the agenda, and have had none. Empty until the agenda is known. */

@@ -26,9 +26,11 @@ import { Lab } from './lab/lab.ts';
 import { forever } from './lab/retention.ts';
 import { Moves } from './moves.ts';
 import { Notes } from './notes.ts';
+import { callsOf, hasSucceeded } from './observation.ts';
 import { countsOf, notComparedIn, onlyKinds, totalOf, totalTally, undecided } from './outcomes.ts';
 import { needsPremise, sendInTurn } from './premise.ts';
 import { Preview } from './preview.ts';
+import { unsentWrites } from './progress.ts';
 import { experimentsOf, problemWith, replayExperiments } from './replay.ts';
 import type { Omission, OneAtATime } from './results.ts';
 import { previewSeed, withResults } from './results.ts';
@@ -114,7 +116,7 @@ const anyWorkload: TestedSystem['support'] = {
 export function testedSystem(
   scenario: Scenario,
   catalogue: Catalogue,
-  means: Pick<TestedSystem, 'launch' | 'openBench' | 'announce' | 'onPlayed' | 'targeted'> &
+  means: Pick<TestedSystem, 'launch' | 'openBench' | 'announce' | 'onPlayed' | 'onObserved' | 'targeted'> &
     Partial<Pick<TestedSystem, 'established' | 'lacksModel'>>,
 ): TestedSystem {
   const support = workloadOf(scenario.workload, catalogue).serial ?? anyWorkload;
@@ -149,9 +151,10 @@ class RaceRun {
   readonly #established = new Notes();
   readonly #lacksModel: boolean;
   readonly #isShare: boolean;
-  /** The totals of each world that has ended, and the requests that have been sent. */
+  /** The totals of each world that has ended. */
   readonly #worlds: Outcome[] = [];
-  readonly #sent = new Set<string>();
+  /** By the name of each request that was sent: false if it has only failed. */
+  readonly #sent = new Map<string, boolean>();
   #search: AgendaSearch | undefined;
   #preview: Preview | undefined;
   /** The items of this part and of the later ones. Undefined until the survey is over. */
@@ -195,9 +198,14 @@ class RaceRun {
       established: this.#established,
       lacksModel: this.#lacksModel,
       targeted: this.#options.targeted,
+      onObserved: (seen) => {
+        for (const { operation } of callsOf(seen).filter(hasSucceeded)) this.#sent.set(operation.f, true);
+      },
       onPlayed: (round) => {
         this.#pump.heartbeat.hasPartialResult = this.#isShare;
-        for (const { f } of round) this.#sent.add(f);
+        // A request that the stop may have cut short has not failed.
+        for (const { f } of round)
+          if (!this.#sent.has(f)) this.#sent.set(f, this.#pump.heartbeat.isAskedToStop);
         this.#options.onTour?.(round[0]?.f);
       },
     });
@@ -267,13 +275,9 @@ class RaceRun {
     unconfirmed: readonly string[],
   ): Outcome {
     const namesOf = (items: Iterable<AgendaItem> = []) => distinctBy([...items].map(({ name }) => name));
-    const writes = this.#system.support.requests.filter(({ isRead, isSelected }) => isSelected && !isRead);
-    const sent = writes.flatMap(({ name, signature }) =>
-      this.#due || this.#sent.has(name) ? signature : [],
-    );
     const tried = namesOf(this.#search?.tried.keys());
     const progress = {
-      unsent: writes.flatMap(({ name, signature }) => (sent.includes(signature) ? [] : name)),
+      ...unsentWrites(this.#due ? [] : this.#system.support.requests, this.#sent),
       tried,
       untried: namesOf(this.#due).filter((name) => !tried.includes(name)),
       unconfirmed,

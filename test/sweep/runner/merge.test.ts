@@ -92,7 +92,7 @@ describe('merging', async () => {
   test('of two runs of a seed, a whole one counts before a failure, and that before a suspect, in any order', () => {
     const failed = whole!.results.find(({ verdict }) => verdict === 'failed')!;
     const passed = { ...failed, verdict: 'passed' as const, violations: [] };
-    const progress = { unsent: [], tried: [], untried: [], unconfirmed: ['a race'] };
+    const progress = { unsent: [], blocked: [], tried: [], untried: [], unconfirmed: ['a race'] };
     const cut = [passed, { ...passed, progress }, failed];
     const reports = [...cut.map((result) => ({ ...result, isCutShort: true as const })), passed].map(
       (result, rank) => ({

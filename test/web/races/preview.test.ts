@@ -168,8 +168,10 @@ describe('the preview', () => {
 });
 
 describe('a search that is stopped', () => {
-  async function stoppedAt(seed: string, activity: RegExp, service = warehouse) {
-    const searched = await seedOf(seed, service, settingOf(['deliver', ...notes.slice(0, 10)]), activity);
+  async function stoppedAt(seed: string, activity: RegExp, service = warehouse, first: object = {}) {
+    const setting = settingOf(['deliver', ...notes.slice(0, 10)]);
+    const requests = { ...first, ...setting.requests };
+    const searched = await seedOf(seed, service, { ...setting, requests }, activity);
     const sweep = { outcomes: [searched.outcome], ...judgeSweep(searched, [searched.outcome]) };
     return [sweep.verdict, ...progressLines({ sweep, stopped: 'budget' } as unknown as Result)].join('\n');
   }
@@ -178,6 +180,37 @@ describe('a search that is stopped', () => {
     expect(await stoppedAt('1', /what note7/)).toMatch(
       /^inconclusive\ntried: no collision yet\n.*\nnot even sent: note8, note9\n/,
     );
+  });
+
+  test.each(['preview', '1'])('in seed %s lists apart what needs a failed request', async (seed) => {
+    const service = withNotes(() => ({
+      deliver,
+      *order() {
+        yield* read('db/stock');
+        return 409;
+      },
+    }));
+    const report = await stoppedAt(seed, /what note3/, service, {
+      order: { request: 'POST /orders', capture: { order: '$.id' } },
+      pay: { request: 'POST /pay/{order}', capture: { payment: '$.id' } },
+      refund: 'POST /refund/{payment}',
+    });
+    expect(report).toMatch(/\nnot even sent: note4, .*note9\n.*: pay, refund\n/);
+  });
+
+  test('does not blame a request that has worked for one that is still waiting', async () => {
+    const service = withNotes(() => ({
+      deliver,
+      *order() {
+        yield* insert('db/order', 1);
+        return [201, { id: 7 }] as const;
+      },
+    }));
+    const report = await stoppedAt('1', /what note3/, service, {
+      pay: 'POST /pay/{order}',
+      order: { request: 'POST /orders', capture: { order: '$.id' } },
+    });
+    expect(report).toContain('not even sent: pay, note4');
   });
 
   test.each(['preview', '1'])('in seed %s names the suspect that it could not confirm', async (seed) => {

@@ -30,6 +30,19 @@ export const refusalIn = (footprint: Footprint): RefusedRequest => ({
   written: writtenBy(footprint),
 });
 
+/** What must work before a request can be sent: one of each list. These are the step before it, and the requests that capture each variable. */
+export const prerequisitesOf = (
+  { predecessors, variables }: ListedRequest,
+  requests: readonly ListedRequest[],
+): ListedRequest[][] => [
+  ...predecessors.slice(-1).map((f) => requests.filter(({ name }) => name === f)),
+  ...variables.flatMap((variable) =>
+    variable.source === 'capture' && variable.initial === undefined
+      ? [requests.filter(({ captures }) => variable.name in captures)]
+      : [],
+  ),
+];
+
 export class PreconditionSearch {
   readonly #known: KnownRequests;
   readonly #moves: Moves;

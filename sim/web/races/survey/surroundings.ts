@@ -11,7 +11,10 @@ import type { SampledLogs } from './sampled-logs.ts';
 export const surveyedSystem = (given: TestedSystem, logs: SampledLogs): TestedSystem => ({
   ...given,
   scenario: steadyScenario(given.scenario),
-  onObserved: (seen) => logs.note(seen),
+  onObserved(seen) {
+    logs.note(seen);
+    given.onObserved?.(seen);
+  },
   // A sampled row would otherwise be taken for a sign that a state was not restored.
   get ignore() {
     return [...given.ignore, ...logs.tables];

@@ -10,7 +10,7 @@ import type { InTurn } from '../lab/bench.ts';
 import { unlessAbandoned } from '../lab/lab.ts';
 import { duplicateOf, type MoveSequence, type Moves, valuesOf } from '../moves.ts';
 import { behaviourOf, callsOf, isTurnedAway } from '../observation.ts';
-import { PreconditionSearch, refusalIn } from './preconditions.ts';
+import { PreconditionSearch, prerequisitesOf, refusalIn } from './preconditions.ts';
 import { affects, courseOf, dataOf, type Profiler, type RequestProfile, type Situation } from './profiles.ts';
 
 /** How many walks are tried for a request that is refused, for one that succeeds without a visible effect, and in a hurry. */
@@ -104,14 +104,7 @@ export class RequestSurvey {
     const known = ({ name }: ListedRequest) => this.#profiler.profiles.get(name)?.situations[0];
     if (known(request) || dependents.includes(request)) return known(request);
     this.#isRough = true;
-    const needs = [
-      ...request.predecessors.slice(-1).map((f) => [this.#moves.requestOf({ f })]),
-      ...request.variables.flatMap((variable) =>
-        variable.source === 'capture' && variable.initial === undefined
-          ? [this.#requests.filter(({ captures }) => variable.name in captures).slice(0, producersMax)]
-          : [],
-      ),
-    ];
+    const needs = prerequisitesOf(request, this.#requests).map((choices) => choices.slice(0, producersMax));
     for (const choices of needs)
       for (const other of choices)
         if (!choices.some(known)) await this.reach(other, [...dependents, request]);
