@@ -24,11 +24,11 @@ import {
   type RehearsalProgress,
   type ServiceKnowledge,
 } from './knowledge.ts';
-import { logAttempt } from './probe.ts';
 import { isBrokenWrite } from './requests/broken-writes.ts';
 import { plainText } from './requests/reaction.ts';
 import { replaced } from './requests/values.ts';
 import { type LearntWorkload, workloadOf } from './scenario/workload.ts';
+import { logAttempt } from './watched-service.ts';
 
 /** Where a rehearsal takes place. */
 interface Stage {

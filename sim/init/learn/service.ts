@@ -2,6 +2,7 @@
 
 import { isMap } from '../../check/plain.ts';
 import type { DataMap } from '../../engine/scenario/notation/source.ts';
+import { parseDuration } from '../../engine/scenario/notation/units.ts';
 import type { Problem } from '../../engine/scenario/problem.ts';
 import { badScenarios, UsageError } from '../../platform/usage-error.ts';
 import { WatchedWorker } from '../../sandbox/harness/watched.ts';
@@ -332,16 +333,23 @@ async function loadDraft(
   return loading.loaded;
 }
 
+/** The owner's `timeout`, if it is a duration. A mistake in it is reported later, with its line. */
+function timeoutIn({ written }: ScenarioFiles): string | undefined {
+  const timeout = String(Object(written.workload).timeout);
+  return parseDuration(timeout).ok ? timeout : undefined;
+}
+
 /** Values for `--set` that replace the workload, and keep a trial going when a request with a wrong guess crashes a program. */
 function settingsForTrial(files: ScenarioFiles): string[] {
   const programs = Object.entries(machinesIn(files)).filter(([, entry]) => 'run' in entry);
+  const requests = { home: `GET http://${programs[0]![0]}/` };
   return [
     ...programs.flatMap(([name, { run, restart }]) => [
       ...(isMap(Object(files.written.machines)[name]) ? [] : [`machines.${name}=${JSON.stringify({ run })}`]),
       `machines.${name}.mayCrash=true`,
       ...(restart === undefined ? [] : [`machines.${name}.restart=100ms`]),
     ]),
-    `workload={ model: self, requests: { home: 'GET http://${programs[0]![0]}/' } }`,
+    `workload=${JSON.stringify({ model: 'self', timeout: timeoutIn(files), requests })}`,
     'limits.events=1000000000',
   ];
 }
@@ -378,7 +386,7 @@ async function tryDraft(
     written: Object.values(flowsIn(written)).flat(),
     earlier: earlierSteps(files.written, earlier),
     pools: earlier.variables ?? {},
-    settings: written,
+    settings: { ...written, timeout: timeoutIn(files) },
     passwords: passwordsInProject(),
   };
   let knowledge = (shared.recorded ? undefined : loadUnfinished(files)) ?? noKnowledge();

@@ -4,8 +4,8 @@ import { problemLines } from '../../engine/scenario/problem.ts';
 import { ModuleError } from '../../sandbox/modules/module-error.ts';
 import type { JobContext } from '../../sandbox/threads/job.ts';
 import { loadScenario } from '../../sweep/load/load.ts';
-import { logAttempt } from './probe.ts';
 import { ServiceTrial, type TrialPlan, type TrialResult } from './trial.ts';
+import { logAttempt } from './watched-service.ts';
 
 export interface TrialJob extends TrialPlan {
   /** The draft, and the values that are set in it. */

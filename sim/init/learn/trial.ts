@@ -28,7 +28,6 @@ import { type Symptoms, watchSymptoms } from '../draft/symptoms.ts';
 import type { StartResult } from '../draft/tried.ts';
 import { forget, type ServiceKnowledge, type SignIn } from './knowledge.ts';
 import { type GivenRequests, Learner } from './learner.ts';
-import { savedStateOf, WatchedService } from './probe.ts';
 import { type ServiceRecording, withRecording } from './recording/routes.ts';
 import { Rehearsal } from './rehearsal.ts';
 import {
@@ -52,6 +51,7 @@ import { isRequestTo } from './scenario/workload.ts';
 import { SessionGate } from './sign-in/gate.ts';
 import type { ProjectPasswords } from './sign-in/seeded-accounts.ts';
 import { SignInSearch } from './sign-in/sign-in.ts';
+import { WatchedService } from './watched-service.ts';
 
 export interface TrialPlan extends GivenRequests {
   /** The URL to which the owner's scenario sends its requests. */
@@ -65,8 +65,11 @@ export interface TrialPlan extends GivenRequests {
   readonly signIn: SignIn;
   /** The variables that were learnt before. The owner's requests may use them. */
   readonly pools: NonNullable<RequestSettings['variables']>;
-  /** The keys of the owner's workload on which signing in depends. */
-  readonly settings: Pick<RequestSettings, 'variables'> & { readonly clients?: unknown };
+  /** The keys of the owner's workload on which signing in and sending depend. */
+  readonly settings: Pick<RequestSettings, 'variables'> & {
+    readonly clients?: unknown;
+    readonly timeout?: unknown;
+  };
   readonly passwords: ProjectPasswords;
   /** A call to an outside host that is not among these ends the trial, so that it can get a mock. */
   readonly knownHosts: readonly string[] | undefined;
@@ -213,7 +216,7 @@ export class ServiceTrial {
       onRequest: (id) => this.#turnTo(id, 'repeating'),
       withSystem: async ({ keys, headers, variables, setup, login, requests }, task) => {
         const loaded = await this.#host.load({
-          ...{ model: 'self', target, keys, headers, clients: settings.clients },
+          ...{ model: 'self', target, keys, headers, clients: settings.clients, timeout: settings.timeout },
           variables: { ...variables, ...settings.variables },
           ...(setup.length > 0 && { setup: setup.map(asWritten) }),
           ...(login.length > 0 && { login: login.map(asWritten) }),
@@ -250,7 +253,6 @@ export class ServiceTrial {
         );
         watcher = new ReadWatcher(candidates.map(({ id }) => id));
         world.programs.inspectors.push(watcher, finder);
-        world.programs.accesses.isFollowing = true;
         watchSymptoms(world, this.#symptoms);
       },
     });
@@ -339,7 +341,7 @@ export class ServiceTrial {
     const service = new WatchedService(directed, machine, origin, watcher, mailboxes);
     return {
       ...{ env, columns, mailboxes, target: origin, banner: machine.output.stdout.join('\n') },
-      ...savedStateOf(directed),
+      stores: directed,
       providers: providersIn(machines),
       startMs: world.programs.startUs / 1000,
       elapsedMs: () => world.nowUs / 1000,
@@ -348,8 +350,8 @@ export class ServiceTrial {
         for (const [at, server] of servers.entries())
           await query(server, spreadSequences(at)).catch(() => {});
       },
-      send: async (request, jar) => {
-        const seen = await service.send(request, jar);
+      send: async (request, jar, timeoutMs) => {
+        const seen = await service.send(request, jar, timeoutMs);
         if (seen.bug !== undefined) this.#noteBug(request, seen);
         this.#checkInterruptions(machine);
         return seen;

@@ -2,7 +2,7 @@
 import type { Host } from '../../../protocols/host.ts';
 import type { TrialInspection } from '../../engine/run/drivers/trial.ts';
 import type { Scenario } from '../../engine/scenario/scenario.ts';
-import { send } from '../http/client/exchange.ts';
+import { deliver } from '../http/client/exchange.ts';
 import { fill } from '../http/requests/fill.ts';
 import type { RequestSettings } from '../http/requests/notation.ts';
 import { planRequests, type RequestPlan } from '../http/requests/plan.ts';
@@ -100,7 +100,7 @@ function senderOf(user: User, { headers: written = {} }: RequestSettings, { id }
   const headers = Object.fromEntries(Object.entries(written).map(([name, value]) => [name, String(value)]));
   const usual = fill({ method: 'GET', url: '', headers }, user.variables.knownValues(id), '').headers;
   return (method: string, url: string, json: unknown) =>
-    send(
+    deliver(
       { ...user.sender(), timeoutMs },
       json === undefined
         ? { method, url, headers: usual }
@@ -110,5 +110,5 @@ function senderOf(user: User, { headers: written = {} }: RequestSettings, { id }
             headers: { ...usual, 'content-type': 'application/json' },
             body: JSON.stringify(json),
           },
-    ).catch(() => undefined);
+    ).then(({ response }) => response);
 }

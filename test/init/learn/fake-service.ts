@@ -90,8 +90,7 @@ export function sessionWith(handlers: FakeHandlers, facts: Partial<ServiceProbe>
     spreadIds: async () => {},
     elapsedMs: () => 0,
     sleep: async () => {},
-    save: async () => {},
-    undo: () => false,
+    stores: { isAsSaved: true, save: async () => {}, restore: () => true },
     send: async (request) => respond(handlers, request),
     ...facts,
   };

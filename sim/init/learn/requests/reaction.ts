@@ -2,14 +2,14 @@
 import { isWorking } from '../../../check/index.ts';
 import { guesses } from '../../../web/guesses.ts';
 import type { CookieJar } from '../../../web/http/client/cookies.ts';
-import { type Outgoing, parsed, type Received } from '../../../web/http/messages.ts';
+import type { Delivery } from '../../../web/http/client/exchange.ts';
+import { type Outgoing, parsed } from '../../../web/http/messages.ts';
+import type { DirectedWorld } from '../../../web/races/lab/directed-world.ts';
 import type { MissingCapability, Obstacle } from '../knowledge.ts';
 import type { WatchedReads } from './reads.ts';
 import type { Column } from './tables.ts';
 
-export interface Reaction extends WatchedReads {
-  /** Undefined if there was none in time. */
-  readonly response: Received | undefined;
+export interface Reaction extends Delivery, WatchedReads {
   /** The tables, keys and files that it has read, tried to write, and changed, in order. */
   readonly read: readonly string[];
   readonly written: readonly string[];
@@ -48,17 +48,15 @@ export interface ServiceProbe {
   readonly startMs: number;
   /** What it has printed while it started. */
   readonly banner: string;
+  /** Its databases, files and mocks. */
+  readonly stores: Pick<DirectedWorld, 'isAsSaved' | 'save' | 'restore'>;
   /** The virtual time since its run has begun. */
   elapsedMs(): number;
   sleep(ms: number): Promise<void>;
   /** Starts each table's ids at a different number, so that an id from one table is not valid in another by accident. */
   spreadIds(): Promise<unknown>;
-  /** Makes the present state of its databases, files and mocks the saved one. */
-  save(): Promise<void>;
-  /** Returns them to the saved state, as far as that is possible, and says whether they had changed. What the program has in memory stays. */
-  undo(): boolean;
   /** @throws Interrupted */
-  send(request: Outgoing, jar: CookieJar): Promise<Reaction>;
+  send(request: Outgoing, jar: CookieJar, timeoutMs?: number): Promise<Reaction>;
 }
 
 /** Ends learning in this run. */

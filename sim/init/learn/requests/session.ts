@@ -1,7 +1,10 @@
-/** Directs one client while its logins and requests are still being worked out. Before a step, it sends the requests that produce its variables. */
+/**
+ * Decides what a client sends while there is no scenario to say so. It makes up the values of a step, sends the requests that produce its
+ * variables first, and asks a guarded route whether a session has ended. How a request is filled, sent and repeated is up to `sim/web/http`.
+ */
 
 import { CookieJar } from '../../../web/http/client/cookies.ts';
-import { outlastingRateLimit } from '../../../web/http/client/rate-limits.ts';
+import { type Patience, patienceFor, sendPatiently } from '../../../web/http/client/patience.ts';
 import type { Received } from '../../../web/http/messages.ts';
 import { fill } from '../../../web/http/requests/fill.ts';
 import type { FullStep } from '../../../web/http/requests/notation.ts';
@@ -63,7 +66,8 @@ export class TrialSession {
 
   /** Makes the present state of the service and of this client the saved one. */
   async save(): Promise<void> {
-    await this.probe.save();
+    const { stores } = this.probe;
+    if (!stores.isAsSaved) await stores.save();
     const [restoreClient, fresh, signedInMs] = [this.client.save(), [...this.#fresh], [...this.#signedInMs]];
     const { checked } = this.#waits;
     this.#restore = () => {
@@ -75,7 +79,11 @@ export class TrialSession {
 
   /** Returns to the saved state. If the service keeps its data in memory, the next request gets new resources instead. */
   undo(): void {
-    if (this.probe.undo()) this.#restore();
+    const { stores } = this.probe;
+    if (!stores.isAsSaved) {
+      stores.restore('saved');
+      this.#restore();
+    }
     if (this.#hasChangedMemory) this.startAfresh();
     this.#hasChangedMemory = false;
   }
@@ -102,16 +110,16 @@ export class TrialSession {
   }
 
   /** @param keepsKey whether it continues the flow of the request before it */
-  async send(step: FullStep, keepsKey = false): Promise<Reaction> {
+  async send(step: FullStep, keepsKey = false, patience?: Patience): Promise<Reaction> {
     await this.#produce(step);
     await this.#catchUp(step);
-    const seen = await this.#sendPatiently(step, keepsKey);
+    const seen = await this.#fillAndSend(step, keepsKey, patience);
     return isUnauthorized(seen) && (await this.#renewIfExpired(step))
-      ? this.#sendPatiently(step, true)
+      ? this.#fillAndSend(step, true, patience)
       : seen;
   }
 
-  #sendPatiently(step: FullStep, keepsKey: boolean): Promise<Reaction> {
+  #fillAndSend(step: FullStep, keepsKey: boolean, patience: Patience = patienceFor.trial): Promise<Reaction> {
     const { values, probe, knowledge } = this;
     Object.assign(values, knowledge.signIn?.variables);
     for (const [name, [first]] of knowledge.pools) values[name] = first;
@@ -121,12 +129,15 @@ export class TrialSession {
     values.uuid = `00000000-0000-4000-8000-${String(this.#count).padStart(12, '0')}`;
     values.value = this.#count;
     const [template] = this.#planOf(values, [], [step]).login;
-    const send = () => probe.send(fill(template!, values, probe.target), this.client.jar);
-    return outlastingRateLimit(send, async (ms) => {
-      await probe.sleep(ms);
-      if (!mayExpireWithin(ms) || step.request === this.signIn.guarded?.request) return;
-      this.#waits.all += 1;
-      await this.#catchUp(step);
+    return sendPatiently(patience, {
+      send: (timeoutMs) => probe.send(fill(template!, values, probe.target), this.client.jar, timeoutMs),
+      sleep: probe.sleep,
+      awaitLimit: async (ms) => {
+        await probe.sleep(ms);
+        if (!mayExpireWithin(ms) || step.request === this.signIn.guarded?.request) return;
+        this.#waits.all += 1;
+        await this.#catchUp(step);
+      },
     });
   }
 
@@ -155,11 +166,11 @@ export class TrialSession {
   }
 
   /** Sends a request that has worked before. If it fails now, its variables keep their old values, as they do in a scenario. */
-  async perform(request: LearntRequest): Promise<Reaction> {
+  async perform(request: LearntRequest, patience?: Patience): Promise<Reaction> {
     this.#fresh.add(request.id);
     const before = this.knowledge.requests.get(request.after ?? '');
     if (before !== undefined) await this.perform(before);
-    const seen = await this.send(request.step, before !== undefined);
+    const seen = await this.send(request.step, before !== undefined, patience);
     if (seen.response?.answer.kind === 'success') this.capture(request, seen.response);
     return seen;
   }
@@ -174,9 +185,9 @@ export class TrialSession {
   }
 
   /** Returns the first step that fails, with what has happened to it. */
-  async performAll(requests: readonly LearntRequest[]) {
+  async #performAll(requests: readonly LearntRequest[], patience?: Patience) {
     for (const request of requests) {
-      const seen = await this.perform(request);
+      const seen = await this.perform(request, patience);
       if (!hasPassed(seen)) return { request, seen };
     }
     return undefined;
@@ -184,7 +195,7 @@ export class TrialSession {
 
   /** Sends `setup` as a scenario does. */
   setUp() {
-    return this.performAll(this.signIn.setup);
+    return this.#performAll(this.signIn.setup, patienceFor.setUp);
   }
 
   /** Becomes a new client, and sends `login` as a scenario does. */
@@ -194,7 +205,7 @@ export class TrialSession {
     for (const name of login.flatMap(({ step }) => Object.keys(step.capture ?? {}))) delete this.values[name];
     this.values.client = keyOf(this.#keys++);
     this.startAfresh();
-    return this.performAll(login);
+    return this.#performAll(login, patienceFor.setUp);
   }
 
   /** @param headers those of another user than the client */
@@ -203,14 +214,14 @@ export class TrialSession {
     if (guarded === undefined) return true;
     const step = headers ? { ...guarded, headers: { ...guarded.headers, ...headers } } : guarded;
     const { key } = this.values;
-    const seen = await this.#sendPatiently(step, false);
+    const seen = await this.#fillAndSend(step, false);
     this.values.key = key ?? this.values.key;
     return !isUnauthorized(seen);
   }
 
   /** Sends the steps that follow a logout in the scenario. Returns whether the client is signed in after them. */
   async logInAgain(): Promise<boolean> {
-    return (await this.performAll(this.signIn.renewal)) === undefined && this.isSignedIn();
+    return (await this.#performAll(this.signIn.renewal)) === undefined && this.isSignedIn();
   }
 
   /** Gives the client and some other users new sessions, as a run does. Returns whether that has worked. */
@@ -225,8 +236,11 @@ export class TrialSession {
     const [tokens, startMs] = [variablesIn(users), probe.elapsedMs()];
     const secrets = await renewSessions(
       { plan, senders: { setup: client, login: client }, tokens, known: values },
-      async (request, jar) =>
-        (await outlastingRateLimit(() => probe.send(request, jar), probe.sleep)).response,
+      async (request, jar) => {
+        const send = (timeoutMs?: number) => probe.send(request, jar, timeoutMs);
+        const patience = { ...patienceFor.lateLogin, outlastsRateLimits: true };
+        return (await sendPatiently(patience, { send, sleep: probe.sleep })).response;
+      },
     );
     for (const user of users) this.#signedInMs.set(user, startMs);
     if (typeof secrets === 'string') return false;

@@ -2,6 +2,7 @@
 
 import { type Guess, guesses } from '../../../web/guesses.ts';
 import { CookieJar } from '../../../web/http/client/cookies.ts';
+import { patienceFor } from '../../../web/http/client/patience.ts';
 import type { Received } from '../../../web/http/messages.ts';
 import type { FullStep } from '../../../web/http/requests/notation.ts';
 import { escapeTemplate } from '../../../web/http/template.ts';
@@ -107,7 +108,7 @@ export class SignInSearch {
     for (const stage of ['setup', 'login'] as const) {
       if (stage === 'setup' || signIn.login.length > 0) session.client.jar = new CookieJar();
       for (const request of signIn[stage]) {
-        const seen = await session.perform(request);
+        const seen = await session.perform(request, patienceFor.setUp);
         if (seen.response?.answer.kind !== 'success') this.#noteRefusal(request.route, seen);
         // The user's steps stay as they are, so only what they capture is available.
         else

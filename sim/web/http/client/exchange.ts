@@ -38,6 +38,21 @@ const backoffMs = 100;
 export const drawHangUpMs = ({ random }: Host<never>): number | undefined =>
   random.below(3, 'impatient') === 2 ? 1 + random.below(impatienceMsMax, 'patience') : undefined;
 
+/** What has become of a request. */
+export interface Delivery {
+  /** Undefined if there was none in time. */
+  readonly response: Received | undefined;
+  /** Why there was no response. */
+  readonly error?: unknown;
+}
+
+/** Sends a request once. */
+export const deliver = (sender: Sender, request: Outgoing): Promise<Delivery> =>
+  send(sender, request).then(
+    (response) => ({ response }),
+    (error) => ({ response: undefined, error }),
+  );
+
 /** @throws Refused if no attempt has left this machine; another error if there is no response */
 export async function sendWithRetries(
   sender: Sender,
@@ -104,7 +119,7 @@ async function sendToReplica(
  * @param patienceMs hangs up after this time instead
  * @throws Refused if the request has not left this machine; another error if there is no response
  */
-export function send(sender: Sender, request: Outgoing, patienceMs?: number): Promise<Received> {
+function send(sender: Sender, request: Outgoing, patienceMs?: number): Promise<Received> {
   const { clock, random } = sender.host;
   const controller = new AbortController();
   let isLate = false;
@@ -169,11 +184,13 @@ async function bytesOf(response: Response, { host, timeoutMs }: Sender): Promise
 }
 
 const connectMs = 100;
+/** Programs may take this long to start. */
+export const startMs = 60_000;
 
-/** Resolves with whether a program listens at the address of a URL within the time. */
-export async function listens({ host, client }: Sender, address: string, withinMs: number): Promise<boolean> {
+/** Resolves with whether a program listens at the address of a URL within `startMs`. */
+export async function listens({ host, client }: Sender, address: string): Promise<boolean> {
   const { hostname, port, protocol } = new URL(address);
-  const untilMs = host.clock.elapsed() + withinMs;
+  const untilMs = host.clock.elapsed() + startMs;
   while (host.clock.elapsed() < untilMs) {
     const connection = await client
       .connect(Number(port || (protocol === 'https:' ? 443 : 80)), hostname)

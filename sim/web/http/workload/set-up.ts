@@ -1,9 +1,8 @@
 /** The requests before a run, and a trial of the others. What goes wrong here is a mistake in the scenario. */
-import { isRefused } from '../../../../protocols/host.ts';
 import { isServerFailure } from '../../../check/index.ts';
 import type { SetUpFailure } from '../../../engine/scenario/catalogue/content.ts';
-import { listens, send } from '../client/exchange.ts';
-import { outlastingRateLimit } from '../client/rate-limits.ts';
+import { deliver, listens, startMs } from '../client/exchange.ts';
+import { patienceFor, sendPatiently } from '../client/patience.ts';
 import type { Outgoing, Received } from '../messages.ts';
 import { fill } from '../requests/fill.ts';
 import { staysOnClient, stepTitle } from '../requests/local-steps.ts';
@@ -15,12 +14,6 @@ import { isSuccess, type User } from './user.ts';
 
 /** A machine that has not booted yet would ignore a connection, which is then tried again only after a second. */
 const bootMs = 10;
-/** Programs may take this long to start. */
-const startMs = 60_000;
-/** How long a client waits for a response when it logs in again. */
-const lateLoginMs = 5000;
-/** A service that has just started may still wait for its database. */
-const warmUp = { attempts: 20, pauseMs: 250 };
 
 /** Waits until the programs listen that the requests name. */
 export async function awaitPrograms(user: User): Promise<SetUpFailure | undefined> {
@@ -33,7 +26,7 @@ export async function awaitPrograms(user: User): Promise<SetUpFailure | undefine
   }
   await user.host.clock.sleep(bootMs);
   for (const [origin, path] of places) {
-    if (await listens(user.sender(), origin, startMs)) continue;
+    if (await listens(user.sender(), origin)) continue;
     return {
       path,
       message: `after ${startMs / 1000} s, no program is listening at ${origin}`,
@@ -44,40 +37,26 @@ export async function awaitPrograms(user: User): Promise<SetUpFailure | undefine
 }
 
 /**
- * Sends a request without recording it, and again while the service is not ready or a rate limit lasts. Later operations may refer to its response.
- * @param isLate whether the run is under way. Faults may then strike it, so it is sent once and not waited for long
+ * Sends a request without recording it. Later operations may refer to its response.
+ * @param isLate whether the run is under way
  */
 export async function sendUnrecorded(
   user: User,
-  identity: Pick<Identity, 'jar'>,
+  { jar }: Pick<Identity, 'jar'>,
   request: Outgoing,
   label: string,
   isLate = false,
 ): Promise<Received> {
-  const sender = { ...user.sender(identity), timeoutMs: isLate ? lateLoginMs : startMs };
-  let serverError: Received | undefined;
-  for (let attempt = 1; ; attempt += 1) {
-    const isLast = isLate || attempt === warmUp.attempts;
-    const sendOnce = async () => ({
-      response: await send(sender, request).catch((error) => {
-        if (isLast || !isRefused(error)) throw error;
-        return undefined;
-      }),
-    });
-    const { response: received } = await (isLate
-      ? sendOnce()
-      : outlastingRateLimit(sendOnce, (ms) => user.waitInSetUp(ms)));
-    if (received !== undefined && (isLast || !isServerFailure(received.answer.kind))) {
-      // An attempt that failed halfway can be the reason for a refusal.
-      const response = isSuccess(received) ? received : (serverError ?? received);
-      // What refers to the first login keeps its value if a repetition is refused.
-      if (!isLate || isSuccess(response))
-        user.memory.notes.set(label, { label, url: request.url, isRead: false, isSetUp: true, response });
-      return response;
-    }
-    serverError ??= received;
-    await user.host.clock.sleep(warmUp.pauseMs);
-  }
+  const { response, error } = await sendPatiently(isLate ? patienceFor.lateLogin : patienceFor.setUp, {
+    send: (timeoutMs) => deliver(user.sender(jar, timeoutMs), request),
+    sleep: (ms) => user.host.clock.sleep(ms),
+    awaitLimit: (ms) => user.waitInSetUp(ms),
+  });
+  if (response === undefined) throw error;
+  // What refers to the first login keeps its value if a repetition is refused.
+  if (!isLate || isSuccess(response))
+    user.memory.notes.set(label, { label, url: request.url, isRead: false, isSetUp: true, response });
+  return response;
 }
 
 /** Accepting the answer of a rate limit would leave a client signed out. */

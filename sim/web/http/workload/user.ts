@@ -3,11 +3,13 @@
 import { hashText } from '../../../../protocols/building-blocks/hash.ts';
 import type { ProgramClient } from '../../../../protocols/clients.ts';
 import type { Host } from '../../../../protocols/host.ts';
+import { getOrCreate } from '../../../check/collections.ts';
 import type { WorkloadContext } from '../../../engine/scenario/catalogue/content.ts';
 import { ServerChoice } from '../../../engine/scenario/catalogue/server-choice.ts';
 import type { Invocation, Reply, Session } from '../../../engine/scenario/catalogue/session.ts';
 import type { Gate } from '../../../engine/scenario/interruption.ts';
 import type { Route } from '../../evidence.ts';
+import type { CookieJar } from '../client/cookies.ts';
 import { drawHangUpMs, type Sender, sendWithRetries } from '../client/exchange.ts';
 import { bodyText, type Outgoing, type Received } from '../messages.ts';
 import { fill, type Template } from '../requests/fill.ts';
@@ -65,11 +67,14 @@ export const unlisted = (name: string, request: Template, variables: readonly st
 /** A machine has one network stack for each boot. */
 const createClients = () => new Map<Host<never>, ProgramClient>();
 
-/** What a client sends its requests through. */
-export function connectionOf(context: WorkloadContext, host: Host<never>): ProgramClient {
+/** @param timeoutMs default: the workload's `timeout` */
+type Connection = (jar: CookieJar, timeoutMs?: number) => Sender;
+
+/** What a client sends its requests through, in a run and in `skerry init` alike. */
+export function connectionOf(context: WorkloadContext, host: Host<never>): Connection {
   const clients = context.shared!(createClients);
-  if (!clients.has(host)) clients.set(host, context.connect(host) as ProgramClient);
-  return clients.get(host)!;
+  const client = getOrCreate(clients, host, () => context.connect(host) as ProgramClient);
+  return (jar, timeoutMs = Number(context.options.timeout)) => ({ host, client, jar, timeoutMs });
 }
 
 interface UserOptions {
@@ -105,7 +110,7 @@ export class User {
   readonly #recordsResponses: boolean;
   readonly #hasModel: boolean;
   readonly #choice: ServerChoice | undefined;
-  readonly #client: ProgramClient;
+  readonly #connection: Connection;
   readonly #identity: Identity;
   /** A session records one operation at a time. */
   readonly #session: Session;
@@ -125,13 +130,13 @@ export class User {
     this.variables = new Variables(context, plan);
     this.references = new References(context, this.memory);
     this.#context = context;
-    this.#client = connectionOf(context, host);
+    this.#connection = connectionOf(context, host);
     this.#identity = this.memory.identityOf(host.id);
     this.#session = context.session(host);
   }
 
-  sender({ jar }: Pick<Identity, 'jar'> = this.#identity): Sender {
-    return { host: this.host, client: this.#client, jar, timeoutMs: Number(this.#context.options.timeout) };
+  sender(jar = this.#identity.jar, timeoutMs?: number): Sender {
+    return this.#connection(jar, timeoutMs);
   }
 
   /** Waits without using up the duration of the run. */
@@ -225,7 +230,7 @@ export class User {
       const replicas = this.#choice && { choice: this.#choice, servers: this.#context.servers };
       const { replica } = described;
       const machineFor = ({ host: name }: URL) => (name === new URL(outgoing.url).host ? replica : undefined);
-      const usual = this.sender({ jar });
+      const usual = this.sender(jar);
       const sender = {
         ...usual,
         timeoutMs: usual.timeoutMs * (invocation.patience ?? 1),

@@ -95,7 +95,7 @@ export interface BenchOptions extends Pick<Staging, 'holdBoot'> {
 export const quietUs = 50_000;
 /** The longest wait for a request, a store, or work that keeps going. */
 export const patienceUs = 30_000_000;
-const busyUsMax = 1_000_000;
+export const busyUsMax = 1_000_000;
 /** What each repetition adds to a request, and to each of its accesses. */
 export const slownessUs = { request: 37_000, access: 700 };
 /** The number of reads that go to each replica while its answer may still be stale. */
@@ -121,8 +121,6 @@ export abstract class Bench {
   startWriters: readonly string[] = [];
   /** Requests are slowed down by this multiple of `slownessUs`, until the end of the experiment. */
   slowness = 0;
-  /** When a request or a worker has last done something. */
-  protected activeUs = 0;
   /** The calls that have led to the saved state. */
   #earlier: readonly Call[] = [];
   #idleEventsPerUs = 0;
@@ -155,6 +153,8 @@ export abstract class Bench {
   /** Waits for the logins that `holdBoot` has put off, and saves their credentials. */
   abstract awaitLogins(): Promise<void>;
   abstract sleep(us: number): Promise<void>;
+  /** Waits for at least `us`, and then until all requests are answered and the programs are quiet. */
+  abstract settle(us: number): Promise<void>;
   /** Sends one request, and waits for its answer. `patience` multiplies its timeout. */
   abstract send(move: ClientMove, patience?: number): Promise<Call>;
   /** Gives all clients the credentials of the saved state. */
@@ -396,16 +396,5 @@ export abstract class Bench {
     const calls = await this.sendTogether(round);
     await this.settle(settleUs);
     return calls;
-  }
-
-  /** Waits for at least `us`, and then until all requests are answered and the programs are quiet. */
-  async settle(us: number): Promise<void> {
-    const { world } = this.run;
-    await this.sleep(Math.max(us, quietUs));
-    const fromUs = world.nowUs;
-    const isBusy = () =>
-      (this.hasOpenRequests && world.nowUs < fromUs + patienceUs) ||
-      (world.nowUs < this.activeUs + quietUs && world.nowUs < fromUs + busyUsMax);
-    while (isBusy()) await this.sleep(quietUs);
   }
 }

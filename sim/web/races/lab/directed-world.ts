@@ -12,7 +12,11 @@ import type { Outcome } from '../../../engine/run/outcome.ts';
 import { runOnce } from '../../../engine/run/run.ts';
 import { plainSeed } from '../../../engine/run/strategy.ts';
 import type { Catalogue } from '../../../engine/scenario/catalogue/catalogue.ts';
+import type { Machine } from '../../../engine/world/machines/machine.ts';
+import type { Access } from '../../../engine/world/programs/accesses.ts';
 import { type Change, trackChanges } from '../../../engine/world/programs/changes.ts';
+import { changedBy } from '../../../engine/world/programs/footprints.ts';
+import { ActivityWatcher } from './activity.ts';
 import { type BenchedSystem, type LaunchWorld, patienceUs, quietUs, WorldEnded } from './bench.ts';
 
 export const launcherOf =
@@ -31,14 +35,17 @@ interface Direction {
 
 /** All methods that let time pass must be called within `guarded`. */
 export class DirectedWorld {
-  /** Both are set before the first event. */
+  /** These three are set before the first event. */
   run!: Run;
   clients!: Clients;
+  activity!: ActivityWatcher;
   /** Resolves when the clients can begin. */
   readonly ready: Promise<void>;
   readonly #outcome: Promise<Outcome>;
   readonly #isJudged: boolean;
   #stores: ReturnType<typeof trackChanges> | undefined;
+  /** The accesses since the stores were last in their saved state. */
+  #sinceSaved: Access[] | undefined;
   #abort: (error: unknown) => void = () => {};
   /** The error with which the world has ended. */
   #ending: unknown;
@@ -72,6 +79,8 @@ export class DirectedWorld {
     };
     this.#outcome = launch(scenario, seed, driver, (run) => {
       this.run = run;
+      this.activity = new ActivityWatcher(run, (us) => this.sleep(us));
+      run.world.programs.accesses.subscribe((access) => this.#sinceSaved?.push(access));
       watch(run);
     });
     this.#outcome
@@ -119,17 +128,36 @@ export class DirectedWorld {
     return this.run.world.machines.flatMap(({ database }) => database?.keptConnections() ?? []);
   }
 
+  /** Starts a program again, whether or not it still runs. It keeps its files. */
+  async restart(machine: Machine): Promise<void> {
+    const { faults, world } = this.run;
+    const kill =
+      machine.up &&
+      faults.start({ kind: 'kill', targets: [machine.id], storage: 'keep' }, { label: 'restart' });
+    await this.sleep(quietUs);
+    if (kill) faults.end(kill);
+    else if (!machine.up) world.restart(machine);
+  }
+
+  /** Whether no program has changed the stores since they were saved or restored. Unlike `changes`, this does not ask them. */
+  get isAsSaved(): boolean {
+    return this.#sinceSaved !== undefined && changedBy(this.#sinceSaved).length === 0;
+  }
+
   /** Makes the present state of databases, files and mocks the saved one. */
   save(): Promise<void> {
     return this.#insist(() => {
       if (this.#stores === undefined) this.#stores = trackChanges(this.run.world);
       else this.#stores.save();
+      this.#sinceSaved = [];
     });
   }
 
   /** Returns the stores to what was saved last, or first. False if that was not completely possible. What programs have in memory stays. */
   restore(to: 'saved' | 'first'): boolean {
-    return (to === 'saved' ? this.#stores?.undo() : this.#stores?.reset()) ?? false;
+    const isRestored = (to === 'saved' ? this.#stores?.undo() : this.#stores?.reset()) ?? false;
+    if (isRestored) this.#sinceSaved = [];
+    return isRestored;
   }
 
   /** What has changed in the stores since they were saved. */

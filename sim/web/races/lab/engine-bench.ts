@@ -13,7 +13,7 @@ import { entriesOf, runsProcesses } from '../../../engine/scenario/machines/spec
 import type { Scenario } from '../../../engine/scenario/scenario.ts';
 import type { Machine } from '../../../engine/world/machines/machine.ts';
 import type { Change } from '../../../engine/world/programs/changes.ts';
-import { type Footprint, publishes } from '../../../engine/world/programs/footprints.ts';
+import type { Footprint } from '../../../engine/world/programs/footprints.ts';
 import { type ClientMove, hangsUp } from '../experiment.ts';
 import { isIgnored } from '../judge/result.ts';
 import type { Call } from '../observation.ts';
@@ -97,8 +97,6 @@ export class EngineBench extends Bench {
     this.startUs = world.nowUs;
     world.programs.disturbances.untilUs = () => world.nowUs + silenceUs;
     world.programs.accesses.subscribe((access, result) => {
-      if (access.task !== world.programs.accesses.background || publishes(access))
-        this.activeUs = world.nowUs;
       const letGo = this.slowness > 0 && access.task.operation !== undefined && result.hold?.();
       if (letGo) world.at(world.nowUs + this.slowness * slownessUs.access, letGo);
     });
@@ -141,6 +139,10 @@ export class EngineBench extends Bench {
 
   sleep(us: number): Promise<void> {
     return this.#world.sleep(us);
+  }
+
+  settle(us: number): Promise<void> {
+    return this.#world.activity.settle(us, () => this.hasOpenRequests);
   }
 
   send(move: ClientMove, patience = 1): Promise<Call> {

@@ -10,8 +10,8 @@ import { Interruptions } from '../../../../sim/engine/run/drivers/interruptions.
 import type { Outcome } from '../../../../sim/engine/run/outcome.ts';
 import { clientIds } from '../../../../sim/engine/scenario/hosts.ts';
 import type { Change } from '../../../../sim/engine/world/programs/changes.ts';
-import { publishes } from '../../../../sim/engine/world/programs/footprints.ts';
 import type { ClientMove } from '../../../../sim/web/races/experiment.ts';
+import { ActivityWatcher } from '../../../../sim/web/races/lab/activity.ts';
 import type { BenchOptions } from '../../../../sim/web/races/lab/bench.ts';
 import { Bench, slownessUs, WorldEnded } from '../../../../sim/web/races/lab/bench.ts';
 import type { Call } from '../../../../sim/web/races/observation.ts';
@@ -33,6 +33,7 @@ export class MemoryBench extends Bench {
   readonly #seed: string;
   readonly #world: MemoryWorld;
   readonly #clients: MemoryClients;
+  readonly #activity: ActivityWatcher;
   readonly #isHeld: boolean;
   #cookies = { first: new Map(), saved: new Map() } as Record<'first' | 'saved', MemoryClients['cookies']>;
   #hasNewSessions = false;
@@ -56,10 +57,7 @@ export class MemoryBench extends Bench {
     this.interruptions = new Interruptions(world as never, faults as never);
     this.#clients = new MemoryClients(world, this.interruptions, system);
     options.holdBoot?.(this.run);
-    world.programs.accesses.subscribe((access) => {
-      if (access.task !== world.programs.accesses.background || publishes(access))
-        this.activeUs = world.nowUs;
-    });
+    this.#activity = new ActivityWatcher(this.run, (us) => this.sleep(us));
   }
 
   async guarded<T>(task: () => Promise<T>): Promise<T> {
@@ -91,6 +89,10 @@ export class MemoryBench extends Bench {
     await world.sleep(lateUs);
     await this.save();
     this.#cookies.first = this.#cookies.saved;
+  }
+
+  settle(us: number): Promise<void> {
+    return this.#activity.settle(us);
   }
 
   async awaitLogins(): Promise<void> {

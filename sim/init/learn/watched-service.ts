@@ -1,4 +1,7 @@
-/** Watches what a service in the lab's world does with each request, and restarts it if a wrong guess has broken it. */
+/**
+ * Collects the clues that only a learner needs from each request: the fields that its handler reads, and what it prints or lacks. A crash or a
+ * leak would end a run, but here a wrong guess may have caused it, so it is noted and the service is restarted.
+ */
 
 import { writeSync } from 'node:fs';
 import { debuglog, stripVTControlCharacters } from 'node:util';
@@ -9,19 +12,17 @@ import { guessRoute } from '../../programs/requests.ts';
 import { masked } from '../../programs/secrets/secrets.ts';
 import { unguarded } from '../../sandbox/guards/guards.ts';
 import { CookieJar } from '../../web/http/client/cookies.ts';
-import { listens, type Sender, send } from '../../web/http/client/exchange.ts';
+import { deliver, listens, type Sender } from '../../web/http/client/exchange.ts';
 import { bodyText, type Outgoing } from '../../web/http/messages.ts';
 import { connectionOf } from '../../web/http/workload/user.ts';
 import { suspectMockIn } from '../../web/races/judge/leftovers.ts';
-import { quietUs } from '../../web/races/lab/bench.ts';
 import type { DirectedWorld } from '../../web/races/lab/directed-world.ts';
 import { promiseOf } from '../../web/races/survey/promise.ts';
-import { hasWorked, plainText, type Reaction, type ServiceProbe } from './requests/reaction.ts';
+import { hasWorked, plainText, type Reaction } from './requests/reaction.ts';
 import type { ReadWatcher } from './requests/reads.ts';
 
-const timeoutMs = 2_000;
-/** How long a program may take to start, or to return a connection after its response. */
-const patienceMs = 60_000;
+/** How long a request may keep a connection after its response, before that is suspect and before it is a leak. */
+const keptMs = { suspect: 2_000, leak: 60_000 };
 /** How long another program gets to come back after a crash. */
 const comebackUs = 3_000_000;
 /** Code and templates that are loaded on demand do not count as stored data. */
@@ -75,19 +76,20 @@ export class WatchedService {
     this.#watcher = watcher;
   }
 
-  async send(request: Outgoing, jar: CookieJar): Promise<Reaction> {
+  async send(request: Outgoing, jar: CookieJar, timeoutMs?: number): Promise<Reaction> {
+    const sendOnce = () => this.#sendOnce(request, jar, timeoutMs);
     const mayLackConnections = this.#borrowed.length > 0;
-    let seen = await this.#sendOnce(request, jar);
+    let seen = await sendOnce();
     if (mayLackConnections && (seen.response?.status ?? 500) >= 500 && seen.statements.length === 0) {
       await this.#restart();
-      seen = await this.#sendOnce(request, jar);
+      seen = await sendOnce();
     }
     // A request that has failed may never be sent again, and one kept connection does not prove a leak.
     if (
       !hasWorked(seen) &&
       this.#world.keptConnections.some(({ operation }) => operation === this.#operation)
     )
-      seen = { ...seen, bug: seen.bug ?? (await this.#sendOnce(request, jar)).bug };
+      seen = { ...seen, bug: seen.bug ?? (await sendOnce()).bug };
     logAttempt(() => logEntry(request, seen));
     return seen;
   }
@@ -104,22 +106,14 @@ export class WatchedService {
       .filter(({ isBorrowed, task }) => isBorrowed && task.operation !== undefined);
   }
 
-  #asClient<T>(use: (sender: Sender) => Promise<T>, jar = new CookieJar()): Promise<T> {
+  #asClient<T>(use: (sender: Sender) => Promise<T>, jar = new CookieJar(), timeoutMs?: number): Promise<T> {
     const { clients } = this.#world;
-    return clients.on('c1', (host) =>
-      use({ host, client: connectionOf(clients.context, host), jar, timeoutMs }),
-    );
+    return clients.on('c1', (host) => use(connectionOf(clients.context, host)(jar, timeoutMs)));
   }
 
   async #restart(): Promise<void> {
-    const [machine, { faults, world }] = [this.#machine, this.#world.run];
-    const kill =
-      machine.up &&
-      faults.start({ kind: 'kill', targets: [machine.id], storage: 'keep' }, { label: 'restart' });
-    await this.#world.sleep(quietUs);
-    if (kill) faults.end(kill);
-    else if (!machine.up) world.restart(machine);
-    await this.#asClient((sender) => listens(sender, this.#target, patienceMs));
+    await this.#world.restart(this.#machine);
+    await this.#asClient((sender) => listens(sender, this.#target));
     await this.#world.sleep(0);
   }
 
@@ -135,8 +129,8 @@ export class WatchedService {
       await this.#world.until(() => !find(), 1000 * withinMs);
       return find();
     };
-    const isSuspect = (await keptAfter(timeoutMs)) !== undefined && this.#isSecond('leak', request);
-    const { isInTransaction, service } = (await keptAfter(isSuspect ? patienceMs : 1)) ?? {};
+    const isSuspect = (await keptAfter(keptMs.suspect)) !== undefined && this.#isSecond('leak', request);
+    const { isInTransaction, service } = (await keptAfter(isSuspect ? keptMs.leak : 1)) ?? {};
     // Its locks would block other requests, and the pool may give it to one of them.
     if (isInTransaction) await this.#restart();
     if (!isSuspect || service === undefined) return undefined;
@@ -145,7 +139,7 @@ export class WatchedService {
       : `does not return its connection to ${service}`;
   }
 
-  async #sendOnce(request: Outgoing, jar: CookieJar): Promise<Reaction> {
+  async #sendOnce(request: Outgoing, jar: CookieJar, timeoutMs?: number): Promise<Reaction> {
     const [world, machine, watcher] = [this.#world, this.#machine, this.#watcher];
     const { absences } = machine.world.programs;
     const streams = [machine.output.stderr, machine.output.stdout, watcher.uncaught];
@@ -161,12 +155,11 @@ export class WatchedService {
     };
     const others = this.#world.run.world.serverMachines.filter((other) => other !== machine && other.up);
     watcher.begin(bodyText(outgoing));
-    const response = await this.#asClient((sender) => send({ ...sender, operation }, outgoing), jar).catch(
-      () => undefined,
-    );
+    const send = (sender: Sender) => deliver({ ...sender, operation }, outgoing);
+    const { response, error } = await this.#asClient(send, jar, timeoutMs);
     const { reads } = watcher;
-    await world.sleep(quietUs);
-    for (const error of watcher.uncaught.slice(lengths.at(-1))) absences.crashed(machine.id, error);
+    await world.activity.settle();
+    for (const thrown of watcher.uncaught.slice(lengths.at(-1))) absences.crashed(machine.id, thrown);
     absences.onFailure = onFailure;
     const printed = streams.flatMap((lines, at) => lines.slice(lengths[at])).map(stripVTControlCharacters);
     const hasEnded = !machine.up || machine.boots !== boots;
@@ -186,7 +179,7 @@ export class WatchedService {
         .filter((name) => !programFile.test(name) && !isMock(name))
         .map((name) => name.slice(name.lastIndexOf('/') + 1));
     return {
-      ...{ ...reads, response, printed, lacks, crash, bug },
+      ...{ ...reads, response, error, printed, lacks, crash, bug },
       promise: promiseOf(log),
       mayBlameMock: suspectMockIn(log, [...printed, response?.text].join(), isMock) !== undefined,
       statements: log.flatMap(statementOf).sort(),
@@ -203,22 +196,4 @@ export class WatchedService {
       ),
     };
   }
-}
-
-/** `ServiceProbe.save` and `undo`. Most attempts change nothing, and then neither has to ask the stores. */
-export function savedStateOf(world: DirectedWorld): Pick<ServiceProbe, 'save' | 'undo'> {
-  const { log } = world.run.world.programs.accesses;
-  let savedAt: number | undefined;
-  const hasChanged = () => changedBy(log.slice(savedAt)).length > 0;
-  return {
-    async save() {
-      if (savedAt === undefined || hasChanged()) await world.save();
-      savedAt = log.length;
-    },
-    undo() {
-      if (savedAt === undefined || !hasChanged()) return false;
-      if (world.restore('saved')) savedAt = log.length;
-      return true;
-    },
-  };
 }

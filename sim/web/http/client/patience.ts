@@ -1,0 +1,50 @@
+/** How long a client keeps at a request that is no recorded operation: a step of a login, or anything that `skerry init` sends. */
+import { isRefused } from '../../../../protocols/host.ts';
+import { isServerFailure } from '../../../check/index.ts';
+import type { Delivery } from './exchange.ts';
+import { outlastingRateLimit } from './rate-limits.ts';
+
+export interface Patience {
+  /** Default: the workload's `timeout`. */
+  readonly timeoutMs?: number;
+  /** How often the request is sent while the service refuses connections or answers with a server error. */
+  readonly attempts: number;
+  readonly outlastsRateLimits: boolean;
+}
+
+export const patienceFor = {
+  /** `setup` and `login`. A service that has just started may still wait for its database. */
+  setUp: { timeoutMs: 60_000, attempts: 20, outlastsRateLimits: true },
+  /** A login while a run is under way, which faults may strike. */
+  lateLogin: { timeoutMs: 5_000, attempts: 1, outlastsRateLimits: false },
+  /** A request that `skerry init` tries. Its many attempts may use up a limit that a run never reaches. */
+  trial: { attempts: 1, outlastsRateLimits: true },
+} satisfies Record<string, Patience>;
+
+const warmUpPauseMs = 250;
+
+interface Transport<Result> {
+  send(timeoutMs: number | undefined): Promise<Result>;
+  sleep(ms: number): Promise<void>;
+  /** Waits for a rate limit, which may take so long that sessions expire. Default: `sleep`. */
+  awaitLimit?(ms: number): Promise<void>;
+}
+
+/** Sends a request, and again while the service is not ready or a rate limit lasts. */
+export async function sendPatiently<Result extends Delivery>(
+  { timeoutMs, attempts, outlastsRateLimits }: Patience,
+  { send, sleep, awaitLimit = sleep }: Transport<Result>,
+): Promise<Result> {
+  const sendOnce = () => send(timeoutMs);
+  let serverError: Result | undefined;
+  for (let attempt = 1; ; attempt += 1) {
+    const result = await (outlastsRateLimits ? outlastingRateLimit(sendOnce, awaitLimit) : sendOnce());
+    const kind = result.response?.answer.kind;
+    const isReady = kind === undefined ? !isRefused(result.error) : !isServerFailure(kind);
+    // An attempt that failed halfway can be the reason for a refusal.
+    if (isReady || attempt === attempts)
+      return kind === undefined || kind === 'success' ? result : (serverError ?? result);
+    if (kind !== undefined) serverError ??= result;
+    await sleep(warmUpPauseMs);
+  }
+}
