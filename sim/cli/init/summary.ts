@@ -242,7 +242,7 @@ function routeLines(
     ...(idle.length > 0
       ? [
           cut(
-            `${doubt} ${idle.length} of these writes changed no database or file: ${idle.map(({ id }) => id).join(', ')}`,
+            `${doubt} ${idle.length} of these writes changed no database or file right away: ${idle.map(({ id }) => id).join(', ')}`,
           ),
         ]
       : []),

@@ -79,7 +79,7 @@ function attacksOn(feature: string, { deployments }: Spec): readonly Attack[] {
 }
 
 /** Whether a single client has no rival. Even a defective feature must then keep its invariant, or that invariant proves nothing. */
-const isRaceFree = (feature: string) => features[feature]!.worker === undefined;
+const isRaceFree = (feature: string) => features[feature]!.backlog === undefined;
 
 async function firstDamage(target: Target, attacks: readonly Attack[]): Promise<string | undefined> {
   for (const [index, attack] of attacks.entries()) {

@@ -9,6 +9,7 @@ const [refused, late] = [new Refused('ECONNREFUSED'), new TimedOut('no response 
 test.each([
   ['a set-up waits for a service that is not ready', 'setUp', [refused, 503, 429, 200], 200],
   ['a set-up reports the server error that came before a refusal', 'setUp', [refused, 500, 409], 500],
+  ['a set-up reports the refusal of a service that has become available', 'setUp', [503, 401], 401],
   ['a set-up does not repeat a request that got no response', 'setUp', [500, late, 200], late],
   ['a late login is sent once', 'lateLogin', [429, 200], 429],
   ['a trial waits for a rate limit, but takes a server error as its answer', 'trial', [429, 500, 200], 500],

@@ -206,6 +206,22 @@ describePairs({
     kind: 'collision',
     finding: /db\/order had value: \d; one at a time, it has value: 3/,
   },
+  'a write after the response, which the scenario does not declare': {
+    service: (bug) => () => {
+      function* stamp(old: number): Steps {
+        yield* sleep(800);
+        yield* update('db/stamps', (now) => (bug ? old : now) + 1);
+      }
+      function* earn(): Steps<Reply> {
+        yield* spawn(stamp(yield* read('db/stamps')));
+        return 202;
+      }
+      return { handlers: { earn } };
+    },
+    setting: { hasServers: true, requests: { earn: 'POST /earn' } },
+    kind: 'collision',
+    finding: /db\/stamps had value: 1; one at a time, it has value: 2/,
+  },
   'a defect behind the last listed value of a variable': {
     service: (bug) => () => ({
       handlers: {

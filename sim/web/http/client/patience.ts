@@ -44,7 +44,7 @@ export async function sendPatiently<Result extends Delivery>(
     // An attempt that failed halfway can be the reason for a refusal.
     if (isReady || attempt === attempts)
       return kind === undefined || kind === 'success' ? result : (serverError ?? result);
-    if (kind !== undefined) serverError ??= result;
+    if (kind === 'error') serverError ??= result;
     await sleep(warmUpPauseMs);
   }
 }

@@ -1,9 +1,10 @@
 /** Judges the schedules of one round, and performs only as many serial runs as that takes. */
 
+import { intersect, readBy } from '../../../engine/world/programs/footprints.ts';
 import type { Experiment } from '../experiment.ts';
-import type { InTurn } from '../lab/bench.ts';
-import type { Observed } from '../observation.ts';
-import { hasFault, outlineOf } from '../observation.ts';
+import { type InTurn, quietUs } from '../lab/bench.ts';
+import type { Call, Observed } from '../observation.ts';
+import { callsOf, hasFault, outlineOf } from '../observation.ts';
 import { finishesLater, type TestedSystem } from '../system.ts';
 import type { ControlRuns } from './control-runs.ts';
 import type { OtherRequests } from './difference.ts';
@@ -42,8 +43,8 @@ export class Comparison {
   protected readonly system: TestedSystem;
   readonly #experiment: Experiment;
   readonly #means: ComparisonMeans;
-  /** Whether a request goes on after its response, so that the next one waits for that. */
-  protected readonly awaitsBackground: boolean;
+  /** Whether a request is declared or has been seen to go on after its response, so that the next one waits for that. */
+  protected awaitsBackground: boolean;
   /** Whether the requests can be sent in the opposite order, and may then give another result. */
   protected readonly isReversible: boolean = true;
   /** False once other random numbers have made an order take another course. */
@@ -99,6 +100,8 @@ export class Comparison {
   }
 
   protected async closestFit(seen: Observed): Promise<Fit> {
+    if (this.#experiment.settleUs > 0 && seen.calls.length > 1)
+      this.awaitsBackground ||= callsOf(seen).some(writesBackLater);
     const orders = ordersOf(seen);
     const candidates: Sampled[] = [];
     const fitTo = ({ runs }: Pick<Sampled, 'runs'>) => this.fitTo(seen, runs);
@@ -230,6 +233,15 @@ export class Comparison {
     const reversed = hasIds && (await this.runsOf(order.toReversed(), sampled.awaitsBackground));
     sampled.runs = reversed ? serialRunsOf(order, runs.samples, this.system, reversed.runs.samples[0]) : runs;
   }
+}
+
+/** Whether a request changes data that it has queried, well after its response. Unless they wait for that, serial runs have the same race. */
+function writesBackLater({ footprint, operation: { returnUs } }: Call): boolean {
+  const queried = readBy(footprint.filter(({ writes }) => writes.length === 0));
+  return footprint.some(
+    ({ writes, committedUs = 0 }) =>
+      typeof returnUs === 'number' && committedUs > returnUs + quietUs && intersect(writes, queried),
+  );
 }
 
 /** Whether no amount of noise could explain a difference: a request has succeeded in one run and not in the other. */

@@ -39,6 +39,30 @@ const likes: Feature = {
   holds: async ({ number, tookEffect }) => tookEffect('add', await number('select total from likes')),
 };
 
+const stampLater = (statement: string) => ({
+  earn: `const [{ total }] = await query('select total from stamps');
+    setTimeout(() => sql(${statement}).catch(console.error), 200);
+    return [202, {}];`,
+});
+
+/** A write that follows the response, which the scenario does not declare. */
+const stamps: Feature = {
+  schema: () => `create table stamps (id int primary key, total int);
+    insert into stamps values (1, 0);`,
+  writes: { earn: {} },
+  // The pending writes are timers, which no query can count. They fire while the hammer waits.
+  backlog: 'select 0',
+  guards: {
+    'increment-later': { sections: stampLater(`'update stamps set total = total + 1'`) },
+    'overwrite-later': {
+      sections: stampLater(`'update stamps set total = $1', [total + 1]`),
+      flaws: { always: 'the total that was read before the response is written back after it' },
+    },
+  },
+  unfitFor: ['crashes'],
+  holds: async ({ number, tookEffect }) => tookEffect('earn', await number('select total from stamps')),
+};
+
 const checkBalance = `const [{ cents }] = await query('select cents from balance');
   if (cents < 30) return [422, { error: 'too little money' }];`;
 
@@ -269,6 +293,7 @@ const chain = (name: string, link: string): Feature => ({
 
 export const updates: Record<string, Feature> = {
   likes,
+  stamps,
   balance,
   shipment,
   subscription,
