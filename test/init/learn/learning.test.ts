@@ -172,7 +172,7 @@ describe.skipIf(!hasPackages)(`skerry init (${withoutPackages})`, { timeout: 240
       expect(JSON.stringify(workload.requests)).not.toMatch(/v1|x-theme/);
       expect(out).toMatch(/to reach other statements:\s+\w+\s+\S+\s+with\s+\w/);
       expect(out).toContain('7 of 9 routes and 6 of 8 writes work');
-      expect(out).toContain('1 of these writes changed no database or file: POST /v2/previews');
+      expect(out).toContain('1 of these writes changed no database or file right away: POST /v2/previews');
       expect(out).toContain('a request that works needs the command xdg-open: mock');
       expect(out).toMatch(
         /a bug: POST \/v2\/audits does not return its connection to db\n.*ReferenceError: audit is not/,

@@ -7,7 +7,7 @@
 import { distinctBy } from '../../../check/collections.ts';
 import { changedBy, kindOfData } from '../../../engine/world/programs/footprints.ts';
 import type { Call, Observed } from '../observation.ts';
-import { callsOf, hasSucceeded, statusOf } from '../observation.ts';
+import { callsOf, comparedAccessesOf, hasSucceeded, statusOf } from '../observation.ts';
 import { leavesOf } from './noise.ts';
 import { parsed } from './result.ts';
 
@@ -37,7 +37,7 @@ function noveltiesIn(call: Call, successes: readonly Call[]): [field: string, va
   });
 }
 
-const changedKindsOf = ({ footprint }: Call): string[] => distinctBy(changedBy(footprint).map(kindOfData));
+const changedKindsOf = (call: Call): string[] => distinctBy(changedBy(comparedAccessesOf(call)).map(kindOfData));
 
 /** @param usual the successful calls of the same request one at a time */
 function mayBeRefusal(call: Call, usual: readonly Call[]): boolean {
