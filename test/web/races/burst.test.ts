@@ -6,7 +6,7 @@ import { reusesValues, shareLimit, turnsIn } from '../../../sim/web/races/kinds/
 import { isEndless } from '../../../sim/web/races/kinds/refusals.ts';
 import { isDeadlock, silenceUntilFailureUs } from '../../../sim/web/races/lab/stalls.ts';
 import type { Call, Observed } from '../../../sim/web/races/observation.ts';
-import { call, footprintOf, judged, row, seen, verdictOf } from './observations.ts';
+import { access, call, footprintOf, judged, row, seen, verdictOf } from './observations.ts';
 
 const times = <T>(count: number, make: (at: number) => T): T[] =>
   Array.from({ length: count }, (_, at) => make(at));
@@ -155,6 +155,11 @@ describe('a limit', () => {
       [3],
       [3, 5],
     ]);
+  });
+
+  test('is not where a rest has let a late write be seen', () => {
+    const rested = call(202, undefined, { footprint: [access('w db/stamps', 200_000)] });
+    expect(turnsIn(walk(...'aaaa'), [...calls(202, 202), rested, call(202)], 2)).toEqual([]);
   });
 
   test('is shared by requests that it turns away in the same words', () => {

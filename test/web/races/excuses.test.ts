@@ -517,6 +517,15 @@ const examples: Partial<Record<ExcuseName, Examples>> = {
     excuses: [
       ['200 with { ok: false }', seen([done, call(200, { ok: false })], counted(1)), confirming, 'passed'],
       [
+        '{ ok: false } with a row in a table that is ignored',
+        seen(
+          [done, call(200, { ok: false }, { footprint: footprintOf('w db/trace'), ignores: () => true })],
+          counted(1),
+        ),
+        confirming,
+        'passed',
+      ],
+      [
         '202 while a duplicate is in progress',
         seen([done, call(202, { state: 'in progress' })], counted(1)),
         confirming,

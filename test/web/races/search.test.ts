@@ -12,8 +12,8 @@ import { AgendaSearch } from '../../../sim/web/races/search.ts';
 import { Routine } from '../../../sim/web/races/survey/routine.ts';
 import { untestedIn } from '../../../sim/web/races/unproven.ts';
 import type { Reply, Service, Steps } from './memory/steps.ts';
-import { crash, increment, read, sleep, write } from './memory/steps.ts';
-import { sweepOf, systemOf } from './memory/sweep.ts';
+import { claim, crash, increment, read, sleep, write } from './memory/steps.ts';
+import { type Setting, sweepOf, systemOf } from './memory/sweep.ts';
 
 const setting = { hasServers: true, requests: { add: 'POST /' } };
 const round = ['c1', 'c2'].map((client) => ({ client, f: 'add', value: { label: `${client}.1` } }));
@@ -45,8 +45,8 @@ const serviceOf =
 
 const item = collisionItem(subjectLike(sequenceOf([round])));
 
-function contextFor(service: Service, isExhaustive = false): SearchContext {
-  const system = systemOf(service, setting);
+function contextFor(service: Service, isExhaustive = false, given: Setting = setting): SearchContext {
+  const system = systemOf(service, given);
   const lab = new Lab(system, '1');
   const others = { read: [], routine: new Routine() };
   return {
@@ -182,4 +182,15 @@ test('a suspect whose replay comes to no verdict makes the sweep inconclusive', 
   expect(reasonText({ type: 'undecided-suspect', ...undecidedSuspects[0]! })).toMatch(
     /^the search suspects "race condition .*a store is locked/,
   );
+});
+
+test('a rate limit that ends while a serial run waits for background work is no sign of a failed undo', async () => {
+  function* add(): Steps<Reply> {
+    return (yield* claim('cache/rate', 1_000)) ? 202 : 429;
+  }
+  const requests = { add: { request: 'POST /', background: true } };
+  const context = contextFor(() => ({ handlers: { add } }), false, { ...setting, requests });
+  const waiting = collisionItem(subjectLike(sequenceOf([round], 5_000_000)));
+  await context.lab.during(() => waiting.search(context));
+  expect(context.lab.retentionUsOf(round)).toBe(0);
 });

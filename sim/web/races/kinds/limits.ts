@@ -7,6 +7,7 @@ import { distinctBy } from '../../../check/collections.ts';
 import { answerOf } from '../../../check/index.ts';
 import type { ClientMove } from '../experiment.ts';
 import { rateWindowUs, roundUs, sequenceOf } from '../experiment.ts';
+import { quietUs } from '../lab/bench.ts';
 import type { Lab } from '../lab/lab.ts';
 import { duplicateOf, type MoveSequence, withValues } from '../moves.ts';
 import type { Call } from '../observation.ts';
@@ -37,7 +38,14 @@ export function turnsIn(walk: MoveSequence, calls: readonly Call[], known: numbe
   return [...new Set(refusal === known - 1 ? [refusal] : [turn, refusal])].filter((at) => at !== undefined);
 }
 
-const courseIn = (call: Call): string => courseOf({ call, appended: [] });
+/** Work that comes long after the response is left out, since it is only recorded for a repetition that a rest follows. */
+function courseIn(call: Call): string {
+  const endUs = (call.operation.returnUs ?? Number.POSITIVE_INFINITY) + quietUs;
+  return courseOf({
+    call: { ...call, footprint: call.footprint.filter(({ atUs }) => atUs <= endUs) },
+    appended: [],
+  });
+}
 
 /** Whether two requests were turned away by the same check. Numbers in their answers may count the time. */
 export const shareLimit = (left: Call, right: Call): boolean =>

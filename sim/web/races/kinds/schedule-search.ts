@@ -11,7 +11,7 @@ import { withValues } from '../moves.ts';
 import type { Observed } from '../observation.ts';
 import { behaviourOf, callsOf, hasSucceeded, isTurnedAway, outlineOf } from '../observation.ts';
 import type { CoverageShare, Omission } from '../results.ts';
-import { isRetriedIn } from '../system.ts';
+import { finishesLater, isRetriedIn } from '../system.ts';
 import type {
   AgendaItem,
   ExperimentJudgement,
@@ -243,10 +243,12 @@ export abstract class ScheduleSearch<S extends ScheduledSubject = ScheduledSubje
     const outline = outlineOf({ ...seen, calls: order.map((_, index) => seen.calls[order.indexOf(index)]) });
     const isUsual = [...this.serial.values()].some((each) => outlineOf(each) === outline);
     const isInDoubt = experiment.round.some(isFaulty) || (!isUsual && !callsOf(seen).every(hasSucceeded));
+    const awaitsBackground = subject.round.some((each) => finishesLater(this.context.system, each));
     if (
       isInDoubt &&
       !this.#startsFresh &&
-      outlineOf(await lab.observe(subject, { order })) !== outlineOf(this.serial.get(order)!)
+      outlineOf(await lab.observe(subject, { order, awaitsBackground })) !==
+        outlineOf(this.serial.get(order)!)
     )
       return 'not restored';
     const refused =
