@@ -6,5 +6,5 @@ about: >
   way: it then arrives after a newer note, and replaces it.
 machines:
   api: { env: { RETRIES: 3 } }
-seeds: [5]
+seeds: [9]
 expect: { verdict: failed, by: linearizable, within: 50 }

@@ -1,4 +1,4 @@
 extends: replication/primary-sessions
 protocol: zoo/primary-session-forgets-reads
-seeds: [2+events]
+seeds: [3+priorities]
 expect: { verdict: failed, by: monotonic-reads, within: 500 }

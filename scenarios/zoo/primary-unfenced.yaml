@@ -1,4 +1,4 @@
 extends: replication/primary-partition
 protocol: zoo/primary-unfenced
-seeds: [2+events]
+seeds: [3+priorities]
 expect: { verdict: failed, by: never-decreases, within: 200 }

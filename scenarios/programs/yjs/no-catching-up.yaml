@@ -21,5 +21,5 @@ checks:
   - convergence: { settle: 6s }
   - requests-answered
 atLeast: { operations: 50, faults: 1 }
-seeds: [2+events]
+seeds: [4+events]
 expect: { verdict: failed, by: convergence }
