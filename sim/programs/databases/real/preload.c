@@ -617,11 +617,10 @@ static int is_in_server(const void *code) {
  */
 static int is_hidden(const char *path, int is_writing, const void *caller) {
   if (is_at_home(path)) return 0;
-  if (is_real(path) && is_in_server(caller)) {
-    if (is_writing) refuse(WRITES_FILE, path);
-    /* The first process reads what the scenario's settings name. */
-    if (is_postgres() && own_pid != FIRST_PID && (leads_up(path) || !is_part_of_postgres(path))) refuse(READS_FILE, path);
-  }
+  /* The first process reads what the scenario's settings name. */
+  int is_forbidden = is_writing || (is_postgres() && own_pid != FIRST_PID && (leads_up(path) || !is_part_of_postgres(path)));
+  /* The caller is looked up last: that searches all symbols of the server, and Redis reads /proc on each tick of its timer. */
+  if (is_forbidden && is_real(path) && is_in_server(caller)) refuse(is_writing ? WRITES_FILE : READS_FILE, path);
   return (is_writing && is_real(path)) || !strncmp(path, "/proc/", 6) || !strncmp(path, "/sys/", 5);
 }
 
