@@ -1,6 +1,7 @@
 /** How `skerry init` finds the routes of real frameworks. */
 
-import { describe, expect, test } from 'vitest';
+import { Session } from 'node:inspector';
+import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import type { Driver } from '../../sim/engine/run/driver.ts';
 import { runGuarded } from '../../sim/sandbox/harness/guarded.ts';
 import { loadScenario } from '../../sim/sweep/load/load.ts';
@@ -40,17 +41,32 @@ async function findIn(...command: string[]) {
   expect((await runGuarded(scenario, '1', catalogue, { driver: { ...usual, start } })).violations).toEqual(
     [],
   );
-  return found;
+  const routes: Record<string, ServiceRoute> = Object.fromEntries(
+    found.routes.map((route) => [titleOf(route), route]),
+  );
+  return { routes, sources: found.sources };
 }
 
-const routesOf = async (...command: string[]): Promise<Record<string, ServiceRoute>> =>
-  Object.fromEntries((await findIn(...command)).routes.map((route) => [titleOf(route), route]));
-
 describe.skipIf(!hasPackages)(`the routes of a running program (${withoutPackages})`, () => {
+  test('a single application of Express is found without a search of the heap', async () => {
+    const post = vi.spyOn(Session.prototype, 'post');
+    onTestFinished(() => post.mockRestore());
+    expect(Object.keys((await findIn('./single-express.js')).routes)).toEqual(['POST /shows']);
+    expect(post.mock.calls.map(([method]) => method)).not.toContain('Runtime.queryObjects');
+  });
+
+  test('the heap is still searched for a document that the program has read from a file', async () => {
+    expect((await findIn('./documented.js')).sources).toEqual([
+      'Express',
+      expect.stringContaining('OpenAPI'),
+    ]);
+  });
+
   // `test/init/learn/learning.test.ts` reads the routes of Express, too.
   for (const name of ['express', 'express-4'])
     test(`${name} has nested routers, a document with a wrong base, and a hidden sign-up`, async () => {
-      const routes = await routesOf('./express.js', name);
+      const { routes, sources } = await findIn('./express.js', name);
+      expect(sources).toContain('Express');
       expect(Object.keys(routes)).toEqual([
         'GET /v1.0/shows/{show}/seats',
         'PUT /v1.0/shows/{show}/seats/{seat}',
@@ -70,36 +86,28 @@ describe.skipIf(!hasPackages)(`the routes of a running program (${withoutPackage
       expect(parameters!.properties).toEqual({ id: { type: 'integer' } });
     });
 
-  // Searching the heap takes seconds, so a single search has to serve all readers.
-  test('each framework is recognised', async () => {
-    expect((await findIn('./all.js')).sources).toEqual([
-      'Express',
-      'Fastify',
-      'Koa',
-      'Hono',
-      'hapi',
+  for (const [file, framework, fields] of [
+    ['fastify.js', 'Fastify', { title: { type: 'string' } }],
+    ['koa.js', 'Koa', undefined],
+    ['hono.js', 'Hono', undefined],
+    ['hapi.js', 'hapi', undefined],
+    // The largest comes last, since its code stays in the heap and slows down later searches.
+    [
+      'nest.ts',
       'NestJS',
-      'its GraphQL schema',
-      'tRPC',
-      'Auth.js',
-    ]);
-  });
-
-  for (const [file, fields] of [
-    ['fastify.js', { title: { type: 'string' } }],
-    ['nest.ts', { contact: { type: 'string', format: 'email' }, seats: { type: 'number', minimum: 5 } }],
-    ['koa.js', undefined],
-    ['hono.js', undefined],
-    ['hapi.js', undefined],
+      { contact: { type: 'string', format: 'email' }, seats: { type: 'number', minimum: 5 } },
+    ],
   ] as const)
     test(`${file} has each route once, under its full path`, async () => {
-      const routes = await routesOf(`./${file}`);
+      const { routes, sources } = await findIn(`./${file}`);
+      expect(sources).toContain(framework);
       expect(Object.keys(routes).sort()).toEqual(['GET /api/shows/{id}', 'POST /api/shows']);
       expect(routes['POST /api/shows']!.body?.properties).toEqual(fields);
     });
 
   test('tRPC, GraphQL and Auth.js are found where they are mounted', async () => {
-    const routes = await routesOf('./mounted.js');
+    const { routes, sources } = await findIn('./mounted.js');
+    expect(sources).toEqual(['Hono', 'its GraphQL schema', 'tRPC', 'Auth.js']);
     const document =
       'mutation($draft: Draft!) { addShow(draft: $draft) { __typename ... on Added { code show { id } } ... on Refused { message } } }';
     expect(routes).toMatchObject({

@@ -8,6 +8,7 @@ import { adonis } from './frameworks/adonis.ts';
 import { authJs } from './frameworks/auth-js.ts';
 import { betterAuth } from './frameworks/better-auth.ts';
 import { express } from './frameworks/express.ts';
+import { definesApplications, ExpressApplications } from './frameworks/express-applications.ts';
 import { fastify } from './frameworks/fastify.ts';
 import { hapi } from './frameworks/hapi.ts';
 import { hono } from './frameworks/hono.ts';
@@ -45,6 +46,7 @@ export class RouteFinder implements ProgramInspector {
   readonly #latest = new Map<string, (typeof globalThis)[]>();
   readonly #serving = new Set<typeof globalThis>();
   readonly #files = new Set<string>();
+  readonly #applications = new ExpressApplications();
 
   started({ host, global, builtin }: InspectedThread): void {
     const earlier = this.#latest.get(host) ?? [];
@@ -56,6 +58,10 @@ export class RouteFinder implements ProgramInspector {
 
   loading(file: string): void {
     this.#files.add(file);
+  }
+
+  loaded(file: string, exports: () => unknown): void {
+    if (definesApplications(file)) this.#applications.watch(exports());
   }
 
   /** Call it inside the simulation, once the service listens. `sources` names the readers that have found something. */
@@ -96,6 +102,14 @@ export class RouteFinder implements ProgramInspector {
         return objects.filter((object) =>
           keys.every((key) => Object.getOwnPropertyDescriptor(object, key)?.value !== undefined),
         );
+      },
+      mentions: (...words) => mentionAll(files, words),
+      expressApplications: () => {
+        const keys = ['mountpath', 'settings'];
+        const created = threads.flatMap((thread) => this.#applications.createdIn(thread));
+        const otherFiles = [...files].filter((file) => !definesApplications(file));
+        // Only the heap shows which of several applications are still in use, and those of a bundled Express.
+        return created.length === 1 && !mentionAll(otherFiles, keys) ? created : service.objectsWith(...keys);
       },
       refresh() {
         objects = undefined;

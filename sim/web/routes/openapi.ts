@@ -58,8 +58,9 @@ async function documentOf({ ask, routes, objectsWith }: RunningService): Promise
     if (isDocument(served)) return served;
   }
   const size = ({ paths }: Untyped) => Object.keys(paths).length;
-  const [held] = objectsWith('paths', 'info')
-    .filter(isDocument)
+  // If the document was read from a file, no code may mention its paths, but some code names its format.
+  const [held] = [...objectsWith('openapi'), ...objectsWith('swagger'), ...objectsWith('paths', 'info')]
+    .filter((value) => value.info !== undefined && isDocument(value))
     .sort((left, right) => size(right) - size(left));
   const files = ['.', ...guesses.documentFolder.values].flatMap(documentsIn);
   return (

@@ -15,6 +15,9 @@ export interface RunningService {
   readonly routes: readonly ServiceRoute[];
   /** The program's objects and functions that have a value for each of these keys. */
   objectsWith(...keys: string[]): Untyped[];
+  /** Whether some file of the program contains all of these words. This costs far less than `objectsWith`, which searches the heap. */
+  mentions(...words: string[]): boolean;
+  expressApplications(): Untyped[];
   /** Makes `objectsWith` look again, after requests have loaded more code. */
   refresh(): void;
 }

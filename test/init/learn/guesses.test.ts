@@ -93,6 +93,8 @@ const routesBy = async (
     ask: async (_, url) => reactionOf(url in served ? 200 : 404, served[url]).response,
     routes: known.map(routeNamed),
     objectsWith: () => [],
+    mentions: () => false,
+    expressApplications: () => [],
     refresh() {},
   });
 const titles = async (routes: Promise<readonly ServiceRoute[]>) => (await routes).map(titleOf);

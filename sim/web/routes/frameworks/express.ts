@@ -6,9 +6,9 @@ import type { ServiceRoute } from '../route.ts';
 
 export const express: RouteReader = {
   name: 'Express',
-  read({ objectsWith }) {
+  read({ expressApplications }) {
     const mounted = new Set<unknown>();
-    const roots = readEach(objectsWith('mountpath', 'settings'), routerOf);
+    const roots = readEach(expressApplications(), routerOf);
     const walk = (router: Untyped, base: string, above: readonly unknown[]): ServiceRoute[] =>
       readEach(router.stack, (layer: Untyped) => {
         if (layer.route) return routesOf(layer, base);

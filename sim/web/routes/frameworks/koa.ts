@@ -6,7 +6,9 @@ import type { ServiceRoute } from '../route.ts';
 
 export const koa: RouteReader = {
   name: 'Koa',
-  read({ objectsWith }) {
+  read({ objectsWith, mentions }) {
+    // The router of Express mentions the keys below, too.
+    if (!mentions('allowedMethods')) return [];
     const routers = objectsWith('stack', 'methods', 'params');
     if (routers.length === 0) return [];
     // What `app.callback()` returns.
