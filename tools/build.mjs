@@ -99,6 +99,8 @@ async function bundlePackage() {
       ),
       // Its build for Node calls `require`, which ES modules lack.
       yaml: './node_modules/yaml/browser/index.js',
+      // The VM pools of vitest take this file for CommonJS.
+      'fflate/browser': fileOf('fflate/browser'),
       '@msgpack/msgpack': './node_modules/@msgpack/msgpack/dist.esm/index.mjs',
     },
     plugins: [
@@ -120,7 +122,16 @@ async function bundlePackage() {
     sourcemap: 'external',
     sourcesContent: false,
   });
-  for (const name of [jsonPath, 'tough-cookie', 'zod', 'yaml', '@msgpack/msgpack', 'fast-check', 'pure-rand'])
+  for (const name of [
+    jsonPath,
+    'tough-cookie',
+    'zod',
+    'yaml',
+    '@msgpack/msgpack',
+    'fflate',
+    'fast-check',
+    'pure-rand',
+  ])
     copyFileSync(`node_modules/${name}/LICENSE`, `dist/LICENSE.${name.split('/').at(-1)}`);
   for (const file of Object.values(manifest.bin)) chmodSync(file, 0o755);
 }
