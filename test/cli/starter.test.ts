@@ -11,7 +11,7 @@ test('after a crash, the starter protocol serves only what a power failure canno
   writeFileSync(file, starterScenario('ledger'));
   const held = async (program: string) => {
     writeFileSync(join(folder, 'ledger.ts'), program);
-    return (await check(file, { seeds: 100, jobs: 1 })).ok;
+    return (await check(file, { seeds: 100, jobs: 1, bail: true, shrink: false })).ok;
   };
   const program = starterProtocol('ledger');
   const step = /^ *await host\.disk\.syncNames\(\);\n(?= *return JSON)/m;

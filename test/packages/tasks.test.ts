@@ -28,6 +28,8 @@ describe.skipIf(!hasPackages || !hasServers)(`tasks (${withoutPackages}; ${witho
       workload: { clients: 5, rate: 100, requests: { ask: 'POST http://api/{client} {}' } },
       duration: '150ms',
       recovery: '100ms',
+      // A check of progress would extend the run by ten seconds.
+      checks: [],
     });
     const { trace, world, log, outcome } = await run({ record: true });
     const statements = trace

@@ -2,6 +2,7 @@
 
 import { describe, expect, test } from 'vitest';
 import { assertBody, check } from '../../sim/main.ts';
+import { repetitions } from '../release.ts';
 import { hasPackages, inPackages, withoutPackages } from './installed.ts';
 
 const program = (name: string, ...args: string[]) => ({ run: inPackages(`web/${name}`), args });
@@ -59,9 +60,9 @@ describe.skipIf(!hasPackages)(`published packages (${withoutPackages})`, () => {
   });
 
   test('grpc-js works under faults', async () => {
-    const { outcomes } = await check(inPackages('web/counter.yaml'), { seeds: 3, jobs: 0 });
+    const { outcomes } = await check(inPackages('web/counter.yaml'), { seeds: repetitions(3), jobs: 0 });
     expect(outcomes.map(({ verdict, violations }) => violations[0] ?? verdict)).toEqual(
-      Array(3).fill('passed'),
+      Array(repetitions(3)).fill('passed'),
     );
   });
 });

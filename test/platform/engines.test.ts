@@ -36,7 +36,8 @@ function projectWith(files: Readonly<Record<string, string>>): string {
 const skerryOn = (platform: string, cwd: string, ...args: string[]) =>
   spawnSync(
     process.execPath,
-    ['--require', pathOf('fixtures/pretend.cjs'), pathOf('../../dist/skerry.js'), ...args],
+    // Optimizing the WebAssembly of PGlite takes longer than it saves in these short runs.
+    ['--liftoff-only', '--require', pathOf('fixtures/pretend.cjs'), pathOf('../../dist/skerry.js'), ...args],
     {
       cwd,
       encoding: 'utf8',

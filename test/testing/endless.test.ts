@@ -1,4 +1,5 @@
 import { createHook } from 'node:async_hooks';
+import { spawnSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { expect, onTestFinished, test } from 'vitest';
 import { checkBody } from '../../sim/testing/body.ts';
@@ -36,9 +37,15 @@ test.each<[string, () => unknown]>([
   expect(types).toEqual(['Timeout']);
 });
 
-test('an endless loop at the top level of a module ends with its place', { timeout: 600_000 }, async () => {
-  const protocol = fileURLToPath(new URL('fixtures/loops-while-loading.ts', import.meta.url));
-  await expect(checkBody('loading', { protocol }, () => {})).rejects.toThrow(
-    /loops-while-loading\.ts:2.*it got stuck in an infinite loop while loading/,
-  );
+test('an endless loop at the top level of a module ends with its place', () => {
+  const fixture = (name: string) =>
+    JSON.stringify(fileURLToPath(new URL(`fixtures/${name}`, import.meta.url)));
+  const program = `import('skerry').then(({ assertBody }) =>
+    assertBody('loading', { protocol: ${fixture('loops-while-loading.ts')} }, () => {}).catch(({ message }) => console.log(message)))`;
+  const { stdout, stderr } = spawnSync(process.execPath, ['--eval', program], {
+    encoding: 'utf8',
+    env: { ...process.env, NODE_OPTIONS: `--require ${fixture('fast-clocks.cjs')}` },
+    timeout: 300_000,
+  });
+  expect(stdout, stderr).toMatch(/loops-while-loading\.ts:2.*it got stuck in an infinite loop while loading/);
 });

@@ -4,10 +4,11 @@ import { describe, expect, test } from 'vitest';
 import { faultKinds, type Scenario } from '../../sim/engine/index.ts';
 import { withoutOpenSettings } from '../../sim/engine/scenario/open.ts';
 import { loadFromValue } from '../../sim/sweep/load/load.ts';
+import { repetitions } from '../release.ts';
 import { pinnedRun } from './pins.ts';
 import { judged, loadedIn, seedsOf, seedsTo, sweepOver } from './zoo.ts';
 
-const seedsWithout = seedsOf(2_000, 5);
+const seedsWithout = seedsOf(2_000, repetitions(5));
 const scenarios = await loadedIn('faults');
 const kinds = [...faultKinds, 'buggify'];
 
@@ -50,7 +51,7 @@ const faultFree = new Map(
   }),
 );
 
-test.each([...faultFree.values()])(`without faults, $name passes ${seedsWithout} seeds`, async (entry) => {
+test.each([...faultFree.values()])('without faults, $name passes', async (entry) => {
   const { outcomes } = await sweepOver(
     await loadFromValue(entry.name, entry.file, entry.scenario),
     seedsTo(seedsWithout),

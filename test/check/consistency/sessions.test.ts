@@ -7,6 +7,7 @@ import {
   writesFollowReads,
 } from '../../../sim/check/consistency/sessions.ts';
 import { checkers, HistoryError, type Operation, type Verdict } from '../../../sim/check/index.ts';
+import { repetitions } from '../../release.ts';
 import { randomNumbers } from '../random.ts';
 import { timeline } from '../timeline.ts';
 import { evidenceOf, violationOf, violationsOf } from '../violations.ts';
@@ -199,7 +200,7 @@ describe('all checkers of consistency models', () => {
   const shape = { operations: 12, processes: 3, keys: 2 };
 
   test('do not depend on names or on the origin of time', () => {
-    for (let seed = 0; seed < 500; seed++) {
+    for (let seed = 0; seed < repetitions(500); seed++) {
       const history = randomSessions(randomNumbers(seed), shape);
       const renamed = history.map(
         (operation): Operation => ({
@@ -221,7 +222,7 @@ describe('all checkers of consistency models', () => {
 
   test('causal convergence implies the four session guarantees', () => {
     let causal = 0;
-    for (let seed = 0; seed < 3000; seed++) {
+    for (let seed = 0; seed < repetitions(3000); seed++) {
       const history = randomSessions(randomNumbers(seed), { ...shape, operations: 8 });
       const { verdict } = checkers.get('causal')!.judge(history, { variant: 'convergence' });
       if (verdict !== 'passed') continue;
@@ -230,7 +231,7 @@ describe('all checkers of consistency models', () => {
         expect(checkers.get(name)?.judge(history).verdict, `${name}, seed ${seed}`).toBe('passed');
       }
     }
-    expect(causal).toBeGreaterThan(100);
+    expect(causal).toBeGreaterThan(repetitions(100));
   });
 
   test.each(guarantees)('%s: the operations of a violation break it on their own', (name) => {

@@ -9,6 +9,7 @@ import {
 } from '../../../sim/check/index.ts';
 import { search } from '../../../sim/check/linearizable/search.ts';
 import { same } from '../../../sim/check/plain.ts';
+import { repetitions } from '../../release.ts';
 import { casesOf } from '../random.ts';
 import { after, historyFrom, isRunOf, type Shape } from './reference.ts';
 import { references } from './references.ts';
@@ -63,7 +64,7 @@ const correct: Shape = { operations: 20, processes: 4, unknownOneIn: 0, wrongOne
 describe('correct histories hold, and one illegal operation breaks them', () => {
   test.each(all)('%s', (name, reference) => {
     const model = modelNamed(name);
-    for (let seed = 0; seed < 20; seed++) {
+    for (let seed = 0; seed < repetitions(20); seed++) {
       const history = historyFrom(reference, seed, { ...correct, unknownOneIn: 9 });
       if (!history.some(isCertain)) continue;
       expect(linearizable(history, model).verdict, `seed ${seed}`).toBe('passed');

@@ -7,6 +7,7 @@ import { strategies } from '../../../sim/engine/search/strategies/index.ts';
 import type { ScriptedFault } from '../../../sim/engine/world/events.ts';
 import { faultInjectors } from '../../../sim/engine/world/faults/injectors.ts';
 import type { Fault, NemesisKind, NemesisSpec, Storage, Targets } from '../../../sim/engine/world/spec.ts';
+import { repetitions } from '../../release.ts';
 import { runOf, type Setup } from '../run/fixture.ts';
 
 const servers = ['n1', 'n2', 'n3'];
@@ -141,7 +142,7 @@ test.each(strategies.map(({ name }) => name))('every fault of the strategy %s is
       expect({ wrong, violations: outcome.violations }).toEqual({ wrong: [], violations: [] });
       if (nemesis.down === 'minority') expect(mostDown(outcome)).toBeLessThanOrEqual(1);
     }),
-    { numRuns: name === 'fault-free' ? 3 : 60 },
+    { numRuns: name === 'fault-free' ? 3 : repetitions(60) },
   ),
 );
 

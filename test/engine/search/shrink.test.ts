@@ -21,6 +21,7 @@ import { decisionsOf } from '../../../sim/engine/search/shrink/decisions.ts';
 import { minimal } from '../../../sim/engine/search/shrink/minimal.ts';
 import { nodes } from '../../../sim/engine/search/shrink/reductions.ts';
 import { toScript } from '../../../sim/engine/search/shrink/script.ts';
+import type { ShrinkOptions } from '../../../sim/engine/search/shrink/shrink.ts';
 import { makePump } from '../../../sim/sandbox/guards/pump.ts';
 import { loadedNamed, outcomeOf } from '../../determinism/runs.ts';
 import { failingRun } from '../../zoo/pins.ts';
@@ -220,6 +221,12 @@ describe('a shrunk failure', () => {
     expect(await shrink(faultFree, outcome, trial, fixed)).toBeUndefined();
   });
 
+  /** Shrinks a failure with a single fault. Whatever the budget, each fault that is left costs further runs. */
+  async function shrunkWithin(limits: Omit<ShrinkOptions, 'catalogue'>): Promise<Shrunk> {
+    const loaded = await loadedNamed('demo/small-quorum');
+    return (await shrink(loaded.scenario, await failingRun(loaded), trial, { catalogue, ...limits }))!;
+  }
+
   describe('does not depend on the machine', () => {
     /** @param lookMs the real time that passes between two readings of the clock */
     async function shrunkBy(lookMs: number, wallMs: number) {
@@ -228,8 +235,7 @@ describe('a shrunk failure', () => {
         ms += lookMs;
         return ms;
       };
-      const options = { catalogue, nowMs, budget: { events: 20_000, wallMs } };
-      const found = (await shrink(scenario, outcome, trial, options))!;
+      const found = await shrunkWithin({ nowMs, budget: { events: 10_000, wallMs } });
       const { wallMs: _, outcome: run, ...small } = found;
       const { violations, fingerprint } = run;
       const text = JSON.stringify({ ...small, fingerprint });
@@ -246,15 +252,14 @@ describe('a shrunk failure', () => {
     test('and says so if real time ended it', async () => {
       const late = await shrunkBy(500, 2_000);
       expect(late).toMatchObject({ isCutShort: true, ranOutOfTime: true });
-      expect(late.violations[0]?.check).toBe('election-safety');
+      expect(late.violations[0]?.check).toBe('linearizable');
     });
   });
 
   test('exists even if the budget ends soon', async () => {
-    const options = { ...fixed, budget: { runs: 25 } };
-    const early = (await shrink(scenario, outcome, trial, options))!;
+    const early = await shrunkWithin({ ...fixed, budget: { runs: 10 } });
     expect(early.isCutShort).toBe(true);
-    expect(early.outcome.violations[0]?.check).toBe('election-safety');
+    expect(early.outcome.violations[0]?.check).toBe('linearizable');
     expect(early.after.faults).toBeLessThanOrEqual(early.before.faults);
   });
 });

@@ -215,7 +215,7 @@ workload: { requests: { post-likes: null } }
   });
 
   test('signs in with Passport, forms, a CSRF token and a confirmation mail', async () => {
-    const { init, run } = service(
+    const { init } = service(
       'passport',
       `import session from 'express-session';
       import mailer from 'nodemailer';
@@ -242,7 +242,8 @@ workload: { requests: { post-likes: null } }
     const { out, error, workload } = await init();
     expect(out, error).toContain('3 of 3 writes work');
     expect(workload.requests['post-notes'].form).toEqual({ _csrf: '{csrf}', text: 'text-{key}' });
-    expect((await run(['--seeds', '1', '--route', 'POST /notes'])).out).toContain('1 of 1 write worked');
+    const tried = await skerryIn(join(folder, 'passport'), ['try', 'post-notes']);
+    expect(tried).toMatchObject({ code: 0, out: expect.stringMatching(/"count": ?1/) });
   });
 
   test('finds the kind of thing, the header and the second user that a request needs', async () => {

@@ -9,7 +9,7 @@ import type { Outcome } from '../../../sim/engine/index.ts';
 import { shortForm } from '../../../sim/engine/scenario/machines/spec.ts';
 import { check } from '../../../sim/main.ts';
 import { loadCatalogue } from '../../../sim/sweep/load/catalogue.ts';
-import { isRelease } from '../../release.ts';
+import { isRelease, onceUnlessRelease } from '../../release.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'skerry-maelstrom-'));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -23,7 +23,13 @@ async function outcomesOf(program: string, lines: string, seeds = isRelease ? 5 
     `schema: 1\nname: test\nprotocol: ${path}#maelstrom\nduration: 6s\nrecovery: 12s\ncore: all\n${lines}`,
   );
   // In this thread, because starting a worker takes longer than these runs.
-  const { outcomes } = await check(file, { seeds: ['1', '2', '3', '4', '5'].slice(0, seeds), jobs: 0 });
+  const { outcomes } = await check(file, {
+    seeds: ['1', '2', '3', '4', '5'].slice(0, seeds),
+    jobs: 0,
+    bail: true,
+    shrink: false,
+    ...onceUnlessRelease,
+  });
   return [...outcomes];
 }
 

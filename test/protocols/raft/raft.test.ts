@@ -7,6 +7,7 @@ import type { TestWorld } from '../../../sim/sweep/test-body/test-world.ts';
 import { assertHolds, check } from '../../../sim/testing/check.ts';
 import type { ScenarioValue } from '../../../sim/testing/input.ts';
 import { simulate } from '../../../sim/testing/vitest.ts';
+import { repetitions } from '../../release.ts';
 
 const long = process.env.SKERRY_LONG !== undefined;
 
@@ -168,7 +169,7 @@ const variants: Record<string, Partial<ScenarioValue>> = {
   'many clients': { workload: { type: 'kv', clients: 12, rate: 400, keys: 3 }, duration: '4s' },
 };
 test.each(Object.entries(variants))('figure 3 holds under faults: %s', { timeout: 300_000 }, (_, variant) =>
-  assertHolds({ ...rough, ...variant }, { seeds: long ? 200 : 4 }),
+  assertHolds({ ...rough, ...variant }, { seeds: long ? 200 : repetitions(4) }),
 );
 
 test('thesis §6.3 with too few sessions outcomes are unknown, but the map is correct', async () => {

@@ -69,7 +69,7 @@ test.each(['deltas', 'states'])(
         workload: { rate: 40 },
         checks: [{ agrees: 'content per received' }, 'replicas-agree'],
       },
-      { seeds },
+      { seeds, twice: isRelease },
     );
     expect(verdict).toBe('passed');
   },
@@ -77,7 +77,7 @@ test.each(['deltas', 'states'])(
 
 test('a secondary catches up from a compressed snapshot', async () => {
   const options = { compress: true, snapshotEntries: 5 };
-  await assertBody('snapshot', { protocol: primarySecondary, nodes: 3, options, seeds: 2 }, async (world) => {
+  await assertBody('snapshot', { protocol: primarySecondary, nodes: 3, options, seeds }, async (world) => {
     const primary = await world.leader();
     const secondary = world.nodes.find((id) => id !== primary)!;
     const down = world.kill(secondary);

@@ -161,7 +161,7 @@ describe('a service with logins, sequences that skip, tokens and reads of two st
 });
 
 test('the requests of a function pass if the service is correct', async () => {
-  expect(await verdictOf(withBugs(visitor, ''), 3)).toBe('passed');
+  expect(await verdictOf(withBugs(visitor, ''), repetitions(3))).toBe('passed');
 });
 
 test('the requests of a function find a race', async () => {

@@ -11,6 +11,7 @@ import { settingsOf } from '../../../../sim/engine/run/build.ts';
 import { drawSettings } from '../../../../sim/engine/run/settings/draw.ts';
 import { parseSeed } from '../../../../sim/engine/search/seed.ts';
 import { listStrategies } from '../../../../sim/engine/search/seeds.ts';
+import { repetitions } from '../../../release.ts';
 import * as own from './protocols.ts';
 import { parsed, subject } from './runs.ts';
 
@@ -101,7 +102,7 @@ describe.each(Object.entries(cases))('%s', (_, { protocol, lines, strategy, chec
 
   test('passes without its bug', async () => {
     const verdicts = verdictsOf(
-      await subject(protocol, `${lines}\noptions: { bug: false }`).runs(strategy, 12),
+      await subject(protocol, `${lines}\noptions: { bug: false }`).runs(strategy, repetitions(12)),
     );
     expect(verdicts).toContain('passed');
     expect(verdicts).not.toContain('failed');
@@ -126,7 +127,10 @@ describe('a saga that its client runs', () => {
   });
 
   test('is completed if a server runs it', async () => {
-    const outcomes = await subject(own.sagaInClient, `${lines}\noptions: { bug: false }`).runs('clients', 12);
+    const outcomes = await subject(own.sagaInClient, `${lines}\noptions: { bug: false }`).runs(
+      'clients',
+      repetitions(12),
+    );
     expect(verdictsOf(outcomes)).toEqual(new Set(['passed']));
   });
 });
