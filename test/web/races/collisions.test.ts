@@ -210,7 +210,7 @@ describePairs({
     service: (bug) => () => {
       function* stamp(old: number): Steps {
         yield* sleep(800);
-        yield* update('db/stamps', (now) => (bug ? old : now) + 1);
+        yield* bug ? write('db/stamps', old + 1) : increment('db/stamps');
       }
       function* earn(): Steps<Reply> {
         yield* spawn(stamp(yield* read('db/stamps')));
