@@ -37,7 +37,8 @@ function noveltiesIn(call: Call, successes: readonly Call[]): [field: string, va
   });
 }
 
-const changedKindsOf = (call: Call): string[] => distinctBy(changedBy(comparedAccessesOf(call)).map(kindOfData));
+const changedKindsOf = (call: Call): string[] =>
+  distinctBy(changedBy(comparedAccessesOf(call)).map(kindOfData));
 
 /** @param usual the successful calls of the same request one at a time */
 function mayBeRefusal(call: Call, usual: readonly Call[]): boolean {
