@@ -222,6 +222,29 @@ describePairs({
     kind: 'collision',
     finding: /db\/stamps had value: 1; one at a time, it has value: 2/,
   },
+  'a stale fill of a cache, behind settings that are loaded once': {
+    service: (bug) => () => {
+      const settings = shared(() => read('db/settings'));
+      let [cached, generation] = [undefined as number | undefined, 0];
+      const locked = mutex();
+      function* load(): Steps<Reply> {
+        yield* settings();
+        const [began, edition] = [generation, cached ?? (yield* read('db/banner'))];
+        if (bug || began === generation) cached = edition;
+        return [200, { edition }];
+      }
+      function* publish(): Steps<Reply> {
+        yield* settings();
+        yield* increment('db/banner');
+        [cached, generation] = [undefined, generation + 1];
+        return 200;
+      }
+      return { handlers: { show: () => locked(load()), publish } };
+    },
+    setting: { hasServers: true, requests: { publish: 'POST /', show: 'GET /' } },
+    kind: 'collision',
+    finding: /returned edition: 0; one at a time, it returns edition: 1/,
+  },
   'a defect behind the last listed value of a variable': {
     service: (bug) => () => ({
       handlers: {

@@ -132,6 +132,13 @@ function limited(count: number, lifetimeMs: number): Observed {
   return seen([counting(), counting()], [key], { probes: [counting()] });
 }
 
+/** One at a time, the count of a rate limit ends as it has begun. */
+function unchangedCount(title: string, old: number, verdict: string): JudgedCase {
+  const usual = limited(2, 10_000);
+  const changes = [{ ...usual.changes[0]!, before: { value: `${old}`, expires: true } }];
+  return [title, { ...usual, changes }, (count) => (count > 0 ? { ...usual, changes: [] } : usual), verdict];
+}
+
 const hanging = (count: number): Observed => ({
   ...counter(count, 0),
   probes: [{ ...read(0), operation: { ...read(0).operation, type: 'info', answer: undefined } }],
@@ -815,8 +822,10 @@ const examples: Partial<Record<ExcuseName, Examples>> = {
         () => limited(1, 10_000),
         'passed',
       ],
+      unchangedCount('a new window that reaches the count of the old one', 3, 'passed'),
     ],
     reports: [
+      unchangedCount('an unchanged count that no new window could reach', 9, 'data'),
       ['a lower count in a key of the same age', limited(1, 10_000), () => limited(3, 9900), 'data'],
       [
         'a lower count that a request looks at',

@@ -103,13 +103,15 @@ const windowMsMin = 1000;
  */
 export function hasBegunNewWindow(difference: DataDifference, evidence: ComparisonEvidence): boolean {
   const countIn = ({ after }: Change) => Number(Object(after).value);
-  const [lower, higher] = changesOf(difference).sort((left, right) => countIn(left) - countIn(right));
-  if (lower?.lifetimeMs === undefined || higher?.lifetimeMs === undefined) return false;
-  return (
-    countIn(lower) <= writesTo(lower.place, evidence.seen) &&
-    lower.lifetimeMs >= higher.lifetimeMs + windowMsMin &&
-    isOnlyWritten(difference, evidence)
-  );
+  const changes = changesOf(difference).sort((left, right) => countIn(left) - countIn(right));
+  if (changes.some(({ after, lifetimeMs }) => after === undefined || lifetimeMs === undefined)) return false;
+  const [lower, higher] = changes as [Change, Change?];
+  const writes = writesTo(lower.place, evidence.seen);
+  // A run shows no change if its new window happens to reach the count that the old one had.
+  const isNew = higher
+    ? countIn(lower) <= writes && lower.lifetimeMs! >= higher.lifetimeMs! + windowMsMin
+    : Number(Object(lower.before).value) <= writes;
+  return isNew && isOnlyWritten(difference, evidence);
 }
 
 /** Whether a field of a change also varies between serial runs. */

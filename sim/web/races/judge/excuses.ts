@@ -279,7 +279,10 @@ export const excuseTable: readonly (Excuse | Exclusion)[] = [
     name: 'window',
     basis: 'control run',
     needsSurvey: true,
-    covers: ofRoutine(hasBegunNewWindow),
+    covers: (difference, evidence) =>
+      difference.part === 'data' &&
+      hasBegunNewWindow(difference, evidence) &&
+      isRoutine(difference, evidence),
   },
   // The control is the serial order itself, in which a worker makes the same note after each job.
   {
