@@ -1115,6 +1115,22 @@ describe('a counter of conflicts', () => {
     });
   });
 
+  test('may count a refusal under another status than it gets one at a time', async () => {
+    const refusedWith = (status: number, ...attempt: Call['footprint']) =>
+      seen(
+        [winner, call(status, 0, { footprint: [...attempt, access('w db/stats', 3_000)] })],
+        [...counted(1), row('stats', undefined, { id: 1, status })],
+      );
+    const collision = refusedWith(409, lostWrite);
+    const { cause, message } = violationOf(
+      collision,
+      await judged(collision, () => refusedWith(403)),
+      new Map(),
+    );
+    expect(cause!.kind).toBeUndefined();
+    expect(message).toContain("ignore: ['db/stats']");
+  });
+
   test('may be a column of the contested row', async () => {
     const usage = (n: number, retries: number) => [row('usage', { n: 0, retries: 0 }, { n, retries })];
     const collision = seen([winner, loser], usage(2, 1));

@@ -5,9 +5,10 @@
 
 import { distinctBy } from '../../../check/collections.ts';
 import type { Access } from '../../../engine/world/programs/accesses.ts';
+import type { Change } from '../../../engine/world/programs/changes.ts';
 import { changedBy, intersect, readBy, writtenBy } from '../../../engine/world/programs/footprints.ts';
 import type { Call, Observed } from '../observation.ts';
-import { callsOf, hasFault, hasSucceeded } from '../observation.ts';
+import { callsOf, hasFault, hasSucceeded, writesTo } from '../observation.ts';
 import type { DataDifference } from './difference.ts';
 import { callsAt, changeOf, differingValues } from './difference.ts';
 import type { Deviation, Fit } from './judge.ts';
@@ -69,7 +70,18 @@ export function conflictCountersIn(
       wrong.part === 'data' && contested.includes(changeOf(wrong).place) && isInSpareColumn(wrong),
   );
   const counted = [...counters, ...inRow.map((wrong) => changeOf(wrong).place)];
+  // A request that is refused in any case has made its usual writes, but may be counted under another reason.
+  const [sample] = serial.samples as [Observed];
+  const isRefusedAnyway = (loser: Call) =>
+    [loser, sample.calls[seen.calls.indexOf(loser)]].every((call) => call && !hasSucceeded(call));
+  const isCountedElsewhere = ({ place, store }: Change) =>
+    store !== 'call' &&
+    counters.includes(place) &&
+    losers.every(isRefusedAnyway) &&
+    writesTo(place, seen) === writesTo(place, sample);
   const entries = deviations.map((wrong): string[] => {
+    if (wrong.part === 'data' && isCountedElsewhere(changeOf(wrong)))
+      return ignoreEntriesFor(changeOf(wrong), []);
     if (wrong.part === 'data')
       return counters.includes(changeOf(wrong).place) || inRow.includes(wrong)
         ? grownIn(wrong, conflicts)
