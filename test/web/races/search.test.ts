@@ -3,6 +3,7 @@
 import { describe, expect, test } from 'vitest';
 import { reasonText } from '../../../reports/words/reasons.ts';
 import { sequenceOf } from '../../../sim/web/races/experiment.ts';
+import { Comparison } from '../../../sim/web/races/judge/comparison.ts';
 import { ControlRuns } from '../../../sim/web/races/judge/control-runs.ts';
 import { collisionItem } from '../../../sim/web/races/kinds/collision.ts';
 import { type SearchContext, subjectLike } from '../../../sim/web/races/kinds/kind.ts';
@@ -14,6 +15,7 @@ import { untestedIn } from '../../../sim/web/races/unproven.ts';
 import type { Reply, Service, Steps } from './memory/steps.ts';
 import { claim, crash, increment, read, sleep, write } from './memory/steps.ts';
 import { type Setting, sweepOf, systemOf } from './memory/sweep.ts';
+import { call, footprintOf, seen } from './observations.ts';
 
 const setting = { hasServers: true, requests: { add: 'POST /' } };
 const round = ['c1', 'c2'].map((client) => ({ client, f: 'add', value: { label: `${client}.1` } }));
@@ -193,4 +195,16 @@ test('a rate limit that ends while a serial run waits for background work is no 
   const waiting = collisionItem(subjectLike(sequenceOf([round], 5_000_000)));
   await context.lab.during(() => waiting.search(context));
   expect(context.lab.retentionUsOf(round)).toBe(0);
+});
+
+test.each([
+  ['fewer requests are turned away, since it is slower', [429, 200], ['w cache/rate'], true],
+  ['more requests are turned away', [200, 429], ['w cache/rate'], false],
+  ['a limit in memory has opened again', [429, 200], [], false],
+])('whether an undo still works if, in a repetition, %s', async (_, statuses, accesses, works) => {
+  const { system, others, controls } = contextFor(serviceOf(counting));
+  const sample = async ({ repetition }: { repetition: number }) =>
+    seen([call(200), call(statuses[repetition]!, undefined, { footprint: footprintOf(...accesses) })]);
+  const comparison = new Comparison(system, sequenceOf([round]), { sample, others, controls });
+  expect(await comparison.repeat([0, 1])).toBe(works);
 });

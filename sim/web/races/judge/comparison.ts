@@ -4,7 +4,7 @@ import { intersect, readBy } from '../../../engine/world/programs/footprints.ts'
 import type { Experiment } from '../experiment.ts';
 import { type InTurn, quietUs } from '../lab/bench.ts';
 import type { Call, Observed } from '../observation.ts';
-import { callsOf, hasFault, outlineOf } from '../observation.ts';
+import { callsOf, hasFault, isTurnedAway, outlineOf } from '../observation.ts';
 import { finishesLater, type TestedSystem } from '../system.ts';
 import type { ControlRuns } from './control-runs.ts';
 import type { OtherRequests } from './difference.ts';
@@ -38,7 +38,7 @@ interface Sampled {
 }
 
 export class Comparison {
-  /** False once a repetition of an order has taken another course. */
+  /** False once a repetition of an order has taken another course that its slowness does not explain. */
   isRepeatable = true;
   protected readonly system: TestedSystem;
   readonly #experiment: Experiment;
@@ -219,12 +219,15 @@ export class Comparison {
     const { order, samples } = sampled.runs;
     const repetition = 1 + (sampled.repetitions++ % repetitionsMax);
     const inTurn = { order, awaitsBackground: sampled.awaitsBackground, repetition, changesReplica: true };
-    const repeated = await repeatRun(
-      samples[0]!,
-      (flipsCoins) => this.#means.sample({ ...inTurn, flipsCoins }),
-      this.#mayFlipCoins,
-    );
-    this.isRepeatable &&= repeated !== undefined;
+    let last!: Observed;
+    const play = async (flipsCoins: boolean) => {
+      last = await this.#means.sample({ ...inTurn, flipsCoins });
+      return last;
+    };
+    const repeated = await repeatRun(samples[0]!, play, this.#mayFlipCoins);
+    // A repetition is slower, and may outlast the window of a rate limit. After a failed undo, that limit would turn away more, not fewer.
+    this.isRepeatable &&=
+      repeated !== undefined || turnedAwayByStoreIn(last) < turnedAwayByStoreIn(samples[0]!);
     if (repeated === undefined) return;
     this.#mayFlipCoins = repeated.hasFlippedCoins;
     this.#byChance.push(...repeated.byChance);
@@ -243,6 +246,10 @@ function writesBackLater({ footprint, operation: { returnUs } }: Call): boolean 
       typeof returnUs === 'number' && committedUs > returnUs + quietUs && intersect(writes, queried),
   );
 }
+
+/** How many requests were turned away by a limiter that keeps its count in a store. */
+const turnedAwayByStoreIn = (seen: Observed): number =>
+  [...callsOf(seen), ...seen.probes].filter((call) => isTurnedAway(call) && call.footprint.length > 0).length;
 
 /** Whether no amount of noise could explain a difference: a request has succeeded in one run and not in the other. */
 export const isRefuted = ({ deviations }: Fit): boolean =>
