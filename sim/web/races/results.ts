@@ -176,11 +176,12 @@ export type ExcuseName =
   | 'healed'
   | 'library'
   | 'attempts'
+  | 'expiring'
   | 'copies'
   | 'histories';
 
 /**
- * What end states never show (`recovery/lens.ts`): `expiring` keys, and the `texts` of files. The others are runs that are lacking:
+ * End states never show the `texts` of files (`recovery/lens.ts`). The other gaps are runs that are lacking:
  * - `unbroken`: the work does not succeed or does not end even without a fault, so no step was broken.
  * - `unpaired`: a second piece of the same work is refused.
  * - `loop-steps`: the work repeats a step more often than it was broken.
@@ -189,7 +190,7 @@ export type ExcuseName =
  * - `other-state`: a regression test has reached an end state that only a sweep can have judged.
  */
 export type RecoveryGap =
-  | ('expiring' | 'texts')
+  | 'texts'
   | ('unbroken' | 'unpaired' | 'loop-steps' | 'second-faults' | 'missed' | 'other-state');
 
 /** Something that a pass says nothing about. */

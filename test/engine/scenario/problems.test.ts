@@ -61,6 +61,7 @@ describe('a text', () => {
 describe('--set', () => {
   it.each([
     ['network.loss=200%', 'network.loss out-of-range 0..1'],
+    ['workload.ops=100', 'workload.ops unknown-key ops→rate'],
     ['network.los=2%', 'network.los unknown-key los→loss'],
     ['network', 'network syntax'],
     ['network..loss=1', 'network..loss syntax'],

@@ -15,7 +15,7 @@ import { type MoveSequence, Moves, valuesOf, withValues } from '../../../sim/web
 import { roundsOf, scriptOf } from '../../../sim/web/races/script.ts';
 import { meetingsOf, walksOf } from '../../../sim/web/races/survey/pairs.ts';
 import type { Profiler } from '../../../sim/web/races/survey/profiles.ts';
-import { call, footprintOf } from './observations.ts';
+import { access, call, footprintOf } from './observations.ts';
 
 const workload = { clients: 3, keys: 2 } as Scenario['workload'];
 const supportOf = (settings: Parameters<typeof planRequests>[0]) =>
@@ -122,6 +122,16 @@ describe('schedules', () => {
       usesMemory: false,
     });
     expect(groups.map(({ length }) => length).filter(Boolean)).toEqual([1, 1]);
+  });
+
+  test('after a transaction are tried even if a rival has waited for an earlier query', () => {
+    const footprint = [
+      access('r db/session', 1, { syntax: { command: 'begin' } }),
+      access('c', 2, { syntax: { command: 'end' } }),
+      ...footprintOf('r db/settings', 'r db/price'),
+    ];
+    const groups = overtakings(round, call(200, 0, { footprint }), [], { usesMemory: true });
+    expect(groups.map(({ length }) => length).filter(Boolean)).toEqual([1, 1, 1, 1]);
   });
 
   test('of a long request begin with the last read before a write, and leave nothing out', () => {

@@ -3,7 +3,7 @@
 import { describe, expect, test } from 'vitest';
 import { coveredLines } from '../../../reports/words/covered.ts';
 import { replayExperiments } from '../../../sim/web/races/replay.ts';
-import { describePairs } from './memory/pairs.ts';
+import { describePairs, type Pair } from './memory/pairs.ts';
 import type { Process, Reply, Service, Steps } from './memory/steps.ts';
 import {
   claim,
@@ -121,6 +121,24 @@ const shipping =
     };
   };
 
+const stampingLater = (answer: (stamps: number) => Reply, finding: RegExp): Pair => ({
+  service: (bug) => () => {
+    function* stamp(old: number): Steps {
+      yield* sleep(800);
+      yield* bug ? write('db/stamps', old + 1) : increment('db/stamps');
+    }
+    function* earn(): Steps<Reply> {
+      const stamps = yield* read('db/stamps');
+      yield* spawn(stamp(stamps));
+      return answer(stamps);
+    }
+    return { handlers: { earn } };
+  },
+  setting: { hasServers: true, requests: { earn: 'POST /earn' } },
+  kind: 'collision',
+  finding,
+});
+
 describePairs({
   'a link that a GET uses up': {
     ...design,
@@ -206,22 +224,14 @@ describePairs({
     kind: 'collision',
     finding: /db\/order had value: \d; one at a time, it has value: 3/,
   },
-  'a write after the response, which the scenario does not declare': {
-    service: (bug) => () => {
-      function* stamp(old: number): Steps {
-        yield* sleep(800);
-        yield* bug ? write('db/stamps', old + 1) : increment('db/stamps');
-      }
-      function* earn(): Steps<Reply> {
-        yield* spawn(stamp(yield* read('db/stamps')));
-        return 202;
-      }
-      return { handlers: { earn } };
-    },
-    setting: { hasServers: true, requests: { earn: 'POST /earn' } },
-    kind: 'collision',
-    finding: /db\/stamps had value: 1; one at a time, it has value: 2/,
-  },
+  'a write after the response, which the scenario does not declare': stampingLater(
+    () => 202,
+    /db\/stamps had value: 1; one at a time, it has value: 2/,
+  ),
+  'a write after a response that shows what was read': stampingLater(
+    (stamps) => [202, { stamps }],
+    /both got stamps: 0; one at a time, the second gets stamps: 1/,
+  ),
   'a stale fill of a cache, behind settings that are loaded once': {
     service: (bug) => () => {
       const settings = shared(() => read('db/settings'));

@@ -117,7 +117,7 @@ const cappedList = (title: string, kept: string, usual: string, verdict: string)
   recent(...kept.split(' ')),
   () => recent(...usual.split(' ')),
   verdict,
-  { control: ({ probes }) => (probes.length > 0 ? recent('read') : recent('b', 'a')) },
+  { control: ({ probes }) => (probes.length > 0 ? recent('read', 'old') : recent('a', 'old')) },
 ];
 
 /** Each request and each probe raises the count of a rate limit. */
@@ -313,7 +313,7 @@ const tracing = (rewrites: boolean) =>
     { hasServers: true, requests: { show: 'GET /', add: 'POST /' } },
   );
 
-/** A request that has taken more than 200 ms adds a row to `db/events`. */
+/** A request that has taken more than 200 ms adds a row to `db/events`, unless it is the health check. */
 const loggingSlowRequests = (write: () => steps.Steps<number>) =>
   searchOf(
     ({ nowMs }) => {
@@ -322,11 +322,16 @@ const loggingSlowRequests = (write: () => steps.Steps<number>) =>
         if (nowMs() - startMs > 200) yield* steps.insert('db/events', 'a request');
         return [200, { n }];
       }
-      return {
-        handlers: { show: () => timed(steps.read('db/usage')), add: () => timed(write()) },
-      };
+      function* health(): steps.Steps<steps.Reply> {
+        return [200, { ok: yield* steps.read('db/settings') }];
+      }
+      function* usage(): steps.Steps<number> {
+        yield* steps.read('db/settings');
+        return yield* steps.read('db/usage');
+      }
+      return { handlers: { health, show: () => timed(usage()), add: () => timed(write()) } };
     },
-    { hasServers: true, requests: { show: 'GET /', add: 'POST /' } },
+    { hasServers: true, requests: { health: 'GET /health', show: 'GET /', add: 'POST /' } },
   );
 
 function* grantBonus(): steps.Steps<number> {
@@ -810,6 +815,7 @@ const examples: Partial<Record<ExcuseName, Examples>> = {
     reports: [
       cappedList('an entry that no request adds one at a time', 'read c', 'read b', 'data'),
       cappedList('an entry that is there twice', 'a a', 'read b', 'data'),
+      cappedList('an old entry that was added again', 'old old', 'read b', 'data'),
       cappedList('a wrong entry in a list that has dropped none', 'read a a', 'read b a', 'data'),
       cappedList('a capped list that is too short', 'read', 'read b', 'data'),
     ],
@@ -826,6 +832,7 @@ const examples: Partial<Record<ExcuseName, Examples>> = {
     ],
     reports: [
       unchangedCount('an unchanged count that no new window could reach', 9, 'data'),
+      unchangedCount('a balance of zero that a collision has changed', 0, 'data'),
       ['a lower count in a key of the same age', limited(1, 10_000), () => limited(3, 9900), 'data'],
       [
         'a lower count that a request looks at',
@@ -1113,6 +1120,17 @@ describe('a counter of conflicts', () => {
       kind: 'race condition',
       severity: 'data',
     });
+  });
+
+  test('is no mere count if a refusal has refunded another amount than it does one at a time', async () => {
+    const refunding = (cents: number, ...attempt: Call['footprint']) =>
+      seen(
+        [winner, call(409, 0, { footprint: [...attempt, access('w db/wallet', 3_000)] })],
+        [...counted(1), row('wallet', { id: 1, cents: 0 }, { id: 1, cents })],
+      );
+    const collision = refunding(900, lostWrite);
+    const { message } = violationOf(collision, await judged(collision, () => refunding(500)), new Map());
+    expect(message).not.toContain("ignore: ['db/wallet']");
   });
 
   test('may count a refusal under another status than it gets one at a time', async () => {

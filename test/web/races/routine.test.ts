@@ -2,7 +2,8 @@
 import { expect, test } from 'vitest';
 import type { Change } from '../../../sim/engine/world/programs/changes.ts';
 import { Routine } from '../../../sim/web/races/survey/routine.ts';
-import { call, footprintOf, row, seen } from './observations.ts';
+import { sampledBetween } from '../../../sim/web/races/survey/sampled-logs.ts';
+import { access, call, footprintOf, row, seen } from './observations.ts';
 
 const key = (name: string, before: unknown, after: unknown): Change => ({
   store: 'redis',
@@ -83,4 +84,13 @@ test('a read whose upsert has added a row also shows what it would set in an exi
   expect([{ seen: 1 }, { coins: 1 }].map((set) => Routine.forLeftovers([first]).includes(user(set)))).toEqual(
     [true, false],
   );
+});
+
+test('a table gets its rows by chance only if no request adds to it in both of two runs', () => {
+  const adding = call(200, 0, { footprint: [access('w db/events', 0, { syntax: { command: 'insert' } })] });
+  const idle = call(200);
+  expect([idle, adding].map((other) => sampledBetween(seen([other, idle]), seen([other, adding])))).toEqual([
+    ['db/events'],
+    [],
+  ]);
 });

@@ -238,8 +238,7 @@ export class TrialSession {
       { plan, senders: { setup: client, login: client }, tokens, known: values },
       async (request, jar) => {
         const send = (timeoutMs?: number) => probe.send(request, jar, timeoutMs);
-        const patience = { ...patienceFor.lateLogin, outlastsRateLimits: true };
-        return (await sendPatiently(patience, { send, sleep: probe.sleep })).response;
+        return (await sendPatiently(patienceFor.trialLogin, { send, sleep: probe.sleep })).response;
       },
     );
     for (const user of users) this.#signedInMs.set(user, startMs);

@@ -12,13 +12,17 @@ export interface Patience {
   readonly outlastsRateLimits: boolean;
 }
 
+const lateLogin = { timeoutMs: 5_000, attempts: 1, outlastsRateLimits: false };
+
 export const patienceFor = {
   /** `setup` and `login`. A service that has just started may still wait for its database. */
   setUp: { timeoutMs: 60_000, attempts: 20, outlastsRateLimits: true },
   /** A login while a run is under way, which faults may strike. */
-  lateLogin: { timeoutMs: 5_000, attempts: 1, outlastsRateLimits: false },
+  lateLogin,
   /** A request that `skerry init` tries. Its many attempts may use up a limit that a run never reaches. */
   trial: { attempts: 1, outlastsRateLimits: true },
+  /** A late login between such trials. */
+  trialLogin: { ...lateLogin, outlastsRateLimits: true },
 } satisfies Record<string, Patience>;
 
 const warmUpPauseMs = 250;

@@ -107,10 +107,12 @@ export function hasBegunNewWindow(difference: DataDifference, evidence: Comparis
   if (changes.some(({ after, lifetimeMs }) => after === undefined || lifetimeMs === undefined)) return false;
   const [lower, higher] = changes as [Change, Change?];
   const writes = writesTo(lower.place, evidence.seen);
+  const old = Number(Object(lower.before).value);
+  const fitsNewWindow = (count: number) => count >= 1 && count <= writes;
   // A run shows no change if its new window happens to reach the count that the old one had.
   const isNew = higher
     ? countIn(lower) <= writes && lower.lifetimeMs! >= higher.lifetimeMs! + windowMsMin
-    : Number(Object(lower.before).value) <= writes;
+    : fitsNewWindow(old) && (fitsNewWindow(countIn(lower)) || countIn(lower) === old + writes);
   return isNew && isOnlyWritten(difference, evidence);
 }
 

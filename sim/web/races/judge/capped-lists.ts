@@ -34,8 +34,8 @@ export function isCappedList(difference: DataDifference, evidence: ComparisonEvi
 }
 
 /**
- * Each unexpected entry must also occur one at a time. To see entries before they are dropped, this plays the probes alone, and ever
- * shorter beginnings of the serial order, which differ by as many requests as the list has entries.
+ * Each entry must also be in the list one at a time, and as often. To see entries before they are dropped, this plays the probes alone,
+ * and ever shorter beginnings of the serial order.
  */
 export const addedAndDropped: Control = {
   subjectOf: (difference, { experiment, serial }) =>
@@ -47,15 +47,17 @@ export const addedAndDropped: Control = {
       const { changes } = await lab.observe({ ...experiment, probes }, { order });
       return entriesIn(changes.find(({ place }) => place === change.place)?.after);
     };
-    const added = await listAfter([], experiment.probes);
-    for (let count = serial.order.length; count > 0; count -= kept.length)
-      added.push(...(await listAfter(serial.order.slice(0, count), [])));
     const copiesOf = (entry: unknown, list: readonly unknown[]) =>
       list.filter((other) =>
         mismatches(entry, other, ['value', '*']).every(({ field }) => varies(change, field, serial)),
       ).length;
-    return kept.every(
-      (entry) => copiesOf(entry, kept) <= Math.max(copiesOf(entry, usual), copiesOf(entry, added)),
-    );
+    const isSurplusTo = (list: readonly unknown[]) => (entry: unknown) =>
+      copiesOf(entry, kept) > copiesOf(entry, list);
+    let unexplained = kept
+      .filter(isSurplusTo(usual))
+      .filter(isSurplusTo(await listAfter([], experiment.probes)));
+    for (let count = serial.order.length; count > 0 && unexplained.length > 0; count--)
+      unexplained = unexplained.filter(isSurplusTo(await listAfter(serial.order.slice(0, count), [])));
+    return unexplained.length === 0;
   },
 };

@@ -1,9 +1,8 @@
 /** Judges the schedules of one round, and performs only as many serial runs as that takes. */
 
-import { intersect, readBy } from '../../../engine/world/programs/footprints.ts';
 import type { Experiment } from '../experiment.ts';
-import { type InTurn, quietUs } from '../lab/bench.ts';
-import type { Call, Observed } from '../observation.ts';
+import type { InTurn } from '../lab/bench.ts';
+import type { Observed } from '../observation.ts';
 import { callsOf, hasFault, isTurnedAway, outlineOf } from '../observation.ts';
 import { finishesLater, type TestedSystem } from '../system.ts';
 import type { ControlRuns } from './control-runs.ts';
@@ -11,6 +10,7 @@ import type { OtherRequests } from './difference.ts';
 import type { Excuse } from './excuses.ts';
 import { allExcuses } from './excuses.ts';
 import { closestOf, type Fit, fitOf } from './judge.ts';
+import { racesAfterResponses, writtenBackLaterBy } from './late-writes.ts';
 import { mismatches } from './noise.ts';
 import type { Order, SerialRuns } from './serial-runs.ts';
 import { ordersOf, repeatRun, serialRunsOf } from './serial-runs.ts';
@@ -69,6 +69,15 @@ export class Comparison {
     return this.isRepeatable;
   }
 
+  /** Plays an order that `serial` has played, in exactly the same way, and returns whether it takes the same course. */
+  async recurs(order: Order): Promise<boolean> {
+    const { awaitsBackground, runs } = [...this.#sampled.values()].find(
+      (sampled) => `${sampled.runs.order}` === `${order}`,
+    )!;
+    const again = await this.#means.sample({ order, awaitsBackground, repetition: 0 });
+    return outlineOf(again) === outlineOf(runs.samples[0]!);
+  }
+
   /**
    * How well the closest serial order explains an observation.
    * @param played the experiment with the schedule that has led to it
@@ -101,7 +110,7 @@ export class Comparison {
 
   protected async closestFit(seen: Observed): Promise<Fit> {
     if (this.#experiment.settleUs > 0 && seen.calls.length > 1)
-      this.awaitsBackground ||= callsOf(seen).some(writesBackLater);
+      this.awaitsBackground ||= callsOf(seen).some((call) => writtenBackLaterBy(call).length > 0);
     const orders = ordersOf(seen);
     const candidates: Sampled[] = [];
     const fitTo = ({ runs }: Pick<Sampled, 'runs'>) => this.fitTo(seen, runs);
@@ -126,11 +135,7 @@ export class Comparison {
       : []) {
       const hurried = await this.runsOf(awaiting.runs.order, false);
       if (awaiting.repetitions === 0) await this.#addRun(awaiting);
-      const { template, samples } = awaiting.runs;
-      const isAlike =
-        outlineOf(samples[0]!) === outlineOf(hurried.runs.samples[0]!) &&
-        mismatches(template.answers, hurried.runs.results[0]!.answers).length === 0;
-      if (!isAlike) candidates.push(hurried);
+      if (noticesPendingWork(hurried.runs, awaiting.runs)) candidates.push(hurried);
     }
     for (const candidate of candidates)
       if (await explains(candidate, repetitionsMax)) return fitTo(candidate);
@@ -238,13 +243,18 @@ export class Comparison {
   }
 }
 
-/** Whether a request changes data that it has queried, well after its response. Unless they wait for that, serial runs have the same race. */
-function writesBackLater({ footprint, operation: { returnUs } }: Call): boolean {
-  const queried = readBy(footprint.filter(({ writes }) => writes.length === 0));
-  return footprint.some(
-    ({ writes, committedUs = 0 }) =>
-      typeof returnUs === 'number' && committedUs > returnUs + quietUs && intersect(writes, queried),
-  );
+/**
+ * Whether requests that do not wait for each other's background work answer differently than those that do. That does not count
+ * if they have overlooked each other, and have therefore had other effects.
+ */
+function noticesPendingWork(
+  { samples: [hurried], results: [result] }: SerialRuns,
+  { samples, template }: SerialRuns,
+): boolean {
+  const isOtherCourse = outlineOf(samples[0]!) !== outlineOf(hurried!);
+  const differs = (part: 'answers' | 'data') =>
+    isOtherCourse || mismatches(template[part], result![part]).length > 0;
+  return differs('answers') && !(racesAfterResponses(hurried!) && differs('data'));
 }
 
 /** How many requests were turned away by a limiter that keeps its count in a store. */

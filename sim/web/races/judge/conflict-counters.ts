@@ -37,6 +37,11 @@ function grownIn(difference: DataDifference, conflicts: number): string[] {
     : [];
 }
 
+/** Whether a row or key is new, or none of its numbers differs by more than one for each of some requests. */
+const differsByCount = (difference: DataDifference, requests: number): boolean =>
+  changeOf(difference).before === undefined ||
+  !differingValues(difference).some((each) => Math.abs(growthOf(each)) > requests);
+
 const isInSpareColumn = ({ observed, serial, mismatches }: DataDifference): boolean =>
   observed?.before !== undefined &&
   serial !== undefined &&
@@ -80,7 +85,7 @@ export function conflictCountersIn(
     losers.every(isRefusedAnyway) &&
     writesTo(place, seen) === writesTo(place, sample);
   const entries = deviations.map((wrong): string[] => {
-    if (wrong.part === 'data' && isCountedElsewhere(changeOf(wrong)))
+    if (wrong.part === 'data' && isCountedElsewhere(changeOf(wrong)) && differsByCount(wrong, losers.length))
       return ignoreEntriesFor(changeOf(wrong), []);
     if (wrong.part === 'data')
       return counters.includes(changeOf(wrong).place) || inRow.includes(wrong)

@@ -313,7 +313,7 @@ export const excuseTable: readonly (Excuse | Exclusion)[] = [
     control: goneAfterWaiting,
   },
 
-  // The last four rows only apply to end states. The control of the first two is the idle system, which shows who polls a place.
+  // The last five rows only apply to end states. The control of the first two is the idle system, which shows who polls a place.
   {
     name: 'library',
     basis: 'control run',
@@ -321,6 +321,12 @@ export const excuseTable: readonly (Excuse | Exclusion)[] = [
   },
   {
     name: 'attempts',
+    basis: 'control run',
+    appliedIn: 'recovery/lens.ts',
+  },
+  // The control is a wait until the key is gone, or the system is at rest without having renewed it (`recovery/study.ts`).
+  {
+    name: 'expiring',
     basis: 'control run',
     appliedIn: 'recovery/lens.ts',
   },

@@ -4,6 +4,7 @@ import { distinctBy } from '../../../check/collections.ts';
 import { changedBy } from '../../../engine/world/programs/footprints.ts';
 import type { Experiment, Round } from '../experiment.ts';
 import { isFaulty, kindOfSchedule } from '../experiment.ts';
+import type { Comparison } from '../judge/comparison.ts';
 import { SharedReferences } from '../judge/references.ts';
 import type { Order } from '../judge/serial-runs.ts';
 import { unlessAbandoned } from '../lab/lab.ts';
@@ -11,7 +12,7 @@ import { withValues } from '../moves.ts';
 import type { Observed } from '../observation.ts';
 import { behaviourOf, callsOf, hasSucceeded, isTurnedAway, outlineOf } from '../observation.ts';
 import type { CoverageShare, Omission } from '../results.ts';
-import { finishesLater, isRetriedIn } from '../system.ts';
+import { isRetriedIn } from '../system.ts';
 import type {
   AgendaItem,
   ExperimentJudgement,
@@ -56,6 +57,8 @@ export abstract class ScheduleSearch<S extends ScheduledSubject = ScheduledSubje
   /** For each move that may get a head start: the order that begins with it, and what that order does. */
   protected readonly serial = new Map<Order, Observed>();
   readonly #references: SharedReferences;
+  /** The comparison that has played the serial orders before any schedule. */
+  readonly #usual: Comparison;
   /** Whether each experiment begins with a fresh start, so that there is nothing to check. */
   readonly #startsFresh: boolean;
 
@@ -64,6 +67,7 @@ export abstract class ScheduleSearch<S extends ScheduledSubject = ScheduledSubje
     this.item = item;
     this.tried = tried;
     this.#references = new SharedReferences(context);
+    this.#usual = this.#references.comparisonFor(item.subject);
     this.context = { ...context, references: this.#references };
     this.#startsFresh = lab.alwaysStartsFresh(item.subject.round);
     this.usesMemory = lab.retentionUsOf(item.subject.round) > 0;
@@ -126,13 +130,12 @@ export abstract class ScheduleSearch<S extends ScheduledSubject = ScheduledSubje
   /** Resolves with false as soon as a state turns out not to be restored. */
   async run(): Promise<boolean> {
     const { subject, known, isVariant } = this.item;
-    const usual = this.#references.comparisonFor(subject);
     const leads = this.leads();
     const orders = leads.map((lead) => [
       lead,
       ...[...subject.round.keys()].filter((other) => other !== lead),
     ]);
-    for (const order of orders) this.serial.set(order, await usual.serial(order));
+    for (const order of orders) this.serial.set(order, await this.#usual.serial(order));
 
     // Check that each request still works. One that a bad undo has broken fails alike in all orders, and so raises no suspect.
     const callsAt = (index: number) => [...this.serial.values()].map(({ calls }) => calls[index]!);
@@ -146,7 +149,7 @@ export abstract class ScheduleSearch<S extends ScheduledSubject = ScheduledSubje
     const isPointless = (index: number) =>
       callsAt(index).every((call) => call.isUnsent || (isVariant && !hasSucceeded(call)));
     if (!idle.some(isPointless)) {
-      if (!this.#startsFresh && !(await usual.repeat(orders[0]!))) return false;
+      if (!this.#startsFresh && !(await this.#usual.repeat(orders[0]!))) return false;
       for (const order of orders) {
         const round = order.map((index) => subject.round[index]!);
         for (const group of this.schedules(order, round))
@@ -243,14 +246,7 @@ export abstract class ScheduleSearch<S extends ScheduledSubject = ScheduledSubje
     const outline = outlineOf({ ...seen, calls: order.map((_, index) => seen.calls[order.indexOf(index)]) });
     const isUsual = [...this.serial.values()].some((each) => outlineOf(each) === outline);
     const isInDoubt = experiment.round.some(isFaulty) || (!isUsual && !callsOf(seen).every(hasSucceeded));
-    const awaitsBackground = subject.round.some((each) => finishesLater(this.context.system, each));
-    if (
-      isInDoubt &&
-      !this.#startsFresh &&
-      outlineOf(await lab.observe(subject, { order, awaitsBackground })) !==
-        outlineOf(this.serial.get(order)!)
-    )
-      return 'not restored';
+    if (isInDoubt && !this.#startsFresh && !(await this.#usual.recurs(order))) return 'not restored';
     const refused =
       retried && isTurnedAway(retried.call) && (await endlessRefusalAfter(experiment, move, this.context));
     if (refused === 'closed before' && !this.#startsFresh) return 'not restored';

@@ -97,8 +97,9 @@ export function overtakings(
     if (points.includes(access)) groups.at(-1)!.push([heldAfter(first!, access, footprint), ...others]);
     // A held result of Redis delays all who share its connection, so a rival that waits for it says nothing about later points.
     if (access.store === 'redis') groups.push([]);
-    // Nor does a rival that waits before any lock is taken. It may only share the promise of this result, as for settings that are loaded once.
+    // Nor does a rival that waits while no lock is held. It may only share the promise of this result, as for settings that are loaded once.
     mayHoldLock ||= access.syntax?.command === 'begin' || access.syntax?.takesLock === true;
+    if (access.syntax?.command === 'end') mayHoldLock = false;
     if (usesMemory && !mayHoldLock) groups.push([]);
   }
   const moments = [operation.callUs!, ...answered.map(({ atUs }) => atUs), operation.returnUs!];

@@ -126,6 +126,16 @@ export class Lens {
     return distinctBy(effects.filter((outline) => !this.#ambient.has(outline))).sort();
   }
 
+  /** The keys that a state only leaves out because they are about to expire. */
+  expiringIn({ changes }: WorkSoFar): Change[] {
+    return changes.filter(
+      (change) =>
+        change.after !== undefined &&
+        expiresSoon(change) &&
+        !(isIgnored(change.place, this.#basis.ignore) || this.#isRoutine(change) || this.#libraryOf(change)),
+    );
+  }
+
   /** Whether a step changes nothing but the data of libraries. */
   isBookkeeping({ access }: WorkStep): boolean {
     const changeIn = (place: string) =>

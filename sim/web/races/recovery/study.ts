@@ -25,7 +25,7 @@ import { Lens, lastArrival, outlineOf } from './lens.ts';
 import { Masks } from './masks.ts';
 import { awaitRest } from './rest.ts';
 import type { WorkStep } from './steps.ts';
-import { changedIn, isActivity, isInBackground, isVisible, nameKeyOf } from './steps.ts';
+import { changedIn, generalPlace, isActivity, isInBackground, isVisible, nameKeyOf } from './steps.ts';
 import { variantKeyOf } from './variants.ts';
 import type { ReferenceStates } from './verdicts.ts';
 import { effectsKeyOf, isSumOfTwo, judgeState } from './verdicts.ts';
@@ -105,6 +105,8 @@ export class Study {
   readonly #final = new Set<string>();
   /** The effects at each moment of the usual course. */
   #stages: WorkEffect[] = [];
+  /** The places that the usual course has changed when it falls silent, including the keys that expire afterwards. */
+  #usualPlaces: string[] = [];
   /** The states that single pieces have left so far. */
   readonly #singles = new Map<string, WorkState>();
   #pair: Pair | undefined;
@@ -135,7 +137,11 @@ export class Study {
             .catch(() => []),
         );
     };
-    const usual = await this.#play(plain, lab, () => restUs, { isCold: true, onStep, notesCallers: true });
+    const silenceUsIn = ({ changes }: WorkSoFar) => {
+      this.#usualPlaces = changes.map(({ place, store }) => generalPlace(place, store));
+      return restUs;
+    };
+    const usual = await this.#play(plain, lab, silenceUsIn, { isCold: true, onStep, notesCallers: true });
     this.usual = usual;
     this.lens = new Lens({
       idle,
@@ -199,7 +205,7 @@ export class Study {
   /** Follows an experiment until it is at rest. Only the first run that reaches a state waits to see that nothing follows. */
   async follow(experiment: RecoveryExperiment, lab: Lab, isCold = false): Promise<FollowedWork> {
     const silenceUsIn = (progress: WorkSoFar) => {
-      if (this.isFinal(progress)) return 0;
+      if (this.isFinal(progress)) return this.#expiryUsIn(progress);
       const places = experiment.faults.length > 0 ? progress.changes.map(({ place }) => place) : [];
       return this.restUs + leaseUsOn(places, this.idle);
     };
@@ -336,6 +342,19 @@ export class Study {
   #noteEnd(work: WorkSoFar): void {
     for (const { signature } of work.recurring) this.#endless.add(signature);
     if (work.recurring.length === 0) this.#final.add(this.#keyOf(work));
+  }
+
+  /**
+   * How long a silence must last to show that nothing renews the unusual keys which a state leaves out, such as a lock that was not released,
+   * and that nothing follows their expiry. 0 if there are none.
+   */
+  #expiryUsIn(progress: WorkSoFar): number {
+    const waitsUs = this.lens
+      .expiringIn(progress)
+      .filter(({ place, store }) => !this.#usualPlaces.includes(generalPlace(place, store)))
+      // One lull has passed already, and the other follows the expiry.
+      .map(({ lifetimeMs }) => Math.ceil(1000 * lifetimeMs!) + 2 * lullUs);
+    return Math.min(this.restUs, Math.max(0, ...waitsUs));
   }
 
   /** What decides whether anything follows a state. A usual command that is missing may be an acknowledgement, which the data of a stream does not show. */

@@ -1,7 +1,7 @@
 /**
  * Finds the tables into which a service writes a sample of its requests, chosen by the clock, by chance or by their duration. No two runs
  * need agree on them. The evidence is that the same read sometimes adds a row and sometimes does not, that no request looks at the table,
- * and that no write keeps rows of its own there.
+ * and that no write is seen to add a row of its own beside a sampled one.
  */
 
 import { addTo, getOrCreate } from '../../../check/collections.ts';
@@ -63,14 +63,18 @@ export class SampledLogs {
   }
 }
 
-/** The tables to which a request has added rows in only one of two runs, although it has got the same status in both. */
-export const sampledBetween = (first: Observed, second: Observed): string[] =>
-  first.calls.flatMap((call, at) => {
+/**
+ * The tables to which a request has added rows in only one of two runs, although it has got the same status in both. A table to which
+ * another request has added in both runs holds more than a rare sample.
+ */
+export function sampledBetween(first: Observed, second: Observed): string[] {
+  const pairs = first.calls.flatMap((call, at) => {
     const other = second.calls[at];
-    return call && other && statusOf(call) === statusOf(other)
-      ? sporadicIn([call, other].map(additionsOf))
-      : [];
+    return call && other && statusOf(call) === statusOf(other) ? [[call, other].map(additionsOf)] : [];
   });
+  const isRegular = (table: string) => pairs.some((pair) => pair.every((tables) => tables.includes(table)));
+  return pairs.flatMap(sporadicIn).filter((table) => !isRegular(table));
+}
 
 /** The tables that some of these lists have, and others lack. */
 const sporadicIn = (lists: readonly string[][]): string[] =>

@@ -11,7 +11,10 @@ import { situationsIn } from './surroundings.ts';
 /** Lets `logs` see one slow read, and then a slow copy of each write that adds to a table which seems to be sampled. */
 export async function slowDownRequests(profiler: Profiler, logs: SampledLogs): Promise<void> {
   const situations = situationsIn(profiler);
-  const read = situations.find((situation) => situation.call.isRead && lastQueryOf(situation) > 0);
+  // The shortest reads, such as a health check, may bypass the log.
+  const [read] = situations
+    .filter((situation) => situation.call.isRead && lastQueryOf(situation) > 0)
+    .sort((left, right) => lastQueryOf(right) - lastQueryOf(left));
   if (read === undefined || !situations.some(({ call }) => call.footprint.some(isSql))) return;
   const hold = (situation: Situation, point: { readonly after: number; readonly on?: string }) => {
     const held: ClientMove = { ...situation.walk.at(-1)!, interrupt: { by: 'others', ...point } };

@@ -131,6 +131,34 @@ describePairs({
     finding: /^endless work: .* api keeps sending "write db\/failures"/,
     isKept: true,
   },
+  'a lock that would soon expire, if its timer were stopped after an error': {
+    service: (bug) =>
+      shop(function* (status) {
+        if (status !== 'new') return;
+        let isHeld = true;
+        const renew = () => write('cache/lock', 1, 300_000);
+        function* keepAlive(): Steps {
+          yield* sleep(100_000);
+          if (!isHeld) return;
+          yield* spawn(keepAlive());
+          try {
+            yield* renew();
+          } catch {}
+        }
+        yield* renew();
+        yield* spawn(keepAlive());
+        try {
+          yield* write('db/order', 'paid');
+          isHeld = false;
+          yield* write('cache/lock', undefined);
+        } finally {
+          isHeld &&= bug;
+        }
+      }),
+    setting: resetting,
+    kind: 'recovery',
+    finding: /^endless work: .* api keeps sending "write cache\/lock"/,
+  },
   'a lease that is longer than the wait for rest': {
     service: (bug) => leasing(bug ? 60 : 15),
     setting: crashing,

@@ -1,0 +1,28 @@
+/** Writes that follow a response, on plain data. */
+
+import { expect, test } from 'vitest';
+import type { Access } from '../../../sim/engine/world/programs/accesses.ts';
+import { racesAfterResponses, writtenBackLaterBy } from '../../../sim/web/races/judge/late-writes.ts';
+import { access, call, seen } from './observations.ts';
+
+const making = (...footprint: Access[]) => call(202, undefined, { footprint });
+const [query, lateWrite] = [access('r db/poll', 1000), access('w db/poll', 900_000)];
+
+test.each([
+  ['a query before the response', query, ['db/poll']],
+  ['a query after the response', access('r db/poll', 500_000), ['db/poll']],
+  [
+    'a later query that takes a lock',
+    access('r db/poll', 500_000, { syntax: { command: 'select', takesLock: true } }),
+    [],
+  ],
+  ['a query of another table', access('r db/user', 1000), []],
+])('what a late write may overwrite after %s', (_, before, places) => {
+  expect(writtenBackLaterBy(making(before, lateWrite))).toEqual(places);
+});
+
+test('two late writes race, unless the first request has left a mark that the second has seen', () => {
+  const second = making(access('r db/poll', 5000), lateWrite);
+  const firsts = [making(query, lateWrite), making(query, access('w db/poll', 2000), lateWrite)];
+  expect(firsts.map((first) => racesAfterResponses(seen([first, second])))).toEqual([true, false]);
+});
