@@ -162,6 +162,15 @@ describe('a limit', () => {
     expect(turnsIn(walk(...'aaaa'), [...calls(202, 202), rested, call(202)], 2)).toEqual([]);
   });
 
+  test('is not where another replica first loads its settings', () => {
+    const at = (servedBy: string, ...accesses: string[]) =>
+      call(200, undefined, { servedBy, footprint: accesses.map((text) => access(text)) });
+    const turnsWith = (third: ReturnType<typeof at>) =>
+      turnsIn(walk(...'aaa'), [at('api1'), at('api1'), third], 2);
+    const thirds = [at('api2', 'r db/settings'), at('api1', 'r db/settings'), at('api2', 'w db/bonus')];
+    expect(thirds.map(turnsWith)).toEqual([[], [2], [2]]);
+  });
+
   test('is shared by requests that it turns away in the same words', () => {
     const others = [call(429, 'wait 58 s'), call(429, 'out of credit'), call(200)];
     expect(others.map((other) => shareLimit(call(429, 'wait 60 s'), other))).toEqual([true, false, false]);

@@ -11,7 +11,7 @@ import { quietUs } from '../lab/bench.ts';
 import type { Lab } from '../lab/lab.ts';
 import { duplicateOf, type MoveSequence, withValues } from '../moves.ts';
 import type { Call } from '../observation.ts';
-import { hasSucceeded, isTurnedAway } from '../observation.ts';
+import { behaviourOf, hasSucceeded, isTurnedAway } from '../observation.ts';
 import type { Meeting } from '../survey/pairs.ts';
 import { meetingsOf, ranks } from '../survey/pairs.ts';
 import { courseOf } from '../survey/profiles.ts';
@@ -33,7 +33,12 @@ const windowsUs = [rateWindowUs, 840_000_000];
  */
 export function turnsIn(walk: MoveSequence, calls: readonly Call[], known: number): number[] {
   const repetitions = [...walk.keys()].filter((at) => at >= known - 1 && walk[at]!.f === walk[known - 1]!.f);
-  const turn = repetitions.find((at) => courseIn(calls[at]!) !== courseIn(calls[known - 1]!));
+  const usual = calls[known - 1]!;
+  // The first request that a replica serves may also load its settings.
+  const isWarmUp = (call: Call) =>
+    calls.find(({ servedBy }) => servedBy === call.servedBy) === call &&
+    behaviourOf(call) === behaviourOf(usual);
+  const turn = repetitions.find((at) => courseIn(calls[at]!) !== courseIn(usual) && !isWarmUp(calls[at]!));
   const refusal = repetitions.find((at) => !hasSucceeded(calls[at]!));
   return [...new Set(refusal === known - 1 ? [refusal] : [turn, refusal])].filter((at) => at !== undefined);
 }
