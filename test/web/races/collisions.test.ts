@@ -303,6 +303,36 @@ describePairs({
     kind: 'worker',
     finding: /POST \/cancel/,
   },
+  'a cancellation and a worker that both find a lock free': {
+    isKept: true,
+    service: (bug) => () => {
+      function* closeAs(status: string): Steps<number> {
+        while (yield* bug ? read('cache/lock') : update('cache/lock', (old) => old || 1)) yield* sleep(20);
+        yield* write('cache/lock', 1);
+        const isOpen = String(yield* read('db/order')) === 'new';
+        if (isOpen && status === 'shipped') yield* increment('db/parcels');
+        if (isOpen) yield* write('db/order', status);
+        yield* write('cache/lock', undefined);
+        return isOpen ? 200 : 409;
+      }
+      function* work(): Steps {
+        for (;;) {
+          yield* sleep(500);
+          if (String(yield* read('db/order')) === 'new') yield* closeAs('shipped');
+        }
+      }
+      function* order(): Steps<Reply> {
+        return (yield* update<unknown>('db/order', (old) => old || 'new')) ? 409 : 202;
+      }
+      return { handlers: { order, cancel: () => closeAs('cancelled') }, start: () => spawn(work()) };
+    },
+    setting: {
+      hasServers: true,
+      requests: { order: { request: 'POST /order', background: true }, cancel: 'POST /cancel' },
+    },
+    kind: 'worker',
+    finding: /POST \/cancel/,
+  },
   'a cancellation that meets a job which only the second listed value queues': {
     service: shipping,
     setting: {

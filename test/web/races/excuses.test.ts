@@ -6,6 +6,7 @@ import type { Experiment } from '../../../sim/web/races/experiment.ts';
 import { judgeAgreement } from '../../../sim/web/races/judge/agreement.ts';
 import { goneAfterWaiting } from '../../../sim/web/races/judge/controls.ts';
 import { allExcuses, excuseTable } from '../../../sim/web/races/judge/excuses.ts';
+import { lacksRepetition } from '../../../sim/web/races/judge/references.ts';
 import { violationOf } from '../../../sim/web/races/judge/violation.ts';
 import type { Call, Observed } from '../../../sim/web/races/observation.ts';
 import { notComparedIn } from '../../../sim/web/races/outcomes.ts';
@@ -1060,6 +1061,16 @@ test('a pass lists the routine changes of a refused request', async () => {
   expect(omissions).toContainEqual({ reason: 'routine', path: ['usage.n'] });
 });
 
+test.each([
+  ['a replica that no serial run has reached', 'api2', true],
+  ['the same replica', 'api1', false],
+])('whether another answer from %s may be noise, once sessions have expired', async (_, servedBy, isOpen) => {
+  const answering = (host: string, at: string) => seen([call(200, { host }, { servedBy: at })]);
+  const collision = answering('api2', servedBy);
+  const fit = await judged(collision, () => answering('api1', 'api1'));
+  expect(lacksRepetition(fit, collision, [seen([call(401)])])).toBe(isOpen);
+});
+
 describe('a counter of conflicts', () => {
   const lostWrite = access('w db/usage', 2_500, { committedUs: undefined });
   const winner = call(200, 0, { footprint: [access('r db/usage', 1_000), access('w db/usage', 2_000)] });
@@ -1120,6 +1131,16 @@ describe('a counter of conflicts', () => {
       kind: 'race condition',
       severity: 'data',
     });
+  });
+
+  test.each([
+    ['gives up', [], true],
+    ['goes on to query data', [access('r db/usage', 2_500)], false],
+  ])('whether it may count a request that asks for a lock and %s', async (_, queries, isCount) => {
+    const lock = access('r db/', 1_500, { reads: [], syntax: { command: 'select', takesLock: true } });
+    const refused = call(429, 0, { footprint: [lock, ...queries, access('w db/stats', 3_000)] });
+    const { cause } = await violationFor(seen([winner, refused], [...counted(1), conflicts]));
+    expect(cause!.name.startsWith('different count of conflicts')).toBe(isCount);
   });
 
   test('is no mere count if a refusal has refunded another amount than it does one at a time', async () => {

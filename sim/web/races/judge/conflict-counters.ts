@@ -19,6 +19,16 @@ import { ignoreEntriesFor } from './result.ts';
 const isLost = ({ writes, committedUs, error }: Access): boolean =>
   error !== undefined || (writes.length > 0 && committedUs === undefined);
 
+/** The accesses at which a request has lost to a rival. One that is refused without a query after asking for a lock has not got that lock. */
+function conflictsOf(call: Call): Access[] {
+  const last = call.footprint.findLast(
+    ({ reads, writes, syntax }) => writes.length === 0 && (reads.length > 0 || syntax?.takesLock),
+  );
+  const isDenied = (access: Access) =>
+    access === last && access.syntax?.takesLock && access.reads.length === 0 && !hasSucceeded(call);
+  return call.footprint.filter((access) => isLost(access) || isDenied(access));
+}
+
 /**
  * The entries for `ignore` of a new row or key, or of numbers that have grown by at most one for each conflict. Empty for any other change,
  * and for a call to a service.
@@ -52,7 +62,7 @@ export function conflictCountersIn(
   seen: Observed,
   { deviations, serial }: Pick<Fit, 'deviations' | 'serial'>,
 ): string[] | undefined {
-  const lostBy = (call: Call | undefined) => call?.footprint.filter(isLost).length ?? 0;
+  const lostBy = (call: Call | undefined) => (call ? conflictsOf(call).length : 0);
   const losers = callsOf(seen).filter((call, at) => lostBy(call) > lostBy(serial.samples[0]!.calls[at]));
   if (losers.length === 0 || hasFault(seen)) return undefined;
   const usualChanges = serial.samples[0]!.changes.map(({ place }) => place);
@@ -60,7 +70,7 @@ export function conflictCountersIn(
   // What a request has written up to its conflict is its real work, and so is what it writes again when it retries.
   const counters = losers.flatMap((call) => {
     const { footprint } = call;
-    const conflict = footprint.findIndex(isLost);
+    const conflict = footprint.indexOf(conflictsOf(call)[0]!);
     const work = writtenBy(footprint.slice(0, conflict + 1));
     const later = changedBy(footprint.slice(conflict + 1));
     const isRefused = !hasSucceeded(call) || !serial.order.includes(seen.calls.indexOf(call));

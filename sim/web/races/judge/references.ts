@@ -13,8 +13,8 @@ import type { TestedSystem } from '../system.ts';
 import type { ComparisonMeans, SerialSampler } from './comparison.ts';
 import { Comparison, isRefuted, repetitionsMax } from './comparison.ts';
 import { ControlRuns } from './control-runs.ts';
-import { changeOf } from './difference.ts';
-import type { Fit } from './judge.ts';
+import { callsAt, changeOf } from './difference.ts';
+import type { Deviation, Fit } from './judge.ts';
 import { repeatRun } from './serial-runs.ts';
 
 /** An observation, and how well the closest serial order explains it. The calls of both are in the same order. */
@@ -23,7 +23,7 @@ export interface Fitted {
   readonly fit: Fit;
 }
 
-/** Values differ, but no serial order could be repeated before its session expired, so nothing shows which of them vary anyway. */
+/** Values differ, but no serial order could be repeated often enough before its session expired, so nothing shows which of them vary anyway. */
 export class UnknownNoise extends Error {}
 
 export interface SerialReferences {
@@ -122,7 +122,7 @@ export class FreshReferences implements SerialReferences {
           controls,
           sample,
         }).judge(seen);
-        if (lacksRepetition(fit, played)) throw new UnknownNoise();
+        if (lacksRepetition(fit, seen, played)) throw new UnknownNoise();
         return fit;
       };
       const fit = await judge(afterUndo);
@@ -186,10 +186,18 @@ export class FreshReferences implements SerialReferences {
 const fails = ({ deviations }: Fit): boolean => deviations.some(({ severity }) => severity !== 'warning');
 
 /** Whether noise could explain what is wrong, and the repetitions that would show it were rejected where the first run was not. */
-function lacksRepetition(fit: Fit, played: readonly Observed[]): boolean {
+export function lacksRepetition(fit: Fit, seen: Observed, played: readonly Observed[]): boolean {
   const [first, ...repetitions] = fit.serial.samples;
   const hasExpired = played.some((sample) => rejectionCountOf(sample) > rejectionCountOf(first!));
-  return fails(fit) && !isRefuted(fit) && repetitions.length === 0 && hasExpired;
+  // Only a repetition on the same replica shows which parts of an answer depend on that.
+  const isFromOtherReplica = (wrong: Deviation) =>
+    wrong.part !== 'data' &&
+    fit.serial.samples.every((sample) => {
+      const [call, other] = callsAt(wrong, seen, { ...fit.serial, samples: [sample] });
+      return other !== undefined && call.servedBy !== other.servedBy;
+    });
+  const isUntried = repetitions.length === 0 || fit.deviations.every(isFromOtherReplica);
+  return fails(fit) && !isRefuted(fit) && isUntried && hasExpired;
 }
 
 /** Whether only data differs that the probes look at without showing it. The first read of a client may have written that, as a session. */

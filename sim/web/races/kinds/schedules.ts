@@ -138,7 +138,7 @@ export function overtakings(
 const lockedReadsMax = 3;
 
 /** The read with which a request looks at a lock that it then takes, and gives back after some work. */
-function lockCheckIn(footprint: Footprint): Access | undefined {
+export function lockCheckIn(footprint: Footprint): Access | undefined {
   const isLock = (place: string, from: number) => {
     const writes = footprint.flatMap((access, at) => (at > from && access.writes.includes(place) ? at : []));
     return writes.length > 1 && writes.at(-1)! - writes[0]! > 1;
@@ -147,6 +147,15 @@ function lockCheckIn(footprint: Footprint): Access | undefined {
     ({ reads, writes, syntax }, at) =>
       writes.length === 0 && !syntax?.takesLock && reads.some((place) => isLock(place, at)),
   );
+}
+
+/** The first reads that a request makes under such a lock, and that a rival can make stale. */
+export function lockedReadsIn(footprint: Footprint, rivals: Footprint): Footprint {
+  const check = lockCheckIn(footprint);
+  const later = check ? footprint.slice(footprint.indexOf(check) + 1) : [];
+  return switchPoints(footprint, rivals)
+    .filter((access) => access.writes.length === 0 && later.includes(access))
+    .slice(0, lockedReadsMax);
 }
 
 /**
@@ -158,9 +167,6 @@ export function lockCheckSchedules([first, second]: Round, calls: readonly Call[
   const [mine, theirs] = calls.map(({ footprint }) => footprint) as [Footprint, Footprint];
   const [check, rivalCheck] = [lockCheckIn(mine), lockCheckIn(theirs)];
   if (check === undefined || rivalCheck === undefined) return [];
-  const reads = switchPoints(mine, theirs)
-    .filter((access) => access.writes.length === 0 && mine.indexOf(access) > mine.indexOf(check))
-    .slice(0, lockedReadsMax);
   // Requests mostly share one connection to Redis, where a held result delays all later ones. They then go on in step from that point.
   const commandsUpTo = (last: Access, footprint: Footprint) =>
     footprint.slice(0, footprint.indexOf(last) + 1).filter(({ store }) => store === 'redis');
@@ -168,7 +174,7 @@ export function lockCheckSchedules([first, second]: Round, calls: readonly Call[
     check.store === 'redis'
       ? commandsUpTo(check, mine).at(-commandsUpTo(rivalCheck, theirs).length)
       : undefined;
-  return reads.flatMap((read): Round[] => [
+  return lockedReadsIn(mine, theirs).flatMap((read): Round[] => [
     [heldAfter(second!, rivalCheck, theirs), heldAfter(first!, read, mine)],
     ...(inStep ? [[heldAt(first!, numbersOf([inStep, read], mine)), second!]] : []),
   ]);

@@ -42,7 +42,7 @@ import type {
 } from './kind.ts';
 import { subjectLike, TriedItem, tryUntilRestored, workOf } from './kind.ts';
 import { endsItem } from './schedule-search.ts';
-import { heldAfter, switchPoints } from './schedules.ts';
+import { heldAfter, lockCheckIn, lockedReadsIn, switchPoints } from './schedules.ts';
 import { judgeSerially } from './serial.ts';
 
 /** The most schedules in which a request meets a job. */
@@ -55,7 +55,7 @@ interface WorkerExperiment extends Experiment {
   readonly kind: 'worker';
   /** The kinds of data that the job uses. An access to one of them is a *step*, and so is a commit. */
   readonly places: readonly string[];
-  /** After how many steps the worker waits for the request. Without it, the request's own `interrupt` makes it wait for the worker. */
+  /** After how many steps the worker waits for the request. The request's own `interrupt` makes it wait for the worker in turn. */
   readonly steps?: number | undefined;
 }
 
@@ -89,17 +89,22 @@ async function play(experiment: WorkerExperiment, bench: Bench, inTurn?: InTurn)
   const { round, places, steps, settleUs } = experiment;
   const [queuing, meeting] = round as [ClientMove, ClientMove];
   const workers = new WorkerHolds(bench.run.world, (us) => bench.sleep(us));
-  const meet = async (): Promise<Call> => {
-    if (inTurn) return bench.send(unscheduled(meeting));
-    if (steps !== undefined) return workers.after(steps, places, () => bench.send(meeting));
-    // A request is only held for a moment, so one that meets a slow poll begins shortly before that.
-    if (meeting.delayUs) workers.release();
-    await bench.sleep(meeting.delayUs ?? 0);
+  /** Lets the workers go on as soon as the request is held. */
+  const sendHeld = async (): Promise<Call> => {
     const running = bench.send(meeting);
     await bench.sleep(1);
     await bench.interruptions.awaited;
     workers.release();
     return running;
+  };
+  const meet = async (): Promise<Call> => {
+    if (inTurn) return bench.send(unscheduled(meeting));
+    if (steps !== undefined)
+      return workers.after(steps, places, meeting.interrupt ? sendHeld : () => bench.send(meeting));
+    // A request is only held for a moment, so one that meets a slow poll begins shortly before that.
+    if (meeting.delayUs) workers.release();
+    await bench.sleep(meeting.delayUs ?? 0);
+    return sendHeld();
   };
   const seen = await bench.record(experiment, inTurn, () =>
     bench.withSingleWorkers(async (machines) => {
@@ -261,7 +266,17 @@ function schedulesFor(
     .flatMap((access, at) => (points.includes(access) || access.store === 'call' ? at + 1 : []));
   const delayUs = Math.max(0, Math.round(job[0]!.atUs - returnUs! - leadUs));
   const [first, second] = base.round as [ClientMove, ClientMove];
+  // If both look at a lock before they take it, both find it free, and the worker then overtakes the request.
+  const check = lockCheckIn(job);
+  const withTwoSwitches =
+    check &&
+    lockedReadsIn(request.footprint, job).map((read) => ({
+      ...base,
+      steps: job.indexOf(check) + 1,
+      round: [first, heldAfter(second, read, request.footprint)],
+    }));
   return [
+    ...(withTwoSwitches ?? []),
     ...steps.map((count) => ({ ...base, steps: count })),
     ...switchPoints(request.footprint, job).map((access) => ({
       ...base,
