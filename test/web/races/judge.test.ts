@@ -2,6 +2,7 @@
 
 import { describe, expect, test } from 'vitest';
 import type { Change } from '../../../sim/engine/world/programs/changes.ts';
+import { resultLike } from '../../../sim/web/races/judge/result.ts';
 import { ordersOf } from '../../../sim/web/races/judge/serial-runs.ts';
 import type { Observed } from '../../../sim/web/races/observation.ts';
 import { added, counted, counter, ok, read, times, token } from './behaviours.ts';
@@ -130,3 +131,15 @@ test('a request that was answered before another was sent comes first', () => {
 });
 
 describeRewritings(cases);
+
+test('a result from another world gets the ids of this one, but keeps the name of its replica', () => {
+  const world = (id: string, host: string) => {
+    const answer = call(200, { id, host }, { servedBy: host });
+    return seen([answer], [], { earlier: [answer] });
+  };
+  const { answers } = resultLike(world('a', 'api1'), world('b', 'api2'), {
+    consistency: 'relaxed',
+    ignore: [],
+  });
+  expect(answers[0]).toEqual({ id: 'a', host: 'api2' });
+});

@@ -68,7 +68,8 @@ export function resultLike(
 ): ComparedResult {
   const result = resultOf(observation, declarations);
   if (observation.earlier === model.earlier) return result;
-  const names = new Map<unknown, unknown>();
+  // The name of a replica is no such id, even if the state has come from another one.
+  const names = new Map<unknown, unknown>(observation.earlier.map(({ servedBy }) => [servedBy, servedBy]));
   for (const [at, { operation }] of model.earlier.entries()) {
     const theirs = leavesOf(operation.output);
     for (const [place, { field, value }] of leavesOf(observation.earlier[at]?.operation.output).entries())
