@@ -1135,10 +1135,11 @@ describe('a counter of conflicts', () => {
 
   test.each([
     ['gives up', [], true],
+    ['writes before it loses a write', [access('w db/stats', 2_000), lostWrite], false],
     ['goes on to query data', [access('r db/usage', 2_500)], false],
-  ])('whether it may count a request that asks for a lock and %s', async (_, queries, isCount) => {
+  ])('whether it may count a request that asks for a lock and %s', async (_, next, isCount) => {
     const lock = access('r db/', 1_500, { reads: [], syntax: { command: 'select', takesLock: true } });
-    const refused = call(429, 0, { footprint: [lock, ...queries, access('w db/stats', 3_000)] });
+    const refused = call(429, 0, { footprint: [lock, ...next, access('w db/stats', 3_000)] });
     const { cause } = await violationFor(seen([winner, refused], [...counted(1), conflicts]));
     expect(cause!.name.startsWith('different count of conflicts')).toBe(isCount);
   });

@@ -86,11 +86,14 @@ test('a read whose upsert has added a row also shows what it would set in an exi
   );
 });
 
-test('a table gets its rows by chance only if no request adds to it in both of two runs', () => {
-  const adding = call(200, 0, { footprint: [access('w db/events', 0, { syntax: { command: 'insert' } })] });
-  const idle = call(200);
-  expect([idle, adding].map((other) => sampledBetween(seen([other, idle]), seen([other, adding])))).toEqual([
-    ['db/events'],
-    [],
-  ]);
+test.each([
+  ['another copy adds none', 200, false, ['db/events']],
+  ['another copy happens to add one in both runs', 409, true, ['db/events']],
+  ['each success adds one', 200, true, []],
+])('whether the row of a refusal in one of two runs is a sample if %s', (_, status, adds, tables) => {
+  const footprint = [access('w db/events', 0, { syntax: { command: 'insert' } })];
+  const other = call(status, 0, adds ? { footprint } : {});
+  expect(sampledBetween(seen([other, call(409)]), seen([other, call(409, 0, { footprint })]))).toEqual(
+    tables,
+  );
 });

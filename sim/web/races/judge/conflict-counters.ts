@@ -19,14 +19,14 @@ import { ignoreEntriesFor } from './result.ts';
 const isLost = ({ writes, committedUs, error }: Access): boolean =>
   error !== undefined || (writes.length > 0 && committedUs === undefined);
 
-/** The accesses at which a request has lost to a rival. One that is refused without a query after asking for a lock has not got that lock. */
+/** The accesses at which a request has lost to a rival. If it has lost no write, but is refused without a query after asking for a lock, that lock was denied. */
 function conflictsOf(call: Call): Access[] {
   const last = call.footprint.findLast(
     ({ reads, writes, syntax }) => writes.length === 0 && (reads.length > 0 || syntax?.takesLock),
   );
   const isDenied = (access: Access) =>
     access === last && access.syntax?.takesLock && access.reads.length === 0 && !hasSucceeded(call);
-  return call.footprint.filter((access) => isLost(access) || isDenied(access));
+  return call.footprint.filter(call.footprint.some(isLost) ? isLost : isDenied);
 }
 
 /**

@@ -324,7 +324,8 @@ export const excuseTable: readonly (Excuse | Exclusion)[] = [
     basis: 'control run',
     appliedIn: 'recovery/lens.ts',
   },
-  // The control is a wait until the key is gone, or the system is at rest without having renewed it (`recovery/study.ts`).
+  // The control is a wait until the key is gone, or the system is at rest without having renewed it (`recovery/study.ts`). For keys
+  // that the work also leaves without a fault, only that run waits.
   {
     name: 'expiring',
     basis: 'control run',

@@ -202,7 +202,10 @@ export class Study {
     return steps.filter(this.isWork);
   }
 
-  /** Follows an experiment until it is at rest. Only the first run that reaches a state waits to see that nothing follows. */
+  /**
+   * Follows an experiment until it is at rest. Only the first run that reaches a state waits to see that nothing follows. But each run waits
+   * for its leftover keys, since no state shows whether a timer still renews them.
+   */
   async follow(experiment: RecoveryExperiment, lab: Lab, isCold = false): Promise<FollowedWork> {
     const silenceUsIn = (progress: WorkSoFar) => {
       if (this.isFinal(progress)) return this.#expiryUsIn(progress);

@@ -8,7 +8,7 @@ import { intersect, kindOfData, writtenBy } from '../../../engine/world/programs
 const stakes =
   /balance|amount|total|credit|points|cents|stock|quantity|qty|units|seats|(?<!ac|dis)count(?!ry)|remaining|available|reserved|status|state/i;
 
-const excludesOthers = ({ syntax, isLease = false }: Access): boolean =>
+export const excludesOthers = ({ syntax, isLease = false }: Access): boolean =>
   isLease || (syntax?.takesLock === true && !syntax.sharesLock);
 
 /** Whether a request reads some data before it takes any exclusive lock, and writes that data later. */

@@ -4,7 +4,7 @@
  * and that no write is seen to add a row of its own beside a sampled one.
  */
 
-import { addTo, getOrCreate } from '../../../check/collections.ts';
+import { addTo, getOrCreate, groupBy } from '../../../check/collections.ts';
 import type { Access } from '../../../engine/world/programs/accesses.ts';
 import { changedBy, isSql } from '../../../engine/world/programs/footprints.ts';
 import type { Call, Observed } from '../observation.ts';
@@ -65,15 +65,17 @@ export class SampledLogs {
 
 /**
  * The tables to which a request has added rows in only one of two runs, although it has got the same status in both. A table to which
- * another request has added in both runs holds more than a rare sample.
+ * some request adds whenever it gets a certain status holds more than a sample.
  */
 export function sampledBetween(first: Observed, second: Observed): string[] {
   const pairs = first.calls.flatMap((call, at) => {
     const other = second.calls[at];
-    return call && other && statusOf(call) === statusOf(other) ? [[call, other].map(additionsOf)] : [];
+    return call && other && statusOf(call) === statusOf(other) ? [[call, other]] : [];
   });
-  const isRegular = (table: string) => pairs.some((pair) => pair.every((tables) => tables.includes(table)));
-  return pairs.flatMap(sporadicIn).filter((table) => !isRegular(table));
+  const alike = [...groupBy(pairs.flat(), (call) => `${call.operation.f} ${statusOf(call)}`).values()];
+  const isRegular = (table: string) =>
+    alike.some((calls) => calls.every((call) => additionsOf(call).includes(table)));
+  return pairs.flatMap((pair) => sporadicIn(pair.map(additionsOf))).filter((table) => !isRegular(table));
 }
 
 /** The tables that some of these lists have, and others lack. */
