@@ -15,9 +15,10 @@ let cluster: Cluster | undefined;
 afterEach(() => cluster?.end());
 
 // `test/zoo/pins.test.ts` catches its twin, which trusts its locks.
-test('it passes under the default nemesis', async () => {
-  const seeds = isRelease ? ['--seeds', '4'] : ['--seed', '1'];
-  expect(await place.skerry('run', scenario('devices'), ...seeds)).toMatchObject({ code: 0 });
+test('it passes under the default nemesis, and says that no client has read its cache directly', async () => {
+  const { code, out } = await place.skerry('run', scenario('devices'), '--seeds', isRelease ? '4' : '2');
+  expect(code, out).toBe(0);
+  expect(out).toContain('fresh-as-promised had nothing to judge');
 });
 
 test('it runs on real sockets', async () => {

@@ -186,9 +186,10 @@ test('a server that runs out of file descriptors continues', slow, async () => {
     'data/few',
     '--set',
   ];
+  // Node 20 opens nearly 200 modules at once while the program loads.
   const limited = [
     '-c',
-    'ulimit -n 150; exec "$0" "$@"',
+    'ulimit -n 400; exec "$0" "$@"',
     process.execPath,
     main,
     ...words,
@@ -198,7 +199,7 @@ test('a server that runs out of file descriptors continues', slow, async () => {
   const error = text(server.stderr);
   const closed = once(server, 'close');
   await Promise.race([once(server.stdout, 'data'), closed]);
-  const hostile = Array.from({ length: 200 }, () => connect(port!, '127.0.0.1').on('error', () => {}));
+  const hostile = Array.from({ length: 450 }, () => connect(port!, '127.0.0.1').on('error', () => {}));
   const { code } = await skerry('cluster', 'drive', 'raft', '--servers', address, '--operations', '100');
   for (const socket of hostile) socket.destroy();
   server.kill();
