@@ -10,7 +10,7 @@ import { firstViolation } from '../../first-violation.ts';
 import { projectOf } from '../../programs/process/projects.ts';
 import { isRelease, onceUnlessRelease, repetitions } from '../../release.ts';
 import type { Report } from '../races/experiments.ts';
-import { collision, fault, heldAfter, runOrSweep, sweepOf } from '../races/experiments.ts';
+import { collision, fault, heldAfter, runOnly, runOrSweep, sweepOf } from '../races/experiments.ts';
 
 const path = (name: string) => fileURLToPath(new URL(name, import.meta.url));
 const [shop, visitor] = ['shop', 'visitor'].map((name) => path(`fixtures/${name}.yaml`)) as [string, string];
@@ -185,20 +185,29 @@ describe('a transfer between two accounts in a store', () => {
       nemesis: { faults: ['kill'], targets: [['api']], every: '2s', lasts: '100ms' },
     }) as unknown as ScenarioValue;
 
-  const crashing = (mode: string) => {
-    const { nemesis, ...steady } = transfers(mode);
-    // With one client no writes overlap, which a sweep would otherwise demand.
-    const scenario = { ...steady, ...(isRelease && { nemesis }), atLeast: { operations: 0 } };
-    return runOrSweep(fault('move', { by: 'kill', after: 1 }), scenario as ScenarioValue);
+  // With one client no writes overlap, which a sweep would otherwise demand.
+  const crashing = (mode: string) => ({ ...transfers(mode), atLeast: { operations: 0 } });
+  const crashOnce = (mode: string) => {
+    const { nemesis: _, ...steady } = crashing(mode);
+    return runOnly(fault('move', { by: 'kill', after: 1 }), steady);
   };
 
   test('is torn by a crash between its two writes', async () => {
-    const { rows } = evidenceIn(await crashing('two-writes'));
+    const { rows } = evidenceIn(await crashOnce('two-writes'));
     expect(rows.map(({ operation }) => operation.type)).toContain('info');
   });
 
+  // The store keeps its data in memory, so nothing shows whether that state is a stage of the usual course.
+  test('is left to its owner by a sweep, which finds that end state', async () => {
+    expect(await sweepOf(crashing('two-writes'))).toMatchObject({
+      verdict: 'inconclusive',
+      reasons: [{ type: 'open-end-states' }],
+    });
+  });
+
   test('may be lost or complete if it is one write', async () => {
-    expect((await crashing('one-write')).verdict).toBe('passed');
+    const { verdict } = await (isRelease ? sweepOf(crashing('one-write')) : crashOnce('one-write'));
+    expect(verdict).toBe('passed');
   });
 
   test('proves nothing if no response shows any data', async () => {
