@@ -10,6 +10,7 @@ import {
   readlinkSync,
   rmSync,
   symlinkSync,
+  watch,
   writeFileSync,
 } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -108,6 +109,17 @@ describe.skipIf(!hasServers)(`real servers (${withoutServers})`, () => {
       expect(segments()).toBe(before);
     },
   );
+
+  test('leave no folder if the program is killed at the moment that it creates one', async () => {
+    const { start, temporary, folders } = project();
+    const watcher = watch(temporary);
+    onTestFinished(() => watcher.close());
+    const { pid, ended } = start(100_000);
+    while (folders().length === 0) await once(watcher, 'change');
+    process.kill(-pid, 'SIGKILL');
+    await ended;
+    await expect.poll(folders).toEqual([]);
+  });
 
   test('run for an ordinary user without a home', async () => {
     const { start, folder, folders } = project();

@@ -1,6 +1,7 @@
 /** Temporary folders that are removed when this thread ends, in whatever way. On Windows, they stay if it is killed. */
 import { spawn } from 'node:child_process';
-import { mkdtempSync, rmSync } from 'node:fs';
+import { randomBytes } from 'node:crypto';
+import { mkdirSync, rmSync } from 'node:fs';
 import type { Socket } from 'node:net';
 
 /**
@@ -11,17 +12,25 @@ const janitorScript = 'cat > /dev/null; rm -rf "$0" || { sleep 1; rm -rf "$0"; }
 
 /** @param prefix an absolute path, to which random characters are added */
 export function createTemporaryFolder(prefix: string): string {
-  const folder = mkdtempSync(prefix);
-  if (process.platform === 'win32') {
-    process.once('exit', () => {
-      try {
-        rmSync(folder, { recursive: true, force: true });
-      } catch {
-        // Windows does not delete files that are still open.
-      }
-    });
-    return folder;
-  }
+  const folder = prefix + randomBytes(6).toString('base64url');
+  // The removal is arranged first, because this process may be killed as soon as the folder exists.
+  if (process.platform === 'win32') removeOnExit(folder);
+  else startJanitor(folder);
+  mkdirSync(folder, { mode: 0o700 });
+  return folder;
+}
+
+function removeOnExit(folder: string): void {
+  process.once('exit', () => {
+    try {
+      rmSync(folder, { recursive: true, force: true });
+    } catch {
+      // Windows does not delete files that are still open.
+    }
+  });
+}
+
+function startJanitor(folder: string): void {
   const janitor = spawn('/bin/sh', ['-c', janitorScript, folder], {
     detached: true,
     stdio: ['pipe', 'ignore', 'ignore'],
@@ -29,5 +38,4 @@ export function createTemporaryFolder(prefix: string): string {
   // On a system without this shell, the folder stays.
   janitor.on('error', () => {}).unref();
   (janitor.stdin as Socket).unref();
-  return folder;
 }
