@@ -147,12 +147,17 @@ function effectText(
   hasExtra: boolean,
 ): string {
   const alike = all.filter((other) => other.change === change);
-  const known = Object.entries(fields).filter(([, value]) => value !== 'null');
-  const differing = known.filter(([name, value]) => alike.some((other) => other.fields[name] !== value));
+  const knownIn = (some: ShownEffect['fields']) =>
+    Object.entries(some).filter(([, value]) => value !== 'null');
+  const isCommon = ([name, value]: [string, string]) => alike.every((other) => other.fields[name] === value);
+  const known = knownIn(fields);
+  const differing = known.filter((field) => !isCommon(field));
   const plain = known.filter(([, value]) => !value.includes(hiddenValue));
-  const brief = differing.length > 0 ? differing : plain.slice(-fieldsMax);
+  // If one effect has only common fields to show, all show them. Otherwise the others would seem to lack them.
+  const showsCommon = alike.some((other) => knownIn(other.fields).every(isCommon));
+  const brief = showsCommon ? plain.filter(isCommon).slice(-fieldsMax) : [];
   // No run without a fault vouches for the amount of a refund, so its reader must see it.
-  const telling = hasExtra ? [...differing, ...plain.slice(0, 3 * fieldsMax)] : brief;
+  const telling = [...differing, ...(hasExtra ? plain.slice(0, 3 * fieldsMax) : brief)];
   const shown = known.filter((field) => telling.includes(field));
   const values = shown.map(([name, value]) => `${name} ${value === hiddenValue ? 'set' : value}`).join(', ');
   const amount = `${count} ${count === 1 ? noun : noun === 'entry' ? 'entries' : `${noun}s`}${change === 'changed' ? ' changed' : ''}`;

@@ -507,6 +507,17 @@ test('the table shows all values of an extra row, even those that the usual row 
   expect(rows[1]!.cells[1]!.lines).toContain('kind refund, amount -40');
 });
 
+test('the table shows the first half of a torn transfer in the complete one, too', () => {
+  const stateWith = (fields: Record<string, string>): EndState => ({
+    told: ['success'],
+    verdict: 'open',
+    faults: [],
+    effects: [{ place: 'db/wallet', noun: 'row', change: 'changed', count: 1, fields }],
+  });
+  const { rows } = gridOf([stateWith({ from: '-1', to: '+1' }), stateWith({ from: '-1' })]);
+  expect(rows.flatMap(({ cells }) => cells[1]!.lines)).toEqual(['from -1, to +1', 'from -1']);
+});
+
 test('a double credit is a repeated effect in a table without a primary key, too', () => {
   const credit = (amount: number): Change[] => [
     { store: 'postgres', place: 'db/wallet', before: { balance: 5 } },
