@@ -8,8 +8,8 @@ import type { Protocol } from '../../../../protocols/protocol.ts';
 import { didYouMean, listed, nearest } from '../../../check/names/nearest.ts';
 import { isMap } from '../../../check/plain.ts';
 import { faultInjectors } from '../../world/faults/injectors.ts';
-import { type Catalogue, isBuiltIn, lookUp, workloadKeysOf } from '../catalogue/catalogue.ts';
-import type { Check, Workload } from '../catalogue/content.ts';
+import { type Catalogue, lookUp, workloadKeysOf } from '../catalogue/catalogue.ts';
+import type { Workload } from '../catalogue/content.ts';
 import { pluginKeys, scriptFromPlugin, valuesFor } from '../catalogue/plugin.ts';
 import { hostsOf, serverCount } from '../hosts.ts';
 import { invariantIssues } from '../invariants.ts';
@@ -19,11 +19,12 @@ import { isModulePath } from '../module-path.ts';
 import type { Issue, Path, ProblemDetails } from '../problem.ts';
 import type { CheckSpec, Scenario, WorkloadSpec } from '../scenario.ts';
 import { isComparedSerially } from '../self-model.ts';
+import { resolveChecks } from './checks.ts';
 import { assumptionsOf, readsBack, withDefaults, withoutMajority } from './defaults.ts';
 import { hostIssues } from './host-mentions.ts';
 import { check as checkValue, unknownKey, unknownName } from './issues.ts';
 import { readOptions } from './options.ts';
-import type { Sections, WrittenCheck } from './schema.ts';
+import type { Sections } from './schema.ts';
 import type { DataMap } from './source.ts';
 import { formatDuration } from './units.ts';
 import { optionValue } from './values.ts';
@@ -77,11 +78,13 @@ class Resolver {
     const options = system && this.#options(this.#sections.options, system.options, ['options']);
     const workload = this.#workload(system, isMap(written.workload) ? written.workload : {});
     if (workload !== undefined && !('recovery' in written)) this.#fitRecovery(workload.info);
-    const checks = this.#checks(workload);
-    this.#checkModel(checks, workload?.info);
-    const standbyChecks = this.#standbyChecks(workload?.info);
-    this.#checkExpectation(checks, standbyChecks, 'checks' in written);
-    this.#checkRegression();
+    const { checks, standbyChecks, issues } = resolveChecks(
+      this.#sections,
+      written,
+      workload?.info,
+      this.#catalogue,
+    );
+    this.issues.push(...issues);
     this.#checkTimes();
     this.#checkMembers(system);
     this.#checkScript(workload?.info);
@@ -355,205 +358,6 @@ class Resolver {
   #fitRecovery({ checkOptions }: Workload): void {
     const withinUs = 1000 * Number(checkOptions?.progress?.within ?? 0);
     this.#sections = { ...this.#sections, recovery: Math.max(this.#sections.recovery!, 2 * withinUs) };
-  }
-
-  #checks(workload: { readonly info: Workload } | undefined): CheckSpec[] | undefined {
-    const written = this.#sections.checks;
-    const info = workload?.info;
-    if (written === undefined) return info && this.#defaultChecks(info.checks, info);
-    for (const [index, { name }] of written.entries()) {
-      if (written.findIndex((check) => check.name === name) === index) continue;
-      const message = `check "${name}" is listed twice`;
-      const isList = this.#catalogue.checks.get(name)?.shorthand !== undefined;
-      const hint = isList ? `write one list: ${name}: [one, another]` : undefined;
-      this.#reject(['checks', index], { code: 'duplicate', name, message, ...(hint && { hint }) });
-    }
-    return written.flatMap((check, index) => this.#check(check, index, info?.checkOptions, info));
-  }
-
-  #standbyChecks(workload: Workload | undefined): CheckSpec[] {
-    if (workload === undefined || this.#sections.checks !== undefined) return [];
-    const { contractChecks = [] } = this.#catalogue;
-    const others = contractChecks.filter((name) => !workload.checks.includes(name));
-    return this.#defaultChecks(others, workload);
-  }
-
-  #defaultChecks(names: readonly string[], workload: Workload): CheckSpec[] {
-    return [...new Set(names)]
-      .flatMap((name) => this.#defaultCheck(name, workload))
-      .filter(({ name, options }) => this.#excess(this.#catalogue.checks.get(name)!, options) === undefined);
-  }
-
-  /** A default check is left out if it is for other protocols, and may do without its facts. */
-  #defaultCheck(name: string, { checkOptions }: Workload): CheckSpec[] {
-    const { facts, protocols } = this.#catalogue.checks.get(name) ?? {};
-    if (protocols !== undefined && !isBuiltIn({ machines: this.#sections.machines }, this.#catalogue))
-      return [];
-    return this.#check({ name, options: {} }, 0, checkOptions).map((spec) =>
-      facts === undefined ? spec : { name, options: { ...spec.options, optional: true } },
-    );
-  }
-
-  /** Suggests no check that could not read what the machines expose. */
-  #unknownCheck(name: string, path: Path): Issue {
-    const hasOurViews = isBuiltIn({ machines: this.#sections.machines }, this.#catalogue);
-    const usable = [...this.#catalogue.checks.values()].filter(
-      ({ protocols }) => hasOurViews || protocols === undefined,
-    );
-    const known = usable.map((check) => check.name);
-    return {
-      ...unknownName('check', name, known, path),
-      hint: didYouMean(name, known) ?? 'skerry list checks shows them',
-    };
-  }
-
-  /** Rejects a model that no check uses, since it would suggest a guarantee that nothing tests. */
-  #checkModel(checks: readonly CheckSpec[] | undefined, workload: Workload | undefined): void {
-    const { regression, workload: written } = this.#sections;
-    if (written?.model === undefined || checks === undefined || workload === undefined) return;
-    const usual = this.#catalogue.workloads.get(workload.name)?.checks ?? [];
-    const added = workload.checks.filter(
-      (name) => !usual.includes(name) && !this.#catalogue.checks.get(name)?.facts,
-    );
-    const readsModel = ({ name }: CheckSpec) => {
-      const check = this.#catalogue.checks.get(name)!;
-      // Weaker checks, such as convergence, judge the same operations.
-      return added.includes(name) || ('judge' in check && check.fits !== undefined);
-    };
-    // A shrunk failure keeps only the check that it violates.
-    if (added.length === 0 || regression !== undefined || checks.some(readsModel)) return;
-    this.#reject(['workload', 'model'], {
-      code: 'no-effect',
-      message: `no check uses the model "${written.model}"`,
-      hint: `add ${listed(added)} to checks, or remove the model`,
-    });
-  }
-
-  /** @param implied the workload's default options for checks that are listed without any */
-  #check(
-    check: WrittenCheck,
-    index: number,
-    implied: Workload['checkOptions'],
-    workload?: Workload,
-  ): CheckSpec[] {
-    const { checks } = this.#catalogue;
-    const { found } = lookUp(checks, check.name);
-    if (found === undefined) {
-      const path = ['checks', index, check.name];
-      // Other tools write `{ name: linearizable }`.
-      const named = checks.has(check.shorthand ?? '') && { hint: `write only ${check.shorthand}` };
-      this.issues.push({ ...this.#unknownCheck(check.name, path), at: 'key', ...named });
-      return [];
-    }
-    const path = ['checks', index, check.name];
-    const { options: table = {}, anyOption } = found;
-    const others = anyOption ? Object.keys(check.options).map((name) => [name, anyOption] as const) : [];
-    const given = this.#withShorthand(check, found, path);
-    const values = this.#options(given, { ...Object.fromEntries(others), ...table }, path);
-    const options = { ...values, ...(Object.keys(given).length === 0 && implied?.[check.name]) };
-    const { shorthand } = found;
-    if (shorthand !== undefined && !(shorthand in given) && !options[shorthand]) {
-      const hint = `write ${check.name}: [term, slots.*.promised], with names from host.expose`;
-      this.#reject(path, { code: 'missing', message: `${check.name} needs ${shorthand}`, hint });
-    }
-    if (workload !== undefined) this.#checkFit(found, workload, path);
-    if (workload !== undefined) this.#checkBound(found, options, path);
-    return [{ name: check.name, options }];
-  }
-
-  #withShorthand(
-    { name, options, shorthand }: WrittenCheck,
-    check: Check,
-    path: Path,
-  ): WrittenCheck['options'] {
-    if (shorthand === undefined) return options;
-    if (check.shorthand !== undefined) return { [check.shorthand]: shorthand };
-    const [first] = Object.keys(check.options ?? {});
-    this.#reject(path, {
-      code: 'invalid-value',
-      expected: ['map'],
-      message: `the options of ${name} must be a map`,
-      hint:
-        first === undefined
-          ? `this check has no options, so write just ${name}`
-          : `write ${name}: { ${first}: … }`,
-    });
-    return options;
-  }
-
-  #checkFit(check: Check, workload: Workload, path: Path): void {
-    const { checks, models } = this.#catalogue;
-    const { vocabulary } = models.get(workload.model ?? '') ?? {};
-    const { operations = vocabulary && Object.keys(vocabulary) } = workload;
-    const known: Workload = { ...workload, ...(operations && { operations }) };
-    const fits = (other: Check): boolean => !('judge' in other) || (other.fits?.(known) ?? true);
-    if (fits(check)) return;
-    const others = [...checks.values()].filter(
-      (other) => 'judge' in other && !other.everywhere && !other.facts && fits(other),
-    );
-    this.#reject(path, {
-      code: 'unsupported',
-      message: `"${check.name}" cannot check the operations of the workload "${workload.name}"`,
-      hint: `compatible checks: ${listed([...new Set([...workload.checks, ...others.map(({ name }) => name)])])}`,
-    });
-  }
-
-  /** If a check's `within` is too long to expire in the phase that it judges, returns that phase. Such a check could never fail. */
-  #excess(
-    { kind }: Check,
-    { within, grace = 0 }: OptionValues,
-  ): { phase: string; phaseUs: number } | undefined {
-    const { duration, recovery, regression } = this.#sections;
-    // A shrunk failure may have lost its recovery phase.
-    if (typeof within !== 'number' || regression !== undefined || kind === 'history') return undefined;
-    if (duration === undefined || recovery === undefined) return undefined;
-    // With `grace`, the run is extended as needed. That does not help a script, which would have no operations left by then.
-    if (Number(grace) > 0 && this.#sections.workload?.script === undefined) return undefined;
-    const isLate = kind === 'eventually' || kind === 'finally';
-    const [phaseUs, phase] = isLate ? [recovery, 'recovery phase'] : [duration + recovery, 'run'];
-    return phaseUs === 0 || within * 1000 < phaseUs ? undefined : { phase, phaseUs };
-  }
-
-  #checkBound(check: Check, options: OptionValues, path: Path): void {
-    const excess = this.#excess(check, options);
-    if (excess === undefined) return;
-    const { phase, phaseUs } = excess;
-    const max = formatDuration(phaseUs);
-    const half = formatDuration(Math.ceil(phaseUs / 2000) * 1000);
-    this.#reject([...path, 'within'], {
-      code: 'out-of-range',
-      max,
-      message: `${check.name} allows ${formatDuration(Number(options.within) * 1000)}, but the ${phase} lasts only ${max}`,
-      hint: `make the ${phase} longer, or write ${check.name}: { within: ${half} }`,
-    });
-  }
-
-  /** @param isListed whether the scenario lists its checks */
-  #checkExpectation(
-    checks: readonly CheckSpec[] | undefined,
-    standby: readonly CheckSpec[],
-    isListed: boolean,
-  ): void {
-    const { expect } = this.#sections;
-    if (expect?.verdict !== 'failed' || expect.by === undefined || checks === undefined) return;
-    if (standby.some(({ name }) => name === expect.by)) return;
-    const known = this.#catalogue.checks;
-    const applied = checks.map(({ name }) => name);
-    if (applied.includes(expect.by) || known.get(expect.by)?.everywhere) return;
-    if (!known.has(expect.by)) {
-      this.issues.push(this.#unknownCheck(expect.by, ['expect', 'by']));
-      return;
-    }
-    const hint = isListed ? 'add it to checks' : `write checks: [${[...applied, expect.by].join(', ')}]`;
-    const message = `this scenario does not apply the check "${expect.by}"`;
-    this.#reject(['expect', 'by'], { code: 'conflict', message, hint });
-  }
-
-  #checkRegression(): void {
-    const { regression } = this.#sections;
-    const { checks } = this.#catalogue;
-    if (regression === undefined || checks.has(regression)) return;
-    this.issues.push(this.#unknownCheck(regression, ['regression']));
   }
 
   #checkTimes(): void {
