@@ -19,7 +19,10 @@ import { ignoreEntriesFor } from './result.ts';
 const isLost = ({ writes, committedUs, error }: Access): boolean =>
   error !== undefined || (writes.length > 0 && committedUs === undefined);
 
-/** The accesses at which a request has lost to a rival. If it has lost no write, but is refused without a query after asking for a lock, that lock was denied. */
+/**
+ * The accesses at which a request has lost to a rival: its lost writes, or else a lock that it was denied. A lock counts as denied if the
+ * request asks for it, queries nothing more and is refused.
+ */
 function conflictsOf(call: Call): Access[] {
   const last = call.footprint.findLast(
     ({ reads, writes, syntax }) => writes.length === 0 && (reads.length > 0 || syntax?.takesLock),
