@@ -115,7 +115,10 @@ describe.skipIf(!hasServers)(`real servers (${withoutServers})`, () => {
     const watcher = watch(temporary);
     onTestFinished(() => watcher.close());
     const { pid, ended } = start(100_000);
-    while (folders().length === 0) await once(watcher, 'change');
+    const created = new Promise((resolve) =>
+      watcher.on('change', () => folders().length > 0 && resolve('created')),
+    );
+    expect(await Promise.race([created, ended])).toBe('created');
     process.kill(-pid, 'SIGKILL');
     await ended;
     await expect.poll(folders).toEqual([]);
