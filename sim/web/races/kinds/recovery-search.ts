@@ -63,6 +63,8 @@ export class RecoverySearch {
   readonly #rows = new Map<string, Row>();
   /** The states that had to be reached again from a fresh start, once for each attempt. */
   readonly #doubted: WorkEnding[] = [];
+  /** The experiments that the present world has been through. */
+  #earlier: RecoveryExperiment[] = [];
   readonly #runs = { once: 0, twice: 0, paired: 0 };
   /** The faults after which the same work could no longer be done. */
   readonly #damaging: (readonly StepFault[])[] = [];
@@ -195,6 +197,7 @@ export class RecoverySearch {
     if (this.#endsIn(round)) return undefined;
     system.announce(`following ${this.#task.name} if ${stepFaultsText(faults)}`);
     const wasFresh = lab.isFresh;
+    if (wasFresh) this.#earlier = [];
     let work = await unlessAbandoned(this.#study.follow(experiment, lab));
     // The steps were chosen in a new world, whose pools and caches were empty.
     if (work?.strikes.length === 0 && !wasFresh)
@@ -210,7 +213,9 @@ export class RecoverySearch {
     const mayDamage = round === 'once' || (by !== 'caller-crash' && this.#isDatabase(callee));
     if (work.recurring.length > 0) lab.noteLastingEffects();
     else if (mayDamage && !lab.isFresh) await this.#checkHealthAfter(work);
-    await this.#noteIfReproducible({ ...experiment, faults: struck }, work, wasFresh);
+    const played = { ...experiment, faults: struck };
+    await this.#noteIfReproducible(played, work, wasFresh);
+    this.#earlier.push(played);
     if (struck.length < faults.length) {
       this.#omit('missed');
       return undefined;
@@ -259,14 +264,21 @@ export class RecoverySearch {
     this.#doubted.push(ending);
     if (this.#doubted.filter((other) => keyOf(other) === keyOf(ending)).length > reproductionsMax) return;
     const [first, ...others] = experiment.round as [ClientMove];
-    for (const delayUs of phasesUs) {
-      const shifted = { ...experiment, round: [{ ...first, ...(delayUs > 0 && { delayUs }) }, ...others] };
-      const fresh = await unlessAbandoned(this.#study.follow(shifted, lab, true));
+    const reproduces = async (attempt: RecoveryExperiment, following: Promise<FollowedWork>) => {
+      const fresh = await unlessAbandoned(following);
       lab.noteLastingEffects();
       if (fresh !== undefined)
-        this.#note({ ...shifted, faults: shifted.faults.slice(0, fresh.strikes.length) }, fresh);
-      if (!this.#isNews(ending)) return;
+        this.#note({ ...attempt, faults: attempt.faults.slice(0, fresh.strikes.length) }, fresh);
+      return !this.#isNews(ending);
+    };
+    for (const delayUs of phasesUs) {
+      const shifted = { ...experiment, round: [{ ...first, ...(delayUs > 0 && { delayUs }) }, ...others] };
+      if (await reproduces(shifted, this.#study.follow(shifted, lab, true))) return;
     }
+    if (ending.verdict !== 'endless') return;
+    // Some run has started that work. It may have left a timer behind, in a state that was known to last.
+    for (const earlier of this.#earlier.toReversed())
+      if (await reproduces(earlier, this.#study.followPatiently(earlier, lab))) return;
   }
 
   /** Whether the table lacks a state, or has it with a milder verdict. */

@@ -237,7 +237,11 @@ async function judge(
   const study = await studyOf(experiment, system, lab, { read: [], routine: new Routine() });
   if (round.length > 1 && (await study.pairUp(experiment, lab)) === undefined) throw new Abandoned();
   const isAtRest = study.isFinal(shown) && hasDetailsOf(found, study.endingOf(shown));
-  const work = isAtRest ? shown : await study.follow(experiment, lab, true);
+  const follow = () =>
+    found?.verdict === 'endless'
+      ? study.followPatiently(experiment, lab)
+      : study.follow(experiment, lab, true);
+  const work = isAtRest ? shown : await follow();
   const ending = study.endingOf(work);
   const { omissions } = study.lens;
   if (ending === undefined || passes(ending.verdict)) return { suspects: [], omissions };

@@ -206,9 +206,23 @@ export class Study {
    * Follows an experiment until it is at rest. Only the first run that reaches a state waits to see that nothing follows. But each run waits
    * for its leftover keys, since no state shows whether a timer still renews them.
    */
-  async follow(experiment: RecoveryExperiment, lab: Lab, isCold = false): Promise<FollowedWork> {
+  follow(experiment: RecoveryExperiment, lab: Lab, isCold = false): Promise<FollowedWork> {
+    return this.#follow(experiment, lab, isCold, (progress) => this.isFinal(progress));
+  }
+
+  /** Follows an experiment from a fresh start, and waits even in a state that has lasted before. That shows the timers which it leaves behind. */
+  followPatiently(experiment: RecoveryExperiment, lab: Lab): Promise<FollowedWork> {
+    return this.#follow(experiment, lab, true, () => false);
+  }
+
+  async #follow(
+    experiment: RecoveryExperiment,
+    lab: Lab,
+    isCold: boolean,
+    isFinal: (progress: WorkSoFar) => boolean,
+  ): Promise<FollowedWork> {
     const silenceUsIn = (progress: WorkSoFar) => {
-      if (this.isFinal(progress)) return this.#expiryUsIn(progress);
+      if (isFinal(progress)) return this.#expiryUsIn(progress);
       const places = experiment.faults.length > 0 ? progress.changes.map(({ place }) => place) : [];
       return this.restUs + leaseUsOn(places, this.idle);
     };

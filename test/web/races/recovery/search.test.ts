@@ -59,6 +59,33 @@ const leasing = (minutes: number) =>
     yield* write('db/order', 'paid');
   });
 
+/** A worker whose timer renews a lock. After an error in one stage, it forgets to stop that timer. */
+const renewing = (leakyStage: 'charging' | 'paying' | undefined) =>
+  shop(function* (status) {
+    if (status !== 'new') return;
+    let [isHeld, stage] = [true, 'charging'];
+    const renew = () => write('cache/lock', 1, 300_000);
+    function* keepAlive(): Steps {
+      yield* sleep(100_000);
+      if (!isHeld) return;
+      yield* spawn(keepAlive());
+      try {
+        yield* renew();
+      } catch {}
+    }
+    yield* renew();
+    yield* spawn(keepAlive());
+    try {
+      yield* write('db/charge', 10);
+      stage = 'paying';
+      yield* write('db/order', 'paid');
+      isHeld = false;
+      yield* write('cache/lock', undefined);
+    } finally {
+      isHeld &&= stage === leakyStage;
+    }
+  });
+
 /** A worker that cancels an order which it finds half done. */
 const cancelling = (undo: () => Steps) =>
   shop(function* (status) {
@@ -132,32 +159,17 @@ describePairs({
     isKept: true,
   },
   'a lock that would soon expire, if its timer were stopped after an error': {
-    service: (bug) =>
-      shop(function* (status) {
-        if (status !== 'new') return;
-        let isHeld = true;
-        const renew = () => write('cache/lock', 1, 300_000);
-        function* keepAlive(): Steps {
-          yield* sleep(100_000);
-          if (!isHeld) return;
-          yield* spawn(keepAlive());
-          try {
-            yield* renew();
-          } catch {}
-        }
-        yield* renew();
-        yield* spawn(keepAlive());
-        try {
-          yield* write('db/order', 'paid');
-          isHeld = false;
-          yield* write('cache/lock', undefined);
-        } finally {
-          isHeld &&= bug;
-        }
-      }),
+    service: (bug) => renewing(bug ? 'paying' : undefined),
     setting: resetting,
     kind: 'recovery',
     finding: /^endless work: .* api keeps sending "write cache\/lock"/,
+  },
+  'a timer that a failed attempt leaves behind, although the next attempt ends in the usual state': {
+    service: (bug) => renewing(bug ? 'charging' : undefined),
+    setting: resetting,
+    kind: 'recovery',
+    finding: /^endless work: .* api keeps sending "write cache\/lock"/,
+    isKept: true,
   },
   'a lease that is longer than the wait for rest': {
     service: (bug) => leasing(bug ? 60 : 15),
