@@ -37,7 +37,7 @@ export function neverJudged(
   return checksIn(scenario, outcomes).flatMap(({ name: check, options }): SweepReason[] => {
     const facts = options.optional ? catalogue.checks.get(check)?.facts : undefined;
     if (facts === undefined || facts.mayBeIdle || lackOf(facts, reported) !== undefined) return [];
-    // A protocol inside a larger system reports its facts, but the clients' history consists of other operations than its own.
+    // A protocol inside a larger system reports its facts, but its operations are not in the clients' history.
     const isForOtherWorkload = !scenario.checks.some(({ name }) => name === check);
     if (isForOtherWorkload && catalogue.checks.get(check)!.kind === 'history') return [];
     if (outcomes.some((outcome) => hasJudged(check, scenario, outcome))) return [];

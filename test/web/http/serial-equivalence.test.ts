@@ -198,7 +198,7 @@ describe('a transfer between two accounts in a store', () => {
   });
 
   // The store keeps its data in memory, so nothing shows whether that state is a stage of the usual course.
-  test('is left to its owner by a sweep, which finds that end state', async () => {
+  test('ends in a state that a sweep finds, and leaves for the user to judge', async () => {
     expect(await sweepOf(crashing('two-writes'))).toMatchObject({
       verdict: 'inconclusive',
       reasons: [{ type: 'open-end-states' }],

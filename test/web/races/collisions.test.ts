@@ -139,6 +139,24 @@ const stampingLater = (answer: (stamps: number) => Reply, finding: RegExp): Pair
   finding,
 });
 
+const redeemingLater = (statusIfUsed: number): Pair => ({
+  service: (bug) => () => {
+    function* markAsUsed(): Steps {
+      yield* sleep(800);
+      yield* write('db/voucher', 2);
+    }
+    function* redeem(): Steps<Reply> {
+      if (yield* bug ? read('db/voucher') : update('db/voucher', (old) => old || 1)) return statusIfUsed;
+      yield* spawn(markAsUsed());
+      return 202;
+    }
+    return { handlers: { redeem } };
+  },
+  setting: { hasServers: true, requests: { redeem: 'POST /redeem' } },
+  kind: 'collision',
+  finding: new RegExp(`both got 202; one at a time, the second gets ${statusIfUsed}`),
+});
+
 describePairs({
   'a link that a GET uses up': {
     ...design,
@@ -232,23 +250,8 @@ describePairs({
     (stamps) => [202, { stamps }],
     /both got stamps: 0; one at a time, the second gets stamps: 1/,
   ),
-  'a voucher that is only marked as used after the response': {
-    service: (bug) => () => {
-      function* markAsUsed(): Steps {
-        yield* sleep(800);
-        yield* write('db/voucher', 2);
-      }
-      function* redeem(): Steps<Reply> {
-        if (yield* bug ? read('db/voucher') : update('db/voucher', (old) => old || 1)) return 409;
-        yield* spawn(markAsUsed());
-        return 202;
-      }
-      return { handlers: { redeem } };
-    },
-    setting: { hasServers: true, requests: { redeem: 'POST /redeem' } },
-    kind: 'collision',
-    finding: /both got 202; one at a time, the second gets 409/,
-  },
+  'a voucher that is only marked as used after the response': redeemingLater(409),
+  'such a voucher, if a second attempt is no error': redeemingLater(200),
   'a stale fill of a cache, behind settings that are loaded once': {
     service: (bug) => () => {
       const settings = shared(() => read('db/settings'));

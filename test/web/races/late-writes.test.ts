@@ -2,7 +2,7 @@
 
 import { expect, test } from 'vitest';
 import type { Access } from '../../../sim/engine/world/programs/accesses.ts';
-import { lateWritesOf, racesAfterResponses } from '../../../sim/web/races/judge/late-writes.ts';
+import { mayRaceAfterResponses, racesAfterResponses } from '../../../sim/web/races/judge/late-writes.ts';
 import { access, call, seen } from './observations.ts';
 
 const making = (...footprint: Access[]) => call(202, undefined, { footprint });
@@ -13,17 +13,30 @@ const locking = access('r db/poll', 500_000, { syntax: { command: 'select', take
 const inTransaction = { ...lateWrite, committedUs: 901_000 };
 
 test.each([
-  ['a query before the response', [query, lateWrite], ['db/poll']],
-  ['a query of another table', [access('r db/user', 1000), lateWrite], []],
-  ['a locking query in its transaction', [begin, locking, inTransaction], []],
-  ['a locking query before its transaction', [locking, begin, inTransaction], ['db/poll']],
-  ['a locking query without a transaction', [locking, lateWrite], ['db/poll']],
-])('what a late write may overwrite after %s', (_, footprint, places) => {
-  expect(lateWritesOf(making(...footprint)).map(({ place }) => place)).toEqual(places);
+  ['a query before the response', [query, lateWrite], true],
+  ['a query of another table', [access('r db/user', 1000), lateWrite], false],
+  ['a locking query in its transaction', [begin, locking, inTransaction], false],
+  ['a locking query before its transaction', [locking, begin, inTransaction], true],
+  ['a locking query without a transaction', [locking, lateWrite], true],
+])('whether a late write may race after %s', (_, footprint, mayRace) => {
+  expect(mayRaceAfterResponses(seen([making(...footprint)]))).toBe(mayRace);
 });
 
 test('two late writes race, unless the first request has left a mark that the second has seen', () => {
   const second = making(access('r db/poll', 5000), lateWrite);
   const firsts = [making(query, lateWrite), making(query, access('w db/poll', 2000), lateWrite)];
   expect(firsts.map((first) => racesAfterResponses(seen([first, second])))).toEqual([true, false]);
+});
+
+test.each([
+  ['has kept the second request waiting', 902_000, false],
+  ['has let both requests in', 600_000, true],
+])('whether two late writes race under a lock that %s', (_, secondUs, isRace) => {
+  const votingAt = (atUs: number) =>
+    making(begin, { ...locking, reads: ['db/user'] }, access('r db/poll', atUs), {
+      ...lateWrite,
+      atUs: atUs + 400_000,
+      committedUs: atUs + 401_000,
+    });
+  expect(mayRaceAfterResponses(seen([votingAt(500_000), votingAt(secondUs)]))).toBe(isRace);
 });

@@ -97,3 +97,10 @@ test.each([
     tables,
   );
 });
+
+test('a table holds more than a sample if each payment adds to it, although a duplicate with the same status may not', () => {
+  const event = access('w db/events', 0, { syntax: { command: 'insert' } });
+  const payment = call(200, 0, { footprint: [access('w db/wallet'), event] });
+  const logged = call(200, 0, { footprint: [event] });
+  expect(sampledBetween(seen([payment, call(200)]), seen([payment, logged]))).toEqual([]);
+});

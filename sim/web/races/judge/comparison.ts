@@ -2,15 +2,15 @@
 
 import type { Experiment } from '../experiment.ts';
 import type { InTurn } from '../lab/bench.ts';
-import type { Observed } from '../observation.ts';
-import { callsOf, hasFault, hasSucceeded, isTurnedAway, outlineOf } from '../observation.ts';
+import type { Call, Observed } from '../observation.ts';
+import { callsOf, hasFault, hasSucceeded, isTurnedAway, outlineOf, statusOf } from '../observation.ts';
 import { finishesLater, type TestedSystem } from '../system.ts';
 import type { ControlRuns } from './control-runs.ts';
 import type { OtherRequests } from './difference.ts';
 import type { Excuse } from './excuses.ts';
 import { allExcuses } from './excuses.ts';
 import { closestOf, type Fit, fitOf } from './judge.ts';
-import { lateWritesOf, racesAfterResponses } from './late-writes.ts';
+import { mayRaceAfterResponses, racesAfterResponses } from './late-writes.ts';
 import { mismatches } from './noise.ts';
 import type { Order, SerialRuns } from './serial-runs.ts';
 import { ordersOf, repeatRun, serialRunsOf } from './serial-runs.ts';
@@ -110,7 +110,7 @@ export class Comparison {
 
   protected async closestFit(seen: Observed): Promise<Fit> {
     if (this.#experiment.settleUs > 0 && seen.calls.length > 1)
-      this.awaitsBackground ||= callsOf(seen).some((call) => lateWritesOf(call).length > 0);
+      this.awaitsBackground ||= mayRaceAfterResponses(seen);
     const orders = ordersOf(seen);
     const candidates: Sampled[] = [];
     const fitTo = ({ runs }: Pick<Sampled, 'runs'>) => this.fitTo(seen, runs);
@@ -245,16 +245,19 @@ export class Comparison {
 
 /**
  * Whether requests that do not wait for each other's background work answer differently than those that do. That does not count
- * if they have overlooked each other, and have therefore left other data or succeeded more often.
+ * if they have overlooked each other, and have therefore left other data or got some successful status more often.
  */
 function noticesPendingWork(
   { samples: [hurried], results: [result] }: SerialRuns,
   { samples, template }: SerialRuns,
 ): boolean {
   const differs = (part: 'answers' | 'data') => mismatches(template[part], result![part]).length > 0;
-  const successesIn = (seen: Observed) => callsOf(seen).filter(hasSucceeded).length;
-  if (racesAfterResponses(hurried!) && (differs('data') || successesIn(hurried!) > successesIn(samples[0]!)))
-    return false;
+  const countIn = (seen: Observed, like: Call) =>
+    callsOf(seen).filter((call) => statusOf(call) === statusOf(like)).length;
+  const hasExtraSuccess = callsOf(hurried!).some(
+    (call) => hasSucceeded(call) && countIn(hurried!, call) > countIn(samples[0]!, call),
+  );
+  if (racesAfterResponses(hurried!) && (differs('data') || hasExtraSuccess)) return false;
   return outlineOf(samples[0]!) !== outlineOf(hurried!) || differs('answers');
 }
 

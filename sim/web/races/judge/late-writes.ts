@@ -9,40 +9,49 @@ import type { Call, Observed } from '../observation.ts';
 import { callsOf } from '../observation.ts';
 import { excludesOthers } from '../survey/promise.ts';
 
-/** The queries that may be stale by the time of a write: all before it, except those under a lock that its own transaction has taken. */
-function unguardedQueriesBefore(write: Access, footprint: Footprint): Footprint {
-  const earlier = footprint.slice(0, footprint.indexOf(write));
-  const begin = publishes(write)
-    ? earlier.length
-    : earlier.findLastIndex(({ syntax }) => syntax?.command === 'begin');
-  const lock = earlier.findIndex((access, at) => at > begin && excludesOthers(access));
-  return earlier.slice(0, lock < 0 ? undefined : lock).filter(({ writes }) => writes.length === 0);
+/** A change that a request makes well after its response, to a place that it has queried before. */
+interface LateWrite {
+  readonly place: string;
+  /** The time of the last such query without a lock, or else of the last one with a lock. */
+  readonly queriedUs: number;
+  /** Whether all such queries were made under a lock that the request took during the transaction of the write. */
+  readonly isLocked: boolean;
 }
 
-/** Each place that a request changes well after its response, if it has queried that place before, and when it has done so. */
-export function lateWritesOf({
-  footprint,
-  operation: { returnUs },
-}: Call): { place: string; queriedUs: number }[] {
+/** The accesses before a write, up to the first lock that is taken during its transaction. */
+function unlockedBefore(write: Access, earlier: Footprint): Footprint {
+  if (publishes(write)) return earlier;
+  const begin = earlier.findLastIndex(({ syntax }) => syntax?.command === 'begin');
+  const lock = earlier.findIndex((access, at) => at > begin && excludesOthers(access));
+  return lock < 0 ? earlier : earlier.slice(0, lock);
+}
+
+function lateWritesOf({ footprint, operation: { returnUs } }: Call): LateWrite[] {
   if (typeof returnUs !== 'number') return [];
   const late = footprint.filter(({ committedUs = 0 }) => committedUs > returnUs + quietUs);
-  const all = late.flatMap((write) =>
-    write.writes.flatMap((place) => {
-      const query = unguardedQueriesBefore(write, footprint).findLast(({ reads }) =>
-        intersect([place], reads),
-      );
-      return query ? { place, queriedUs: query.atUs } : [];
-    }),
-  );
-  return distinctBy(all, ({ place }) => place);
+  return late.flatMap((write) => {
+    const earlier = footprint.slice(0, footprint.indexOf(write));
+    return write.writes.flatMap((place) => {
+      const isQuery = ({ reads, writes }: Access) => writes.length === 0 && intersect([place], reads);
+      const unlocked = unlockedBefore(write, earlier).findLast(isQuery);
+      const query = unlocked ?? earlier.findLast(isQuery);
+      return query ? { place, queriedUs: query.atUs, isLocked: unlocked === undefined } : [];
+    });
+  });
 }
+
+/** Whether a late write has no lock, or one that has evidently not kept the requests apart, such as that of each user's own row. */
+export const mayRaceAfterResponses = (seen: Observed): boolean =>
+  callsOf(seen)
+    .flatMap(lateWritesOf)
+    .some(({ isLocked }) => !isLocked) || racesAfterResponses(seen);
 
 /** Whether two requests write a place back later that both have queried before either has changed it, so that neither knew of the other. */
 export function racesAfterResponses(seen: Observed): boolean {
   const calls = callsOf(seen);
   const accesses = calls.flatMap(({ footprint }) => footprint);
   const unaware = calls
-    .flatMap(lateWritesOf)
+    .flatMap((call) => distinctBy(lateWritesOf(call), ({ place }) => place))
     .filter(
       ({ place, queriedUs }) =>
         !accesses.some(

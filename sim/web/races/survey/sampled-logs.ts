@@ -33,10 +33,9 @@ export class SampledLogs {
   }
 
   #countInsertions(call: Call, table: string): void {
-    const footprint = call.footprint.filter(({ writes }) => !writes.includes(table));
-    const write = `${call.operation.f} ${behaviourOf({ ...call, footprint, ignores: () => false })}`;
+    const count = call.footprint.filter(({ writes }) => writes.includes(table)).length;
     const byWrite = getOrCreate(this.#insertions, table, () => new Map<string, Set<number>>());
-    getOrCreate(byWrite, write, () => new Set()).add(call.footprint.length - footprint.length);
+    getOrCreate(byWrite, behaviourBeside(table, call), () => new Set()).add(count);
   }
 
   /** Whether a write always adds to a table, and sometimes adds more. Only those further rows can be samples. */
@@ -65,17 +64,24 @@ export class SampledLogs {
 
 /**
  * The tables to which a request has added rows in only one of two runs, although it has got the same status in both. A table to which
- * some request adds whenever it gets a certain status holds more than a sample.
+ * some request adds whenever it behaves in a certain way holds more than a sample.
  */
 export function sampledBetween(first: Observed, second: Observed): string[] {
   const pairs = first.calls.flatMap((call, at) => {
     const other = second.calls[at];
     return call && other && statusOf(call) === statusOf(other) ? [[call, other]] : [];
   });
-  const alike = [...groupBy(pairs.flat(), (call) => `${call.operation.f} ${statusOf(call)}`).values()];
   const isRegular = (table: string) =>
-    alike.some((calls) => calls.every((call) => additionsOf(call).includes(table)));
+    [...groupBy(pairs.flat(), (call) => behaviourBeside(table, call)).values()].some((calls) =>
+      calls.every((call) => additionsOf(call).includes(table)),
+    );
   return pairs.flatMap((pair) => sporadicIn(pair.map(additionsOf))).filter((table) => !isRegular(table));
+}
+
+/** The name of a call's request, and what the call has done apart from writing to a table. */
+function behaviourBeside(table: string, call: Call): string {
+  const footprint = call.footprint.filter(({ writes }) => !writes.includes(table));
+  return `${call.operation.f} ${behaviourOf({ ...call, footprint, ignores: () => false })}`;
 }
 
 /** The tables that some of these lists have, and others lack. */
