@@ -117,7 +117,7 @@ export const lock = createWorkload({
       await attempt({ f: 'acquire', key });
     }
   },
-  handlers({ client: { locks, resource }, operate, host, options, noteLease }) {
+  handlers({ client: { locks, resource }, operate, host, options, noteLease, notePreparation }) {
     const { autoRenew, fair, limit, readers, ttlMax = 0 } = options;
     if (fair && !locks.canBeFair) throw new TypeError(notFair);
     const isReader = limit > 0 || (readers > 0 && host.random.below(100, 'reader') < readers);
@@ -182,6 +182,7 @@ export const lock = createWorkload({
       write: async ({ f, key = '', value }) => {
         const lock = heldLocks.get(key);
         if (lock === undefined || lock.remaining() === 0) return undefined;
+        notePreparation?.(host, { f, key, value });
         const workMs = drawnMs(host, options.work, 'work');
         if (workMs > 0) await host.clock.sleep(workMs);
         if (lock.isShared) return undefined;

@@ -33,7 +33,9 @@ export function shrinkingLine(terminal: Terminal, scenario: string, seed: string
   let saidMs = performance.now();
   return {
     show: ({ runs, faults, operations, nodes }: ShrinkProgress): void => {
-      const size = [counted(faults, 'fault'), counted(operations, 'operation'), counted(nodes, 'server')];
+      // Operations that stay random are not counted.
+      const scripted = operations > 0 ? [counted(operations, 'operation')] : [];
+      const size = [counted(faults, 'fault'), ...scripted, counted(nodes, 'server')];
       const text = [`shrinking ${scenario} seed ${seed}`, counted(runs, 'run'), ...size].join('   ');
       if (terminal.isLive)
         terminal.rewrite(terminal.sayPalette.faint(text.slice(0, terminal.sayColumns - 1)));

@@ -14,6 +14,7 @@ import type { Absence } from '../world/programs/absences.ts';
 import type { ListeningPlace } from '../world/programs/process-host.ts';
 import type { FaultKind } from '../world/spec.ts';
 import type { RunReason } from './judging/reason.ts';
+import type { PreparedOperation } from './observing/recorder.ts';
 
 import type { ChosenSetting } from './settings/chosen.ts';
 
@@ -194,6 +195,8 @@ export interface RunRecord {
   readonly trace: readonly TraceEvent[];
   /** The client operations, in the format that checkers receive. */
   readonly history: History;
+  /** When clients began to work on the operations that they did not call at once. Absent if there were none. */
+  readonly preparations?: readonly PreparedOperation[];
 
   /** The source line that responded to each request, keyed by operation id. */
   readonly responseLines?: Readonly<Record<string, SourceLocation>>;

@@ -67,7 +67,7 @@ describe('delta debugging', () => {
 const operationsIn = ({ record }: Outcome) =>
   record!.history.map(({ call: _, return: __, ...operation }) => operation);
 
-test.each(['raft/overthrow', 'raft/chaos'])(
+test.each(['raft/overthrow', 'raft/chaos', 'locks/paused-holders'])(
   'clients observe the same in a run of %s and in its script',
   async (name) => {
     const { scenario } = await loadedNamed(name);

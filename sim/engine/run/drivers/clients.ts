@@ -138,6 +138,7 @@ export class Clients {
         if (incarnation !== undefined) this.readers.set(incarnation, reader);
       },
       noteLease: ({ id }, ms) => world.observers.leases(world.indexOf(id), 1000 * ms),
+      notePreparation: ({ id }, invocation) => recorder.notePreparation(id, invocation),
       noteSetUpWait: (ms) => {
         this.waitedUs += 1000 * ms;
         // Timed faults do not move, so a longer run would pass without them.

@@ -172,6 +172,11 @@ export interface WorkloadContext<Client = unknown> {
   offerReader?(host: Host<never>, reader: Reader): void;
   /** Reports that a client has got a lock which is valid for this long, so that faults can outlast it. Available only in simulations. */
   noteLease?(host: Host<never>, ms: number): void;
+  /**
+   * Reports that a client begins to work on an operation which it only calls later, so that a script of the run begins it now, too.
+   * Available only in simulations.
+   */
+  notePreparation?(host: Host<never>, invocation: Invocation): void;
   /** Reports that the system makes the set-up wait for this long. The run becomes longer by as much. Available only in simulations. */
   noteSetUpWait?(ms: number): void;
 

@@ -5,6 +5,7 @@
 import type { Operation } from '../../../check/index.ts';
 import { interruptionLabel } from '../../run/drivers/interruptions.ts';
 import { isFinalFault } from '../../run/drivers/read-back.ts';
+import type { PreparedOperation } from '../../run/observing/recorder.ts';
 import type { Outcome } from '../../run/outcome.ts';
 import { type ChosenSetting, withSettings } from '../../run/settings/chosen.ts';
 import type { Scenario } from '../../scenario/index.ts';
@@ -42,21 +43,31 @@ export function toScript(
     ...(includesOperations && {
       workload: {
         ...workload,
-        script: workload.script ?? scripted(operations),
+        script: workload.script ?? scripted(operations, record.preparations ?? []),
       },
     }),
     atLeast: { operations: 0, overlapping: [0, 1], faults: 0 },
   };
 }
 
-/** An operation overlaps if its client has called it before an earlier one had ended. */
-function scripted(operations: readonly Operation[]): ScriptedOperation[] {
+/** An operation overlaps if its client has called it before an earlier one had ended. One that was prepared begins with its preparation. */
+function scripted(
+  operations: readonly Operation[],
+  preparations: readonly PreparedOperation[],
+): ScriptedOperation[] {
+  const keyOf = ({ client, f, key, value }: Operation | PreparedOperation) =>
+    JSON.stringify([client, f, key, value]);
+  const prepared = new Set(preparations.map(keyOf));
   const busyUntil = new Map<string, number>();
-  return operations.flatMap(({ client, call, return: end, callUs, f, key, value }) => {
-    if (client === undefined || callUs === undefined) return [];
+  const direct = operations.flatMap((operation) => {
+    const { client, call, return: end, callUs, f, key, value } = operation;
+    if (client === undefined || callUs === undefined || prepared.has(keyOf(operation))) return [];
     const until = busyUntil.get(client) ?? 0;
     busyUntil.set(client, Math.max(until, end ?? Number.POSITIVE_INFINITY));
     const invocation = { f, ...(key !== undefined && { key }), ...(value !== undefined && { value }) };
-    return { client, atUs: callUs, ...invocation, ...(call < until && { overlaps: true }) };
+    return { client, atUs: callUs, ...invocation, ...(call < until && { overlaps: true }), position: call };
   });
+  return [...preparations, ...direct]
+    .sort((left, right) => left.position - right.position)
+    .map(({ position: _, ...entry }) => entry);
 }
