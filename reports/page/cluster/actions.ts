@@ -111,7 +111,10 @@ function withRequest(
   script: readonly ScriptedOperation[] | undefined,
   action: TimedAction & { type: 'request' },
 ) {
-  if (script === undefined) throw new Error('this workload does not support sending requests by hand');
+  if (script === undefined)
+    throw new Error(
+      'no request can be added, because these clients do more than a script can repeat. Undo it, or give the scenario a workload.script',
+    );
   const { type: _, ...operation } = action;
   // A client works through its operations in the order of the script.
   const next = script.findIndex(({ client, atUs }) => client === action.client && atUs > action.atUs);

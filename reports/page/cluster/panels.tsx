@@ -6,7 +6,7 @@ import { isCrowd } from './layout.ts';
 import { hues } from './paint.ts';
 import type { MachineNow } from './playback.ts';
 import type { ClusterScene } from './scene.ts';
-import { lockText, storyText, withoutOwnerIds } from './words.ts';
+import { lockChips, storyText, withoutOwnerIds } from './words.ts';
 
 const logColumns = 10;
 const transactionsMax = 3;
@@ -105,11 +105,13 @@ function Locks({ scene: { machines, nowUs } }: PanelProps) {
                 {machine.look.locks.length === 0 && (
                   <span class="faint">{machine.isServer ? 'free' : 'holds none'}</span>
                 )}
-                {machine.look.locks.slice(0, 2).map((lock, index) => (
-                  <span key={index} class="chip hue-3">
-                    {lockText(lock)}
-                  </span>
-                ))}
+                {lockChips(machine, nowUs)
+                  .slice(0, 2)
+                  .map(({ text, tone }, index) => (
+                    <span key={index} class={`chip ${tone}`}>
+                      {text}
+                    </span>
+                  ))}
               </td>
               <td>{leaseOf(machine)}</td>
             </tr>

@@ -14,7 +14,7 @@ interface RequestFormProps {
 }
 
 /** Functions that are known to take no value, and values that suit others. */
-const keyOnly = ['get', 'delete', 'acquire', 'release', 'renew', 'invalidate'];
+const keyOnly = ['get', 'delete', 'acquire', 'release', 'renew', 'unlock', 'info', 'invalidate'];
 const samples: Readonly<Record<string, unknown>> = { cas: [1, 2] };
 
 export function RequestForm({ scene, controls, clients }: RequestFormProps) {
@@ -58,7 +58,7 @@ export function RequestForm({ scene, controls, clients }: RequestFormProps) {
       >
         {operations.map((name) => (
           <option key={name} value={name}>
-            {verbOf(name)}
+            {operations.includes(verbOf(name)) ? name : verbOf(name)}
           </option>
         ))}
       </select>

@@ -8,7 +8,7 @@ import { hues, Painter } from './paint.ts';
 import type { MachineNow } from './playback.ts';
 import { type ClusterScene, type Selection, selectionAt } from './scene.ts';
 import type { PageSetup } from './setup.ts';
-import { lockText, operationText } from './words.ts';
+import { lockChips, operationText } from './words.ts';
 
 const linesMax = 3;
 
@@ -126,7 +126,7 @@ function Caption({ machine, scene, job }: Pick<MachineProps, 'machine' | 'scene'
     ...(status === 'paused' ? [{ text: 'paused', tone: 'open' }] : []),
     ...faults.flatMap(troubleText).map((text) => ({ text, tone: 'open' })),
     ...(operation ? [operationText(operation)] : []),
-    ...look.locks.map((lock) => ({ text: lockText(lock), tone: 'hue-3' })),
+    ...lockChips(machine, scene.nowUs),
     ...(stage && machine.isServer ? [stage] : []),
     ...look.values.map((text) => ({ text, tone: `hue-${scene.playback.values.get(text)! % hues}` })),
     ...look.facts.map((text) => ({ text, tone: 'plainly' })),

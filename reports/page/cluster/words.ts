@@ -5,7 +5,6 @@ import { traceEventText } from '../../words/events.ts';
 import { plainOperation, plainRequest } from '../../words/plain.ts';
 import { plainFact } from '../../words/plain-facts.ts';
 import { short } from '../short.ts';
-import type { Lock } from './look.ts';
 import type { MachineNow, Playback } from './playback.ts';
 
 const verbs: Readonly<Record<string, string>> = {
@@ -33,9 +32,16 @@ export function operationText({ operation, hasEnded }: NonNullable<MachineNow['o
   return { text: isPlain ? `${what} ✓` : `${what} → ${short(output ?? 'nothing', 12)}`, tone: 'good' };
 }
 
-export function lockText({ key, holder, token }: Lock): string {
-  const what = holder === undefined ? `holds ${key}` : `${key}: ${holder}`;
-  return token === undefined ? what : `${what} · token ${token}`;
+/** A client exposes nothing new while it sleeps, so only the timer of its first lock shows that this lease has ended. */
+export function lockChips({ look, timer }: Pick<MachineNow, 'look' | 'timer'>, nowUs: number) {
+  return look.locks.map(({ key, holder, token }, index) => {
+    const hasExpired = holder === undefined && index === 0 && timer?.kind === 'lease' && timer.dueUs < nowUs;
+    const what = holder === undefined ? `${hasExpired ? 'held' : 'holds'} ${key}` : `${key}: ${holder}`;
+    return {
+      text: token === undefined ? what : `${what} · token ${token}`,
+      tone: hasExpired ? 'plainly' : 'hue-3',
+    };
+  });
 }
 
 /** The owners of locks are called by their machine and random letters, which tell a viewer nothing. */

@@ -12,6 +12,7 @@ import { lookOf } from '../../../reports/page/cluster/look.ts';
 import { timeOut } from '../../../reports/page/cluster/machine-actions.ts';
 import { Pace } from '../../../reports/page/cluster/pace.ts';
 import { Playback } from '../../../reports/page/cluster/playback.ts';
+import { lockChips } from '../../../reports/page/cluster/words.ts';
 import { PlaygroundBranches } from '../../../reports/page/simulator/branches.ts';
 import { catalogue } from '../../../scenarios/catalogue.ts';
 import { parseScenario, type Scenario } from '../../../sim/engine/index.ts';
@@ -86,6 +87,35 @@ describe.each([
       expect((await outcomeOf(saved, saved.seeds[0]!)).fingerprint).toBe(playback.run.fingerprint);
     },
   );
+});
+
+test('a lock can be requested by hand, although other clients work for a while before each write', async () => {
+  const scenario = parsed(
+    '{ protocol: locks/raft, duration: 2s, faults: [], workload: { clients: 2, rate: 10 } }',
+  );
+  const request: Action = { type: 'request', client: 'c1', f: 'acquire', key: 'mine' };
+  const { playback: original } = await played(scenario);
+  const { playback } = await played(scenario, branched([], nowUs, request));
+  expect(story(playback, nowUs)).toEqual(story(original, nowUs));
+  expect(playback.run.history.find(({ key }) => key === 'mine')).toMatchObject({ f: 'acquire', type: 'ok' });
+});
+
+test('after an action by hand, a lock without tokens still gets no tick for unique ones', async () => {
+  const scenario = parsed(
+    '{ protocol: locks/redlock, duration: 2s, faults: [], workload: { clients: 2, rate: 10 } }',
+  );
+  const { playback } = await played(scenario, branched([], nowUs, { type: 'kill', host: 'n1' }));
+  expect(playback.run.outcome.skippedChecks).toContain('tokens-unique');
+  expect(playback.run.outcome.skippedChecks).not.toContain('mutual-exclusion');
+});
+
+test('a client no longer looks like a holder once its lease has ended', () => {
+  const look = lookOf({ held: [{ key: 'a', remainingMs: 1 }] }, {});
+  const timer = { kind: 'lease', dueUs: 1000, ofUs: 1000 } as const;
+  expect([999, 1001].flatMap((atUs) => lockChips({ look, timer }, atUs))).toEqual([
+    { text: 'holds a', tone: 'hue-3' },
+    { text: 'held a', tone: 'plainly' },
+  ]);
 });
 
 test('one of several machines that the scenario has killed can be restarted early', async () => {

@@ -357,9 +357,21 @@ export class CheckRunner implements FactReaders {
     const isSkipped = (check: Check) =>
       this.#isWaived(check) ||
       this.#idle.has(check.name) ||
+      this.#hasNoSubject(check.name) ||
       this.#lackOf(check.name) !== undefined ||
       ('judge' in check && check.hasSubject?.(finished()) === false);
     return this.applied.map(({ name }) => name).filter((name) => isSkipped(this.#check(name)));
+  }
+
+  /** Whether an optional invariant has seen none of the states that it is about. That is also known of a run which has ended early. */
+  #hasNoSubject(check: string): boolean {
+    return (
+      this.#always.some(
+        ({ name, reads, hasJudged }) => name === check && reads !== undefined && !hasJudged,
+      ) &&
+      this.applied.some(({ name, options }) => name === check && options.optional) &&
+      !this.violations.some((violation) => violation.check === check)
+    );
   }
 
   /** The ids of the kinds of facts that were reported to the checks. */
