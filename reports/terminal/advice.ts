@@ -96,7 +96,10 @@ export function adviceFor(result: Result): string[] {
       `Add it to the client. If only some operations need it, you can leave those out instead; see skerry list ${scenario.workload.type}.`,
     ];
   if (first?.reasons.some(({ type }) => type === 'missing-facts'))
-    return missingFactsAdvice(first.reasons, protocolsOf(scenario.machines).length > 0);
+    return [
+      ...missingFactsAdvice(first.reasons, protocolsOf(scenario.machines).length > 0),
+      'If that check is for another kind of system, take it out of checks.',
+    ];
   if (first?.reasons[0]?.type === 'long-event')
     return [
       'Give it less data, or raise the limit, as in --budget event=30s. If it never ends on real Node either, it is an endless loop.',
@@ -132,8 +135,7 @@ export function adviceFor(result: Result): string[] {
       return [
         'If machines keep answering each other without getting anywhere, skerry replay with --log shows their messages. Otherwise, raise limits.events.',
       ];
-    if (reason?.type === 'idle-fault')
-      return ['Aim that fault at machines or links that are in use, make it last longer, or remove it.'];
+    if (reason?.type === 'idle-fault') return [idleFaultAdvice(reason.fault)];
     const words = [sweep.file, result.origin?.overrides ?? []].flat().join(' ');
     const look = `To inspect one of these runs: skerry run ${words} --seed ${seed} --reporter verbose.`;
     const why =
@@ -166,6 +168,13 @@ export function adviceFor(result: Result): string[] {
     );
   }
   return sentences;
+}
+
+function idleFaultAdvice({ awaited, similarEvent }: NonNullable<Outcome['idleFault']>): string {
+  if (awaited === undefined)
+    return 'Aim that fault at machines or links that are in use, make it last longer, or remove it.';
+  if (similarEvent !== undefined) return `Did you mean the event "${similarEvent}"?`;
+  return 'Correct what that fault waits for, or raise duration. To see what happens in a run, use skerry replay with --log.';
 }
 
 function missing({ sweep, seedsAsked }: Result): string {

@@ -317,3 +317,19 @@ test.each(['run', 'replay'])(
     ]);
   },
 );
+
+test.each([
+  [
+    'a misspelt event',
+    'faults: [{ when: leader electd, kill: [n1] }]',
+    'Did you mean the event "leader elected"?',
+  ],
+  ['an unknown event', 'faults: [{ when: sunrise, kill: [n1] }]', 'Correct what that fault waits for'],
+  ['a check of another contract', 'faults: []\nchecks: [mutual-exclusion]', 'take it out of checks'],
+])('a run that is inconclusive because of %s names the cure', async (_, mistake, cure) => {
+  const file = write('mistaken.yaml', `protocol: raft\nduration: 2s\n${mistake}\n`);
+  expect(await skerry('run', file, '--seeds', '2')).toMatchObject({
+    code: 2,
+    out: expect.stringContaining(cure),
+  });
+});

@@ -178,6 +178,8 @@ export const mistakes: Readonly<Record<string, Mistakes>> = {
         '4:38 unknown-key witin→within',
         '4:53 duplicate progress',
       ],
+      ['checks: [{ type: linearizable, model: register }]', '4:10 invalid-value name|map'],
+      ['faults:\n  - at: 1s\n   kill: [n1]', '6:1 syntax'],
       ['checks: [{ progress: {}, linearizable: {} }]', '4:10 invalid-value name|map'],
       ['expect: { verdict: passed, within: 5 }', '4:36 conflict'],
       ['expect: faild', '4:9 unknown-name faild→failed'],

@@ -365,8 +365,9 @@ class Resolver {
     for (const [index, { atUs = 0 }] of faults.entries()) {
       if (duration === undefined || atUs < duration) continue;
       const max = formatDuration(duration);
-      const message = `${formatDuration(atUs)} is not within the safety phase, which ends at ${max}`;
-      this.#reject(['faults', index, 'at'], { code: 'out-of-range', max, message });
+      const message = `${formatDuration(atUs)} is too late for a fault, because the duration is ${max}`;
+      const hint = 'start the fault earlier, or raise duration';
+      this.#reject(['faults', index, 'at'], { code: 'out-of-range', max, message, hint });
     }
   }
 

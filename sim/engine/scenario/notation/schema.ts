@@ -206,11 +206,13 @@ const check = z
           ? { name, options: {}, shorthand: [given].flat().join(', ') }
           : { name, options: given };
       }
+      // Other tools write `{ type: linearizable, … }`.
+      const name = [value.type, value.name, value.check, value.kind].find((each) => typeof each === 'string');
       return reject(context, {
         code: 'invalid-value',
         expected: ['name', 'map'],
         message: 'a check must be a name, or a map with one name and its options',
-        hint: 'write progress: { within: 5s }',
+        hint: name ? `write ${name}, or ${name}: { … } with its options` : 'write progress: { within: 5s }',
       });
     }),
   )

@@ -218,7 +218,12 @@ function syntaxProblem({ code, message }: YAMLError): ProblemDetails {
       };
     default: {
       const [first = ''] = message.split('\n');
-      return { code: 'syntax', message: `invalid YAML: ${first.charAt(0).toLowerCase()}${first.slice(1)}` };
+      const isMisaligned = /without - indicator|same column/.test(first);
+      return {
+        code: 'syntax',
+        message: `invalid YAML: ${first.charAt(0).toLowerCase()}${first.slice(1)}`,
+        ...(isMisaligned && { hint: 'check the indentation: the keys of one entry must line up' }),
+      };
     }
   }
 }

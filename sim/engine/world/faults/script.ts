@@ -1,4 +1,5 @@
 /** Starts the faults of a script: at fixed times, repeatedly, or when something happens. */
+import { nearest } from '../../../check/names/nearest.ts';
 import { createSampler, type Sampler } from '../distribution.ts';
 import type { Machine } from '../machines/machine.ts';
 import type { FaultKind, TimedFault, Trigger } from '../spec.ts';
@@ -21,6 +22,8 @@ export interface IdleFault {
   readonly kind: FaultKind;
   /** The trigger that the fault waited for in vain; absent if it started but changed nothing. */
   readonly awaited?: Trigger;
+  /** If no machine has logged the awaited event: a logged one with a similar name. */
+  readonly similarEvent?: string;
 }
 
 export class FaultScript {
@@ -28,6 +31,8 @@ export class FaultScript {
   readonly #faults: Faults;
   readonly #lines: readonly Line[];
   readonly #untilUs: number;
+  /** The names of the logged events, if a fault waits for one. */
+  readonly #logged = new Set<string>();
 
   /** @param untilUs when the safety phase ends: no fault starts from then on */
   constructor(world: World, faults: Faults, lines: readonly TimedFault[], untilUs: number) {
@@ -51,7 +56,11 @@ export class FaultScript {
     for (const { number, spec, started, count } of this.#lines) {
       const { kind } = spec.fault;
       if (this.#faults.without.has(kind) || started.some((fault) => fault?.tookEffect())) continue;
-      return { number, kind, ...(count === 0 && spec.when !== undefined && { awaited: spec.when }) };
+      const awaited = spec.when;
+      if (count > 0 || awaited === undefined) return { number, kind };
+      const similarEvent =
+        'event' in awaited && !this.#logged.has(awaited.event) && nearest(awaited.event, [...this.#logged]);
+      return { number, kind, awaited, ...(similarEvent && { similarEvent }) };
     }
     return undefined;
   }
@@ -100,7 +109,8 @@ export class FaultScript {
     };
     if ('event' in when) {
       world.observers.subscribe({
-        event(name, index) {
+        event: (name, index) => {
+          this.#logged.add(name);
           if (name === when.event && isWatched(index)) triggered();
         },
       });
