@@ -46,6 +46,7 @@ interface Definition<Client, Table extends OptionTable, Name extends string>
     | 'checks'
     | 'checkOptions'
     | 'isTimed'
+    | 'mayBlockItself'
     | 'preserving'
     | 'inBulk'
   > {

@@ -47,6 +47,7 @@ export const lock = createWorkload({
   name: 'lock',
   about: 'acquiring a lock, writing under it, and releasing it',
   needs: lockClients,
+  mayBlockItself: true,
   calls: [
     'locks.acquire',
     'locks.release',

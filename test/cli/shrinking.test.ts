@@ -5,7 +5,7 @@ import { beforeAll, describe, expect, test } from 'vitest';
 import type { JsonReport } from '../../reports/formats/json.ts';
 import { failureIn, fixture, scenario, workplace } from './skerry.ts';
 
-const { folder, write, skerry, reported } = workplace();
+const { folder, write, skerry, reported, start } = workplace();
 const slow = { timeout: 60_000 };
 
 const forgetful = {
@@ -148,4 +148,36 @@ describe('replay', slow, () => {
     write('changing.yaml', scenario(fixture('forgetful'), { ...forgetful, recovery: '2s' }));
     expect(await replay()).toMatchObject({ code: 1, error: expect.stringContaining('changing.yaml') });
   });
+});
+
+test('the stall of a lock that ignores releases is shrunk to a test that a correct lock passes', async () => {
+  const lock = (release: string) => `
+    import { lockContract } from 'skerry/contracts';
+    import { Refused } from 'skerry/host';
+    function server(host) {
+      const held = new Set();
+      host.on('acquire', (key) => !held.has(key) && held.add(key).has(key));
+      host.on('release', (key) => ${release});
+    }
+    const client = (host) => ({
+      locks: {
+        async acquire(key) {
+          if (!(await host.call('n1', 'acquire', key, { timeoutMs: 5000 }))) throw new Refused('busy');
+          return { key, owner: host.id, token: null, remaining: () => Infinity };
+        },
+        release: ({ key }) => host.call('n1', 'release', key, { timeoutMs: 5000 }),
+        held: () => [],
+      },
+    });
+    const roles = { node: { prefix: 'n', count: 1, program: () => server } };
+    export const protocol = { name: 'mutex', about: 'A lock.', options: {}, roles, clients: lockContract.clients(client) };`;
+  const settings =
+    'faults: [], readBack: none, checks: [progress], workload: { clients: 2, keys: 1, rate: 4, writes: 0 }';
+  write('stall.yaml', `{ protocol: ./${write('mutex.js', lock('true'))}, ${settings} }`);
+  const { report } = await reported('run', 'stall.yaml', '--seed', '1', '--budget', 'shrink=60000');
+  expect(dataOf(failureIn(report)).shrunk.check).toBe('progress');
+  write('mutex.js', lock('held.delete(key)'));
+  // This process has loaded the old module.
+  const { code, out, error } = await start(['replay', failureIn(report)]).ended;
+  expect(code, out + error).toBe(0);
 });

@@ -58,6 +58,11 @@ export interface Workload<Client = unknown> {
   /** Whether the clients stop at a time chosen to suit the default `duration`. If so, seeds never choose a longer duration. */
   readonly isTimed?: boolean;
   /**
+   * Whether even a correct system may stall if an operation is left out, such as the release of a lock. Shrinking then removes only
+   * faults from a failure of `progress`.
+   */
+  readonly mayBlockItself?: boolean;
+  /**
    * Names an option whose `values` prevent later writes from erasing the evidence of earlier ones. Seeds choose one of these
    * values unless the scenario sets this option, `keys` or `duration`.
    */

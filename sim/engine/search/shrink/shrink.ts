@@ -144,10 +144,12 @@ export async function shrink(
   const { script } = scenario.workload;
   const search = (scriptsOperations: boolean) =>
     new Search(scenario, outcome, { check, scriptsOperations }, trial, options).run();
-  const isScriptable =
-    workloadOf(scenario.workload, options.catalogue).performer !== undefined && script === undefined;
+  const { performer, mayBlockItself } = workloadOf(scenario.workload, options.catalogue);
+  const { needsLoad, kind } = checks.get(check) ?? {};
+  const isScriptable = performer !== undefined && script === undefined;
+  const needsAllOperations = needsLoad || (mayBlockItself && kind === 'eventually');
   // A workload may do things between its operations that no script repeats. Its faults can still be shrunk.
-  const withOperations = isScriptable && !checks.get(check)?.needsLoad ? await search(true) : undefined;
+  const withOperations = isScriptable && !needsAllOperations ? await search(true) : undefined;
   return withOperations ?? search(false);
 }
 
