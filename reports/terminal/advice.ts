@@ -95,11 +95,16 @@ export function adviceFor(result: Result): string[] {
     return [
       `Add it to the client. If only some operations need it, you can leave those out instead; see skerry list ${scenario.workload.type}.`,
     ];
-  if (first?.reasons.some(({ type }) => type === 'missing-facts'))
+  const lacking = first?.reasons.find((reason) => reason.type === 'missing-facts');
+  if (first !== undefined && lacking !== undefined) {
+    const isListed = scenario.checks.some(({ name, options }) => name === lacking.check && !options.optional);
     return [
       ...missingFactsAdvice(first.reasons, protocolsOf(scenario.machines).length > 0),
-      'If that check is for another kind of system, take it out of checks.',
+      ...(isListed && scenario.regression === undefined
+        ? [`If ${lacking.check} is for another kind of system, take it out of checks.`]
+        : []),
     ];
+  }
   if (first?.reasons[0]?.type === 'long-event')
     return [
       'Give it less data, or raise the limit, as in --budget event=30s. If it never ends on real Node either, it is an endless loop.',

@@ -113,7 +113,7 @@ function withRequest(
 ) {
   if (script === undefined)
     throw new Error(
-      'no request can be added, because these clients do more than a script can repeat. Undo it, or give the scenario a workload.script',
+      'your request cannot be added, because no script repeats this run. Undo the request, or give the scenario a workload.script',
     );
   const { type: _, ...operation } = action;
   // A client works through its operations in the order of the script.

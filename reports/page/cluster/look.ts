@@ -22,7 +22,7 @@ export interface Look extends Pick<Drawn, 'log' | 'ring' | 'votes'> {
 }
 
 /** A lock as one machine sees it. */
-export interface Lock {
+interface Lock {
   readonly key: string;
   /** Who holds the lock; undefined if that is the machine itself. */
   readonly holder: string | undefined;

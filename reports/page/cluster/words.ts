@@ -32,10 +32,18 @@ export function operationText({ operation, hasEnded }: NonNullable<MachineNow['o
   return { text: isPlain ? `${what} ✓` : `${what} → ${short(output ?? 'nothing', 12)}`, tone: 'good' };
 }
 
-/** A client exposes nothing new while it sleeps, so only the timer of its first lock shows that this lease has ended. */
-export function lockChips({ look, timer }: Pick<MachineNow, 'look' | 'timer'>, nowUs: number) {
+/**
+ * A client exposes nothing new while it sleeps, so only the timer of its first lock shows that this lease has ended. That timer goes by
+ * the true time, and says nothing about a client whose clock is faulty.
+ */
+export function lockChips(
+  { look, timer, faults }: Pick<MachineNow, 'look' | 'timer' | 'faults'>,
+  nowUs: number,
+) {
+  const isOver =
+    timer?.kind === 'lease' && timer.dueUs < nowUs && faults.every(({ fault }) => fault.kind !== 'clock');
   return look.locks.map(({ key, holder, token }, index) => {
-    const hasExpired = holder === undefined && index === 0 && timer?.kind === 'lease' && timer.dueUs < nowUs;
+    const hasExpired = holder === undefined && index === 0 && isOver;
     const what = holder === undefined ? `${hasExpired ? 'held' : 'holds'} ${key}` : `${key}: ${holder}`;
     return {
       text: token === undefined ? what : `${what} · token ${token}`,

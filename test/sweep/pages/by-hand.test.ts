@@ -112,10 +112,12 @@ test('after an action by hand, a lock without tokens still gets no tick for uniq
 test('a client no longer looks like a holder once its lease has ended', () => {
   const look = lookOf({ held: [{ key: 'a', remainingMs: 1 }] }, {});
   const timer = { kind: 'lease', dueUs: 1000, ofUs: 1000 } as const;
-  expect([999, 1001].flatMap((atUs) => lockChips({ look, timer }, atUs))).toEqual([
+  expect([999, 1001].flatMap((atUs) => lockChips({ look, timer, faults: [] }, atUs))).toEqual([
     { text: 'holds a', tone: 'hue-3' },
     { text: 'held a', tone: 'plainly' },
   ]);
+  const faults = [{ fault: { kind: 'clock' } }] as never;
+  expect(lockChips({ look, timer, faults }, 1001)[0]!.text, 'its clock may be slow').toBe('holds a');
 });
 
 test('one of several machines that the scenario has killed can be restarted early', async () => {

@@ -104,3 +104,14 @@ test('a table holds more than a sample if each payment adds to it, although a du
   const logged = call(200, 0, { footprint: [event] });
   expect(sampledBetween(seen([payment, call(200)]), seen([payment, logged]))).toEqual([]);
 });
+
+test('a sample may fill two tables, or be counted elsewhere', () => {
+  const insertInto = (table: string) => access(`w db/${table}`, 0, { syntax: { command: 'insert' } });
+  const traced = call(200, 0, { footprint: [insertInto('traces'), insertInto('spans')] });
+  const counted = call(200, 0, { footprint: [insertInto('traces'), access('w db/totals')] });
+  expect(sampledBetween(seen([traced, call(200)]), seen([traced, traced]))).toEqual([
+    'db/traces',
+    'db/spans',
+  ]);
+  expect(sampledBetween(seen([call(200)]), seen([counted]))).toEqual(['db/traces']);
+});

@@ -207,7 +207,7 @@ const check = z
           : { name, options: given };
       }
       // Other tools write `{ type: linearizable, … }`.
-      const name = [value.type, value.name, value.check, value.kind].find((each) => typeof each === 'string');
+      const name = [value.type, value.check, value.kind, value.name].find((each) => typeof each === 'string');
       return reject(context, {
         code: 'invalid-value',
         expected: ['name', 'map'],

@@ -324,8 +324,8 @@ export const excuseTable: readonly (Excuse | Exclusion)[] = [
     basis: 'control run',
     appliedIn: 'recovery/lens.ts',
   },
-  // The control is a wait until the key is gone, or the system is at rest without having renewed it (`recovery/study.ts`). If the
-  // work also leaves a key without a fault, the runs with faults do not wait for that key again.
+  // The control is a wait until the key is gone, or the system is at rest without having renewed it (`recovery/study.ts`). Runs
+  // with faults do not wait for the keys that the usual course leaves, too.
   {
     name: 'expiring',
     basis: 'control run',

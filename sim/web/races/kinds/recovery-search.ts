@@ -25,6 +25,8 @@ const secondFaultsMin = { withServers: 40, without: 150 };
 const phasesUs = [0, 2_700_000, 33_300_000];
 /** How many different runs with one state are repeated in that way. */
 const reproductionsMax = 3;
+/** How many earlier runs are repeated to find the one that has started some endless work. */
+const culpritsMax = 20;
 /** A program may take this long to reconnect after a fault. */
 const reconnectUs = 5_000_000;
 /** A report shows the work for this long after its last step. */
@@ -63,7 +65,7 @@ export class RecoverySearch {
   readonly #rows = new Map<string, Row>();
   /** The states that had to be reached again from a fresh start, once for each attempt. */
   readonly #doubted: WorkEnding[] = [];
-  /** The experiments that the present world has been through. */
+  /** The experiments that may have left something behind in the present world. */
   #earlier: RecoveryExperiment[] = [];
   readonly #runs = { once: 0, twice: 0, paired: 0 };
   /** The faults after which the same work could no longer be done. */
@@ -276,8 +278,9 @@ export class RecoverySearch {
       if (await reproduces(shifted, this.#study.follow(shifted, lab, true))) return;
     }
     if (ending.verdict !== 'endless') return;
+    this.#context.system.announce(`looking for the fault after which ${this.#task.name} never comes to rest`);
     // Some run has started that work. It may have left a timer behind, in a state that was known to last.
-    for (const earlier of this.#earlier.toReversed())
+    for (const earlier of this.#earlier.slice(-culpritsMax).reverse())
       if (await reproduces(earlier, this.#study.followPatiently(earlier, lab))) return;
   }
 

@@ -35,7 +35,7 @@ export class SampledLogs {
   #countInsertions(call: Call, table: string): void {
     const count = call.footprint.filter(({ writes }) => writes.includes(table)).length;
     const byWrite = getOrCreate(this.#insertions, table, () => new Map<string, Set<number>>());
-    getOrCreate(byWrite, behaviourBeside(table, call), () => new Set()).add(count);
+    getOrCreate(byWrite, behaviourBeside([table], call), () => new Set()).add(count);
   }
 
   /** Whether a write always adds to a table, and sometimes adds more. Only those further rows can be samples. */
@@ -71,16 +71,16 @@ export function sampledBetween(first: Observed, second: Observed): string[] {
     const other = second.calls[at];
     return call && other && statusOf(call) === statusOf(other) ? [[call, other]] : [];
   });
+  const sporadic = pairs.flatMap((pair) => sporadicIn(pair.map(additionsOf)));
+  const alike = [...groupBy(pairs.flat(), (call) => behaviourBeside(sporadic, call)).values()];
   const isRegular = (table: string) =>
-    [...groupBy(pairs.flat(), (call) => behaviourBeside(table, call)).values()].some((calls) =>
-      calls.every((call) => additionsOf(call).includes(table)),
-    );
-  return pairs.flatMap((pair) => sporadicIn(pair.map(additionsOf))).filter((table) => !isRegular(table));
+    alike.some((calls) => calls.length > 1 && calls.every((call) => additionsOf(call).includes(table)));
+  return sporadic.filter((table) => !isRegular(table));
 }
 
-/** The name of a call's request, and what the call has done apart from writing to a table. */
-function behaviourBeside(table: string, call: Call): string {
-  const footprint = call.footprint.filter(({ writes }) => !writes.includes(table));
+/** The name of a call's request, and what the call has done apart from writing to some tables. */
+function behaviourBeside(tables: readonly string[], call: Call): string {
+  const footprint = call.footprint.filter(({ writes }) => !writes.some((place) => tables.includes(place)));
   return `${call.operation.f} ${behaviourOf({ ...call, footprint, ignores: () => false })}`;
 }
 
