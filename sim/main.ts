@@ -37,16 +37,20 @@ export { defineModel } from './check/models/custom.ts';
 export { illegal, type Model } from './check/models/model.ts';
 export { failed, inconclusive, passed, type Subject, type Verdict, type Violation } from './check/verdict.ts';
 export type { Counterexample, Finding, Outcome, RunRecord, TraceEvent } from './engine/index.ts';
-export type {
-  Check,
-  Data,
-  FinalReads,
-  FinishedRun,
-  Reader,
-  Workload,
-  WorkloadContext,
-} from './engine/scenario/catalogue/content.ts';
-export type { Invocation, Reply, Session } from './engine/scenario/catalogue/session.ts';
+export type { Check, Data, FinishedRun } from './engine/scenario/catalogue/content.ts';
+export type { Command, Invocation, Reply, Session } from './engine/scenario/catalogue/session.ts';
+export {
+  type Ask,
+  defineWorkload,
+  type FinalReads,
+  type GeneratorContext,
+  type HandlerContext,
+  type Perform,
+  type ReaderContext,
+  type Workload,
+  type WorkloadContext,
+  type WorkloadDefinition,
+} from './engine/scenario/catalogue/workload.ts';
 export { listStrategies } from './engine/search/seeds.ts';
 export { defineScenario, type ScenarioExtension, type ScenarioFile } from './sweep/load/define-scenario.ts';
 export { type Loaded, loadScenario } from './sweep/load/load.ts';

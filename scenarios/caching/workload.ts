@@ -1,19 +1,13 @@
 /** Clients of a cache cluster. */
+
 import { cacheClients } from '../../protocols/caching/main.ts';
 import type { Value } from '../../protocols/clients.ts';
-import type { Host } from '../../protocols/host.ts';
+import type { Random } from '../../protocols/host.ts';
 import { duration, flag, integer } from '../../protocols/options.ts';
-import {
-  concurrency,
-  createWorkload,
-  deadline,
-  inUse,
-  nothing,
-  readingKeys,
-  weight,
-} from '../general/workload.ts';
+import { defineWorkload } from '../../sim/engine/index.ts';
+import { concurrency, deadline, inUse, nothing, readingKeys, weight } from '../general/workload.ts';
 
-export const cache = createWorkload({
+export const cache = defineWorkload({
   name: 'cache',
   about: 'get, put, delete and invalidate on a few keys, some of them hot',
   needs: cacheClients,
@@ -64,30 +58,30 @@ export const cache = createWorkload({
     invalidate: ({ f, value }) =>
       operate({ f, value }, () => client.invalidateAll(value as string).then(nothing)),
   }),
-  async run(perform, { host, keys, options, think, choose, fresh, elapsedMs }) {
+  async generate(ask, { random, keys, options, think, choose, fresh, elapsedMs }) {
     const nextKey = keyChoice(keys, options.skewed);
     const { gets, puts, deletes, invalidations } = options;
     while (elapsedMs() < options.stopAfter) {
       await think();
-      const key = nextKey(host);
+      const key = nextKey(random);
       const f = choose({ get: gets, put: puts, delete: deletes, invalidate: invalidations });
       if (f === 'invalidate') {
-        const prefix = keys[host.random.below(keys.length, 'pattern')]![0];
-        await perform({ f, value: host.random.chance([1, 2], 'part of the keys') ? `${prefix}*` : '*' });
-      } else await perform(f === 'put' ? { f, key, value: fresh() } : { f, key });
+        const prefix = keys[random.below(keys.length, 'pattern')]![0];
+        await ask({ f, value: random.chance([1, 2], 'part of the keys') ? `${prefix}*` : '*' });
+      } else await ask(f === 'put' ? { f, key, value: fresh() } : { f, key });
     }
   },
 });
 
 /** Zipf's law, in integers. */
-function keyChoice(keys: readonly string[], isSkewed: boolean): (host: Host<never>) => string {
+function keyChoice(keys: readonly string[], isSkewed: boolean): (random: Random) => string {
   let total = 0;
   const sums = keys.map((_, at) => {
     total += isSkewed ? Math.max(1, Math.floor(1_000_000 / (at + 1))) : 1;
     return total;
   });
-  return (host) => {
-    const drawn = host.random.below(total, 'key');
+  return (random) => {
+    const drawn = random.below(total, 'key');
     return keys[sums.findIndex((sum) => drawn < sum)] as string;
   };
 }

@@ -1,8 +1,10 @@
 /** Clients that change a configuration, and look at their copies of it. */
+
 import { configurationClients } from '../../protocols/coordination/main.ts';
 import { failed, inconclusive, type Operation, passed, shownByOperations } from '../../sim/check/index.ts';
 import type { Check, Workload } from '../../sim/engine/index.ts';
-import { createWorkload, repeatedly } from '../general/workload.ts';
+import { defineWorkload } from '../../sim/engine/index.ts';
+import { repeatedly } from '../general/workload.ts';
 
 /** The answer to a `look`: the copy of a client, and the time since it was certainly the latest configuration. */
 interface Look {
@@ -11,14 +13,13 @@ interface Look {
   readonly values: readonly (readonly [name: string, value: string | number])[];
 }
 
-export const configure = createWorkload({
+export const configure = defineWorkload({
   name: 'configure',
   about:
     'setting most keys to the same value and removing the others, sometimes only if nothing has changed since the ' +
     'client took its copy; rolling back; and reading the copy',
   needs: configurationClients,
   calls: ['current', 'change', 'rollBack'],
-  options: {},
   operations: ['change', 'replace', 'roll-back', 'look'],
   checks: ['configuration-whole', 'configuration-age', 'configuration-based', 'progress'],
   async readBack({ ask }, { fresh }) {
@@ -57,7 +58,7 @@ export const configure = createWorkload({
         }),
     };
   },
-  run: repeatedly(({ choose, fresh }) => {
+  generate: repeatedly(({ choose, fresh }) => {
     const f = choose({ 'roll-back': 1, replace: 1, change: 1, look: 5 });
     return f === 'change' || f === 'replace' ? { f, value: fresh() } : { f };
   }),

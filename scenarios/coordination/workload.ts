@@ -1,4 +1,5 @@
 /** Clients that use everything a coordination service has: transactions, watches and sessions. */
+
 import { viewKind } from '../../protocols/building-blocks/view-kind.ts';
 import {
   type Action,
@@ -9,7 +10,7 @@ import {
   type Session,
 } from '../../protocols/coordination/main.ts';
 import { duration, integer } from '../../protocols/options.ts';
-import { createWorkload } from '../general/workload.ts';
+import { defineWorkload } from '../../sim/engine/index.ts';
 
 type Value = string | number | null;
 
@@ -49,7 +50,7 @@ export interface SessionsView {
 
 export const sessionsView = viewKind<SessionsView>('sessions');
 
-export const coordinate = createWorkload({
+export const coordinate = defineWorkload({
   name: 'coordinate',
   about: 'transactions on two keys, watches on all keys, and sessions with a key each',
   needs: coordinationClients,
@@ -72,7 +73,7 @@ export const coordinate = createWorkload({
   async readBack({ ask }, { keys }) {
     for (const key of keys) await ask({ f: 'get', key });
   },
-  handlers({ client: store, operate, host, options, thinkUs, fresh }) {
+  handlers({ client: store, operate, host, options, run: { thinkUs } }) {
     let watch = store.watch('', 0);
     let session: Session | undefined;
     let announced: { readonly id: string; readonly key: string; readonly revision: number } | undefined;
@@ -87,8 +88,11 @@ export const coordinate = createWorkload({
       });
     });
 
-    const announce = async (announcer: Session) => {
-      announced = { id: announcer.id, ...(await store.put(`clients/${host.id}`, fresh(), announcer)) };
+    const announce = async (announcer: Session, value: unknown) => {
+      announced = {
+        id: announcer.id,
+        ...(await store.put(`clients/${host.id}`, value as number, announcer)),
+      };
     };
 
     const delivered = async (): Promise<Watched> => {
@@ -117,22 +121,22 @@ export const coordinate = createWorkload({
           value: await transact(store, value as readonly (Step | Premise)[]),
         })),
       watch: ({ f }) => operate({ f }, async () => ({ value: await delivered() })),
-      open: ({ f }) =>
+      open: ({ f, value = 0 }) =>
         operate({ f }, async () => {
           session = await store.openSession({ ttl: options.sessionTtl });
-          await announce(session);
+          await announce(session, value);
           return {};
         }),
-      close: ({ f }) =>
+      close: ({ f, value = 0 }) =>
         operate({ f }, async () => {
           if (session === undefined) return {};
           // The session may have ended by itself.
-          await announce(session).finally(() => session!.close());
+          await announce(session, value).finally(() => session!.close());
           return {};
         }),
     };
   },
-  async run(perform, { host: { random }, keys, options, think, choose, fresh }) {
+  async generate(ask, { random, keys, options, think, choose, fresh }) {
     const { transactions, watches, sessions } = options;
     let isOpen = false;
     /** What the last transaction found or left. */
@@ -149,15 +153,15 @@ export const coordinate = createWorkload({
           const revision = random.chance([1, 2], 'by revision') ? last!.revision : null;
           premise.push(['if', known[1], known[2], revision]);
         }
-        const reply = await perform({
+        const reply = await ask({
           f: 'transact',
           value: [...premise, ['r', keys[left], null], ['w', keys[right], value]],
         });
         last = reply?.value as Transacted | undefined;
       } else if (chosen === 'watches') {
-        await perform({ f: 'watch' });
+        await ask({ f: 'watch' });
       } else {
-        await perform({ f: isOpen ? 'close' : 'open' });
+        await ask({ f: isOpen ? 'close' : 'open', value: fresh() });
         isOpen = !isOpen;
       }
     }

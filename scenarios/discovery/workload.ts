@@ -1,9 +1,11 @@
 /** Clients that find an instance of a service, and send it a request. */
+
 import { viewKind } from '../../protocols/building-blocks/view-kind.ts';
 import { serviceName } from '../../protocols/discovery/instance.ts';
 import { discoveryClients } from '../../protocols/discovery/main.ts';
 import { Refused } from '../../protocols/host.ts';
-import { createWorkload, repeatedly } from '../general/workload.ts';
+import { defineWorkload } from '../../sim/engine/index.ts';
+import { repeatedly } from '../general/workload.ts';
 
 /** The state that a client exposes. */
 export interface CallerView {
@@ -16,12 +18,11 @@ export interface CallerView {
 
 export const callerView = viewKind<CallerView>('caller');
 
-export const requests = createWorkload({
+export const requests = defineWorkload({
   name: 'requests',
   about: 'requests to a random instance of a service that the client watches',
   needs: discoveryClients,
   calls: ['registry.watch', 'registry.discover', 'request'],
-  options: {},
   operations: ['request', 'discover'],
   checks: ['dead-not-called', 'healthy-found', 'progress'],
   handlers({ client: { registry, request }, operate, host }) {
@@ -51,5 +52,5 @@ export const requests = createWorkload({
         }),
     };
   },
-  run: repeatedly(({ fresh }) => ({ f: 'request', value: fresh() })),
+  generate: repeatedly(({ fresh }) => ({ f: 'request', value: fresh() })),
 });

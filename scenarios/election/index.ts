@@ -3,17 +3,17 @@
 import { electionWith } from '../../protocols/election/index.ts';
 import { election, electionClients } from '../../protocols/election/main.ts';
 import { Refused } from '../../protocols/host.ts';
+import { defineWorkload } from '../../sim/engine/index.ts';
 import { madeFor } from '../general/made-for.ts';
 import { variant } from '../general/variant.ts';
-import { asking, createWorkload, repeatedly } from '../general/workload.ts';
+import { asking, repeatedly } from '../general/workload.ts';
 import { leaderLasts, votesCount } from './invariants.ts';
 
-const questions = createWorkload({
+const questions = defineWorkload({
   name: 'leader',
   about: 'asking who the leader is',
   needs: electionClients,
   calls: ['leader'],
-  options: {},
   operations: ['leader'],
   checks: ['election-safety', 'progress'],
   readBack: asking('leader'),
@@ -25,7 +25,7 @@ const questions = createWorkload({
         return { value: found.leader };
       }),
   }),
-  run: repeatedly(() => ({ f: 'leader' })),
+  generate: repeatedly(() => ({ f: 'leader' })),
 });
 
 export const protocols = [

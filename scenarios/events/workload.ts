@@ -1,12 +1,14 @@
 /** Clients that send events and consume those of all, in the notation of Jepsen's Kafka workload. */
+
 import { type Consumer, type EventClient, eventClients } from '../../protocols/events/main.ts';
-import { createWorkload, percentage } from '../general/workload.ts';
+import { defineWorkload } from '../../sim/engine/index.ts';
+import { percentage } from '../general/workload.ts';
 
 const topic = 'events';
 /** After an `assign` with this key, a `poll` whose key is a partition reads all of it, outside the group. */
 const beginning = 'beginning';
 
-export const events = createWorkload({
+export const events = defineWorkload({
   name: 'events',
   about: 'sending events to partitions, and polling them in one consumer group',
   needs: eventClients,
@@ -16,9 +18,10 @@ export const events = createWorkload({
   },
   operations: ['send', 'assign', 'poll'],
   checks: ['event-log', 'progress'],
-  async readBack({ ask, attempt }, { client, fresh }) {
+  view: ({ client }) => client.partitions(topic),
+  async readBack({ ask, attempt }, { view: partitions, fresh }) {
     await ask({ f: 'assign', key: beginning });
-    for (const key of client.partitions(topic)) {
+    for (const key of partitions) {
       await ask({ f: 'poll', key, value: [['poll']] });
       // If the last events were lost, this one gets the offset of one of them.
       await attempt({ f: 'send', value: [['send', key, fresh()]] });
@@ -56,18 +59,16 @@ export const events = createWorkload({
         }),
     };
   },
-  connectsTwice: true,
-  async run(perform, { client, host: { random }, options, think, fresh }) {
-    const partitions = client.partitions(topic);
+  async generate(ask, { view: partitions, random, options, think, fresh }) {
     let hasJoined = false;
     for (;;) {
       await think();
       if (random.below(100, 'operation') >= options.polls) {
         const partition = partitions[random.below(partitions.length, 'partition')];
-        await perform({ f: 'send', value: [['send', partition, fresh()]] });
+        await ask({ f: 'send', value: [['send', partition, fresh()]] });
       } else {
         const polls = hasJoined && !random.chance([1, 20], 'leave and join again');
-        const reply = await perform(polls ? { f: 'poll', value: [['poll']] } : { f: 'assign' });
+        const reply = await ask(polls ? { f: 'poll', value: [['poll']] } : { f: 'assign' });
         hasJoined = reply !== undefined;
       }
     }

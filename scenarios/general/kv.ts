@@ -2,25 +2,32 @@
 
 import { type KvClient, kvClients, type Value } from '../../protocols/clients.ts';
 import { duration, integer } from '../../protocols/options.ts';
-import type { Workload } from '../../sim/engine/index.ts';
+import { defineWorkload, type HandlerContext, type Perform } from '../../sim/engine/index.ts';
 import {
+  type KeyOperation,
   operateOnKeys,
   preservingWrites,
   replicationChecks,
   writesOption,
 } from '../../sim/engine/scenario/catalogue/key-writes.ts';
-import {
-  concurrency,
-  createWorkload,
-  inUse,
-  nothing,
-  percentage,
-  readingKeys,
-  weight,
-  writesUntil,
-} from './workload.ts';
+import { concurrency, inUse, nothing, percentage, readingKeys, weight, writesUntil } from './workload.ts';
 
-export const kv = createWorkload({
+/** The operations of a key-value store. */
+export const storeHandlers = ({
+  client: store,
+  operate,
+}: Pick<HandlerContext<KvClient>, 'client' | 'operate'>): Record<KeyOperation, Perform> => ({
+  get: ({ f, key = '' }) => operate({ f, key }, async () => ({ value: await store.get(key) })),
+  put: ({ f, key = '', value }) =>
+    operate({ f, key, value }, () => store.put(key, value as Value).then(nothing)),
+  delete: ({ f, key = '' }) => operate({ f, key }, () => store.delete(key).then(nothing)),
+  cas: ({ f, key = '', value }) => {
+    const [from, to] = value as [Value, Value];
+    return operate({ f, key, value }, async () => ({ ok: await store.cas(key, from, to) }));
+  },
+});
+
+export const kv = defineWorkload({
   name: 'kv',
   about: 'get, put, cas and delete on a few keys',
   needs: kvClients,
@@ -51,21 +58,12 @@ export const kv = createWorkload({
   operations: ['get', 'put', 'cas', 'delete'],
   checks: ['linearizable', ...replicationChecks, 'progress'],
   readBack: readingKeys('get'),
-  handlers: ({ client: store, operate }) => ({
-    get: ({ f, key = '' }) => operate({ f, key }, async () => ({ value: await store.get(key) })),
-    put: ({ f, key = '', value }) =>
-      operate({ f, key, value }, () => store.put(key, value as Value).then(nothing)),
-    delete: ({ f, key = '' }) => operate({ f, key }, () => store.delete(key).then(nothing)),
-    cas: ({ f, key = '', value }) => {
-      const [from, to] = value as [Value, Value];
-      return operate({ f, key, value }, async () => ({ ok: await store.cas(key, from, to) }));
-    },
-  }),
-  async run(perform, context) {
-    const { host, options, think, anyKey, choose, elapsedMs } = context;
+  handlers: storeHandlers,
+  async generate(ask, context) {
+    const { random, options, think, anyKey, choose, elapsedMs } = context;
     const { gets, puts, cas, deletes, readers } = options;
-    const operate = operateOnKeys(context, cas > 0, perform);
-    const isReader = readers > 0 && host.random.below(100, 'reader') < readers;
+    const operate = operateOnKeys(context, cas > 0, ask);
+    const isReader = readers > 0 && random.below(100, 'reader') < readers;
     const quietMs = isReader ? 0 : options.writesUntil || Number.POSITIVE_INFINITY;
     const burstMs = options.bursts || Number.POSITIVE_INFINITY;
     const isQuiet = () => elapsedMs() >= quietMs || Math.floor(elapsedMs() / burstMs) % 2 === 1;
@@ -79,7 +77,7 @@ export const kv = createWorkload({
 });
 
 /** Values that return show what late copies of a cas do: with unique values, one that has failed could never succeed. */
-export const fewValues: Workload<KvClient> = {
+export const fewValues = defineWorkload({
   ...kv,
   name: 'few-values',
   about: 'like kv, but clients write the same few values again and again',
@@ -87,8 +85,6 @@ export const fewValues: Workload<KvClient> = {
     ...kv.options,
     values: integer(4, 'The number of different values.'),
   },
-  program: (context) => {
-    const fresh = () => context.fresh() % Number(context.options.values);
-    return kv.program({ ...context, fresh });
-  },
-};
+  generate: (ask, context) =>
+    kv.generate(ask, { ...context, fresh: () => context.fresh() % context.options.values }),
+});

@@ -37,6 +37,12 @@ export const elementsOf =
       ? new Map((read.output as readonly unknown[]).map((element) => [String(element), 1]))
       : undefined;
 
+/** Gives a workload the ledger that the check `promises-kept` needs. */
+export const withLedger = <Defined extends Workload>(ledger: Ledger, workload: Defined) => ({
+  ledger,
+  ...workload,
+});
+
 const ledgerOf = (workload: Workload): Ledger => (workload as Workload & { readonly ledger: Ledger }).ledger;
 
 const name = 'promises-kept';

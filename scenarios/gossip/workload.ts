@@ -1,8 +1,10 @@
 /** Clients of a replicated map. */
-import { mapClients } from '../../protocols/gossip/main.ts';
-import { createWorkload, deadline, nothing, readingKeys, repeatedly, weight } from '../general/workload.ts';
 
-export const entries = createWorkload({
+import { mapClients } from '../../protocols/gossip/main.ts';
+import { defineWorkload } from '../../sim/engine/index.ts';
+import { deadline, nothing, readingKeys, repeatedly, weight } from '../general/workload.ts';
+
+export const entries = defineWorkload({
   name: 'entries',
   about: 'get, put and delete on a few keys, at any server; later only get',
   needs: mapClients,
@@ -24,7 +26,7 @@ export const entries = createWorkload({
       operate({ f, key, value }, () => map.put(key, value as number).then(nothing)),
     delete: ({ f, key = '' }) => operate({ f, key }, () => map.delete(key).then(nothing)),
   }),
-  run: repeatedly(({ options, anyKey, choose, fresh, elapsedMs }) => {
+  generate: repeatedly(({ options, anyKey, choose, fresh, elapsedMs }) => {
     const key = anyKey();
     const f = choose({ get: options.gets, put: options.puts, delete: options.deletes });
     if (elapsedMs() >= options.writesUntil) return { f: 'get', key };

@@ -1,7 +1,8 @@
 import { idClients } from '../../protocols/ids/main.ts';
-import { asking, concurrency, createWorkload, repeatedly } from '../general/workload.ts';
+import { defineWorkload } from '../../sim/engine/index.ts';
+import { asking, concurrency, repeatedly } from '../general/workload.ts';
 
-export const ids = createWorkload({
+export const ids = defineWorkload({
   name: 'ids',
   about: 'generating ids',
   needs: idClients,
@@ -14,5 +15,5 @@ export const ids = createWorkload({
   handlers: ({ client, operate }) => ({
     generate: (question) => operate(question, async () => ({ value: await client.generate() })),
   }),
-  run: repeatedly(() => ({ f: 'generate' })),
+  generate: repeatedly(() => ({ f: 'generate' })),
 });

@@ -1,8 +1,9 @@
 import { sectionClients } from '../../protocols/locks/main.ts';
 import { duration, integer } from '../../protocols/options.ts';
-import { createWorkload, repeatedly } from '../general/workload.ts';
+import { defineWorkload } from '../../sim/engine/index.ts';
+import { repeatedly } from '../general/workload.ts';
 
-export const sections = createWorkload({
+export const sections = defineWorkload({
   name: 'sections',
   about: 'critical sections that need one or several keys',
   needs: sectionClients,
@@ -19,7 +20,7 @@ export const sections = createWorkload({
       return operate({ f, value }, async () => ({ value: await client.enter(keys, ms) }));
     },
   }),
-  run: repeatedly(({ host: { random }, keys, options, anyKey }) => {
+  generate: repeatedly(({ random, keys, options, anyKey }) => {
     const wanted = new Set<string>();
     const count = 1 + random.below(Math.min(keys.length, options.together), 'keys of a section');
     while (wanted.size < count) wanted.add(anyKey());

@@ -1,13 +1,15 @@
 /** Clients that lock a key, write to the resource that it protects, and release it. */
+
 import { viewKind } from '../../protocols/building-blocks/view-kind.ts';
 import { lockContract } from '../../protocols/contracts/index.ts';
-import type { Host } from '../../protocols/host.ts';
+import type { Random } from '../../protocols/host.ts';
 import { notFair } from '../../protocols/locks/lock.ts';
 import { type Lock, type LockOptions, lockClients } from '../../protocols/locks/main.ts';
 import { duration, flag, integer } from '../../protocols/options.ts';
-import type { Reply } from '../../sim/engine/index.ts';
+import type { GeneratorContext, Reply } from '../../sim/engine/index.ts';
+import { defineWorkload } from '../../sim/engine/index.ts';
 import { isImplemented, missingMethod } from '../../sim/engine/scenario/catalogue/implemented.ts';
-import { createWorkload, inUse, percentage } from '../general/workload.ts';
+import { inUse, percentage } from '../general/workload.ts';
 
 /** The state that a client exposes: its locks, and its work under them. */
 export interface LockHolderView {
@@ -43,11 +45,10 @@ interface LockAnswer {
   readonly ttlMs: number | null;
 }
 
-export const lock = createWorkload({
+export const lock = defineWorkload({
   name: 'lock',
   about: 'acquiring a lock, writing under it, and releasing it',
   needs: lockClients,
-  mayBlockItself: true,
   calls: [
     'locks.acquire',
     'locks.release',
@@ -109,8 +110,10 @@ export const lock = createWorkload({
   ],
   // Waiting for a lock that others keep taking is no stall. The built-in services give up after 5 s.
   checkOptions: { progress: { within: 6000 } },
-  // A client checks its lock before it writes, and skips the write if it knows that the lock is lost. Then it works for a
-  // while, in which the lock may expire.
+  view: ({ client: { locks } }) => ({
+    canRenew: isImplemented(locks.renew),
+    leaseMs: (key: string) => leaseMs(locks.held().find((lock) => lock.key === key)),
+  }),
   // The other clients keep what they hold, so one attempt has to do.
   async readBack({ history, attempt }) {
     for (const key of new Set(history.flatMap(({ key }) => key ?? []))) {
@@ -118,7 +121,7 @@ export const lock = createWorkload({
       await attempt({ f: 'acquire', key });
     }
   },
-  handlers({ client: { locks, resource }, operate, host, options, noteLease, notePreparation }) {
+  handlers({ client: { locks, resource }, operate, host, options, run: { noteLease } }) {
     const { autoRenew, fair, limit, readers, ttlMax = 0 } = options;
     if (fair && !locks.canBeFair) throw new TypeError(notFair);
     const isReader = limit > 0 || (readers > 0 && host.random.below(100, 'reader') < readers);
@@ -161,7 +164,7 @@ export const lock = createWorkload({
       try {
         for (let write = 0; write < options.writes; write += 1) {
           await resource.write(lock, value, { signal });
-          await host.clock.sleep(drawnMs(host, options.hold, 'hold'), { signal });
+          await host.clock.sleep(drawnMs(host.random, options.hold, 'hold'), { signal });
         }
         return { value: lock.token ?? lock.owner };
       } finally {
@@ -180,11 +183,11 @@ export const lock = createWorkload({
           if (given.remaining() === 0) late = { key, owner: given.owner };
           return { value: given.token ?? given.owner };
         }),
+      // A client skips a write if it knows that its lock is lost. Otherwise it first works for a while, in which the lock may expire.
       write: async ({ f, key = '', value }) => {
         const lock = heldLocks.get(key);
         if (lock === undefined || lock.remaining() === 0) return undefined;
-        notePreparation?.(host, { f, key, value });
-        const workMs = drawnMs(host, options.work, 'work');
+        const workMs = drawnMs(host.random, options.work, 'work');
         if (workMs > 0) await host.clock.sleep(workMs);
         if (lock.isShared) return undefined;
         return operate({ f, key, value }, async () => {
@@ -224,33 +227,34 @@ export const lock = createWorkload({
         ),
     };
   },
-  async run(perform, { client: { locks }, host, options, think, anyKey, fresh, isRecovering }) {
+  async generate(ask, context) {
+    const { view, random, options, think, sleep, anyKey, fresh, isRecovering } = context;
+    const optional = { isOptional: true };
     for (;;) {
       await think();
       const key = anyKey();
       if (options.using) {
-        await perform({ f: 'use', key, value: fresh() });
+        await ask({ f: 'use', key, value: fresh() });
         continue;
       }
-      if ((await perform({ f: 'acquire', key })) === undefined) {
-        if (options.force) await perform({ f: 'unlock', key });
+      if ((await ask({ f: 'acquire', key })) === undefined) {
+        if (options.force) await ask({ f: 'unlock', key });
         continue;
       }
-      if (options.overstay > 0 && !isRecovering() && host.random.below(100, 'overstay') < options.overstay) {
-        const held = () => locks.held().find((lock) => lock.key === key);
-        if (isImplemented(locks.renew) && host.random.chance([1, 2], 'overstay')) {
-          await host.clock.sleep((leaseMs(held()) * host.random.below(110, 'overstay')) / 100);
-          await perform({ f: 'renew', key });
+      if (options.overstay > 0 && !isRecovering() && random.below(100, 'overstay') < options.overstay) {
+        if (view.canRenew && random.chance([1, 2], 'overstay')) {
+          await sleep((view.leaseMs(key) * random.below(110, 'overstay')) / 100);
+          await ask({ f: 'renew', key }, optional);
         }
-        await outstayLease(host, leaseMs(held()));
+        await outstayLease(context, view.leaseMs(key));
       }
-      if (options.asking) await perform({ f: 'info', key });
+      if (options.asking) await ask({ f: 'info', key }, optional);
       for (let write = 0; write < options.writes; write += 1) {
-        if (options.ttlMax > 0) await perform({ f: 'renew', key });
-        await perform({ f: 'write', key, value: fresh() });
-        await host.clock.sleep(drawnMs(host, options.hold, 'hold'));
+        if (options.ttlMax > 0) await ask({ f: 'renew', key }, optional);
+        await ask({ f: 'write', key, value: fresh() }, optional);
+        await sleep(drawnMs(random, options.hold, 'hold'));
       }
-      await perform({ f: 'release', key });
+      await ask({ f: 'release', key });
     }
   },
 });
@@ -262,15 +266,18 @@ function leaseMs(lock: Lock | undefined): number {
 }
 
 /** Waits until shortly before or after a lease ends, or until long after that. */
-async function outstayLease({ clock, random }: Host<never>, remainingMs: number): Promise<void> {
+async function outstayLease(
+  { sleep, random }: Pick<GeneratorContext, 'sleep' | 'random'>,
+  remainingMs: number,
+): Promise<void> {
   const percents = [-10, 0, 1, 10, 50, 120];
   const beyondMs = (remainingMs * percents[random.below(percents.length, 'overstay')]!) / 100;
   // In a turn at the last moment, the client reports that it still holds the lock. If its clock is slow, that is later than it had said.
-  await clock.sleep(Math.max(0, remainingMs + Math.min(beyondMs, -1)));
-  if (beyondMs > 0) await clock.sleep(beyondMs);
+  await sleep(Math.max(0, remainingMs + Math.min(beyondMs, -1)));
+  if (beyondMs > 0) await sleep(beyondMs);
 }
 
 /** A random time with this mean. */
-function drawnMs(host: Host<never>, meanMs: number, label: string): number {
-  return host.random.below(Math.round(meanMs * 2000) + 1, label) / 1000;
+function drawnMs(random: Random, meanMs: number, label: string): number {
+  return random.below(Math.round(meanMs * 2000) + 1, label) / 1000;
 }

@@ -2,71 +2,61 @@
  * Maelstrom's workloads (its doc/workloads.md), by their names there. `lin-kv` and `unique-ids` are the workloads `kv` and `ids`
  * of other protocols.
  */
-import type { Host } from '../../protocols/host.ts';
+import type { Random } from '../../protocols/host.ts';
 import { integer, type OptionTable } from '../../protocols/options.ts';
-import type { Invocation, Reader, Reply, Workload, WorkloadContext } from '../../sim/engine/index.ts';
-import { think } from '../../sim/engine/scenario/catalogue/think.ts';
+import {
+  type Ask,
+  defineWorkload,
+  type GeneratorContext,
+  type Invocation,
+  type Reply,
+  type Workload,
+} from '../../sim/engine/index.ts';
 import { deadline } from '../general/workload.ts';
 import { type Request, requestClients } from './clients.ts';
 import { hasMessages, type Messages, quietMs } from './messages.ts';
-
-type Operate = (invocation: Invocation) => Promise<Reply | undefined>;
 
 const writesUntil = deadline(
   0,
   'After this time clients wait for ten seconds, and then read for the last time. With 0, they never stop.',
 );
 
-interface Definition extends Pick<Workload, 'name' | 'about' | 'operations' | 'checks'> {
+interface Definition extends Pick<Workload, 'name' | 'about' | 'operations' | 'checks' | 'readBack'> {
   readonly options?: OptionTable;
   /** The next operation of a client. */
-  choose(context: WorkloadContext<Request>, host: Host<never>, keys: Keys): Invocation;
+  choose(context: GeneratorContext, keys: Keys): Invocation;
   /** What each client does in the end, when the nodes have been left alone for ten seconds. */
-  finish?(operate: Operate, host: Host<never>, keys: Keys): Promise<unknown>;
-  /** For workloads without `finish`. */
-  readBack?: Reader['readBack'];
+  finish?(ask: Ask, context: GeneratorContext, keys: Keys): Promise<unknown>;
   /** Performs the operations of one client session. */
   perform(request: Request): (invocation: Invocation) => Promise<Reply>;
 }
 
-function defined({
-  choose,
-  finish,
-  readBack,
-  perform,
-  options = {},
-  ...rest
-}: Definition): Workload<Request> {
-  const performer = (context: WorkloadContext<Request>, host: Host<never>) => {
-    const session = context.session(host);
-    const run = perform(context.connect(host));
-    const operate = (invocation: Invocation) => session.operate(invocation, () => run(invocation));
-    if (readBack) context.offerReader?.(host, { perform: operate, readBack });
-    return operate;
-  };
-  return {
+const createKeys = (): { keys?: Keys } => ({});
+
+const defined = ({ choose, finish, perform, options = {}, ...rest }: Definition): Workload<Request> =>
+  defineWorkload<Request, OptionTable, string, unknown>({
     ...rest,
     options: { ...options, ...(finish && { writesUntil }) },
     needs: requestClients,
-    performer,
-    program: (context) => {
-      const keys = new Keys(context);
-      return async (host: Host<never>) => {
-        const operate = performer(context, host);
-        const untilMs = Number(context.options.writesUntil ?? 0) || Number.POSITIVE_INFINITY;
-        for (;;) {
-          await think(context, host);
-          if (context.elapsedMs() >= untilMs) break;
-          await operate(choose(context, host, keys));
-        }
-        // In steps, because the clock of the client may be fast.
-        const leftMs = () => untilMs + quietMs - context.elapsedMs();
-        while (leftMs() > 0) await host.clock.sleep(leftMs() + 1);
-        await finish?.(operate, host, keys);
-      };
+    handlers({ client, operate }) {
+      const run = perform(client);
+      return (command) => operate(command, () => run(command));
     },
-  };
-}
+    async generate(ask, context) {
+      const shared = context.shared(createKeys);
+      shared.keys ??= new Keys(context);
+      const untilMs = Number(context.options.writesUntil ?? 0) || Number.POSITIVE_INFINITY;
+      for (;;) {
+        await context.think();
+        if (context.elapsedMs() >= untilMs) break;
+        await ask(choose(context, shared.keys));
+      }
+      // In steps, because the clock of the client may be fast.
+      const leftMs = () => untilMs + quietMs - context.elapsedMs();
+      while (leftMs() > 0) await context.sleep(leftMs() + 1);
+      await finish?.(ask, context, shared.keys);
+    },
+  });
 
 /**
  * The keys that all clients of a run use at the moment. They are numbers, as in Maelstrom: typed programs expect them. A key that
@@ -77,7 +67,7 @@ class Keys {
   readonly #current: { key: number; writes: number }[];
   #next: number;
 
-  constructor({ keys, options }: WorkloadContext<Request>) {
+  constructor({ keys, options }: GeneratorContext) {
     this.#writesMax = Number(options.writesMax ?? 0) || Number.POSITIVE_INFINITY;
     this.#current = keys.map((_, key) => ({ key, writes: 0 }));
     this.#next = keys.length;
@@ -121,8 +111,8 @@ async function answered(
   throw new Error(`the answer to ${type} has no ${field}: ${JSON.stringify(reply)}`);
 }
 
-const reads = (host: Host<never>): boolean => host.random.below(2, 'operation') === 0;
-const readOnce = (operate: Operate) => operate({ f: 'read' });
+const reads = (random: Random): boolean => random.below(2, 'operation') === 0;
+const readOnce = (ask: Ask) => ask({ f: 'read' });
 const writesMax = integer(
   0,
   'A key is replaced with a new one after this many writes. Use 0 to disable this.',
@@ -152,7 +142,7 @@ const createSetWorkload = (
     finish: readOnce,
     operations: ['add', 'read'],
     checks: ['elements-kept'],
-    choose: (context, host) => (reads(host) ? { f: 'read' } : { f: 'add', value: context.fresh() }),
+    choose: ({ random, fresh }) => (reads(random) ? { f: 'read' } : { f: 'add', value: fresh() }),
     perform:
       (request) =>
       async ({ f, value }) => {
@@ -179,7 +169,7 @@ const growOnlySet = createSetWorkload(
 const createCounterWorkload = (
   name: string,
   about: string,
-  deltaOf: (host: Host<never>) => number,
+  deltaOf: (random: Random) => number,
 ): Workload<Request> =>
   defined({
     name,
@@ -187,7 +177,7 @@ const createCounterWorkload = (
     finish: readOnce,
     operations: ['add', 'read'],
     checks: ['counters-agree'],
-    choose: (_, host) => (reads(host) ? { f: 'read' } : { f: 'add', value: deltaOf(host) }),
+    choose: ({ random }) => (reads(random) ? { f: 'read' } : { f: 'add', value: deltaOf(random) }),
     perform:
       (request) =>
       async ({ f, value }) => {
@@ -212,7 +202,7 @@ const createTransactionWorkload = (name: string, about: string, write: 'append' 
       for (const key of new Set(steps.map(([, key]) => key)))
         await ask({ f: 'txn', value: [['r', key, null]] });
     },
-    choose: ({ keys: { length }, fresh, options }, { random }, keys) => {
+    choose: ({ keys: { length }, fresh, options, random }, keys) => {
       let lastRead = -1;
       const next = () => {
         const place = random.below(length, 'key');
@@ -243,17 +233,17 @@ const kafka = defined({
   options: { writesMax },
   operations: ['send', 'assign', 'poll'],
   checks: ['event-log', 'messages-delivered'],
-  choose: ({ fresh, keys: { length } }, { random }, keys) => {
+  choose: ({ fresh, keys: { length }, random }, keys) => {
     const kind = random.below(10, 'operation');
     if (kind === 0) return { f: 'assign', value: keys.current.map(String) };
     if (kind < 6) return { f: 'poll', value: [['poll']] };
     return { f: 'send', value: [['send', String(keys.toWrite(random.below(length, 'key'))), fresh()]] };
   },
-  async finish(operate, { clock }, keys) {
-    await operate({ f: 'assign', key: 'beginning', value: keys.all.map(String) });
-    for (const untilMs = clock.elapsed() + finalPollsMs; clock.elapsed() < untilMs; ) {
-      const reply = await operate({ f: 'poll', value: [['poll']] });
-      if (!hasMessages(reply?.value)) await clock.sleep(idlePollMs);
+  async finish(ask, { sleep, elapsedMs }, keys) {
+    await ask({ f: 'assign', key: 'beginning', value: keys.all.map(String) });
+    for (const untilMs = elapsedMs() + finalPollsMs; elapsedMs() < untilMs; ) {
+      const reply = await ask({ f: 'poll', value: [['poll']] });
+      if (!hasMessages(reply?.value)) await sleep(idlePollMs);
     }
   },
   perform: (request) => {
@@ -292,13 +282,13 @@ export const workloads: readonly Workload[] = [
   echo,
   broadcast,
   growOnlySet,
-  createCounterWorkload('g-counter', 'adding to a counter, and reading it', (host) =>
-    host.random.below(5, 'delta'),
+  createCounterWorkload('g-counter', 'adding to a counter, and reading it', (random) =>
+    random.below(5, 'delta'),
   ),
   createCounterWorkload(
     'pn-counter',
     'adding to a counter and subtracting from it, and reading it',
-    (host) => host.random.below(10, 'delta') - 5,
+    (random) => random.below(10, 'delta') - 5,
   ),
   createTransactionWorkload('txn-list-append', 'transactions that read lists and append to them', 'append'),
   createTransactionWorkload('txn-rw-register', 'transactions that read and write registers', 'w'),

@@ -1,11 +1,11 @@
 /** What clients do in scenarios with `machines`, and what is guaranteed there. */
 import { programClients } from '../../protocols/clients.ts';
-import type { Workload } from '../../sim/engine/index.ts';
+import { defineWorkload } from '../../sim/engine/index.ts';
 import { grantsLocks, keepsLeases } from '../../sim/programs/functions/checks.ts';
 import { createMutexWorkload } from '../../sim/programs/functions/workloads.ts';
 import { httpChecks, httpMachineKinds, httpWorkload, patientAnswers } from '../../sim/web/http/index.ts';
 
-const none: Workload = {
+const none = defineWorkload<unknown>({
   name: 'none',
   about: 'Clients do nothing: the servers work by themselves.',
   // It also fits a protocol that has no clients at all.
@@ -14,12 +14,12 @@ const none: Workload = {
     of: (protocol) =>
       Object.keys(protocol.clients).length === 0 ? () => undefined : programClients.of(protocol),
   },
-  options: {},
   operations: [],
   checks: ['requests-answered', 'graceful-shutdown'],
   checkOptions: patientAnswers,
-  program: () => () => {},
-};
+  handlers: () => ({}),
+  async generate() {},
+});
 
 export const workloads = [none, httpWorkload, createMutexWorkload()];
 export const checks = [...httpChecks, grantsLocks, keepsLeases];

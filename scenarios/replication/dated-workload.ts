@@ -2,9 +2,10 @@ import { duration } from '../../protocols/options.ts';
 import { type Dated, datedClients } from '../../protocols/replication/main.ts';
 import { failed, inconclusive, type Operation, passed, shownByOperations } from '../../sim/check/index.ts';
 import type { Check } from '../../sim/engine/index.ts';
-import { createWorkload, percentage, readingKeys, repeatedly } from '../general/workload.ts';
+import { defineWorkload } from '../../sim/engine/index.ts';
+import { percentage, readingKeys, repeatedly } from '../general/workload.ts';
 
-export const dated = createWorkload({
+export const dated = defineWorkload({
   name: 'dated',
   about: 'writes to many keys, and reads that say how old their values may be',
   needs: datedClients,
@@ -28,9 +29,9 @@ export const dated = createWorkload({
         return { value: { value, ageMs: Math.min(ageMs, Number.MAX_SAFE_INTEGER) } };
       }),
   }),
-  run: repeatedly(({ host, options, anyKey, fresh }) => {
+  generate: repeatedly(({ random, options, anyKey, fresh }) => {
     const key = anyKey();
-    const isRead = host.random.below(100, 'read') < options.reads;
+    const isRead = random.below(100, 'read') < options.reads;
     return isRead ? { f: 'read', key } : { f: 'put', key, value: fresh() };
   }),
 });

@@ -1,17 +1,11 @@
 import { integer } from '../../protocols/options.ts';
 import { objectsClients } from '../../protocols/replication/main.ts';
 import type { Invocation, Reply } from '../../sim/engine/index.ts';
-import {
-  createWorkload,
-  nothing,
-  percentage,
-  readingKeys,
-  repeatedly,
-  writesUntil,
-} from '../general/workload.ts';
+import { defineWorkload } from '../../sim/engine/index.ts';
+import { nothing, percentage, readingKeys, repeatedly, writesUntil } from '../general/workload.ts';
 import { settleMsDefault } from './updates-kept.ts';
 
-export const objects = createWorkload({
+export const objects = defineWorkload({
   name: 'objects',
   about: 'changes to counters, sets and maps, and reads of them',
   needs: objectsClients,
@@ -23,9 +17,9 @@ export const objects = createWorkload({
   },
   operations: ['add', 'sum', 'insert', 'remove', 'elements', 'put', 'fields'],
   checks: ['updates-kept', 'progress'],
-  async readBack(reads, { host, options }) {
+  async readBack(reads, { sleep, options }) {
     // Clients have been writing until now, and only reads of copies that have had time to converge are judged.
-    if (options.writesUntil === 0) await host.clock.sleep(settleMsDefault + 100);
+    if (options.writesUntil === 0) await sleep(settleMsDefault + 100);
     await readingKeys('sum', 'elements', 'fields')(reads);
   },
   handlers({ client, operate }) {
@@ -41,13 +35,13 @@ export const objects = createWorkload({
       fields: recorded((key) => client.fields(key).then((fields) => ({ value: [...fields] }))),
     };
   },
-  run: repeatedly(({ host: { random }, options, anyKey, fresh, elapsedMs }) => {
+  generate: repeatedly(({ random, options, anyKey, fresh, elapsedMs }) => {
     const quietMs = options.writesUntil || Number.POSITIVE_INFINITY;
     const key = anyKey();
     const type = random.below(3, 'type');
     const isRead = random.below(100, 'read') < options.reads || elapsedMs() >= quietMs;
     const element = `e${random.below(options.elements, 'element') + 1}`;
-    if (isRead) return { f: ['sum', 'elements', 'fields'][type]!, key };
+    if (isRead) return { f: (['sum', 'elements', 'fields'] as const)[type]!, key };
     if (type === 0) return { f: 'add', key, value: random.below(9, 'amount') + 1 };
     if (type === 1) return { f: random.below(3, 'removal') === 0 ? 'remove' : 'insert', key, value: element };
     return { f: 'put', key, value: [element, fresh()] };

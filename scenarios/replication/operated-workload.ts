@@ -3,13 +3,14 @@ import { answerOf } from '../../protocols/building-blocks/calls.ts';
 import type { Host, HostId } from '../../protocols/host.ts';
 import { duration } from '../../protocols/options.ts';
 import { type PrimaryClient, primaryClients } from '../../protocols/replication/main.ts';
-import type { Workload, WorkloadContext } from '../../sim/engine/index.ts';
-import { kv } from '../general/kv.ts';
+import { defineWorkload, type Perform } from '../../sim/engine/index.ts';
+import { kv, storeHandlers } from '../general/kv.ts';
 
 /** The operator notices within this time that there is no primary. */
 const watchMs = 500;
+const operatorId = 'c1';
 
-export const operated: Workload<PrimaryClient> = {
+export const operated = defineWorkload({
   ...kv,
   name: 'operated-kv',
   about: 'like kv, but client c1 is an operator who makes random servers primary',
@@ -25,28 +26,57 @@ export const operated: Workload<PrimaryClient> = {
         'to disable this.',
     ),
   },
-  program: (context) => (host) =>
-    host.id === 'c1' ? operate(context, host) : kv.program(context)(host as never),
-};
-
-async function operate(context: WorkloadContext<PrimaryClient>, host: Host<never>): Promise<void> {
-  const { servers, options } = context;
-  const client = context.connect(host);
-  let untilMs = Number(options.promoteUntil) || Number.POSITIVE_INFINITY;
-  const { clock, random } = host;
-  const nextMs = () =>
-    clock.elapsed() + 1 + random.below(2 * Number(options.promoteEvery), 'until promotion');
-  let dueMs = nextMs();
-  for (;;) {
-    await clock.sleep(Math.max(1, Math.min(watchMs, dueMs - clock.elapsed())));
-    const isDue = clock.elapsed() >= dueMs;
-    const candidates = isDue && context.elapsedMs() < untilMs ? servers : await replacements(client);
-    if (candidates.length > 0) {
-      const promotion = client.promote(candidates[random.below(candidates.length, 'promoted')]!);
-      const isPromoted = await answerOf(promotion.then(() => true));
-      if (!isPromoted && 2 * context.elapsedMs() > untilMs) untilMs = 0;
+  operations: [...kv.operations!, 'promote'],
+  handlers(context) {
+    const operator = new Operator(context.client, context.host);
+    if (context.host.id === operatorId) void operator.watch();
+    // The model of a store knows no promotions, so they stay out of the history.
+    const promote: Perform = async ({ value }) => ({ ok: await operator.promote(value as HostId) });
+    return { ...storeHandlers(context), promote };
+  },
+  async generate(ask, context) {
+    if (context.id !== operatorId) return kv.generate(ask, context);
+    const { servers, random, options, sleep, elapsedMs } = context;
+    const untilMs = options.promoteUntil || Number.POSITIVE_INFINITY;
+    for (;;) {
+      await sleep(1 + random.below(2 * options.promoteEvery, 'until promotion'));
+      if (elapsedMs() >= untilMs) return;
+      const server = servers[random.below(servers.length, 'promoted')];
+      const reply = await ask({ f: 'promote', value: server }, { isOptional: true });
+      if (!reply?.ok && 2 * elapsedMs() > untilMs) return;
     }
-    if (isDue) dueMs = nextMs();
+  },
+});
+
+class Operator {
+  readonly #client: PrimaryClient;
+  readonly #host: Host<never>;
+  /** The latest promotion. The next one waits until it has ended. */
+  #promotion: Promise<unknown> = Promise.resolve();
+
+  constructor(client: PrimaryClient, host: Host<never>) {
+    this.#client = client;
+    this.#host = host;
+  }
+
+  /** Resolves with whether the server has become primary. */
+  promote(server: HostId): Promise<boolean> {
+    const promotion = this.#promotion.then(() => answerOf(this.#client.promote(server).then(() => true)));
+    this.#promotion = promotion;
+    return promotion.then(Boolean);
+  }
+
+  /** Replaces a primary that is missing. A store cannot recover without this, so it is no operation that shrinking could remove. */
+  async watch(): Promise<void> {
+    const { clock, random } = this.#host;
+    for (;;) {
+      await clock.sleep(watchMs);
+      const latest = this.#promotion;
+      await latest;
+      const candidates = await replacements(this.#client);
+      if (candidates.length > 0 && latest === this.#promotion)
+        await this.promote(candidates[random.below(candidates.length, 'replacement')]!);
+    }
   }
 }
 

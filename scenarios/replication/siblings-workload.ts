@@ -1,13 +1,7 @@
 import { type SiblingsClient, siblingsClients } from '../../protocols/replication/main.ts';
 import type { Invocation, Value } from '../../sim/engine/index.ts';
-import {
-  createWorkload,
-  percentage,
-  readingKeys,
-  repeatedly,
-  weight,
-  writesUntil,
-} from '../general/workload.ts';
+import { defineWorkload } from '../../sim/engine/index.ts';
+import { percentage, readingKeys, repeatedly, weight, writesUntil } from '../general/workload.ts';
 
 /** A write in the history: its value (null deletes), and the values that the client had seen. */
 interface Overwriting {
@@ -15,7 +9,7 @@ interface Overwriting {
   readonly over: readonly Value[];
 }
 
-export const siblings = createWorkload({
+export const siblings = defineWorkload({
   name: 'siblings',
   about: 'reads and writes of keys that may have several values',
   needs: siblingsClients,
@@ -50,13 +44,13 @@ export const siblings = createWorkload({
       });
     return { get, put: write, delete: write };
   },
-  run: repeatedly(({ host, options, anyKey, choose, fresh, elapsedMs }) => {
+  generate: repeatedly(({ random, options, anyKey, choose, fresh, elapsedMs }) => {
     const key = anyKey();
     const f = choose({ get: options.gets, put: options.puts, delete: options.deletes });
     if (elapsedMs() >= (options.writesUntil || Number.POSITIVE_INFINITY)) return { f: 'get', key };
     if (f !== 'put') return { f, key };
     const value = fresh();
-    const isBlind = host.random.chance([options.blind, 100], 'blind');
+    const isBlind = random.chance([options.blind, 100], 'blind');
     return { f, key, value: isBlind ? { value, over: [] } : value };
   }),
 });

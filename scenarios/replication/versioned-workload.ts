@@ -7,11 +7,10 @@ import {
   versionedClients,
 } from '../../protocols/building-blocks/consistency.ts';
 import type { KvClient } from '../../protocols/clients.ts';
-import type { Host } from '../../protocols/host.ts';
-import type { Workload, WorkloadContext } from '../../sim/engine/index.ts';
-import { kv } from '../general/kv.ts';
+import { defineWorkload } from '../../sim/engine/index.ts';
+import { kv, storeHandlers } from '../general/kv.ts';
 
-export const versioned: Workload<VersionedClient> = {
+export const versioned = defineWorkload({
   ...kv,
   name: 'versioned-kv',
   about: 'like kv, but each read asks for at least what its client has written and read before',
@@ -24,13 +23,7 @@ export const versioned: Workload<VersionedClient> = {
     deletes: { ...kv.options.deletes, default: 0 },
   },
   checks: ['read-your-writes', 'monotonic-reads', 'progress'],
-  program: (context) => kv.program(withVersions(context)),
-  performer: (context, host) => kv.performer(withVersions(context), host),
-};
-
-const withVersions = (context: WorkloadContext<VersionedClient>): WorkloadContext<KvClient> => ({
-  ...context,
-  connect: (host: Host<never>) => sessionOf(context.connect(host)),
+  handlers: ({ client, operate }) => storeHandlers({ client: sessionOf(client), operate }),
 });
 
 function sessionOf(store: VersionedClient): KvClient {

@@ -1,11 +1,12 @@
 /** Clients of a sharded store that also move its shards. */
+
 import type { Value } from '../../protocols/clients.ts';
 import { flag, integer } from '../../protocols/options.ts';
 import { type ShardedStore, shardClients } from '../../protocols/shards/main.ts';
+import { defineWorkload } from '../../sim/engine/index.ts';
 import type { Step } from '../coordination/workload.ts';
-import { createWorkload } from '../general/workload.ts';
 
-export const moving = createWorkload({
+export const moving = defineWorkload({
   name: 'moving-shards',
   about: 'reads and writes of one or two keys, and moves of their shards to other groups',
   needs: shardClients,
@@ -23,7 +24,7 @@ export const moving = createWorkload({
   async readBack({ ask }, { keys }) {
     for (const key of keys) await ask({ f: 'get', key });
   },
-  handlers({ client: store, operate, host, keys, session }) {
+  handlers({ client: store, operate, host, keys, run: { session } }) {
     const scanners = keys.map(() => session(host));
     return {
       get: ({ f, key = '' }) => operate({ f, key }, async () => ({ value: await store.get(key) })),
@@ -67,7 +68,7 @@ export const moving = createWorkload({
         }),
     };
   },
-  async run(perform, { host: { random }, options, think, anyKey, choose, fresh }) {
+  async generate(ask, { random, options, think, anyKey, choose, fresh }) {
     const { gets, puts, transactions, moves, splits } = options;
     /** The last known value of each key, so that a cas can succeed. */
     const seen = new Map<string, Value>();
@@ -76,17 +77,17 @@ export const moving = createWorkload({
       const [chosen, key] = [choose({ gets, puts, transactions, moves, splits }), anyKey()];
       if (chosen === 'gets') {
         const isScan = options.scans && random.below(2, 'scan') === 1;
-        const reply = await perform(isScan ? { f: 'scan', key, value: anyKey() } : { f: 'get', key });
+        const reply = await ask(isScan ? { f: 'scan', key, value: anyKey() } : { f: 'get', key });
         if (reply !== undefined) seen.set(key, reply.value as Value);
       } else if (chosen === 'puts') {
         const value = fresh();
         const kind = random.below(5, 'write');
-        if (kind === 0) await perform({ f: 'cas', key, value: [seen.get(key) ?? null, value] });
-        else await perform({ f: 'transact', value: [['w', key, kind === 1 ? null : value]] });
+        if (kind === 0) await ask({ f: 'cas', key, value: [seen.get(key) ?? null, value] });
+        else await ask({ f: 'transact', value: [['w', key, kind === 1 ? null : value]] });
       } else if (chosen === 'transactions') {
-        await perform({ f: 'transact', value: stepsOn(fresh, key, anyKey(), random.below(3, 'steps')) });
-      } else if (chosen === 'splits') await perform({ f: 'split', key });
-      else await perform({ f: 'move', key, value: random.below(12, 'group') });
+        await ask({ f: 'transact', value: stepsOn(fresh, key, anyKey(), random.below(3, 'steps')) });
+      } else if (chosen === 'splits') await ask({ f: 'split', key });
+      else await ask({ f: 'move', key, value: random.below(12, 'group') });
     }
   },
 });

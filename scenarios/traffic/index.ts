@@ -4,21 +4,21 @@ import { trafficWith } from '../../protocols/traffic/service.ts';
 import { groupBy } from '../../sim/check/collections.ts';
 import { failed, inconclusive, passed, shownByOperations } from '../../sim/check/index.ts';
 import type { Check } from '../../sim/engine/index.ts';
+import { defineWorkload } from '../../sim/engine/index.ts';
 import { variant } from '../general/variant.ts';
-import { createWorkload, nothing, repeatedly } from '../general/workload.ts';
+import { nothing, repeatedly } from '../general/workload.ts';
 
-const work = createWorkload({
+const work = defineWorkload({
   name: 'work',
   about: 'requests that keep a server busy for a while',
   needs: workClients,
   calls: ['work'],
-  options: {},
   operations: ['work'],
   checks: ['progress'],
   handlers: ({ client, operate }) => ({
     work: (question) => operate(question, () => client.work(question.key ?? '').then(nothing)),
   }),
-  run: repeatedly(({ anyKey }) => ({ f: 'work', key: anyKey() })),
+  generate: repeatedly(({ anyKey }) => ({ f: 'work', key: anyKey() })),
 });
 
 const knownBad = [

@@ -1,14 +1,8 @@
 import { bookingClients } from '../../protocols/transactions/main.ts';
 import type { Operation } from '../../sim/check/index.ts';
-import { elementsOf, type Ledger } from '../general/promises.ts';
-import {
-  concurrency,
-  createWorkload,
-  deadline,
-  nothing,
-  percentage,
-  repeatedly,
-} from '../general/workload.ts';
+import { defineWorkload } from '../../sim/engine/index.ts';
+import { elementsOf, type Ledger, withLedger } from '../general/promises.ts';
+import { concurrency, deadline, nothing, percentage, repeatedly } from '../general/workload.ts';
 
 type Step = [service: string, item: number];
 
@@ -38,38 +32,41 @@ const ledger: Ledger = {
   },
 };
 
-export const book = createWorkload({
-  name: 'book',
-  about: 'bookings of one item at each service, in a random order',
-  needs: bookingClients,
-  calls: ['book', 'booked'],
-  uses: () => ['services', 'items', 'book', 'booked'],
-  options: {
-    reads: percentage(10, 'operations that read which items a service has given away.'),
-    stopAfter: deadline(
-      11000,
-      'No booking starts after this time, so that all have ended when the run ends.',
-    ),
-    concurrency,
-  },
-  isTimed: true,
-  operations: ['book', 'booked'],
+export const book = withLedger(
   ledger,
-  checks: ['saga-order', 'sagas-end', 'promises-kept', 'all-or-nothing', 'progress'],
-  async readBack({ ask }, { client }) {
-    for (const key of client.services) await ask({ f: 'booked', key });
-  },
-  handlers: ({ client, operate }) => ({
-    booked: ({ f, key = '' }) => operate({ f, key }, async () => ({ value: await client.booked(key) })),
-    book: ({ f, value }) => operate({ f, value }, () => client.book(value as Step[]).then(nothing)),
+  defineWorkload({
+    name: 'book',
+    about: 'bookings of one item at each service, in a random order',
+    needs: bookingClients,
+    calls: ['book', 'booked'],
+    uses: () => ['services', 'items', 'book', 'booked'],
+    options: {
+      reads: percentage(10, 'operations that read which items a service has given away.'),
+      stopAfter: deadline(
+        11000,
+        'No booking starts after this time, so that all have ended when the run ends.',
+      ),
+      concurrency,
+    },
+    isTimed: true,
+    operations: ['book', 'booked'],
+    checks: ['saga-order', 'sagas-end', 'promises-kept', 'all-or-nothing', 'progress'],
+    view: ({ client: { services, items } }) => ({ services, items }),
+    async readBack({ ask }, { view }) {
+      for (const key of view.services) await ask({ f: 'booked', key });
+    },
+    handlers: ({ client, operate }) => ({
+      booked: ({ f, key = '' }) => operate({ f, key }, async () => ({ value: await client.booked(key) })),
+      book: ({ f, value }) => operate({ f, value }, () => client.book(value as Step[]).then(nothing)),
+    }),
+    generate: repeatedly(({ view: { services, items }, random, options }) => {
+      const first = random.below(services.length, 'first service');
+      if (random.below(100, 'read') < options.reads) return { f: 'booked', key: services[first]! };
+      const value = services.map((_, at) => [
+        services[(first + at) % services.length]!,
+        random.below(items, 'item'),
+      ]);
+      return { f: 'book', value };
+    }),
   }),
-  run: repeatedly(({ client: { services, items }, host: { random }, options }) => {
-    const first = random.below(services.length, 'first service');
-    if (random.below(100, 'read') < options.reads) return { f: 'booked', key: services[first]! };
-    const value = services.map((_, at) => [
-      services[(first + at) % services.length]!,
-      random.below(items, 'item'),
-    ]);
-    return { f: 'book', value };
-  }),
-});
+);

@@ -1,8 +1,9 @@
 import { integer } from '../../protocols/options.ts';
 import { type Order, shopClients } from '../../protocols/transactions/main.ts';
 import { identityOf } from '../../protocols/transactions/order/order.ts';
-import { elementsOf, type Ledger } from '../general/promises.ts';
-import { asking, concurrency, createWorkload, deadline, nothing, percentage } from '../general/workload.ts';
+import { defineWorkload } from '../../sim/engine/index.ts';
+import { elementsOf, type Ledger, withLedger } from '../general/promises.ts';
+import { asking, concurrency, deadline, nothing, percentage } from '../general/workload.ts';
 
 const ledger: Ledger = {
   effectsOf({ f, value }) {
@@ -14,73 +15,75 @@ const ledger: Ledger = {
   isDirty: true,
 };
 
-export const order = createWorkload({
-  name: 'order',
-  about: 'orders of a few units, some of which are placed twice',
-  needs: shopClients,
-  calls: ['place', 'orders', 'mend'],
-  options: {
-    numbers: integer(
-      60,
-      'How many different order numbers each customer uses. With fewer numbers, more orders are placed twice.',
-    ),
-    quantity: integer(3, 'The maximum number of units in one order.'),
-    mends: percentage(10, 'operations that retry parked orders.'),
-    looks: percentage(0, 'operations that look at the stock of a product, in shops with a storefront.'),
-    reads: percentage(10, 'operations that read which orders there are.'),
-    stopAfter: deadline(
-      11000,
-      'No order is placed after this time, so that all have ended when the run ends.',
-    ),
-    concurrency,
-  },
-  isTimed: true,
-  operations: ['place', 'orders', 'look', 'mend'],
+export const order = withLedger(
   ledger,
-  checks: [
-    'saga-order',
-    'orders-whole',
-    'no-double-order',
-    'stock-and-money-conserved',
-    'promises-kept',
-    'progress',
-  ],
-  readBack: asking('orders'),
-  handlers: ({ client: shop, operate }) => ({
-    place: ({ f, value }) => {
-      const [customer, number, product, quantity] = value as [number, number, number, number];
-      const placed: Order = { customer, number, product, quantity };
-      return operate({ f, value }, () => shop.place(placed).then(nothing));
+  defineWorkload({
+    name: 'order',
+    about: 'orders of a few units, some of which are placed twice',
+    needs: shopClients,
+    calls: ['place', 'orders', 'mend'],
+    options: {
+      numbers: integer(
+        60,
+        'How many different order numbers each customer uses. With fewer numbers, more orders are placed twice.',
+      ),
+      quantity: integer(3, 'The maximum number of units in one order.'),
+      mends: percentage(10, 'operations that retry parked orders.'),
+      looks: percentage(0, 'operations that look at the stock of a product, in shops with a storefront.'),
+      reads: percentage(10, 'operations that read which orders there are.'),
+      stopAfter: deadline(
+        11000,
+        'No order is placed after this time, so that all have ended when the run ends.',
+      ),
+      concurrency,
     },
-    orders: ({ f }) => operate({ f }, async () => ({ value: await shop.orders() })),
-    look: ({ f, value }) => {
-      const { stock } = shop;
-      if (stock === undefined) throw new TypeError('this shop has no storefront');
-      return operate({ f, value }, async () => ({ value: await stock(Number(value)) }));
-    },
-    mend: ({ f }) => operate({ f }, async () => ({ value: await shop.mend() })),
-  }),
-  connectsTwice: true,
-  async run(perform, { client: { customers, products }, host: { random }, options, think, elapsedMs }) {
-    for (;;) {
-      await think();
-      const isOver = elapsedMs() >= options.stopAfter;
-      if (isOver && options.mends === 0) return;
-      if (isOver || random.below(100, 'operation') >= 100 - options.mends) {
-        await perform({ f: 'mend' });
-      } else if (random.below(100, 'read') < options.reads) {
-        await perform({ f: 'orders' });
-      } else if (options.looks > 0 && random.below(100, 'look') < options.looks) {
-        await perform({ f: 'look', value: random.below(products, 'product') });
-      } else {
-        const value = [
-          random.below(customers, 'customer'),
-          random.below(options.numbers, 'number'),
-          random.below(products, 'product'),
-          1 + random.below(options.quantity, 'quantity'),
-        ];
-        await perform({ f: 'place', value });
+    isTimed: true,
+    operations: ['place', 'orders', 'look', 'mend'],
+    checks: [
+      'saga-order',
+      'orders-whole',
+      'no-double-order',
+      'stock-and-money-conserved',
+      'promises-kept',
+      'progress',
+    ],
+    view: ({ client: { customers, products } }) => ({ customers, products }),
+    readBack: asking('orders'),
+    handlers: ({ client: shop, operate }) => ({
+      place: ({ f, value }) => {
+        const [customer, number, product, quantity] = value as [number, number, number, number];
+        const placed: Order = { customer, number, product, quantity };
+        return operate({ f, value }, () => shop.place(placed).then(nothing));
+      },
+      orders: ({ f }) => operate({ f }, async () => ({ value: await shop.orders() })),
+      look: ({ f, value }) => {
+        const { stock } = shop;
+        if (stock === undefined) throw new TypeError('this shop has no storefront');
+        return operate({ f, value }, async () => ({ value: await stock(Number(value)) }));
+      },
+      mend: ({ f }) => operate({ f }, async () => ({ value: await shop.mend() })),
+    }),
+    async generate(ask, { view: { customers, products }, random, options, think, elapsedMs }) {
+      for (;;) {
+        await think();
+        const isOver = elapsedMs() >= options.stopAfter;
+        if (isOver && options.mends === 0) return;
+        if (isOver || random.below(100, 'operation') >= 100 - options.mends) {
+          await ask({ f: 'mend' });
+        } else if (random.below(100, 'read') < options.reads) {
+          await ask({ f: 'orders' });
+        } else if (options.looks > 0 && random.below(100, 'look') < options.looks) {
+          await ask({ f: 'look', value: random.below(products, 'product') });
+        } else {
+          const value = [
+            random.below(customers, 'customer'),
+            random.below(options.numbers, 'number'),
+            random.below(products, 'product'),
+            1 + random.below(options.quantity, 'quantity'),
+          ];
+          await ask({ f: 'place', value });
+        }
       }
-    }
-  },
-});
+    },
+  }),
+);

@@ -1,14 +1,8 @@
 import { integer } from '../../protocols/options.ts';
 import { bankClients } from '../../protocols/transactions/main.ts';
-import type { Ledger } from '../general/promises.ts';
-import {
-  concurrency,
-  createWorkload,
-  deadline,
-  nothing,
-  percentage,
-  repeatedly,
-} from '../general/workload.ts';
+import { defineWorkload } from '../../sim/engine/index.ts';
+import { type Ledger, withLedger } from '../general/promises.ts';
+import { concurrency, deadline, nothing, percentage, repeatedly } from '../general/workload.ts';
 
 const ledger: Ledger = {
   effectsOf({ f, value }) {
@@ -28,49 +22,52 @@ const ledger: Ledger = {
   },
 };
 
-export const transfer = createWorkload({
-  name: 'transfer',
-  about: 'transfers between two random accounts, and reads of them',
-  needs: bankClients,
-  calls: ['transfer', 'balance'],
-  uses: () => ['accounts', 'openingBalance', 'transfer', 'balance'],
-  options: {
-    amountMax: integer(10, 'The largest amount.'),
-    reads: percentage(10, 'operations that read what an account has gained or lost.'),
-    stopAfter: deadline(
-      13000,
-      'No transfer starts after this time, so that all have ended when the run ends.',
-    ),
-    concurrency,
-  },
-  isTimed: true,
-  operations: ['transfer', 'gained'],
+export const transfer = withLedger(
   ledger,
-  // Without in-doubt: participants may block for as long as faults last, so only a scenario can give it a bound.
-  checks: [
-    'atomic-commitment',
-    'transactions-end',
-    'money-conserved',
-    'promises-kept',
-    'all-or-nothing',
-    'progress',
-  ],
-  async readBack({ ask }, { client }) {
-    for (const key of client.accounts) await ask({ f: 'gained', key });
-  },
-  handlers: ({ client, operate }) => ({
-    gained: ({ f, key = '' }) =>
-      operate({ f, key }, async () => ({ value: (await client.balance(key)) - client.openingBalance })),
-    transfer: ({ f, value }) => {
-      const [from, to, amount] = value as [string, string, number];
-      return operate({ f, value }, () => client.transfer(from, to, amount).then(nothing));
+  defineWorkload({
+    name: 'transfer',
+    about: 'transfers between two random accounts, and reads of them',
+    needs: bankClients,
+    calls: ['transfer', 'balance'],
+    uses: () => ['accounts', 'openingBalance', 'transfer', 'balance'],
+    options: {
+      amountMax: integer(10, 'The largest amount.'),
+      reads: percentage(10, 'operations that read what an account has gained or lost.'),
+      stopAfter: deadline(
+        13000,
+        'No transfer starts after this time, so that all have ended when the run ends.',
+      ),
+      concurrency,
     },
+    isTimed: true,
+    operations: ['transfer', 'gained'],
+    // Without in-doubt: participants may block for as long as faults last, so only a scenario can give it a bound.
+    checks: [
+      'atomic-commitment',
+      'transactions-end',
+      'money-conserved',
+      'promises-kept',
+      'all-or-nothing',
+      'progress',
+    ],
+    view: ({ client: { accounts } }) => ({ accounts }),
+    async readBack({ ask }, { view }) {
+      for (const key of view.accounts) await ask({ f: 'gained', key });
+    },
+    handlers: ({ client, operate }) => ({
+      gained: ({ f, key = '' }) =>
+        operate({ f, key }, async () => ({ value: (await client.balance(key)) - client.openingBalance })),
+      transfer: ({ f, value }) => {
+        const [from, to, amount] = value as [string, string, number];
+        return operate({ f, value }, () => client.transfer(from, to, amount).then(nothing));
+      },
+    }),
+    generate: repeatedly(({ view: { accounts }, random, options }) => {
+      const from = random.below(accounts.length, 'from');
+      if (random.below(100, 'read') < options.reads) return { f: 'gained', key: accounts[from]! };
+      const to = (from + 1 + random.below(Math.max(1, accounts.length - 1), 'to')) % accounts.length;
+      const amount = 1 + random.below(options.amountMax, 'amount');
+      return { f: 'transfer', value: [accounts[from], accounts[to], amount] };
+    }),
   }),
-  run: repeatedly(({ client: { accounts }, host: { random }, options }) => {
-    const from = random.below(accounts.length, 'from');
-    if (random.below(100, 'read') < options.reads) return { f: 'gained', key: accounts[from]! };
-    const to = (from + 1 + random.below(Math.max(1, accounts.length - 1), 'to')) % accounts.length;
-    const amount = 1 + random.below(options.amountMax, 'amount');
-    return { f: 'transfer', value: [accounts[from], accounts[to], amount] };
-  }),
-});
+);

@@ -3,7 +3,7 @@
 import { type ClientKind, clientKind } from '../../protocols/clients.ts';
 import { printableInColor } from '../../reports/index.ts';
 import { nearest } from '../check/names/nearest.ts';
-import type { Workload } from '../engine/index.ts';
+import { defineWorkload } from '../engine/scenario/catalogue/workload.ts';
 import { readValue } from '../engine/scenario/notation/source.ts';
 import { masked } from '../programs/secrets/secrets.ts';
 import { withBases } from '../sweep/load/drafts.ts';
@@ -183,15 +183,15 @@ async function loadWorld(name: string, options: BodyOptions): Promise<Loaded> {
   const { clients = 3, model = 'kv', ownChecks = [], workloads = [], models = [], ...rest } = options;
   const { seed, seeds, priorities, budgetMs, shrink, twice, signal, ...file } = rest;
   checkOwnOptions(name, file);
-  const body: Workload = {
+  const body = defineWorkload({
     name: 'body',
     about: 'The operations that the test body performs.',
     needs: anyClient,
     model,
-    options: {},
     checks: [],
-    program: () => () => {},
-  };
+    handlers: () => ({}),
+    async generate() {},
+  });
   const { loaded } = await loadInput(
     {
       duration: '10m',

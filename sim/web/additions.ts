@@ -53,13 +53,20 @@ declare module '../engine/scenario/scenario.ts' {
   interface WorkloadSpec extends SerialSettings {}
 }
 
-declare module '../engine/scenario/catalogue/content.ts' {
+declare module '../engine/scenario/catalogue/workload.ts' {
+  interface WorkloadContext<Client> {
+    /** Set if the race finder decides what is sent, and when clients log in again. */
+    readonly isExperiment?: boolean;
+  }
   interface ConfiguredWorkload<Client> {
     /** The route of the operation with this id. */
     routeOf?(context: WorkloadContext<Client>, id: string): Route | undefined;
     /** Without it, `model: self` watches what clients do, and takes the operations `get` and `read` for reads. */
     readonly serial?: SerialSupport<WorkloadContext<Client>>;
   }
+}
+
+declare module '../engine/scenario/catalogue/content.ts' {
   interface FinishedRun {
     /** The requests that load balancers passed to one of several replicas, except those that a fault other than a deployment may have hit. */
     readonly forwarded?: readonly Forwarded[];

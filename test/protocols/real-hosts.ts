@@ -27,6 +27,7 @@ import {
   type Violation,
   type WorkloadContext,
 } from '../../sim/engine/index.ts';
+import { unrecordedProgram } from '../../sim/engine/run/drivers/generators.ts';
 import { FactWatch } from '../../sim/engine/run/judging/fact-watch.ts';
 import { lackOf } from '../../sim/engine/scenario/catalogue/facts.ts';
 import { idsOf } from '../cli/cluster.ts';
@@ -123,7 +124,7 @@ class RealHosts {
     });
     const watching = this.#watch();
     const workload = catalogue.workloads.get(name)!;
-    const program = workload.program(this.#context(load));
+    const program = unrecordedProgram(workload, this.#context(load));
     const ids = Array.from({ length: clients }, (_, index) => `c${index + 1}`);
     const programs = await Promise.all(ids.map((id) => this.#start(id, program)));
     const end = await load.run(programs.map(({ done }) => done));
@@ -183,7 +184,6 @@ class RealHosts {
     const servers = inOrder(this.#protocol, Object.keys(this.#addresses));
     const workload = catalogue.workloads.get(name)!;
     const values = valuesOf(options, this.#protocol.options);
-    let given = 0;
     return {
       servers,
       clients,
@@ -192,10 +192,6 @@ class RealHosts {
       options: valuesOf(workloadOptions, workload.options),
       connect: (host) => workload.needs.of(this.#protocol)!(host, servers, values as never),
       session: (host) => load.session(host),
-      fresh: () => {
-        given += 1;
-        return given;
-      },
       elapsedMs: () => load.figures().loadMs,
     };
   }

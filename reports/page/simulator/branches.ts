@@ -49,7 +49,7 @@ export class PlaygroundBranches {
    */
   async #script(scenario: Scenario, seed: string): Promise<Scenario> {
     const { faults, nemesis, workload } = scenario;
-    const canScript = this.#catalogue.workloads.get(workload.type)?.performer !== undefined;
+    const canScript = this.#catalogue.workloads.get(workload.type)?.operations?.length !== 0;
     const isFixed = nemesis === undefined && faults.every(({ when, every }) => !when && !every);
     if (isFixed && (workload.script !== undefined || !canScript)) return scenario;
     const key = JSON.stringify([scenario, seed]);

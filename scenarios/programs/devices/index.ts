@@ -1,5 +1,5 @@
 /** The workers as a protocol, a twin with a known bug, and what their clients do and expect. */
-import { type Check, clientKind, failed, type Protocol, passed, type Workload } from 'skerry';
+import { type Check, clientKind, defineWorkload, failed, type Protocol, passed } from 'skerry';
 import type { Host, HostId } from 'skerry/host';
 import { type Increment, incrementIfUnchanged, type Reading, type WorkerWire, worker } from './workers.ts';
 
@@ -28,34 +28,29 @@ export const protocols = [
   }),
 ];
 
-const readings: Workload<ReturnType<typeof connect>> = {
+const readings = defineWorkload({
   name: 'readings',
   about: 'Devices report readings, and dashboards ask for the latest.',
-  needs: clientKind('devices'),
-  options: {},
+  needs: clientKind<ReturnType<typeof connect>>('devices'),
   operations: ['report', 'latest'],
   checks: ['every-reading-counted', 'progress'],
-  program: (context) => async (host) => {
-    const perform = readings.performer!(context, host as Host<never>);
+  handlers: ({ client, operate }) => ({
+    report: ({ f, key = '', value }) =>
+      operate({ f, key, value }, async () => ({
+        value: await client.report({ device: key, value: Number(value) }),
+      })),
+    latest: ({ f, key = '' }) => operate({ f, key }, async () => ({ value: await client.latest(key) })),
+  }),
+  async generate(ask, { random, think, anyKey, fresh }) {
     for (;;) {
-      await host.clock.sleep(host.random.below(2 * context.thinkUs, 'think') / 1000);
-      const key = context.keys[host.random.below(context.keys.length, 'device')]!;
-      const isReport = host.random.chance([2, 3], 'operation');
-      await perform(isReport ? { f: 'report', key, value: context.fresh() } : { f: 'latest', key });
+      await think();
+      const key = anyKey();
+      await ask(
+        random.chance([2, 3], 'operation') ? { f: 'report', key, value: fresh() } : { f: 'latest', key },
+      );
     }
   },
-  performer(context, host) {
-    const [client, session] = [context.connect(host), context.session(host)];
-    return (question) => {
-      const { f, key: device = '', value } = question;
-      return session.operate(question, async () => ({
-        value: await (f === 'report'
-          ? client.report({ device, value: Number(value) })
-          : client.latest(device)),
-      }));
-    };
-  },
-};
+});
 
 const everyReadingCounted: Check = {
   name: 'every-reading-counted',

@@ -1,4 +1,5 @@
 /** Runs the clients of a workload against real servers, and records their operations. */
+
 import { randomInt } from 'node:crypto';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -14,6 +15,7 @@ import {
   type Workload,
   type WorkloadContext,
 } from '../../engine/index.ts';
+import { unrecordedProgram } from '../../engine/run/drivers/generators.ts';
 import { Load, type LoadEnd, type LoadFigures } from './load.ts';
 import { askAbout, type ServerAbout } from './operator.ts';
 
@@ -110,7 +112,7 @@ export async function drive(options: DriveOptions): Promise<Driven> {
     options.onSilent(silent);
     options.onStart?.(() => load.figures());
 
-    const program = workload.program(createContext(options, options.options(abouts), load, tag));
+    const program = unrecordedProgram(workload, createContext(options, options.options(abouts), load, tag));
     const ids = Array.from({ length: options.clients }, (_, index) => `c${index + 1}-${tag}`);
     const clients = await Promise.all(ids.map((id) => boot(id)));
     const end = await load.run(clients.map((node) => node.run(program)));
@@ -165,7 +167,6 @@ function createContext(
   const { protocol, workload, servers, clients, rate, keys, workloadOptions } = options;
   const ids = inOrder(protocol, Object.keys(servers));
   const connect = workload.needs.of(protocol)!;
-  let given = 0;
   return {
     servers: ids,
     clients,
@@ -174,10 +175,6 @@ function createContext(
     options: workloadOptions,
     connect: (host) => connect(host, ids, values as never),
     session: (host) => load.session(host),
-    fresh: () => {
-      given += 1;
-      return given;
-    },
     elapsedMs: () => load.figures().loadMs,
   };
 }

@@ -145,6 +145,14 @@ export class Choices {
     return stream;
   }
 
+  /**
+   * Draws that do not count towards those of `stream`, so that leaving them out shifts no other draw. If `stream` uses the label too,
+   * they get one of their own, or both would draw the same numbers.
+   */
+  separateStream(label: string): RandomStream {
+    return new RandomStream(this, this.#streams.has(label) ? `${label}, separately` : label);
+  }
+
   /** All draws so far; empty unless `record` was set. */
   tape(): Tape {
     return this.#recorded ?? new Map();

@@ -125,10 +125,14 @@ export class EventQueue {
   }
 
   /** Moves the chosen events `byUs` earlier, but not before `nowUs`. They keep their order and their handles. Returns how many there were. */
-  bringForward(isChosen: (kind: number, subject: number) => boolean, byUs: number, nowUs: number): number {
+  bringForward(
+    isChosen: (kind: number, subject: number, payload: unknown) => boolean,
+    byUs: number,
+    nowUs: number,
+  ): number {
     const slots = this.#heapSlots
       .subarray(0, this.#size)
-      .filter((slot) => isChosen(this.#kinds[slot]!, this.#subjects[slot]!))
+      .filter((slot) => isChosen(this.#kinds[slot]!, this.#subjects[slot]!, this.payloads[slot]))
       .sort((left, right) =>
         this.#isBefore(this.#heapTimes[this.#positions[left]!]!, left, this.#positions[right]!) ? -1 : 1,
       );

@@ -140,6 +140,7 @@ export function buildRun(given: Scenario, seed: Seed, catalogue: Catalogue, opti
     phases: new Phases(world, nemesis, scenario),
     recovery: new Recovery(world, faults, scenario, given.recoveryUs),
     recorder,
+    isRecorded: recording !== undefined,
     locks: scenario.workload.type === 'mutex' ? new LockRecorder(scenario, world, faults) : undefined,
     verdictOf,
     end,

@@ -8,8 +8,9 @@ import type {
   Doubt,
   SetUpFailure,
   WorkloadContext,
-} from '../scenario/catalogue/content.ts';
+} from '../scenario/catalogue/workload.ts';
 import type { System } from '../scenario/machines/system.ts';
+import type { ScriptedOperation } from '../scenario/scenario.ts';
 import type { Recorder } from './observing/recorder.ts';
 import type { ReadBackRecord } from './outcome.ts';
 import type { Recovery } from './phases/recovery.ts';
@@ -41,6 +42,8 @@ export interface ActiveDriver {
   readonly boot: AnyProgram;
   /** The step in which clients read the final state, after the recovery phase. Undefined if this run has none. */
   finalReads?(): Step | undefined;
+  /** What it has asked the clients to do so far, if the run is recorded and the driver chooses the operations. */
+  script?(): ScriptedOperation[];
   /** What its workload gets, if it uses the scenario's. */
   readonly context?: WorkloadContext;
   report(): DriverReport;
@@ -70,6 +73,8 @@ export interface DriverContext extends Stage {
   readonly system: System;
   readonly workload: ConfiguredWorkload;
   readonly recorder: Recorder;
+  /** Whether the outcome will have a record. */
+  readonly isRecorded: boolean;
   readonly recovery: Recovery;
   /** The verdict of a check so far; undefined if the scenario does not apply it. */
   verdictOf(check: string): Verdict | undefined;

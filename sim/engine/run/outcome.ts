@@ -3,7 +3,7 @@
 import type { HostId, Sketch } from '../../../protocols/host.ts';
 import type { Availability, ClientGap, History, Violation } from '../../check/index.ts';
 import type { Tape } from '../kernel/choices.ts';
-import type { ReadBackKind, Scenario } from '../scenario/scenario.ts';
+import type { ReadBackKind, Scenario, ScriptedOperation } from '../scenario/scenario.ts';
 import type { SourceLocation } from '../source-location.ts';
 import type { DamageTotals } from '../world/disk/damage-ledger.ts';
 import type { FaultFacts, ScriptedFault, TraceEvent } from '../world/events.ts';
@@ -14,8 +14,6 @@ import type { Absence } from '../world/programs/absences.ts';
 import type { ListeningPlace } from '../world/programs/process-host.ts';
 import type { FaultKind } from '../world/spec.ts';
 import type { RunReason } from './judging/reason.ts';
-import type { PreparedOperation } from './observing/recorder.ts';
-
 import type { ChosenSetting } from './settings/chosen.ts';
 
 /**
@@ -195,9 +193,8 @@ export interface RunRecord {
   readonly trace: readonly TraceEvent[];
   /** The client operations, in the format that checkers receive. */
   readonly history: History;
-  /** When clients began to work on the operations that they did not call at once. Absent if there were none. */
-  readonly preparations?: readonly PreparedOperation[];
-
+  /** What the workload asked each client to do, as entries of a script. Absent if the scenario had a script, or clients had no operations. */
+  readonly script?: readonly ScriptedOperation[];
   /** The source line that responded to each request, keyed by operation id. */
   readonly responseLines?: Readonly<Record<string, SourceLocation>>;
   /** Describes the final reads. Absent if the run had none. */

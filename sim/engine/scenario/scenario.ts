@@ -174,10 +174,15 @@ export interface ScriptedOperation {
   readonly f: string;
   readonly key?: string;
   readonly value?: unknown;
-  /** It does not wait for the previous operation of its client. */
-  readonly overlaps?: boolean;
+  /** How many earlier operations of its client may still be running when it starts; `true` means any number. Default: none. */
+  readonly overlaps?: boolean | number;
+  /** Operations with the same number belong together, such as an acquire and its release. Only shrinking reads it. */
+  readonly group?: number;
   readonly interrupt?: Interruption;
 }
+
+/** The `f` of an entry of a script at which the client only wakes up. Checks see its state then, as they do after any other turn. */
+export const idle = '(idle)';
 
 export interface CheckSpec {
   readonly name: string;

@@ -5,8 +5,8 @@ import type { EventHandler } from '../kernel/loop.ts';
 import type { PendingDiskOperation } from './disk/host-disk.ts';
 import type { PendingCall } from './machines/call.ts';
 import { eventKind, type WorldContext } from './machines/context.ts';
-import type { SimulatedTimer } from './machines/host.ts';
 import type { Machine } from './machines/machine.ts';
+import type { SimulatedTimer } from './machines/timers.ts';
 import type { Packet, Waiter } from './network/packet.ts';
 import type { PacketDispatcher } from './network/wire.ts';
 

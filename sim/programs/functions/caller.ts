@@ -3,8 +3,8 @@
 import { type Host, type HostId, isRefused, Refused, TimedOut } from '../../../protocols/host.ts';
 import type { Answer } from '../../check/index.ts';
 import { programmingErrorIn } from '../../engine/run/judging/programming-errors.ts';
-import type { SetUpFailure, WorkloadContext } from '../../engine/scenario/catalogue/content.ts';
 import { ServerChoice } from '../../engine/scenario/catalogue/server-choice.ts';
+import type { SetUpFailure, WorkloadContext } from '../../engine/scenario/catalogue/workload.ts';
 import type { Exporter } from '../../engine/world/programs/exported.ts';
 import type { ProcessHost } from '../../engine/world/programs/process-host.ts';
 

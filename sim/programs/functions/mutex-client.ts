@@ -3,8 +3,8 @@
 import { lockContract } from '../../../protocols/contracts/lock.ts';
 import { type LockHold, type LockLog, shouldGoOn } from '../../check/index.ts';
 import { programmingErrorIn } from '../../engine/run/judging/programming-errors.ts';
-import type { WorkloadContext } from '../../engine/scenario/catalogue/content.ts';
 import type { Invocation, Session } from '../../engine/scenario/catalogue/session.ts';
+import type { HandlerContext } from '../../engine/scenario/catalogue/workload.ts';
 import { formatDuration } from '../../engine/scenario/notation/units.ts';
 import type { Exporter } from '../../engine/world/programs/exported.ts';
 import type { FunctionCaller, Returned } from './caller.ts';
@@ -14,28 +14,28 @@ const looksPerNotice = 50;
 
 /** It holds a lock from the return of `acquire` until it is done, is told that it has lost it, or its process ends. */
 export class MutexClient {
-  readonly caller: FunctionCaller;
+  readonly #caller: FunctionCaller;
   readonly #session: Session;
   readonly #locks: LockLog;
   #hold: LockHold | undefined;
 
-  constructor(context: WorkloadContext, caller: FunctionCaller) {
-    this.caller = caller;
-    this.#session = context.session(caller.host);
-    this.#locks = context.locks!;
+  constructor({ run, operate }: HandlerContext, caller: FunctionCaller) {
+    this.#caller = caller;
+    this.#session = { operate };
+    this.#locks = run.locks!;
     // A lease expires in a database, where no timer shows it. It has to outlast the work, so faults aim for such times.
     const { holdUs, leaseUs = 2 * holdUs } = this.#locks.terms;
     for (const us of [holdUs, leaseUs]) caller.host.noteTimer(us / 1000, true);
     const held = () => (this.#hold ? [{ key: this.#hold.key }] : []);
     // A report would bring the checks of locks, which unlike `lease` do not excuse a lost lease.
-    if (context.isNeeded!(lockContract.facts.holds))
+    if (run.isNeeded!(lockContract.facts.holds))
       caller.host.report(lockContract, () => ({ type: 'holds', locks: held() }));
     caller.host.expose(() => ({ role: 'client', held: held() }));
   }
 
   /** Acquires a lock, holds it for `value` milliseconds by the clock of the process, and releases it. */
   async use({ f, key = '', value = 0 }: Invocation): Promise<void> {
-    const { caller } = this;
+    const caller = this.#caller;
     const { host } = caller;
     let isLost = false;
     let stopWork = () => {};
@@ -105,7 +105,7 @@ export class MutexClient {
   }
 
   async #work(hold: LockHold, process: Exporter): Promise<void> {
-    const { run } = this.caller.host;
+    const { run } = this.#caller.host;
     await process.sleep(hold.workUs / 1000);
     while (hold.untilUs === undefined && shouldGoOn(hold, this.#locks, run.nowUs)) {
       hold.doneUs ??= run.nowUs;

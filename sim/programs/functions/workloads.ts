@@ -4,15 +4,15 @@ import type { Host } from '../../../protocols/host.ts';
 import { duration } from '../../../protocols/options.ts';
 import type { Answer } from '../../check/index.ts';
 import { calledFunctions } from '../../engine/scenario/called-functions.ts';
-import type {
-  ConfiguredWorkload,
-  Workload,
-  WorkloadContext,
-} from '../../engine/scenario/catalogue/content.ts';
 import { patientProgress } from '../../engine/scenario/catalogue/grace.ts';
 import { writtenValue } from '../../engine/scenario/catalogue/key-writes.ts';
-import type { Session } from '../../engine/scenario/catalogue/session.ts';
-import { think } from '../../engine/scenario/catalogue/think.ts';
+import {
+  type ConfiguredWorkload,
+  defineWorkload,
+  type HandlerContext,
+  type Workload,
+  type WorkloadContext,
+} from '../../engine/scenario/catalogue/workload.ts';
 import { clientIds } from '../../engine/scenario/hosts.ts';
 import { variables } from '../../engine/scenario/machines/variables.ts';
 import { text } from '../../engine/scenario/notation/values.ts';
@@ -46,12 +46,12 @@ export const workloadsForPrograms = (
   });
 
 function forPrograms(workload: Omit<ConfiguredWorkload, 'needs'>): Workload {
-  const listed = {
+  const listed: Workload = defineWorkload({
     ...workload,
     needs: programClients,
     calls: [],
     options: { ...workload.options, timeout: timeoutOption },
-  };
+  });
   // A lock may be held for that long after the faults.
   const configure = ({ options: { hold = 0, lease = 0, notice = 0 } }: WorkloadSpec) => ({
     ...listed,
@@ -84,12 +84,14 @@ function createKvWorkload(kv: Workload, startClient?: StartClient): Workload {
   return forPrograms({
     ...kv,
     tryOut: (context, host) => callerOn(context, host).tryOut([['get'], ['put', 'cas']]),
-    performer: (context, host) => kv.performer!(withStore(context, callerOn(context, host)), host),
-    program: (context) => async (host: Host<never>) => {
-      const caller = callerOn(context, host);
+    async handlers(context) {
+      const caller = callerOn(context.run, context.host);
       await caller.awaitExports(['get']);
-      await kv.program(withStore(context, caller))(host);
+      return kv.handlers(withClient(context, caller, storeOf));
     },
+    view: ({ run, host }) => zeroWeightsOf(callerOn(run, host)),
+    generate: (ask, context) =>
+      kv.generate(ask, { ...context, options: { ...context.options, ...(context.view as object) } }),
   });
 }
 
@@ -99,9 +101,9 @@ function createContractWorkload(workload: Workload, startClient?: StartClient): 
   const callerOn = (context: WorkloadContext, host: Host<never>) =>
     new FunctionCaller(context, host, startClient);
   const usedIn = ({ options }: WorkloadContext) => uses?.(options as never) ?? functions;
-  const contextOf = (context: WorkloadContext, caller: FunctionCaller) =>
+  const contextOf = (context: HandlerContext, caller: FunctionCaller) =>
     withClient(context, caller, (call) => {
-      const properties = usedIn(context).map((name) => {
+      const properties = usedIn(context.run).map((name) => {
         // The arguments are part of the history, so the program gets copies that it may change.
         const method = async (...args: Value[]) =>
           resultOf(name, await call(name, ...(args.map(deepCopyOf) as Value[])));
@@ -126,12 +128,12 @@ function createContractWorkload(workload: Workload, startClient?: StartClient): 
         hint: `write export const ${missing} = … beside its functions`,
       };
     },
-    performer: (context, host) => workload.performer!(contextOf(context, callerOn(context, host)), host),
-    program: (context) => async (host: Host<never>) => {
-      const caller = callerOn(context, host);
-      await caller.awaitExports(usedIn(context));
-      await workload.program(contextOf(context, caller))(host);
+    async handlers(context) {
+      const caller = callerOn(context.run, context.host);
+      await caller.awaitExports(usedIn(context.run));
+      return workload.handlers(contextOf(context, caller));
     },
+    view: (context) => workload.view?.(contextOf(context, callerOn(context.run, context.host))),
   });
 }
 
@@ -143,64 +145,56 @@ function resultOf(name: string, result: unknown): unknown {
 
 type Call = (name: string, ...args: Value[]) => Promise<unknown>;
 
-/** The context of a client whose `KvClient` calls functions, and which leaves out the operations that have none. */
-function withStore(context: WorkloadContext, caller: FunctionCaller): WorkloadContext {
-  const missing = Object.entries({ puts: 'put', cas: 'cas', deletes: 'delete' }).flatMap(([option, name]) =>
-    caller.exporters(name).length === 0 ? [[option, 0]] : [],
+/** The options of the workload `kv` that leave out the operations for which no program exports a function. */
+const zeroWeightsOf = (caller: FunctionCaller) =>
+  Object.fromEntries(
+    Object.entries({ puts: 'put', cas: 'cas', deletes: 'delete' }).flatMap(([option, name]) =>
+      caller.exporters(name).length === 0 ? [[option, 0]] : [],
+    ),
   );
-  const storeOf = (call: Call, lastAnswer: () => Answer): KvClient => ({
-    get: async (key) => writtenValue(await call('get', key)) as Value,
-    put: async (key, value) => void (await call('put', key, value)),
-    delete: async (key) => void (await call('delete', key)),
-    async cas(key, from, to) {
-      const result = await call('cas', key, from, to);
-      if (typeof result === 'boolean') return result;
-      const output = 'cas must return true or false';
-      throw Object.assign(new Error(output), {
-        answer: { ...lastAnswer(), kind: 'failed', label: output },
-        output,
-      });
-    },
-  });
-  return withClient(context, caller, storeOf, Object.fromEntries(missing));
-}
 
-/**
- * The context of a client whose library calls the functions of programs. Its operations say which machine has answered them.
- * @param options those of the workload that it overrides
- */
+const storeOf = (call: Call, lastAnswer: () => Answer): KvClient => ({
+  get: async (key) => writtenValue(await call('get', key)) as Value,
+  put: async (key, value) => void (await call('put', key, value)),
+  delete: async (key) => void (await call('delete', key)),
+  async cas(key, from, to) {
+    const result = await call('cas', key, from, to);
+    if (typeof result === 'boolean') return result;
+    const output = 'cas must return true or false';
+    throw Object.assign(new Error(output), {
+      answer: { ...lastAnswer(), kind: 'failed', label: output },
+      output,
+    });
+  },
+});
+
+/** The context of a client whose library calls the functions of programs. Its operations say which machine has answered them. */
 function withClient(
-  context: WorkloadContext,
+  context: HandlerContext,
   caller: FunctionCaller,
   clientOf: (call: Call, lastAnswer: () => Answer) => unknown,
-  options: object = {},
-): WorkloadContext {
+): HandlerContext {
   let answer: Answer = { kind: 'success' };
   const call: Call = async (name, ...args) => {
     const returned = await caller.call(name, args, caller.timeoutMs);
     answer = returned.answer;
     return returned.result;
   };
-  const client = clientOf(call, () => answer);
-  const session = (host: Host<never>): Session => {
-    const { operate } = context.session(host);
-    return { operate: (invocation, run) => operate(invocation, async () => ({ ...(await run()), answer })) };
+  return {
+    ...context,
+    client: clientOf(call, () => answer),
+    operate: (invocation, run) => context.operate(invocation, async () => ({ ...(await run()), answer })),
   };
-  const changed = { connect: () => client, session, options: { ...context.options, ...options } };
-  return Object.defineProperties({} as WorkloadContext, {
-    ...Object.getOwnPropertyDescriptors(context),
-    ...Object.getOwnPropertyDescriptors(changed),
-  });
 }
 
 /** How long a lock is held once the faults are over, so that all clients soon get their turn. */
 const briefHoldMs = 10;
 
 export function createMutexWorkload(startClient?: StartClient): Workload {
-  const holderOn = (context: WorkloadContext, host: Host<never>) => {
+  const callerOn = (context: WorkloadContext, host: Host<never>) => {
     // Clients wait for `acquire` without a limit. If they picked machines at random, one that is paused would soon have caught them all.
     const home = Math.max(0, clientIds(context.clients).indexOf(host.id));
-    return new MutexClient(context, new FunctionCaller(context, host, startClient, home));
+    return new FunctionCaller(context, host, startClient, home);
   };
   return forPrograms({
     name: 'mutex',
@@ -218,21 +212,19 @@ export function createMutexWorkload(startClient?: StartClient): Workload {
     },
     operations: ['acquire'],
     checks: ['lock-granted', 'lease'],
-    tryOut: (context, host) => holderOn(context, host).caller.tryOut([['acquire'], ['release']]),
-    performer(context, host) {
-      const holder = holderOn(context, host);
-      return (invocation) => holder.use(invocation);
+    tryOut: (context, host) => callerOn(context, host).tryOut([['acquire'], ['release']]),
+    async handlers(context) {
+      const caller = callerOn(context.run, context.host);
+      const holder = new MutexClient(context, caller);
+      await caller.awaitExports(['acquire']);
+      return { acquire: (command) => holder.use(command).then(() => undefined) };
     },
-    program: (context) => async (host: Host<never>) => {
-      const { random } = host;
-      const holder = holderOn(context, host);
-      await holder.caller.awaitExports(['acquire']);
+    async generate(ask, { random, options, think, anyKey, isRecovering }) {
       for (;;) {
-        await think(context, host);
-        const longestMs = Number(context.options.hold) / [1, 1, 10, 100][random.below(4, 'hold')]!;
+        await think();
+        const longestMs = Number(options.hold) / [1, 1, 10, 100][random.below(4, 'hold')]!;
         const ms = Math.ceil(longestMs * ((1 + random.below(10, 'hold')) / 10));
-        const key = context.keys[random.below(context.keys.length, 'key')]!;
-        await holder.use({ f: 'acquire', key, value: context.isRecovering ? Math.min(ms, briefHoldMs) : ms });
+        await ask({ f: 'acquire', key: anyKey(), value: isRecovering() ? Math.min(ms, briefHoldMs) : ms });
       }
     },
   });

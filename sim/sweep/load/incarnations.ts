@@ -1,11 +1,17 @@
 /** Gives every incarnation of a machine an instance of the user's module, as if it ran in a process of its own. */
 import type { Host } from '../../../protocols/host.ts';
 import { getOrCreate } from '../../check/collections.ts';
-import type { Protocol, Workload } from '../../engine/index.ts';
+import type { OptionTable, Protocol, Workload } from '../../engine/index.ts';
 import { validateModule } from '../../engine/scenario/catalogue/validation.ts';
 import type { LoadedModule } from '../../sandbox/modules/modules.ts';
 
 type Exports = LoadedModule['exports'];
+
+/** A generator has no host by which to find its client's instance of the workload, so the view carries that instance. */
+interface InstanceView {
+  readonly workload: Workload;
+  readonly view: unknown;
+}
 
 /**
  * The exports of a module, with programs and client libraries that run in an instance which lasts as long as the
@@ -35,11 +41,20 @@ export function perIncarnation({ exports, instance }: Pick<LoadedModule, 'export
       ]),
     ),
   });
-  const workloadAt = (original: Workload, find: (exports: Exports) => Workload): Workload => ({
+  const workloadAt = (
+    original: Workload,
+    find: (exports: Exports) => Workload,
+  ): Workload<unknown, OptionTable, string, InstanceView> => ({
     ...original,
-    program: (context) => (host: Host<never>) => find(exportsFor(host)).program(context)(host),
-    ...(original.performer && {
-      performer: (context, host) => find(exportsFor(host)).performer!(context, host),
+    handlers: (context) => find(exportsFor(context.host)).handlers(context),
+    view(context) {
+      const workload = find(exportsFor(context.host));
+      return { workload, view: workload.view?.(context) };
+    },
+    generate: (ask, { view: { workload, view }, ...context }) => workload.generate(ask, { view, ...context }),
+    ...(original.readBack && {
+      readBack: (reads, { view: { workload, view }, ...context }) =>
+        workload.readBack!(reads, { view, ...context }),
     }),
   });
   const changed: Record<string, unknown> = {};

@@ -180,7 +180,7 @@ export function setupOf({
     seed: scenario.seeds[0] ?? '1',
     system: system.about,
     roles: rolesIn(scenario, system),
-    operations: (workload.performer && workload.operations) ?? [],
+    operations: workload.operations ?? [],
     guarantees: Object.fromEntries(
       checks
         .filter(({ kind, everywhere }) => kind !== 'sometimes' && !everywhere)

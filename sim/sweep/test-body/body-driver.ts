@@ -26,9 +26,9 @@ import { programmingErrorIn } from '../../engine/run/judging/programming-errors.
 import type { Invocation, Reply, Session } from '../../engine/scenario/catalogue/session.ts';
 import { testHostId } from '../../engine/scenario/hosts.ts';
 import { formatDuration, parseDuration } from '../../engine/scenario/index.ts';
-import { alarm } from '../../engine/world/machines/host.ts';
 import type { Incarnation } from '../../engine/world/machines/incarnation.ts';
 import type { Machine } from '../../engine/world/machines/machine.ts';
+import { alarm } from '../../engine/world/machines/timers.ts';
 import type { ProgramOutput } from '../../engine/world/programs/process-host.ts';
 import { connectionOn } from './test-connection.ts';
 import { TestFaults } from './test-faults.ts';

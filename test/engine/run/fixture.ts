@@ -1,4 +1,5 @@
 /** Runs of a minimal protocol: a store on one server, with clients and checks that the test provides. */
+
 import { type KvClient, kvClients, type Value } from '../../../protocols/clients.ts';
 import { type AnyProgram, type Host, type HostId, Refused, TimedOut } from '../../../protocols/host.ts';
 import type { Protocol } from '../../../protocols/protocol.ts';
@@ -14,8 +15,8 @@ import {
   type Session,
   simulate,
   type Verdict,
-  type Workload,
 } from '../../../sim/engine/index.ts';
+import { defineWorkload } from '../../../sim/engine/scenario/catalogue/workload.ts';
 import { makePump } from '../../../sim/sandbox/guards/pump.ts';
 
 type Wire = {
@@ -63,17 +64,17 @@ export function scenarioOf(setup: Setup, catalogue: Catalogue = catalogueFor(set
 
 function catalogueFor(setup: Setup): Catalogue {
   const client = setup.client ?? putAndGet;
-  const workload: Workload<KvClient> = {
+  const workload = defineWorkload({
     name: 'clients',
     about: 'The clients of the test.',
     needs: kvClients,
-    options: {},
     checks: [],
-    program:
-      ({ connect, session }) =>
-      (host: Host<never>) =>
-        client(connect(host), session(host), host),
-  };
+    handlers({ client: store, host, operate }) {
+      void client(store, { operate }, host);
+      return {};
+    },
+    async generate() {},
+  });
   return createCatalogue({
     protocols: [storeOf(setup)],
     workloads: [workload],

@@ -1,8 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import { kvClients } from '../../../protocols/clients.ts';
 import { createCatalogue, lookUp, withModule } from '../../../sim/engine/scenario/catalogue/catalogue.ts';
-import type { Check, Workload } from '../../../sim/engine/scenario/catalogue/content.ts';
+import type { Check } from '../../../sim/engine/scenario/catalogue/content.ts';
 import type { Module } from '../../../sim/engine/scenario/catalogue/module.ts';
+import type { Workload } from '../../../sim/engine/scenario/catalogue/workload.ts';
 import { editDistance, hintFor, nearest, readScenario } from '../../../sim/engine/scenario/index.ts';
 import { isModulePath, splitModulePath } from '../../../sim/engine/scenario/module-path.ts';
 import { catalogue, parse } from './fixture.ts';
@@ -14,7 +15,8 @@ const workload: Workload = {
   needs: kvClients,
   options: {},
   checks: [],
-  program: () => () => {},
+  handlers: () => ({}),
+  async generate() {},
 };
 const redlock = catalogue.protocols.get('locks/redlock')!;
 

@@ -33,6 +33,8 @@ const paxos: Protocol = {
 
 const gossip: Protocol = { ...redlock, name: 'gossip', options: {}, clients: {} };
 
+const idle = { handlers: () => ({}), async generate() {} };
+
 export const catalogue = createCatalogue({
   protocols: [redlock, paxos, gossip],
   workloads: [
@@ -43,10 +45,10 @@ export const catalogue = createCatalogue({
       model: 'register',
       options: { hold: { type: 'duration', default: 100, about: 'How long.' } },
       checks: ['linearizable'],
-      program,
+      ...idle,
     },
-    { name: 'counter', about: 'Adds.', needs: kvClients, options: {}, checks: [], program },
-    { name: 'queue', about: 'Enqueues.', needs: clientKind('queue'), options: {}, checks: [], program },
+    { name: 'counter', about: 'Adds.', needs: kvClients, options: {}, checks: [], ...idle },
+    { name: 'queue', about: 'Enqueues.', needs: clientKind('queue'), options: {}, checks: [], ...idle },
   ],
   checks: [
     { name: 'linearizable', about: 'One copy.', kind: 'history', judge },

@@ -1,13 +1,14 @@
 /** The clients of a run, as all drivers that use the scenario's workload need them. */
 
 import type { AnyProgram, Host, HostId } from '../../../../protocols/host.ts';
-import type { Reader, SetUpFailure, WorkloadContext } from '../../scenario/catalogue/content.ts';
+import type { SetUpFailure, WorkloadContext } from '../../scenario/catalogue/workload.ts';
 import { isCluster } from '../../scenario/cluster.ts';
 import { clientIds, hostsOf, keyNames } from '../../scenario/hosts.ts';
 import { isNeededBy } from '../../scenario/standby-checks.ts';
-import { alarm } from '../../world/machines/host.ts';
 import type { Incarnation } from '../../world/machines/incarnation.ts';
+import { alarm } from '../../world/machines/timers.ts';
 import type { DriverContext } from '../driver.ts';
+import { Generators, type StartedClient, startClient } from './generators.ts';
 import { Interruptions } from './interruptions.ts';
 import { withStandIns } from './missing-methods.ts';
 
@@ -27,8 +28,9 @@ export class Clients {
   setUpFailure: SetUpFailure | undefined;
   /** How long the system has made the set-up wait. */
   waitedUs = 0;
-  /** How clients read back at the end of the run. */
-  readonly readers = new Map<Incarnation, Reader>();
+  /** The clients that can perform the final reads. */
+  readonly readers = new Map<Incarnation, StartedClient>();
+  readonly generators: Generators;
   readonly interruptions: Interruptions;
   readonly #hosts = new Map<HostId, Host<never>>();
 
@@ -38,6 +40,16 @@ export class Clients {
     this.interruptions = new Interruptions(run.world, run.faults);
     this.hasSetUp = run.workload.setUp !== undefined;
     this.context = this.#createContext();
+    this.generators = new Generators(run.workload, this.context);
+  }
+
+  /** Creates the handlers of a client that has booted. */
+  async start(host: Host<never>): Promise<StartedClient> {
+    const { workload, world } = this.run;
+    const incarnation = world.machine(host.id).incarnation!;
+    const client = await startClient(workload, this.context, host);
+    if (workload.readBack !== undefined) this.readers.set(incarnation, client);
+    return client;
   }
 
   /** Runs a task on the machine of a client, at the given time or at once. Never settles if the client is killed before. */
@@ -103,7 +115,6 @@ export class Clients {
     const shared = new Map<unknown, unknown>();
     const used =
       scenario.workload.script === undefined ? (workload.uses?.(scenario.workload.options) ?? []) : [];
-    let values = 0;
     return {
       servers,
       clients,
@@ -133,20 +144,11 @@ export class Clients {
         if (!shared.has(create)) shared.set(create, create());
         return shared.get(create) as T;
       },
-      offerReader: ({ id }, reader) => {
-        const { incarnation } = world.machine(id);
-        if (incarnation !== undefined) this.readers.set(incarnation, reader);
-      },
       noteLease: ({ id }, ms) => world.observers.leases(world.indexOf(id), 1000 * ms),
-      notePreparation: ({ id }, invocation) => recorder.notePreparation(id, invocation),
       noteSetUpWait: (ms) => {
         this.waitedUs += 1000 * ms;
         // Timed faults do not move, so a longer run would pass without them.
         if (scenario.faults.length === 0) this.run.phases.delay(1000 * ms);
-      },
-      fresh: () => {
-        values += 1;
-        return values;
       },
       elapsedMs: () => world.nowUs / 1000,
     };

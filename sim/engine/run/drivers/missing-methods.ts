@@ -1,8 +1,8 @@
 /** Names a method that a workload calls and the client library of a protocol lacks. That is a mistake in the scenario, not a bug to shrink. */
 
 import { listed } from '../../../check/names/nearest.ts';
-import type { Workload } from '../../scenario/catalogue/content.ts';
 import { missingMethod } from '../../scenario/catalogue/implemented.ts';
+import type { Workload } from '../../scenario/catalogue/workload.ts';
 import type { World } from '../../world/world.ts';
 
 /**

@@ -3,17 +3,19 @@
  * other is cut off, and it reads again. Otherwise a lost write would only be noticed if a random read happened to come before the next
  * write, and a wrong copy only if its server happened to take over.
  */
-import type { FinalReads, Reader } from '../../scenario/catalogue/content.ts';
+
 import type { Invocation, Reply } from '../../scenario/catalogue/session.ts';
+import type { FinalReads } from '../../scenario/catalogue/workload.ts';
 import { replicasAmong } from '../../scenario/hosts.ts';
 import { readsBack } from '../../scenario/notation/defaults.ts';
 import type { ReadBackKind } from '../../scenario/scenario.ts';
-import { alarm } from '../../world/machines/host.ts';
 import type { Machine } from '../../world/machines/machine.ts';
+import { alarm } from '../../world/machines/timers.ts';
 import type { DriverContext } from '../driver.ts';
 import type { Recorder } from '../observing/recorder.ts';
 import type { ReadBackRecord } from '../outcome.ts';
 import type { Clients } from './clients.ts';
+import type { StartedClient } from './generators.ts';
 
 /** The label of the fault that restarts all servers. */
 const finalRestartLabel = 'final restart';
@@ -86,7 +88,7 @@ export class ReadBack {
   }
 
   /** The reader keeps its library, which may be unable to take a second operation while one is open. */
-  #whenIdle(task: (client: Machine, reader: Reader) => void): void {
+  #whenIdle(task: (client: Machine, reader: StartedClient) => void): void {
     const { world } = this.#run;
     const isTaken = (client: Machine): boolean => {
       const reader = client.incarnation && this.#clients.readers.get(client.incarnation);
@@ -102,7 +104,7 @@ export class ReadBack {
     });
   }
 
-  async #read(client: Machine, reader: Reader): Promise<void> {
+  async #read(client: Machine, reader: StartedClient): Promise<void> {
     const sleep = (us: number) => alarm(client.incarnation!, us);
     const attempt = async (invocation: Invocation) => {
       const reply = await this.#recorder.admitting(() => reader.perform(invocation));
@@ -114,7 +116,7 @@ export class ReadBack {
     const reads: FinalReads = { history: this.#recorder.history(), attempt, ask };
     // From here on, this runs in turns of the client.
     await sleep(1);
-    const read = () => reader.readBack(reads);
+    const read = async () => this.#clients.generators.readBack(reader, reads);
     const readUntilAtRest = async () => {
       await read();
       for (let pauseUs = restUsMin; this.#isUndecided(); pauseUs *= 3) {

@@ -1,22 +1,21 @@
 /** The driver that has clients perform given operations, each at its time or after the previous one of its client has ended. */
 import type { Host } from '../../../../protocols/host.ts';
-import type { ScriptedOperation } from '../../scenario/index.ts';
+import { commandOf } from '../../scenario/catalogue/session.ts';
 import type { Gate } from '../../scenario/interruption.ts';
-import { alarm } from '../../world/machines/host.ts';
+import { idle, type ScriptedOperation } from '../../scenario/scenario.ts';
+import { loggedFieldsOf } from '../../world/machines/copy.ts';
+import { alarm } from '../../world/machines/timers.ts';
 import type { Driver } from '../driver.ts';
 import { Clients } from './clients.ts';
 import { driveClients } from './workload.ts';
 
 const regressionUsMax = 120_000_000;
 
-/** Starting it throws a `TypeError` if the workload does not support scripts. */
 export const scriptDriver = (script: readonly ScriptedOperation[]): Driver => ({
   controlsRun: false,
   isScripted: true,
   start(run) {
-    const { scenario, workload, world } = run;
-    if (workload.performer === undefined)
-      throw new TypeError(`workload "${workload.name}" does not support scripts`);
+    const { scenario, world } = run;
     const clients = new Clients(run);
     const { interruptions } = clients;
 
@@ -33,21 +32,46 @@ export const scriptDriver = (script: readonly ScriptedOperation[]): Driver => ({
       const { incarnation, boots } = world.machine(host.id);
       // Operations that were due while the client was down are skipped. Those that were due during the set-up are only late.
       const fromUs = clients.hasSetUp && boots === 1 ? 0 : world.nowUs;
-      const perform = workload.performer!(clients.context, host);
-      const running: Promise<unknown>[] = [];
-      for (const { client, atUs, overlaps, interrupt, ...invocation } of script) {
-        if (client !== host.id || atUs < fromUs) continue;
-        for (const earlier of overlaps ? [] : running.splice(0)) await earlier;
-
-        // An alarm goes by the time of the run, whereas the clock of the client may be wrong.
-        if (atUs > world.nowUs) await alarm(incarnation!, atUs - world.nowUs);
+      const entries = script.filter(({ client, atUs }) => client === host.id && atUs >= fromUs);
+      const { perform } = await clients.start(host);
+      // An alarm goes by the time of the run, whereas the clock of the client may be wrong.
+      const alarmAt = (atUs: number) =>
+        atUs > world.nowUs ? alarm(incarnation!, atUs - world.nowUs) : undefined;
+      // An operation that waits for no other has its alarm from the start. It may become due while the client is paused.
+      const alarms = entries.map(({ atUs, overlaps }, at) =>
+        overlaps === true && atUs !== entries[at - 1]?.atUs ? alarmAt(atUs) : undefined,
+      );
+      const open = new OpenOperations();
+      for (const [at, { atUs, overlaps, interrupt, f, key, value }] of entries.entries()) {
+        if (overlaps !== true) await open.atMost(Number(overlaps ?? 0));
+        await (alarms[at] ?? alarmAt(atUs));
+        if (f === idle) continue;
         if (interruptions.awaited !== undefined)
           await interruptions.awaited.then(() => alarm(incarnation!, 0));
         const gate: Gate = (id, send) => interruptions.during(id, interrupt, send);
-        running.push(perform(invocation, gate));
+        open.add(perform(commandOf({ f, key, value: copyOf(value) }), gate));
       }
-      await Promise.all(running);
+      await open.atMost(0);
       finished += 1;
     });
   },
 });
+
+/** Many runs share a script, and a client library may change what it is given. */
+const copyOf = (value: unknown): unknown =>
+  typeof value === 'object' ? loggedFieldsOf({ value }).value : value;
+
+/** The operations that one client has begun, and that have not ended. */
+class OpenOperations {
+  readonly #open = new Set<Promise<unknown>>();
+
+  add(operation: Promise<unknown>): void {
+    // An error is left unhandled, which ends the run.
+    const ending: Promise<unknown> = Promise.resolve(operation).then(() => this.#open.delete(ending));
+    this.#open.add(ending);
+  }
+
+  async atMost(count: number): Promise<void> {
+    while (this.#open.size > count) await Promise.race(this.#open);
+  }
+}

@@ -1,8 +1,8 @@
 /** Why a verdict is inconclusive, as data. `reports/words/reasons.ts` turns it into sentences. */
 
 import type { Budget } from '../../../check/verdict.ts';
-import type { SetUpFailure } from '../../scenario/catalogue/content.ts';
 import type { FactDescription } from '../../scenario/catalogue/facts.ts';
+import type { SetUpFailure } from '../../scenario/catalogue/workload.ts';
 import type { Path } from '../../scenario/problem.ts';
 import type { SourceLocation } from '../../source-location.ts';
 import type { IdleFault } from '../../world/faults/script.ts';

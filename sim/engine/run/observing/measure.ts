@@ -41,7 +41,7 @@ export function describeRun(
     ...(recording && {
       record: recording.finish(world, run.faults, {
         history: run.recorder.history(),
-        ...(run.recorder.preparations.length > 0 && { preparations: run.recorder.preparations }),
+        ...(run.driving.script && { script: run.driving.script() }),
         settings: run.settings,
         checks: run.checks.applied,
         core: scenario.core,

@@ -22,14 +22,6 @@ interface RecorderListener {
   bug?(host: HostId, error: Error): void;
 }
 
-/** The moment at which a client has begun to work on an operation that it calls later, unless it is killed first. */
-export interface PreparedOperation extends Pick<Invocation, 'f' | 'key' | 'value'> {
-  readonly client: HostId;
-  readonly atUs: number;
-  /** The position in the history of the next event. */
-  readonly position: number;
-}
-
 export class Recorder {
   /** The number of successful operations so far. */
   ok = 0;
@@ -39,7 +31,6 @@ export class Recorder {
   isClosed = false;
   /** The server's last error output for each kind of operation. Checkers must not see it, so it is not part of the history. */
   readonly errorOutputs = new Map<string, string>();
-  readonly preparations: PreparedOperation[] = [];
   readonly #events: HistoryEvent[] = [];
   readonly #nowUs: () => number;
   readonly #listener: RecorderListener;
@@ -60,11 +51,6 @@ export class Recorder {
   killed(host: HostId): void {
     for (const abandon of this.#open.get(host) ?? []) abandon();
     this.#open.delete(host);
-  }
-
-  notePreparation(client: HostId, invocation: Invocation): void {
-    if (!this.isClosed)
-      this.preparations.push({ client, atUs: this.#nowUs(), ...invocation, position: this.length });
   }
 
   /** Clients start no further operations. */

@@ -13,7 +13,7 @@ import type { OptionTable } from '../../../../protocols/options.ts';
 import type { Choices, Odds } from '../../kernel/choices.ts';
 import { alternativesOf, countsOf } from '../../scenario/alternatives.ts';
 import { type Catalogue, isBuiltIn } from '../../scenario/catalogue/catalogue.ts';
-import type { Workload } from '../../scenario/catalogue/content.ts';
+import type { Workload } from '../../scenario/catalogue/workload.ts';
 import { isClusterOfPrograms } from '../../scenario/cluster.ts';
 import { type System, systemOf } from '../../scenario/machines/system.ts';
 import { writeOption } from '../../scenario/notation/options.ts';

@@ -14,11 +14,12 @@ import { splitModulePath } from '../module-path.ts';
 import { unknownName } from '../notation/issues.ts';
 import type { ProblemDetails } from '../problem.ts';
 import type { Scenario } from '../scenario.ts';
-import type { Check, DataInvariant, Workload } from './content.ts';
+import type { Check, DataInvariant } from './content.ts';
 import type { Module } from './module.ts';
 import type { ScenarioPlugin } from './plugin.ts';
 import { pluginKeys } from './plugin.ts';
 import { validateModule, validateProtocol } from './validation.ts';
+import type { Workload } from './workload.ts';
 
 export const workloadKeys = ['type', 'clients', 'rate', 'keys', 'script', 'model'] as const;
 

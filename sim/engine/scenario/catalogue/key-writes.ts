@@ -1,7 +1,6 @@
 /** Chooses the keys and values of the operations on a key-value store, whichever way they reach it. */
 import type { Option } from '../../../../protocols/options.ts';
-import type { WorkloadContext } from './content.ts';
-import type { Invocation, Reply } from './session.ts';
+import type { Ask, GeneratorContext } from './workload.ts';
 
 export const writesOption = {
   type: 'choice',
@@ -13,6 +12,8 @@ export const writesOption = {
 
 /** A chain leaves fewer keys to read back, and has found more. */
 export const preservingWrites = { option: 'writes', values: ['retire', 'chain', 'chain'] };
+
+export type KeyOperation = 'get' | 'put' | 'cas' | 'delete';
 
 const knownValues = () => new Map<string, unknown>();
 
@@ -36,14 +37,10 @@ function retiringKeys() {
  * unique value, so that a read identifies the write that it returns.
  */
 export function operateOnKeys(
-  {
-    options: { writes },
-    fresh,
-    shared = (create) => create(),
-  }: Pick<WorkloadContext, 'options' | 'fresh' | 'shared'>,
+  { options: { writes }, fresh, shared }: Pick<GeneratorContext, 'options' | 'fresh' | 'shared'>,
   hasCas: boolean,
-  perform: (invocation: Invocation) => Promise<Reply | undefined>,
-): (wanted: string, name: string) => Promise<void> {
+  ask: Ask<KeyOperation>,
+): (wanted: KeyOperation, name: string) => Promise<void> {
   const isChained = writes === 'chain' && hasCas;
   const keys = writes === 'overwrite' || isChained ? undefined : shared(retiringKeys);
   /** The last known value of each key, so that a cas can succeed. */
@@ -52,21 +49,21 @@ export function operateOnKeys(
     const f = wanted !== 'get' && isChained ? 'cas' : wanted;
     const key = (f === 'get' ? keys?.forRead(name) : keys?.forWrite(name)) ?? name;
     if (f === 'get') {
-      const reply = await perform({ f, key });
+      const reply = await ask({ f, key });
       if (reply !== undefined) seen.set(key, reply.value);
     } else if (f === 'put') {
       const value = fresh();
       seen.set(key, value);
-      if ((await perform({ f, key, value })) !== undefined) keys?.retire(key);
+      if ((await ask({ f, key, value })) !== undefined) keys?.retire(key);
     } else if (f === 'cas') {
       const to = fresh();
-      const reply = await perform({ f, key, value: [seen.get(key) ?? null, to] });
+      const reply = await ask({ f, key, value: [seen.get(key) ?? null, to] });
       if (reply?.ok !== true) return;
       seen.set(key, to);
       keys?.retire(key);
     } else {
       seen.set(key, null);
-      await perform({ f, key });
+      await ask({ f, key });
     }
   };
 }

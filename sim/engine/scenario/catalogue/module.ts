@@ -2,8 +2,9 @@
 import type { Protocol } from '../../../../protocols/protocol.ts';
 import type { Model } from '../../../check/models/model.ts';
 import type { MachineKind } from '../machines/kind.ts';
-import type { Check, Workload } from './content.ts';
+import type { Check } from './content.ts';
 import type { ScenarioPlugin } from './plugin.ts';
+import type { Workload } from './workload.ts';
 
 export interface Module {
   readonly protocols?: readonly Protocol[];

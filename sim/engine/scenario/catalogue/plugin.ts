@@ -2,7 +2,7 @@
 
 import type { z } from 'zod';
 import type { Scenario, ScriptedOperation } from '../scenario.ts';
-import type { ConfiguredWorkload } from './content.ts';
+import type { ConfiguredWorkload } from './workload.ts';
 
 export interface ScenarioPlugin {
   readonly name: string;

@@ -1,6 +1,6 @@
 /** Which of several servers a client of a cluster turns to. */
 import type { Host, HostId } from '../../../../protocols/host.ts';
-import type { WorkloadContext } from './content.ts';
+import type { WorkloadContext } from './workload.ts';
 
 /**
  * A client picks servers at random until one has failed it or sent it elsewhere. From then on it follows the one that served it last,

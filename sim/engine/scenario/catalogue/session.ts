@@ -1,14 +1,28 @@
 /** How workloads record what their clients do. */
 import type { Answer } from '../../../check/index.ts';
 
-/** Describes an operation for a client to perform. */
-export interface Invocation {
-  /** The name of the function in the model, such as `get`, `put` or `cas`. */
-  readonly f: string;
+/** An operation that a client is asked to perform. */
+export interface Command<Name extends string = string> {
+  /** The name of the operation, such as `get`, `put` or `cas`. */
+  readonly f: Name;
   /** Operations on different keys are checked independently. */
   readonly key?: string;
   /** The argument, such as the value to write. */
   readonly value?: unknown;
+}
+
+/** Only the fields of a command, without those that are undefined. */
+export function commandOf({
+  f,
+  key,
+  value,
+}: Pick<Command, 'f' | 'value'> & { readonly key?: string | undefined }): Command {
+  if (key === undefined) return value === undefined ? { f } : { f, value };
+  return value === undefined ? { f, key } : { f, key, value };
+}
+
+/** An operation as the history records it. */
+export interface Invocation extends Command {
   /** Identifies the operation in its run, such as `c1.3`. */
   readonly id?: string | undefined;
   /** The text that reports show instead of the function, key and value, such as `POST /bookings {"seat":"1A"}`. */

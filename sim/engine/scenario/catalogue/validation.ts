@@ -72,16 +72,22 @@ function validateFactory(role: string, { program }: Role): string | undefined {
 }
 
 function validateWorkload(workload: unknown): string | undefined {
+  const { name, options, program } = (workload ?? {}) as {
+    name: string;
+    options: Properties;
+    program?: unknown;
+  };
+  if (program !== undefined)
+    return `workload "${name}" has a "program", which defineWorkload has replaced; move what performs operations to "handlers", and the loop that chooses them to "generate" (see docs/guides/checks.md)`;
   const error = validateShape('workload', workload, {
     about: 'string',
     needs: 'object',
     options: 'object',
     checks: 'object',
-    program: 'function',
+    handlers: 'function',
+    generate: 'function',
   });
-  if (error !== undefined) return error;
-  const { name, options } = workload as { name: string; options: Properties };
-  return validateOptions(`workload "${name}"`, options);
+  return error ?? validateOptions(`workload "${name}"`, options);
 }
 
 function validateCheck(check: unknown): string | undefined {
@@ -141,6 +147,9 @@ const examples: Properties = {
   clients: 'clients: storeContract.clients(client), with a contract from skerry/contracts, or clients: {}',
   prefix: "prefix: 'n', for machines that are called n1, n2 and so on",
   program: 'program: (…) => async (host) => { … }',
+  handlers:
+    'handlers: ({ client, operate }) => ({ get: (command) => operate(command, async () => ({ value: await client.get() })) })',
+  generate: "async generate(ask, { think }) { for (;;) { await think(); await ask({ f: 'get' }); } }",
 };
 
 /** The first property that an entry lacks, or that has the wrong type. */

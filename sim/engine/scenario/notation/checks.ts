@@ -3,7 +3,8 @@
 import type { OptionValues } from '../../../../protocols/options.ts';
 import { didYouMean, listed } from '../../../check/names/nearest.ts';
 import { type Catalogue, isBuiltIn, lookUp } from '../catalogue/catalogue.ts';
-import type { Check, Workload } from '../catalogue/content.ts';
+import type { Check } from '../catalogue/content.ts';
+import type { Workload } from '../catalogue/workload.ts';
 import type { Issue, Path, ProblemDetails } from '../problem.ts';
 import type { CheckSpec } from '../scenario.ts';
 import { unknownName } from './issues.ts';

@@ -9,15 +9,15 @@ import { didYouMean, listed, nearest } from '../../../check/names/nearest.ts';
 import { isMap } from '../../../check/plain.ts';
 import { faultInjectors } from '../../world/faults/injectors.ts';
 import { type Catalogue, lookUp, workloadKeysOf } from '../catalogue/catalogue.ts';
-import type { Workload } from '../catalogue/content.ts';
 import { pluginKeys, scriptFromPlugin, valuesFor } from '../catalogue/plugin.ts';
+import type { Workload } from '../catalogue/workload.ts';
 import { hostsOf, serverCount } from '../hosts.ts';
 import { invariantIssues } from '../invariants.ts';
 import { type MachineSpec, runsProcesses, unnamed } from '../machines/spec.ts';
 import { type System, systemOf } from '../machines/system.ts';
 import { isModulePath } from '../module-path.ts';
 import type { Issue, Path, ProblemDetails } from '../problem.ts';
-import type { CheckSpec, Scenario, WorkloadSpec } from '../scenario.ts';
+import { type CheckSpec, idle, type Scenario, type WorkloadSpec } from '../scenario.ts';
 import { isComparedSerially } from '../self-model.ts';
 import { resolveChecks } from './checks.ts';
 import { assumptionsOf, readsBack, withDefaults, withoutMajority } from './defaults.ts';
@@ -409,7 +409,7 @@ class Resolver {
     const { script = [], model } = this.#sections.workload ?? {};
     for (const [index, operation] of script.entries()) {
       const { f } = operation;
-      if (operations === undefined || operations.includes(f)) continue;
+      if (operations === undefined || operations.includes(f) || f === idle) continue;
       const issue = unknownName('operation', f, operations, ['workload', 'script', index, 'f']);
       const hint = `if the scenario has given this request another name, write that here: ${operations.join(', ')}`;
       const mayBeRenamed = this.#sections.regression !== undefined && isComparedSerially({ model });

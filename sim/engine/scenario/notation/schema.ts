@@ -135,13 +135,18 @@ const scriptedOperation = map({
   at: duration.describe(
     "When the operation starts. It is delayed if the client's previous operation is still running.",
   ),
-  f: text(100).describe('The function, such as `get` or `put`.'),
+  f: text(100).describe('The operation, such as `get` or `put`. With `(idle)`, the client only wakes up.'),
   key: text(1_000).optional(),
   value: z.json().optional().describe('The argument: the value to write, or `[from, to]` for `cas`.'),
   overlaps: z
-    .boolean()
+    .union([z.boolean(), whole(0, 1_000_000)])
     .optional()
-    .describe("Starts the operation without waiting for the client's previous operation to finish."),
+    .describe(
+      "Starts the operation without waiting for the client's earlier ones. With a number, it waits until at most that many are running.",
+    ),
+  group: whole(1, 1_000_000_000)
+    .optional()
+    .describe('Shrinking removes operations with the same number together.'),
   interrupt: interruption
     .optional()
     .describe(

@@ -1,9 +1,9 @@
 /** Gives a workload the operations, model and checks that follow from the section `workload` of a scenario. */
 
 import { type Catalogue, entryOf } from '../catalogue/catalogue.ts';
-import type { ConfiguredWorkload, Workload } from '../catalogue/content.ts';
 import { replicationChecks } from '../catalogue/key-writes.ts';
 import { notationsOf, pluginKeys } from '../catalogue/plugin.ts';
+import type { ConfiguredWorkload, Workload } from '../catalogue/workload.ts';
 import type { Machines } from '../machines/spec.ts';
 import type { Issue } from '../problem.ts';
 import type { WorkloadSpec } from '../scenario.ts';
@@ -76,18 +76,8 @@ function misplacedKeys({ name, notation }: Workload, spec: WorkloadSpec, catalog
     .map(needsSelfModel);
 }
 
-function modelIssues(
-  { name, performer, operations = [] }: Workload,
-  { models }: Catalogue,
-  { model }: WorkloadSpec,
-): Issue[] {
-  if (model === undefined) return [];
-  if (model === selfModel) {
-    const message = `the workload "${name}" cannot repeat its operations one at a time`;
-    return performer === undefined
-      ? [unsupported('model', message, "add a performer to the workload's definition")]
-      : [];
-  }
+function modelIssues({ operations = [] }: Workload, { models }: Catalogue, { model }: WorkloadSpec): Issue[] {
+  if (model === undefined || model === selfModel) return [];
   const known = models.get(model);
   if (known === undefined)
     return [unknownName('model', model, [selfModel, ...models.keys()], ['workload', 'model'])];

@@ -13,7 +13,6 @@ import type { Catalogue } from '../../scenario/catalogue/catalogue.ts';
 import { hasShortRuns, isClusterOfPrograms } from '../../scenario/cluster.ts';
 import type { Scenario, ScriptedOperation } from '../../scenario/index.ts';
 import { systemOf } from '../../scenario/machines/system.ts';
-import { workloadOf } from '../../scenario/notation/workload-model.ts';
 import { asRegression } from '../../scenario/regression.ts';
 import { checksIn } from '../../scenario/standby-checks.ts';
 import type { TimedFault } from '../../world/spec.ts';
@@ -144,10 +143,9 @@ export async function shrink(
   const { script } = scenario.workload;
   const search = (scriptsOperations: boolean) =>
     new Search(scenario, outcome, { check, scriptsOperations }, trial, options).run();
-  const { performer, mayBlockItself } = workloadOf(scenario.workload, options.catalogue);
   const { needsLoad, kind } = checks.get(check) ?? {};
-  const isScriptable = performer !== undefined && script === undefined;
-  const needsAllOperations = needsLoad || (mayBlockItself && kind === 'eventually');
+  const isScriptable = outcome.record?.script !== undefined && script === undefined;
+  const needsAllOperations = needsLoad || (scenario.workload.type === 'lock' && kind === 'eventually');
   // A workload may do things between its operations that no script repeats. Its faults can still be shrunk.
   const withOperations = isScriptable && !needsAllOperations ? await search(true) : undefined;
   return withOperations ?? search(false);

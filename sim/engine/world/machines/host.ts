@@ -13,16 +13,12 @@ import {
   isRefused,
   isTimedOut,
   type Random,
-  type Ratio,
   type ReplyOf,
   type RequestOf,
   type Shapes,
   TimedOut,
-  type Timer,
   type Wire,
 } from '../../../../protocols/host.ts';
-import type { RandomStream } from '../../kernel/choices.ts';
-import type { EventHandle } from '../../kernel/event-queue.ts';
 import { SimulatedDisk } from '../disk/host-disk.ts';
 import type { MessageKind, MessageKinds, NetworkCall, Packet, PacketRole } from '../network/packet.ts';
 import type { OutputStream, ProcessHost } from '../programs/process-host.ts';
@@ -30,10 +26,12 @@ import type { SharedRunState } from '../programs/run-state.ts';
 import type { Sockets } from '../sockets/api.ts';
 import { actingAs } from './actor.ts';
 import { CallRefused, PendingCall } from './call.ts';
-import { eventKind, type MachineContext } from './context.ts';
+import type { MachineContext } from './context.ts';
 import { type Handler, type Incarnation, type MachineGlobals, neverSettles } from './incarnation.ts';
+import { SimulatedRandom } from './random.ts';
 import type { ShutdownPolicy } from './shutdown.ts';
 import { orderAfterStall, type Ready } from './stall-order.ts';
+import { checkDuration, SimulatedTimer } from './timers.ts';
 
 /** The trace keeps at most this many characters of a printed line. */
 const lineMax = 1000;
@@ -60,7 +58,7 @@ class SimulatedHost<W extends Wire> implements Host<W>, Omit<ProcessHost, keyof 
     this.peers = machine.world.servers;
     this.clock = new SimulatedClock(incarnation);
     this.disk = new SimulatedDisk(incarnation, prefix);
-    this.random = new SimulatedRandom(incarnation, prefix);
+    this.random = new SimulatedRandom(machine.world.choices, `${machine.id} ${prefix}`);
   }
 
   get sockets(): Sockets {
@@ -454,43 +452,6 @@ function sendFrozen(
   });
 }
 
-/** A timer of a program, and the payload of its event. */
-export class SimulatedTimer implements Timer {
-  readonly incarnation: Incarnation;
-  task: () => void;
-  /** When the timer is due, by the monotonic clock of the machine. */
-  readonly dueUs: number;
-  handle: EventHandle = 0;
-  /**
-   * Cancelling the event is not enough to cancel the timer: once the event waits for a paused machine, its handle is
-   * invalid.
-   */
-  isCancelled = false;
-  /** Whether it stands for work in the thread pool. */
-  isWork = false;
-
-  constructor(incarnation: Incarnation, task: () => void, dueUs: number) {
-    this.incarnation = incarnation;
-    this.task = task;
-    this.dueUs = dueUs;
-  }
-
-  /** Whether the monotonic clock has slowed down since the timer was set. If so, schedules the event again. */
-  isEarly(): boolean {
-    const { machine } = this.incarnation;
-    const leftUs = this.dueUs - machine.clock.elapsedUs(machine.world.loop.nowUs);
-    if (leftUs <= 0) return false;
-    this.handle = machine.schedule(machine.clock.virtualUs(leftUs / 1000), eventKind.timer, this);
-    return true;
-  }
-
-  cancel(): void {
-    if (!this.incarnation.alive) return;
-    this.isCancelled = true;
-    this.incarnation.machine.world.loop.queue.cancel(this.handle);
-  }
-}
-
 const nothing = () => {};
 
 /** Lets go of the code of a process that has ended. Its sockets and timers outlast it, and would keep all its memory. */
@@ -499,14 +460,6 @@ export function forgetProcess(incarnation: Incarnation): void {
   incarnation.views.length = incarnation.stopTasks.length = incarnation.handlers.length = 0;
   for (const payload of incarnation.machine.world.loop.queue.payloads)
     if (payload instanceof SimulatedTimer && payload.incarnation === incarnation) payload.task = nothing;
-}
-
-/** Resolves after `delayUs` of virtual time, whatever the clocks of the machine show. */
-export function alarm(incarnation: Incarnation, delayUs: number): Promise<void> {
-  return new Promise((resolve) => {
-    const timer = new SimulatedTimer(incarnation, resolve, 0);
-    incarnation.machine.schedule(delayUs, eventKind.timer, timer);
-  });
 }
 
 class SimulatedClock implements Clock {
@@ -538,14 +491,14 @@ class SimulatedClock implements Clock {
     if (signal?.aborted) return Promise.reject(signal.reason);
     return new Promise((resolve, reject) => {
       if (signal === undefined) {
-        this.#set(ms, resolve);
+        this.after(ms, resolve);
         return;
       }
       const abort = () => {
         timer.cancel();
         reject(signal.reason);
       };
-      const timer = this.#set(ms, () => {
+      const timer = this.after(ms, () => {
         signal.removeEventListener('abort', abort);
         resolve();
       });
@@ -554,67 +507,6 @@ class SimulatedClock implements Clock {
   }
 
   after(ms: number, task: () => void): SimulatedTimer {
-    checkDuration(ms);
-    return this.#set(ms, task);
-  }
-
-  #set(ms: number, task: () => void): SimulatedTimer {
-    const incarnation = this.#incarnation;
-    const { machine } = incarnation;
-    const dueUs = machine.clock.elapsedUs(machine.world.loop.nowUs) + Math.round(ms * 1000);
-    const timer = new SimulatedTimer(incarnation, task, dueUs);
-    if (!incarnation.alive) return timer;
-    timer.handle = machine.schedule(machine.clock.virtualUs(ms), eventKind.timer, timer);
-    // The event loop of a process sets one alarm for many timers, and reports those itself.
-    if (!machine.world.hasReplicas) machine.world.observers.waits(machine.index, ms, false);
-    return timer;
-  }
-}
-
-function checkDuration(ms: number): void {
-  if (!(ms >= 0 && ms < 1e15))
-    throw new RangeError(`a timer of ${ms} ms; expected 0 or more, and less than 10^15`);
-}
-
-class SimulatedRandom implements Random {
-  readonly #incarnation: Incarnation;
-  readonly #prefix: string;
-  readonly #streams = new Map<string, RandomStream>();
-  /** The label of the last draw. */
-  #label: string | undefined;
-  /** The stream for that label. */
-  #last: RandomStream | undefined;
-
-  constructor(incarnation: Incarnation, prefix: string) {
-    this.#incarnation = incarnation;
-    this.#prefix = prefix;
-  }
-
-  below(limit: number, label: string): number {
-    if (!(Number.isInteger(limit) && limit >= 1 && limit <= 4294967296)) {
-      throw new RangeError(`below(${limit}, '${label}'): expected an integer from 1 to 2^32`);
-    }
-    return this.#stream(label).below(limit);
-  }
-
-  chance(odds: Ratio, label: string): boolean {
-    const [hits, outOf] = odds;
-    if (!(Number.isInteger(hits) && Number.isInteger(outOf) && hits >= 0 && outOf >= 1 && hits <= outOf)) {
-      throw new RangeError(`chance([${odds}], '${label}'): expected integers, 0 <= hits <= outOf`);
-    }
-    return this.#stream(label).chance(odds);
-  }
-
-  #stream(label: string): RandomStream {
-    if (label === this.#label) return this.#last!;
-    let stream = this.#streams.get(label);
-    if (stream === undefined) {
-      const { machine } = this.#incarnation;
-      stream = machine.world.choices.stream(`${machine.id} ${this.#prefix}${label}`);
-      this.#streams.set(label, stream);
-    }
-    this.#label = label;
-    this.#last = stream;
-    return stream;
+    return new SimulatedTimer(this.#incarnation, task).start(ms);
   }
 }

@@ -27,10 +27,11 @@ import type { Storage } from '../spec.ts';
 import { actingAs } from './actor.ts';
 import { MachineClock } from './clock.ts';
 import { eventKind, type MachineContext, type WorldContext } from './context.ts';
-import { forgetProcess, handleMessage, replyFailure, type SimulatedTimer, startProgram } from './host.ts';
+import { forgetProcess, handleMessage, replyFailure, startProgram } from './host.ts';
 import { Incarnation } from './incarnation.ts';
 import type { Shutdown } from './shutdown.ts';
 import { orderAfterStall, type Ready } from './stall-order.ts';
+import type { SimulatedTimer } from './timers.ts';
 
 /** How long a supervisor waits before it restarts a program that ended because of a disk error. */
 const supervisorUs = 1_000_000;
@@ -319,6 +320,7 @@ export class Machine implements MachineContext {
 
   /** Takes over an event that is due but has to wait. Returns false if it can be handled now. */
   defer(kind: number, payload: unknown): boolean {
+    if (kind === eventKind.timer && !(payload as SimulatedTimer).mustWait()) return false;
     if (this.paused) {
       this.eventsHeld += 1;
       this.#held.push({ kind, payload, source: sourceOf(kind, payload) });

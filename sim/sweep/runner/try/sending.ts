@@ -3,7 +3,7 @@ import type { ProgramClient } from '../../../../protocols/clients.ts';
 import type { Host } from '../../../../protocols/host.ts';
 import type { ActiveDriver, DriverContext } from '../../../engine/run/driver.ts';
 import { Clients } from '../../../engine/run/drivers/clients.ts';
-import type { SetUpFailure, WorkloadContext } from '../../../engine/scenario/catalogue/content.ts';
+import type { SetUpFailure, WorkloadContext } from '../../../engine/scenario/catalogue/workload.ts';
 import { workloadOf } from '../../../engine/scenario/notation/workload-model.ts';
 import type { Machine } from '../../../engine/world/machines/machine.ts';
 import { type Flow, planRequests, type RequestTemplate } from '../../../web/http/requests/plan.ts';

@@ -35,7 +35,7 @@ const impatienceMsMax = 30;
 const backoffMs = 100;
 
 /** Draws `Retries.hangUpMs`. */
-export const drawHangUpMs = ({ random }: Host<never>): number | undefined =>
+export const drawHangUpMs = ({ random }: Pick<Host<never>, 'random'>): number | undefined =>
   random.below(3, 'impatient') === 2 ? 1 + random.below(impatienceMsMax, 'patience') : undefined;
 
 /** What has become of a request. */

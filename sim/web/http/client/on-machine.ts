@@ -32,18 +32,24 @@ export function modulesOn(host: Host<never>): {
   return { http: library.require('http'), net: library.require('net'), tls: () => library.require('tls') };
 }
 
+/** Its network stack is created on first use, because clients that call functions never need one. */
 export function clientOn(host: Host<never>) {
-  const library = libraryOn(host);
-  const connections = new Connections(library, host.clock);
+  let stack: { readonly library: NodeLibrary; readonly connections: Connections } | undefined;
+  const stackOf = () => {
+    if (stack !== undefined) return stack;
+    const library = libraryOn(host);
+    stack = { library, connections: new Connections(library, host.clock) };
+    return stack;
+  };
   return {
     fetch: (url: string, init?: RequestInit) =>
       Object.values(localUrls).includes(url)
         ? performLocally(host as ProcessHost, url, String(init?.body))
-        : clientFetch(connections, url, init),
-    closeIdleConnections: () => connections.closeIdle(),
+        : clientFetch(stackOf().connections, url, init),
+    closeIdleConnections: () => stack?.connections.closeIdle(),
     connect(port: number, machine: string): Promise<net.Socket> {
       return new Promise((resolve, reject) => {
-        const socket = (library.require('net') as typeof net).connect(port, machine);
+        const socket = (stackOf().library.require('net') as typeof net).connect(port, machine);
         socket.once('connect', () => resolve(socket)).once('error', reject);
       });
     },

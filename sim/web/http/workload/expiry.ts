@@ -5,7 +5,7 @@
  *
  * Times are in milliseconds since the start of the run.
  */
-import type { Doubt } from '../../../engine/scenario/catalogue/content.ts';
+import type { Doubt } from '../../../engine/scenario/catalogue/workload.ts';
 
 /** What a client presents to the service. */
 export interface Credentials {
@@ -168,18 +168,16 @@ export class Expiry {
     areFaultsOver: boolean,
     logIn: () => Promise<Credentials | string>,
   ): Promise<void> {
-    const control = this.#control;
-    if (control?.login === login && control.unused && (this.isTrusted || this.#nowMs() >= this.#readyMs)) {
-      this.replace(login, control.unused);
+    if (this.#isControlOver(login)) {
+      const control = this.#control!;
+      this.replace(login, control.unused!);
       control.unused = undefined;
       if (this.isTrusted) this.#control = undefined;
     }
-    if (login.isRenewing || login.isLost || this.#control?.login === login) return;
+    const reasons = this.#reasonsToRenew(login, areFaultsOver);
+    if (reasons === undefined) return;
+    const { hasExpired, isLockedOut, isControl } = reasons;
     const { credentials, refusal, sinceMs } = login;
-    const hasExpired = this.#nowMs() - sinceMs >= secondMs && credentials.haveExpired();
-    const isLockedOut = refusal !== undefined && !this.#hasLoggedOut(login);
-    const isControl = areFaultsOver && this.#control === undefined && this.#youngestSuspect() === login;
-    if (!hasExpired && !isLockedOut && !isControl) return;
 
     login.isRenewing = true;
     const next = await logIn();
@@ -196,10 +194,34 @@ export class Expiry {
       this.#readyMs = this.#nowMs() + ageMs + secondMs;
     } else {
       const ageMs = (refusal?.atMs ?? 0) - sinceMs;
-      if (isLockedOut && !hasExpired && !(login.suspect && login.suspect.ageMs <= ageMs))
+      if (refusal && isLockedOut && !hasExpired && !(login.suspect && login.suspect.ageMs <= ageMs))
         login.suspect = { credentials, ageMs, status: refusal.status };
       this.replace(login, next);
     }
+  }
+
+  /** Whether `renew` would do anything. */
+  isDue(login: Login, areFaultsOver: boolean): boolean {
+    return this.#isControlOver(login) || this.#reasonsToRenew(login, areFaultsOver) !== undefined;
+  }
+
+  /** Whether this login has set a session aside as a control, and it is time to use that. */
+  #isControlOver(login: Login): boolean {
+    const control = this.#control;
+    return (
+      control?.login === login &&
+      control.unused !== undefined &&
+      (this.isTrusted || this.#nowMs() >= this.#readyMs)
+    );
+  }
+
+  /** Undefined if there are none. */
+  #reasonsToRenew(login: Login, areFaultsOver: boolean) {
+    if (login.isRenewing || login.isLost || this.#control?.login === login) return undefined;
+    const hasExpired = this.#nowMs() - login.sinceMs >= secondMs && login.credentials.haveExpired();
+    const isLockedOut = login.refusal !== undefined && !this.#hasLoggedOut(login);
+    const isControl = areFaultsOver && this.#control === undefined && this.#youngestSuspect() === login;
+    return hasExpired || isLockedOut || isControl ? { hasExpired, isLockedOut, isControl } : undefined;
   }
 
   #youngestSuspect(): Login | undefined {

@@ -1,21 +1,27 @@
 /** What clients do with the requests that a scenario lists. */
 
-import type { Reader, WorkloadContext } from '../../../engine/scenario/catalogue/content.ts';
-import { operateOnKeys } from '../../../engine/scenario/catalogue/key-writes.ts';
-import type { Invocation } from '../../../engine/scenario/catalogue/session.ts';
-import { think } from '../../../engine/scenario/catalogue/think.ts';
+import type { Random } from '../../../../protocols/host.ts';
+import type { OptionTable } from '../../../../protocols/options.ts';
+import { type KeyOperation, operateOnKeys } from '../../../engine/scenario/catalogue/key-writes.ts';
+import type { Ask, FinalReads, GeneratorContext } from '../../../engine/scenario/catalogue/workload.ts';
 import type { Flow, RequestTemplate } from '../requests/plan.ts';
-import type { Bindings } from './memory.ts';
-import { isSuccess, type Sent, type User } from './user.ts';
+import type { Bindings, Sent } from './memory.ts';
+import { requesterOf, type UserView } from './requester.ts';
+import { isSuccess } from './user.ts';
 import { lasting } from './variables.ts';
 
 /**
  * Flows at the rate of the scenario, as operations on keys with numbers as values.
  * @param isStore whether all requests are operations of the model `kv` on a key
  */
-export async function runAtRate(context: WorkloadContext, user: User, isStore: boolean): Promise<void> {
-  const { host, plan } = user;
-  const { keys, options } = context;
+export async function runAtRate(
+  ask: Ask,
+  context: GeneratorContext<OptionTable, UserView>,
+  isStore: boolean,
+): Promise<void> {
+  const { view: user, random, options, think, anyKey } = context;
+  const { plan } = user;
+  const { fresh } = user.memory;
   const quietMs = Number(options.writesUntil) || Number.POSITIVE_INFINITY;
   const hasValue = ({ variables }: RequestTemplate) =>
     variables.includes('value') || variables.includes('to');
@@ -23,76 +29,70 @@ export async function runAtRate(context: WorkloadContext, user: User, isStore: b
   /** The last known value of each key, so that a `cas` can succeed. */
   const seen = new Map<string, unknown>();
   const hasCas = plan.flows.some(({ weight, steps }) => weight > 0 && steps[0]!.name === 'cas');
-  const operate = operateOnKeys(context, hasCas, (invocation) => user.repeat(invocation));
+  const operate = operateOnKeys({ ...context, fresh }, hasCas, ask);
+  const send = requesterOf(user, ask, context);
   for (;;) {
-    await think(context, host);
+    await think();
     const flow = choose(
-      user,
+      random,
       usable(user, context.elapsedMs() >= quietMs && reads.length > 0 ? reads : plan.flows),
     );
     if (flow === undefined) continue;
     const hasKey = ({ variables }: RequestTemplate) => variables.includes('key');
-    const key = flow.steps.some(hasKey) ? keys[host.random.below(keys.length, 'key')]! : '';
-    if (isStore && (context.isCluster || options.writes !== 'overwrite')) {
-      await operate(flow.steps[0]!.name, key);
+    const key = flow.steps.some(hasKey) ? anyKey() : '';
+    if (isStore && (user.isCluster || options.writes !== 'overwrite')) {
+      await operate(flow.steps[0]!.name as KeyOperation, key);
       continue;
     }
     let value: number | undefined;
-    const reply = await runFlow(user, flow.steps, (request) => {
-      value = hasValue(request) ? context.fresh() : undefined;
-      return {
+    const reply = await runFlow(flow.steps, (request, bindings) => {
+      value = hasValue(request) ? fresh() : undefined;
+      return send(request, bindings, {
         f: request.name,
         ...(hasKey(request) && { key }),
         ...(value !== undefined && {
           value: request.variables.includes('to') ? [seen.get(key) ?? null, value] : value,
         }),
-      };
+      });
     });
     if (reply !== undefined && reply.ok !== false) seen.set(key, value ?? reply.value);
   }
 }
 
-/** For the final reads: sends each read of the scenario, for every key that an operation has named. */
-export const readerOf = (user: User): Reader => ({
-  perform: (invocation) => user.repeat(invocation),
-  async readBack({ history, ask }) {
-    // Whether the service keeps its sessions has been judged by now.
-    user.logins?.trust();
-    const keys = [...new Set(history.flatMap(({ key }) => key ?? []))];
-    for (const { name: f, isRead, variables } of usable(user, user.plan.flows).flatMap(
-      ({ steps }) => steps,
-    )) {
-      // Some services take their writes with GET.
-      const writes = f === 'delete' || variables.some((name) => name === 'value' || name === 'to');
-      if (writes || !(isRead || f === 'get' || f === 'read')) continue;
-      for (const key of variables.includes('key') ? keys : [undefined]) await ask({ f, ...(key && { key }) });
-    }
-  },
-});
+/** The final reads: sends each read of the scenario, for every key that an operation has named. */
+export async function readBack({ history, ask }: FinalReads, user: UserView): Promise<void> {
+  // Whether the service keeps its sessions has been judged by now.
+  user.logins?.trust();
+  const keys = [...new Set(history.flatMap(({ key }) => key ?? []))];
+  for (const { name: f, isRead, variables } of usable(user, user.plan.flows).flatMap(({ steps }) => steps)) {
+    // Some services take their writes with GET.
+    const writes = f === 'delete' || variables.some((name) => name === 'value' || name === 'to');
+    if (writes || !(isRead || f === 'get' || f === 'read')) continue;
+    for (const key of variables.includes('key') ? keys : [undefined]) await ask({ f, ...(key && { key }) });
+  }
+}
 
 /** Stops at the first request that does not succeed. Returns the last reply. */
 async function runFlow(
-  user: User,
   steps: Flow['steps'],
-
-  invocationOf: (request: RequestTemplate) => Invocation,
+  send: (request: RequestTemplate, bindings: Bindings) => Promise<Sent | undefined>,
 ) {
   let bindings: Bindings = {};
   let sent: Sent | undefined;
   for (const request of steps) {
-    sent = await user.perform(request, bindings, invocationOf(request));
+    sent = await send(request, bindings);
     bindings = lasting({ ...bindings, ...sent?.bindings });
     if (!isSuccess(sent?.response)) break;
   }
   return sent?.reply;
 }
 
-const usable = ({ variables, host }: User, flows: readonly Flow[]): Flow[] =>
+const usable = ({ variables, host }: UserView, flows: readonly Flow[]): Flow[] =>
   flows.filter(({ weight, steps }) => weight > 0 && variables.canBind(steps[0]!, host.id));
 
-function choose({ host }: User, flows: readonly Flow[]): Flow | undefined {
+function choose(random: Random, flows: readonly Flow[]): Flow | undefined {
   const total = flows.reduce((sum, { weight }) => sum + weight, 0);
-  let drawn = total === 0 ? 0 : host.random.below(total, 'operation');
+  let drawn = total === 0 ? 0 : random.below(total, 'operation');
   return flows.find(({ weight }) => {
     drawn -= weight;
     return drawn < 0;

@@ -1,8 +1,10 @@
-import type { SetUpFailure } from '../../../engine/scenario/catalogue/content.ts';
+import type { OptionTable } from '../../../../protocols/options.ts';
+import type { Ask, GeneratorContext, SetUpFailure } from '../../../engine/scenario/catalogue/workload.ts';
 import { parseStack } from '../../../engine/source-location.ts';
 import { encodeBody } from '../client/body.ts';
 import type { Outgoing, Received } from '../messages.ts';
 import type { Identity } from './identity.ts';
+import { requesterOf, type UserView } from './requester.ts';
 import { sendUnrecorded } from './set-up.ts';
 import { isSuccess, type User, unlisted } from './user.ts';
 
@@ -50,8 +52,9 @@ interface Exchanged {
 }
 
 function clientOf(
-  user: User,
+  user: UserView,
   exchange: (request: Outgoing) => Promise<Exchanged>,
+  sleep: HttpClient['sleep'],
   pickIndex: (count: number) => number = () => 0,
 ): HttpClient {
   const { host, memory, plan } = user;
@@ -72,7 +75,7 @@ function clientOf(
     },
     client: host.id,
     pick: (items) => items[pickIndex(items.length)]!,
-    sleep: (ms) => host.clock.sleep(ms),
+    sleep,
     data: memory.setup.values.returned,
     session: memory.identityOf(host.id).values.returned,
   };
@@ -92,15 +95,19 @@ export async function prepare(
   const path = ['workload', 'run'];
   let count = 0;
   let refusal: string | undefined;
-  const client = clientOf(user, async (request) => {
-    count += 1;
-    const label = `${user.host.id}.${name}/${count}`;
-    const response = await sendUnrecorded(user, identity, request, label, isLate);
-    refusal = isSuccess(response)
-      ? undefined
-      : `${request.method} ${request.url} got ${response.answer.label}`;
-    return { label, response };
-  });
+  const client = clientOf(
+    user,
+    async (request) => {
+      count += 1;
+      const label = `${user.host.id}.${name}/${count}`;
+      const response = await sendUnrecorded(user, identity, request, label, isLate);
+      refusal = isSuccess(response)
+        ? undefined
+        : `${request.method} ${request.url} got ${response.answer.label}`;
+      return { label, response };
+    },
+    (ms) => user.host.clock.sleep(ms),
+  );
   try {
     identity.values.returned = await functions[name]?.(client);
   } catch (error) {
@@ -115,38 +122,37 @@ export async function prepare(
   return refusal === undefined ? undefined : { path, message: `${name} ended after ${refusal}` };
 }
 
-/** An error of the function is a failure, unless one of its requests has failed before. */
+/** The command with which a client logs in again, if that is due. It does not enter the history. */
+export const logInAgain = '(log in again)';
+
+/** Calls the default function again and again. An error of the function is a failure, unless one of its requests has failed before. */
 export async function runTurns(
-  user: User,
+  ask: Ask,
+  context: GeneratorContext<OptionTable, UserView>,
   functions: WorkloadFunctions,
-  think: () => Promise<unknown>,
 ): Promise<void> {
-  const { host, references } = user;
+  const { view: user, random, think, sleep } = context;
+  const send = requesterOf(user, ask, context);
   for (;;) {
     await think();
     // A turn keeps the session with which it begins.
-    await user.logins?.renew();
+    if (user.logins?.isDue) await ask({ f: logInAgain }, { isOptional: true });
     const labels: string[] = [];
     let hasFailed = false;
     const exchange = async (outgoing: Outgoing): Promise<Exchanged> => {
       const f = nameOf(outgoing);
-      const { request, bindings } = references.templateOf(outgoing, f, labels);
-      const sent = await user.perform(
-        unlisted(f, request, Object.keys(bindings)),
-        bindings,
-        {
-          f,
-          value: { request },
-        },
-        { original: outgoing },
-      );
+      const { request, bindings } = user.references.templateOf(outgoing, f, labels);
+      const sent = await send(unlisted(f, request, Object.keys(bindings)), bindings, {
+        f,
+        value: { request },
+      });
       hasFailed ||= !isSuccess(sent?.response);
       if (sent?.response === undefined) throw new TypeError('fetch failed', { cause: sent?.error });
       labels.push(sent.label);
       return { label: sent.label, response: sent.response };
     };
     try {
-      await functions.default(clientOf(user, exchange, (count) => host.random.below(count, 'pick')));
+      await functions.default(clientOf(user, exchange, sleep, (count) => random.below(count, 'pick')));
     } catch (error) {
       if (!hasFailed) throw error;
     }

@@ -1,5 +1,5 @@
 /** How clients log in again. `expiry.ts` decides when. */
-import type { SetUpFailure, WorkloadContext } from '../../../engine/scenario/catalogue/content.ts';
+import type { SetUpFailure, WorkloadContext } from '../../../engine/scenario/catalogue/workload.ts';
 import type { CookieJar } from '../client/cookies.ts';
 import { parsed } from '../messages.ts';
 import { variablesIn } from '../template.ts';
@@ -77,6 +77,13 @@ export class Logins {
   /** From now on, every refusal counts as an expiry. */
   trust(): void {
     this.#expiry.isTrusted = true;
+  }
+
+  /** Whether `renew` would do anything. */
+  get isDue(): boolean {
+    if (this.#login === undefined) return false;
+    const mustTrust = this.#context.hadWrongClock === true && !this.#expiry.isTrusted;
+    return mustTrust || this.#expiry.isDue(this.#login, this.#context.isRecovering === true);
   }
 
   /** Logs in again if that is due. */

@@ -1,5 +1,6 @@
 /** What the clients of one run have learned from responses. It outlasts their restarts, as a browser's storage does. */
 import type { HostId } from '../../../../protocols/host.ts';
+import type { Reply } from '../../../engine/scenario/catalogue/session.ts';
 import type { OperationTraits } from '../../serial-support.ts';
 import type { CookieJar } from '../client/cookies.ts';
 import type { Outgoing, Received } from '../messages.ts';
@@ -26,6 +27,18 @@ export const isReference = (value: unknown): value is Reference =>
 /** The values of variables, or references to them. */
 export type Bindings = Readonly<Record<string, unknown>>;
 
+/** A request that was sent. */
+export interface Sent {
+  readonly label: string;
+  /** Its variables, and those that it has captured. */
+  readonly bindings: Bindings;
+  /** Absent if there was none in time. */
+  readonly response?: Received;
+  readonly error?: unknown;
+  /** Absent unless the operation was recorded as `ok`. */
+  readonly reply?: Reply | undefined;
+}
+
 /** What has become of an operation. */
 export interface Note extends Pick<OperationTraits, 'sent' | 'route' | 'idempotence'> {
   readonly label: string;
@@ -39,7 +52,8 @@ export interface Note extends Pick<OperationTraits, 'sent' | 'route' | 'idempote
   /** The cookies that it has sent, and those that it has received. */
   readonly jar?: CookieJar;
   response?: Received;
-
+  /** Set once the operation has ended. */
+  result?: Sent;
   wasRepeated?: boolean;
 }
 
@@ -51,6 +65,14 @@ export class Memory {
   /** By variable: each capture with the bindings that belong to it, the latest last. */
   readonly #captures = new Map<string, Bindings[]>();
   readonly #identities = new Map<HostId, Identity>();
+
+  #values = 0;
+
+  /** Returns a number that is unique within the run. The set-up, the workload and the race finder all take theirs from here. */
+  readonly fresh = (): number => {
+    this.#values += 1;
+    return this.#values;
+  };
 
   get identities(): Identity[] {
     return [...this.#identities.values()];

@@ -3,7 +3,7 @@
  * can repeat those requests with its own. A long random text is recognised by itself. A short value such as `7` could be anything,
  * so it only counts if the function was seen to read it.
  */
-import type { WorkloadContext } from '../../../engine/scenario/catalogue/content.ts';
+import type { WorkloadContext } from '../../../engine/scenario/catalogue/workload.ts';
 import { formatJsonPath, type PathStep, select } from '../../../engine/scenario/json-path.ts';
 import { bodyText, type Outgoing, parsed, percentDecoded, type Received } from '../messages.ts';
 import type { Template } from '../requests/fill.ts';
@@ -110,11 +110,14 @@ export class References {
     /** @param written how the request has the text, if it is in the URL */
     const replace = (text: string, place: Place, written?: string): string => {
       const source = this.#sourceOf(text, place, `${f} ${place.name}`, { url: outgoing.url, turn, used });
-      if (source === undefined) return escapeTemplate(written ?? text);
+      const reference = source && this.#memory.referenceTo(source.from, source.at);
+      // A later login replaces the response of the earlier one, so a reference may no longer lead to the same text.
+      if (!source || !reference || String(this.#memory.valuesOf({ reference })?.reference) !== text)
+        return escapeTemplate(written ?? text);
       used.add(source);
       this.#observations.everUsed.add(source);
       const name = `ref${Object.keys(bindings).length + 1}`;
-      bindings[name] = this.#memory.referenceTo(source.from, source.at);
+      bindings[name] = reference;
       if (written === text && encodeURIComponent(text) !== text) verbatim.push(name);
       return `{${name}}`;
     };

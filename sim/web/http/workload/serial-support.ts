@@ -1,5 +1,5 @@
 /** Describes the requests of a scenario for `model: self`. */
-import type { WorkloadContext } from '../../../engine/scenario/catalogue/content.ts';
+import type { WorkloadContext } from '../../../engine/scenario/catalogue/workload.ts';
 import { keyNames } from '../../../engine/scenario/hosts.ts';
 import type { WorkloadSpec } from '../../../engine/scenario/scenario.ts';
 import type { ListedRequest, RequestVariable, SerialSupport } from '../../serial-support.ts';

@@ -1,6 +1,6 @@
 /** The requests before a run, and a trial of the others. What goes wrong here is a mistake in the scenario. */
 import { isServerFailure } from '../../../check/index.ts';
-import type { SetUpFailure } from '../../../engine/scenario/catalogue/content.ts';
+import type { SetUpFailure } from '../../../engine/scenario/catalogue/workload.ts';
 import { deliver, listens, startMs } from '../client/exchange.ts';
 import { patienceFor, sendPatiently } from '../client/patience.ts';
 import type { Outgoing, Received } from '../messages.ts';

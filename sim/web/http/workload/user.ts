@@ -4,9 +4,9 @@ import { hashText } from '../../../../protocols/building-blocks/hash.ts';
 import type { ProgramClient } from '../../../../protocols/clients.ts';
 import type { Host } from '../../../../protocols/host.ts';
 import { getOrCreate } from '../../../check/collections.ts';
-import type { WorkloadContext } from '../../../engine/scenario/catalogue/content.ts';
 import { ServerChoice } from '../../../engine/scenario/catalogue/server-choice.ts';
-import type { Invocation, Reply, Session } from '../../../engine/scenario/catalogue/session.ts';
+import type { Command, Invocation, Reply, Session } from '../../../engine/scenario/catalogue/session.ts';
+import type { WorkloadContext } from '../../../engine/scenario/catalogue/workload.ts';
 import type { Gate } from '../../../engine/scenario/interruption.ts';
 import type { Route } from '../../evidence.ts';
 import type { CookieJar } from '../client/cookies.ts';
@@ -20,10 +20,10 @@ import { modelReply, wholeReply } from '../responses/replies.ts';
 import { variablesIn } from '../template.ts';
 import type { LoginResponse } from './expiry.ts';
 import type { Identity } from './identity.ts';
-import { type Bindings, createMemory, type Memory, type Note } from './memory.ts';
+import { type Bindings, createMemory, type Memory, type Note, type Sent } from './memory.ts';
 import { createOldSessions } from './old-sessions.ts';
 import { References } from './references.ts';
-import { contextOf, Variables } from './variables.ts';
+import { type Chooser, contextOf, Variables } from './variables.ts';
 
 /** The value of an operation that says everything about its request. */
 export type Described = Bindings & {
@@ -39,16 +39,14 @@ export type Described = Bindings & {
   readonly replica?: string;
 };
 
-/** A request that was sent. */
-export interface Sent {
+/**
+ * The value of a command that the history records with the key and value of a model, but which needs more than those to be repeated.
+ */
+interface WithVariables {
   readonly label: string;
-  /** Its variables, and those that it has captured. */
-  readonly bindings: Bindings;
-  /** Absent if there was none in time. */
-  readonly response?: Received;
-  readonly error?: unknown;
-  /** Absent unless the operation was recorded as `ok`. */
-  readonly reply?: Reply | undefined;
+  readonly variables: Bindings;
+  /** What the history records as the value. */
+  readonly value?: unknown;
 }
 
 export const isSuccess = (response: Received | undefined): boolean => response?.answer.kind === 'success';
@@ -86,9 +84,8 @@ interface UserOptions {
 }
 
 interface SendOptions {
-  /** What a function has given to `fetch`. It is sent as it is, and the template only serves to repeat it. */
-  readonly original?: Outgoing;
-
+  /** Default: the next one of the client, unless the invocation has one. */
+  readonly label?: string;
   readonly gate?: Gate | undefined;
 }
 
@@ -105,7 +102,12 @@ export class User {
   readonly variables: Variables;
   readonly references: References;
   /** Absent if the client never logs in again. */
-  logins?: { observe(response: LoginResponse): void; renew(): Promise<void>; trust(): void };
+  logins?: {
+    readonly isDue: boolean;
+    observe(response: LoginResponse): void;
+    renew(): Promise<void>;
+    trust(): void;
+  };
   readonly #context: WorkloadContext<ProgramClient>;
   readonly #recordsResponses: boolean;
   readonly #hasModel: boolean;
@@ -119,6 +121,7 @@ export class User {
     context: WorkloadContext<ProgramClient>,
     host: Host<never>,
     { plan, recordsResponses, hasModel }: UserOptions,
+    session = context.session(host),
   ) {
     this.host = host;
     this.plan = plan;
@@ -132,7 +135,7 @@ export class User {
     this.#context = context;
     this.#connection = connectionOf(context, host);
     this.#identity = this.memory.identityOf(host.id);
-    this.#session = context.session(host);
+    this.#session = session;
   }
 
   sender(jar = this.#identity.jar, timeoutMs?: number): Sender {
@@ -145,9 +148,54 @@ export class User {
     return this.host.clock.sleep(ms);
   }
 
-  /** Performs an operation of a script or of another run. Does nothing if it refers to a response that this run lacks. */
+  get isCluster(): boolean {
+    return this.#context.isCluster === true;
+  }
+
+  /** The label that the client's next request gets. */
+  get nextLabel(): string {
+    return `${this.host.id}.${this.#identity.operations + 1}`;
+  }
+
+  /**
+   * The command that sends a request. It contains every choice, so that it stays the same when shrinking removes other commands.
+   * Undefined if something that the request needs was not captured.
+   * @param given the variables that are chosen already
+   * @param command its name, and the key and value of a model
+   */
+  commandFor(
+    request: RequestTemplate,
+    given: Bindings,
+    command: Command,
+    chooser: Chooser,
+  ): Command | undefined {
+    const ofModel = modelValues(command);
+    const chosen = this.variables.bind(request, { ...given, ...ofModel }, chooser);
+    if (chosen === undefined) return undefined;
+    const { f, value } = command;
+    const label = this.nextLabel;
+    if (this.#recordsResponses || isDescribed(value)) {
+      const described = this.#describeNew(request, command, label, chooser);
+      return { f, value: { ...described, ...(isDescribed(value) && value), ...chosen } };
+    }
+    const variables = Object.fromEntries(Object.entries(chosen).filter(([name]) => !(name in ofModel)));
+    const isReferredTo = stepsOf(this.plan).some(({ capture }) => Object.keys(capture).length > 0);
+    if (Object.keys(variables).length === 0 && !isReferredTo) return command;
+    return {
+      ...command,
+      value: { label, variables, ...(value !== undefined && { value }) } satisfies WithVariables,
+    };
+  }
+
+  /** Performs a command. Does nothing if it refers to a response that this run lacks. */
   async repeat(invocation: Invocation, gate?: Gate): Promise<Reply | undefined> {
     const { f, value } = invocation;
+    const listed = () => stepsOf(this.plan).find(({ name }) => name === f)!;
+    if (!this.#recordsResponses && hasVariables(value)) {
+      const { label, variables } = value;
+      return (await this.perform(listed(), variables, { ...invocation, value: value.value }, { gate, label }))
+        ?.reply;
+    }
     const {
       label: _,
       cookiesFrom: __,
@@ -156,10 +204,7 @@ export class User {
       request: template,
       ...bindings
     } = isDescribed(value) ? value : {};
-    const request =
-      template === undefined
-        ? stepsOf(this.plan).find(({ name }) => name === f)!
-        : unlisted(f, template, Object.keys(bindings));
+    const request = template === undefined ? listed() : unlisted(f, template, Object.keys(bindings));
     return (await this.perform(request, bindings, invocation, { gate }))?.reply;
   }
 
@@ -172,7 +217,7 @@ export class User {
     request: RequestTemplate,
     given: Bindings,
     invocation: Invocation,
-    { original, gate = (_, send) => send() }: SendOptions = {},
+    { label: wanted = this.nextLabel, gate = (_, send) => send() }: SendOptions = {},
   ): Promise<Sent | undefined> {
     const { host, memory, plan } = this;
     const identity = this.#identity;
@@ -184,14 +229,15 @@ export class User {
     identity.operations += 1;
     // An operation that names its cookies is being repeated, and sends what it has sent before. A new one sends what its client has now.
     const described =
-      written.cookiesFrom === undefined ? { ...this.#describeNew(request, invocation), ...written } : written;
+      written.cookiesFrom === undefined
+        ? { ...this.#describeNew(request, invocation, wanted, host), ...written }
+        : written;
     const { label = '', cookiesFrom = [] } = described;
     const renewed = request.variables.filter((name) => name in identity.values && name in described);
     const bindings = { ...chosen, ...Object.fromEntries(renewed.map((name) => [name, described[name]])) };
     const values = memory.valuesOf(bindings);
     if (values === undefined) return undefined;
-    const outgoing =
-      original ?? fill(request, { ...this.variables.knownValues(host.id), ...values }, plan.target);
+    const outgoing = fill(request, { ...this.variables.knownValues(host.id), ...values }, plan.target);
     const jar = memory.jarAfter(identity, cookiesFrom);
     const { f } = invocation;
     const [route, idempotence] = [routeOf(request, outgoing), idempotenceOf(outgoing)];
@@ -258,21 +304,29 @@ export class User {
     const sentMs = this.#context.elapsedMs();
     const reply = await gate(label, () => this.#session.operate(recorded, exchange));
     const { response, error } = result;
-    if (response === undefined) return { label, bindings: chosen, error };
+    note.result = { label, bindings: chosen, error };
+    if (response === undefined) return note.result;
     note.response = response;
     identity.jar.adopt(jar, label);
     const captured = isSuccess(response) ? this.#capture(request, label, chosen, note) : {};
     const observed = { f, isRead, sentMs, status: response.status, isSuccess: isSuccess(response) };
     if (this.logins) this.logins.observe(observed);
     else this.#context.shared!(createOldSessions).observe(this.host.id, observed);
-    if (this.logins !== undefined && original === undefined) await this.logins.renew();
-    return { label, bindings: { ...chosen, ...captured }, response, reply };
+    // A function keeps the session with which its turn has begun.
+    if (described.request === undefined) await this.logins?.renew();
+    note.result = { label, bindings: { ...chosen, ...captured }, response, reply };
+    return note.result;
   }
 
-  #describeNew({ retries, isRead, variables }: RequestTemplate, { isUndisturbed }: Invocation): Described {
-    const hangUpMs = retries > 0 && !isRead && !isUndisturbed ? drawHangUpMs(this.host) : undefined;
+  #describeNew(
+    { retries, isRead, variables }: RequestTemplate,
+    { isUndisturbed }: Invocation,
+    label: string,
+    chooser: Chooser,
+  ): Described {
+    const hangUpMs = retries > 0 && !isRead && !isUndisturbed ? drawHangUpMs(chooser) : undefined;
     return {
-      label: `${this.host.id}.${this.#identity.operations}`,
+      label,
       ...credentialsOf(this.#identity, variables),
       ...(hangUpMs !== undefined && { hangUpMs }),
     };
@@ -304,6 +358,9 @@ export class User {
 
 const isDescribed = (value: unknown): value is Described =>
   typeof value === 'object' && value !== null && !Array.isArray(value);
+
+const hasVariables = (value: unknown): value is WithVariables =>
+  isDescribed(value) && value.label !== undefined && isDescribed(value.variables);
 
 function operationOf(
   { f, value }: Invocation,

@@ -1,10 +1,13 @@
 /** Chooses the values of the variables in requests. They come from small pools, so that requests collide. */
 
 import type { Host } from '../../../../protocols/host.ts';
-import type { WorkloadContext } from '../../../engine/scenario/catalogue/content.ts';
+import type { WorkloadContext } from '../../../engine/scenario/catalogue/workload.ts';
 import type { RequestPlan, RequestTemplate } from '../requests/plan.ts';
 import { variablesIn } from '../template.ts';
 import { type Bindings, createMemory, isReference, type Memory } from './memory.ts';
+
+/** The client for which values are drawn, and its random numbers. */
+export type Chooser = Pick<Host<never>, 'id' | 'random'>;
 
 /** Requests choose among so many of the latest captures. */
 const latestCaptures = 2;
@@ -19,14 +22,12 @@ export const lasting = (bindings: Bindings): Bindings =>
   );
 
 export class Variables {
-  readonly #context: WorkloadContext;
   readonly #plan: RequestPlan;
   readonly #memory: Memory;
   readonly #pools: RequestPlan['pools'];
 
   constructor(context: WorkloadContext, plan: RequestPlan) {
     this.#plan = plan;
-    this.#context = context;
     this.#memory = context.shared!(createMemory);
     this.#pools = { key: [...context.keys], ...plan.pools };
   }
@@ -48,7 +49,7 @@ export class Variables {
    * The bindings of a request, besides the client's own values. Undefined if something was not captured yet.
    * @param given those that are chosen already
    */
-  bind(request: RequestTemplate, given: Bindings, host: Host<never>): Bindings | undefined {
+  bind(request: RequestTemplate, given: Bindings, host: Chooser): Bindings | undefined {
     const names = this.#chosenIn(request, host.id);
     let bindings = given;
     // The later of two ids in a URL is that of the child, which implies its parent.
@@ -62,7 +63,7 @@ export class Variables {
   }
 
   /** For the set-up, which must be the same in every run: the first value of each pool, and fresh ones. */
-  firstValues({ variables }: RequestTemplate, host: Host<never>): Bindings {
+  firstValues({ variables }: RequestTemplate, host: Chooser): Bindings {
     const first = (name: string) =>
       freshVariables.includes(name)
         ? this.#choose(name, {}, host)
@@ -85,13 +86,13 @@ export class Variables {
     );
   }
 
-  #choose(name: string, given: Bindings, { id, random }: Host<never>): Bindings | undefined {
+  #choose(name: string, given: Bindings, { id, random }: Chooser): Bindings | undefined {
     if (name === 'uuid') {
       const identity = this.#memory.identityOf(id);
       identity.uuids += 1;
       return { uuid: uuidOf(Number(id.slice(1)), identity.uuids) };
     }
-    if (freshVariables.includes(name)) return { [name]: this.#context.fresh() };
+    if (freshVariables.includes(name)) return { [name]: this.#memory.fresh() };
     const pool = this.#pools[name];
     if (pool !== undefined && !Array.isArray(pool)) {
       return {

@@ -2,14 +2,15 @@
 
 import { type ProgramClient, programClients } from '../../../../protocols/clients.ts';
 import type { Host } from '../../../../protocols/host.ts';
-import type {
-  ConfiguredWorkload,
-  Workload,
-  WorkloadContext,
-} from '../../../engine/scenario/catalogue/content.ts';
 import { patientProgress } from '../../../engine/scenario/catalogue/grace.ts';
 import { preservingWrites, writesOption } from '../../../engine/scenario/catalogue/key-writes.ts';
-import { think } from '../../../engine/scenario/catalogue/think.ts';
+import {
+  type ConfiguredWorkload,
+  defineWorkload,
+  type HandlerContext,
+  type Workload,
+  type WorkloadContext,
+} from '../../../engine/scenario/catalogue/workload.ts';
 import type { WorkloadSpec } from '../../../engine/scenario/scenario.ts';
 import { isComparedSerially } from '../../../engine/scenario/self-model.ts';
 import { timeoutOption } from '../../../engine/scenario/temporary.ts';
@@ -17,11 +18,12 @@ import { patientAnswers } from '../checks.ts';
 import { requestIssues } from '../requests/issues.ts';
 import { type RequestSettings, requestKeys } from '../requests/notation.ts';
 import { isKeyValueStore, planRequests } from '../requests/plan.ts';
-import { readerOf, runAtRate } from './flows.ts';
-import { prepare, runTurns, type WorkloadFunctions } from './functions.ts';
+import { readBack, runAtRate } from './flows.ts';
+import { logInAgain, prepare, runTurns, type WorkloadFunctions } from './functions.ts';
 import { expiryOf, Logins } from './logins.ts';
 import { createMemory } from './memory.ts';
 import { createOldSessions } from './old-sessions.ts';
+import type { UserView } from './requester.ts';
 import { serialSupportOf } from './serial-support.ts';
 import { awaitPrograms, sendInOrder, tryCaptures } from './set-up.ts';
 import { User } from './user.ts';
@@ -31,8 +33,14 @@ type Context = WorkloadContext<ProgramClient>;
 /** Gives the exports of the module that the scenario names as `run`. */
 type Instantiate = () => WorkloadFunctions;
 
+/** What the generator of a client knows. */
+interface View {
+  readonly user: UserView;
+  readonly functions: WorkloadFunctions | undefined;
+}
+
 /** What the workload is in any scenario. Its clients have nothing to do until it is configured. */
-const unconfigured: Workload<ProgramClient> = {
+const unconfigured: Workload<ProgramClient> = defineWorkload({
   name: 'http',
   about: 'The HTTP requests that the scenario lists, on a few keys.',
   needs: programClients,
@@ -47,8 +55,9 @@ const unconfigured: Workload<ProgramClient> = {
   },
   checks: ['connections-returned', 'requests-answered', 'progress', 'graceful-shutdown'],
   checkOptions: { ...patientAnswers, ...patientProgress },
-  program: () => () => {},
-};
+  handlers: () => ({}),
+  async generate() {},
+});
 
 export const createHttpWorkload = (instantiate?: Instantiate): Workload<ProgramClient> => ({
   ...unconfigured,
@@ -67,12 +76,14 @@ function configure(
   const userOn = (context: Context, host: Host<never>) =>
     new User(context, host, { plan, recordsResponses, hasModel });
   const hasLogin = (settings.setup ?? settings.login ?? settings.run) !== undefined;
-  const clientOn = (context: Context, host: Host<never>, logsInAgain = true) => {
-    const user = userOn(context, host);
-    if (hasLogin && logsInAgain) user.logins = new Logins(context, user, functionsOf(context));
+  const clientOf = ({ run, host, operate }: HandlerContext<ProgramClient>) => {
+    const context = run as Context;
+    const user = new User(context, host, { plan, recordsResponses, hasModel }, { operate });
+    // A login would disturb an experiment. Once sessions have run out, experiments go on in a new world.
+    if (hasLogin && !(recordsResponses && run.isExperiment))
+      user.logins = new Logins(context, user, functionsOf(context));
     // `model: self` does not check progress, and finds lost sessions in its experiments.
     if (recordsResponses) user.logins?.trust();
-    if (hasModel) context.offerReader?.(host, readerOf(user));
     return user;
   };
   const isStore = isKeyValueStore(plan, spec);
@@ -102,17 +113,19 @@ function configure(
       await host.clock.sleep(1_000);
       return failure;
     },
-    program: (context) => (host: Host<never>) => {
-      const [user, functions] = [clientOn(context, host), functionsOf(context)];
-      return functions === undefined
-        ? runAtRate(context, user, isStore)
-        : runTurns(user, functions, () => think(context, host));
+    handlers(context) {
+      const user = clientOf(context);
+      return async (command, gate) =>
+        command.f === logInAgain ? void (await user.logins?.renew()) : user.repeat(command, gate);
     },
-    performer(context, host) {
-      // A login would disturb an experiment. Once sessions have run out, experiments go on in a new world.
-      const user = clientOn(context, host, !recordsResponses);
-      return (invocation, gate) => user.repeat(invocation, gate);
+    view: (context) =>
+      ({ user: clientOf(context), functions: functionsOf(context.run as Context) }) satisfies View,
+    generate(ask, context) {
+      const { user, functions } = context.view as View;
+      const ofUser = { ...context, view: user };
+      return functions === undefined ? runAtRate(ask, ofUser, isStore) : runTurns(ask, ofUser, functions);
     },
+    ...(hasModel && { readBack: (reads, { view }) => readBack(reads, (view as View).user) }),
     ...(hasLogin && { doubtOf: (context) => expiryOf(context).doubt }),
     routeOf: (context, id) => context.shared!(createMemory).notes.get(id)?.route,
     ...(recordsResponses && {

@@ -9,7 +9,7 @@ import type { Run } from '../../../engine/run/build.ts';
 import type { Driver } from '../../../engine/run/driver.ts';
 import type { Interruptions } from '../../../engine/run/drivers/interruptions.ts';
 import type { Outcome } from '../../../engine/run/outcome.ts';
-import type { WorkloadContext } from '../../../engine/scenario/catalogue/content.ts';
+import type { WorkloadContext } from '../../../engine/scenario/catalogue/workload.ts';
 import type { Scenario } from '../../../engine/scenario/scenario.ts';
 import type { Machine } from '../../../engine/world/machines/machine.ts';
 import type { Change } from '../../../engine/world/programs/changes.ts';

@@ -4,10 +4,11 @@ import type { Host, HostId } from '../../../../protocols/host.ts';
 import type { Operation } from '../../../check/index.ts';
 import type { Run } from '../../../engine/run/build.ts';
 import type { Clients } from '../../../engine/run/drivers/clients.ts';
+import { startClient, unrecordedProgram } from '../../../engine/run/drivers/generators.ts';
 import type { Interruptions } from '../../../engine/run/drivers/interruptions.ts';
 import type { Outcome } from '../../../engine/run/outcome.ts';
-import type { WorkloadContext } from '../../../engine/scenario/catalogue/content.ts';
-import type { Invocation } from '../../../engine/scenario/catalogue/session.ts';
+import { commandOf } from '../../../engine/scenario/catalogue/session.ts';
+import type { Perform, WorkloadContext } from '../../../engine/scenario/catalogue/workload.ts';
 import type { Gate } from '../../../engine/scenario/interruption.ts';
 import { entriesOf, runsProcesses } from '../../../engine/scenario/machines/spec.ts';
 import type { Scenario } from '../../../engine/scenario/scenario.ts';
@@ -47,10 +48,14 @@ export function mayYetListen(
   );
 }
 
+/** The context of a run, marked as that of an experiment. Its getters stay live. */
+const inExperiment = (context: WorkloadContext): WorkloadContext =>
+  Object.create(context, { isExperiment: { value: true } });
+
 export class EngineBench extends Bench {
   readonly #world: DirectedWorld;
   readonly #built: Promise<void>;
-  readonly #performers = new Map<HostId, (invocation: Invocation, gate: Gate) => Promise<unknown>>();
+  readonly #performers = new Map<HostId, Perform>();
   #credentials = { first: () => {}, saved: () => {} };
   #effects = new Map<string, number>();
   #hasNewSessions = false;
@@ -146,14 +151,15 @@ export class EngineBench extends Bench {
   }
 
   send(move: ClientMove, patience = 1): Promise<Call> {
-    const { client, f, key, value, interrupt } = move;
+    const { client, f, interrupt } = move;
     const { context, interruptions } = this.#clients;
     const { workload, world, recorder } = this.run;
     const { support } = this.system;
     return this.#clients.on(client, async (host) => {
       // A session takes one operation at a time.
-      const perform = this.#performers.get(client) ?? workload.performer!(context, host);
+      const idle = this.#performers.get(client);
       this.#performers.delete(client);
+      const perform = idle ?? (await startClient(workload, inExperiment(context), host)).perform;
       const from = recorder.length;
       let id: string | undefined;
       const gate: Gate = (given, send) => {
@@ -162,9 +168,8 @@ export class EngineBench extends Bench {
         if (this.slowness > 0) this.#slowDown(id, world.nowUs + quietUs / 5);
         return interruptions.during(id, interrupt, send);
       };
-      const invocation = { f, ...(key !== undefined && { key }), ...(value !== undefined && { value }) };
-      const performed = perform({ ...invocation, isUndisturbed: !hangsUp(move), patience }, gate).then(() =>
-        this.#performers.set(client, perform),
+      const performed = perform({ ...commandOf(move), isUndisturbed: !hangsUp(move), patience }, gate).then(
+        () => this.#performers.set(client, perform),
       );
       // Requests have their own timeouts, which the operations of a protocol may lack.
       await (id === undefined ? Promise.race([performed, this.sleep(patienceUs)]) : performed);
@@ -214,7 +219,7 @@ export class EngineBench extends Bench {
     return this.#world.keptConnections.length;
   }
 
-  /** Lets the clients run their own program, one operation at a time, and returns the first operations. */
+  /** Lets the workload choose what the clients do, one operation at a time, and returns the first operations. */
   async watchClients(count: number): Promise<readonly Operation[]> {
     const { workload, world, recorder } = this.run;
     const { context } = this.#clients;
@@ -228,7 +233,9 @@ export class EngineBench extends Bench {
           ),
       };
     };
-    const program = workload.program({ ...context, session, thinkUs: 0 }) as (host: Host<never>) => unknown;
+    const program = unrecordedProgram(workload, { ...context, session, thinkUs: 0 }) as (
+      host: Host<never>,
+    ) => unknown;
     for (const { id } of world.clientMachines) void this.#clients.on(id, program);
     const untilUs = world.nowUs + 2 * patienceUs;
     while (recorder.history().length < count && world.nowUs < untilUs) {

@@ -1,0 +1,145 @@
+/** Runs the two halves of a workload on clients, in a simulation or on real machines. */
+import type { AnyProgram, Host, Random } from '../../../../protocols/host.ts';
+import { getOrCreate } from '../../../check/collections.ts';
+import { drawable } from '../../kernel/choices.ts';
+import type { Command, Reply } from '../../scenario/catalogue/session.ts';
+import type {
+  FinalReads,
+  HandlerContext,
+  Perform,
+  ReaderContext,
+  Workload,
+  WorkloadContext,
+} from '../../scenario/catalogue/workload.ts';
+
+/** A client whose handlers are ready. */
+export interface StartedClient {
+  readonly host: Host<never>;
+  readonly perform: Perform;
+  readonly view: unknown;
+}
+
+/** Connects a client, and creates its handlers. Performing an operation that has none throws a `TypeError`. */
+export async function startClient(
+  workload: Workload,
+  run: WorkloadContext,
+  host: Host<never>,
+): Promise<StartedClient> {
+  const { options, keys } = run;
+  const client = run.connect(host);
+  const context: HandlerContext = { client, host, options, keys, run, operate: run.session(host).operate };
+  const handlers = await workload.handlers(context);
+  const view = workload.view?.(context);
+  if (typeof handlers === 'function') return { host, view, perform: handlers };
+  const byName = new Map(Object.entries(handlers ?? {}));
+  const perform: Perform = (command, gate) => {
+    const handler = byName.get(command.f);
+    if (handler !== undefined) return handler(command, gate);
+    const known = byName.size === 0 ? 'it has no handlers' : `it has ${[...byName.keys()].join(', ')}`;
+    throw new TypeError(`the workload "${workload.name}" has no handler for "${command.f}"; ${known}`);
+  };
+  return { host, view, perform };
+}
+
+/** All that the generator of one client can do. Whoever provides this sees every operation and every pause. */
+export interface GeneratorControls {
+  readonly random: Random;
+  sleep(ms: number): Promise<void>;
+  /** @param group the same number for operations that belong together; undefined for an optional one */
+  ask(command: Command, group: number | undefined): Promise<Reply | undefined>;
+}
+
+/** Generators and the final reads take their fresh values from alternating blocks of this size, so that neither affects the other. */
+const freshBlock = 1_000_000;
+
+function freshValues(offset: number): () => number {
+  let count = 0;
+  return () => {
+    count += 1;
+    return offset + count + freshBlock * Math.floor((count - 1) / freshBlock);
+  };
+}
+
+/** The generators and the final reads of all clients of one run. */
+export class Generators {
+  readonly #workload: Workload;
+  readonly #run: WorkloadContext;
+  readonly #shared = new Map<unknown, unknown>();
+  readonly #fresh = freshValues(0);
+  readonly #freshInFinalReads = freshValues(freshBlock);
+  #groups = 0;
+
+  constructor(workload: Workload, run: WorkloadContext) {
+    this.#workload = workload;
+    this.#run = run;
+  }
+
+  /** Runs `generate` for a client, as many times at once as the option `concurrency` says. */
+  async generate(client: StartedClient, controls: GeneratorControls): Promise<void> {
+    const concurrency = Number(this.#run.options.concurrency ?? 1);
+    await Promise.all(
+      Array.from({ length: concurrency }, () => this.#generate(client, controls, concurrency)),
+    );
+  }
+
+  readBack({ host, view }: StartedClient, reads: FinalReads): Promise<unknown> | undefined {
+    const { options, keys, elapsedMs } = this.#run;
+    const sleep: ReaderContext['sleep'] = (ms) => host.clock.sleep(ms);
+    const fresh = this.#freshInFinalReads;
+    return this.#workload.readBack?.(reads, { view, options, keys, elapsedMs, sleep, fresh });
+  }
+
+  #generate({ host, view }: StartedClient, { random, sleep, ask }: GeneratorControls, concurrency: number) {
+    const run = this.#run;
+    const { options, keys, servers, elapsedMs } = run;
+    let group = this.#nextGroup();
+    return this.#workload.generate((command, how) => ask(command, how?.isOptional ? undefined : group), {
+      id: host.id,
+      view,
+      options,
+      keys,
+      servers,
+      random,
+      sleep,
+      elapsedMs,
+      fresh: this.#fresh,
+      think: () => {
+        group = this.#nextGroup();
+        return sleep(random.below(drawable(2 * run.thinkUs * concurrency + 1), 'think') / 1000);
+      },
+      anyKey: () => keys[random.below(keys.length, 'key')]!,
+      choose: (weights) => choose(weights, random),
+      isRecovering: () => run.isRecovering === true,
+      shared: <T>(create: () => T) => getOrCreate(this.#shared, create, create) as T,
+    });
+  }
+
+  #nextGroup(): number {
+    this.#groups += 1;
+    return this.#groups;
+  }
+}
+
+function choose<Name extends string>(weights: Readonly<Record<Name, number>>, random: Random): Name {
+  const names = Object.keys(weights) as Name[];
+  const total = names.reduce((sum, name) => sum + weights[name], 0);
+  let drawn = random.below(Math.max(1, total), 'operation');
+  for (const name of names) {
+    if (drawn < weights[name]) return name;
+    drawn -= weights[name];
+  }
+  return names.at(-1)!;
+}
+
+/** The program of clients whose operations no script has to repeat, such as those on real machines. */
+export function unrecordedProgram(workload: Workload, run: WorkloadContext): AnyProgram {
+  const generators = new Generators(workload, run);
+  return async (host: Host<never>) => {
+    const client = await startClient(workload, run, host);
+    await generators.generate(client, {
+      random: host.random,
+      sleep: (ms) => host.clock.sleep(ms),
+      ask: (command) => client.perform(command),
+    });
+  };
+}

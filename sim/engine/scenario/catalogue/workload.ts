@@ -1,0 +1,293 @@
+/** What clients do: how they perform each operation, and which operation comes next. */
+
+import type { z } from 'zod';
+import type { FactKind } from '../../../../protocols/building-blocks/fact.ts';
+import type { ClientKind } from '../../../../protocols/clients.ts';
+import type { Host, HostId, Random } from '../../../../protocols/host.ts';
+import type { OptionsOf, OptionTable, OptionValues } from '../../../../protocols/options.ts';
+import type { History, LockLog } from '../../../check/index.ts';
+import type { Gate } from '../interruption.ts';
+import type { Machines } from '../machines/spec.ts';
+import type { Issue, Path } from '../problem.ts';
+import type { WorkloadSpec } from '../scenario.ts';
+import type { Command, Invocation, Reply, Session } from './session.ts';
+
+/**
+ * Defines what clients do. Create one with {@link defineWorkload}, and export it in `workloads` from a module that your scenario names.
+ *
+ * `generate` decides which operations the clients perform, and `handlers` perform them. A run records each operation that `generate` asks
+ * for, and shrinking replays that list without calling `generate`. So `generate` gets neither the client library nor the machine, and
+ * must not change anything that the handlers read.
+ *
+ * @typeParam Client the interface of the client library
+ */
+export interface Workload<
+  Client = unknown,
+  Table extends OptionTable = OptionTable,
+  Name extends string = string,
+  View = unknown,
+> extends WorkloadDefinition<Client, Table, Name, View> {
+  readonly options: Table;
+}
+
+/** The argument of {@link defineWorkload}. */
+export interface WorkloadDefinition<Client, Table extends OptionTable, Name extends string, View> {
+  readonly name: string;
+  /** A one-line description of the workload. */
+  readonly about: string;
+  /** The protocol must have a client library of this kind. */
+  readonly needs: ClientKind<Client>;
+  /**
+   * The methods of the client that it may call, such as `get` or `locks.held`. A client need only have those that a scenario's
+   * operations use. Calling one that it lacks ends the sweep with a message that names it.
+   */
+  readonly calls?: readonly string[];
+  /** The methods and properties of the client that it is certain to use with these options. They are checked before the first seed. */
+  uses?(options: OptionValues): readonly string[];
+  /** The name of the model against which `linearizable` checks the history. */
+  readonly model?: string;
+  /** The keys that a scenario can set under `workload`. An option called `concurrency` runs `generate` that many times on each client. */
+  readonly options?: Table;
+  /** The names of the operations. Without this list, scripts are not validated. */
+  readonly operations?: readonly Name[];
+  /** The names of the checks that apply if a scenario lists none. Those that need facts apply if the facts are reported. */
+  readonly checks: readonly string[];
+  /**
+   * Default options for checks, keyed by check name. They apply when a scenario does not list the check, or lists it without
+   * options.
+   */
+  readonly checkOptions?: Readonly<Record<string, OptionValues>>;
+  /** Whether the clients stop at a time chosen to suit the default `duration`. If so, seeds never choose a longer duration. */
+  readonly isTimed?: boolean;
+  /**
+   * Names an option whose `values` prevent later writes from erasing the evidence of earlier ones. Seeds choose one of these
+   * values unless the scenario sets this option, `keys` or `duration`.
+   */
+  readonly preserving?: { readonly option: string; readonly values: readonly string[] };
+  /** Options with which a history of thousands of operations is still quick to check. Such runs use those that the scenario leaves open. */
+  readonly inBulk?: Readonly<Record<string, number>>;
+  /** Defines extra scenario keys for a workload whose operations are described in the scenario. Experimental. */
+  readonly notation?: WorkloadNotation;
+  /**
+   * Returns how a client performs operations: a function for each name, or one for all of them. It is called whenever a client starts. If
+   * it returns a promise, the client performs nothing until that has resolved.
+   */
+  handlers(
+    context: HandlerContext<NoInfer<Client>, NoInfer<Table>>,
+  ): Handlers<NoInfer<Name>> | Promise<Handlers<NoInfer<Name>>>;
+  /** Returns what `generate` and `readBack` need to know about a client, such as its accounts. Reading it must have no effect. */
+  view?(context: HandlerContext<NoInfer<Client>, NoInfer<Table>>): View;
+  /** Chooses the operations of one client, usually in an endless loop. It is called whenever a client starts, unless the scenario has a script. */
+  generate(ask: Ask<NoInfer<Name>>, context: GeneratorContext<NoInfer<Table>, NoInfer<View>>): Promise<void>;
+  /**
+   * Issues the final reads, which show whether the system has kept what it acknowledged. It is called on one client after the recovery
+   * phase, and again if servers are then restarted or cut off. The handlers that it uses must call `operate` before they await anything.
+   */
+  readBack?(
+    reads: FinalReads<NoInfer<Name>>,
+    context: ReaderContext<NoInfer<Table>, NoInfer<View>>,
+  ): Promise<unknown>;
+}
+
+/**
+ * Defines a {@link Workload}, and infers the types of its client, options and operations. `options` may be left out.
+ *
+ * @example
+ * import { clientKind, defineWorkload } from 'skerry';
+ *
+ * export const tickets = defineWorkload({
+ *   name: 'tickets',
+ *   about: 'Clients draw numbered tickets.',
+ *   needs: clientKind<{ draw(): Promise<number> }>('tickets'),
+ *   operations: ['generate'],
+ *   model: 'unique-ids',
+ *   checks: ['unique-ids', 'progress'],
+ *   handlers: ({ client, operate }) => ({
+ *     generate: (command) => operate(command, async () => ({ value: await client.draw() })),
+ *   }),
+ *   async generate(ask, { think }) {
+ *     for (;;) {
+ *       await think();
+ *       await ask({ f: 'generate' });
+ *     }
+ *   },
+ * });
+ */
+export const defineWorkload = <
+  Client,
+  const Table extends OptionTable = Record<never, never>,
+  Name extends string = string,
+  View = undefined,
+>(
+  definition: WorkloadDefinition<Client, Table, Name, View>,
+): Workload<Client, Table, Name, View> => ({ options: {} as Table, ...definition });
+
+/**
+ * Performs an operation, and resolves when it has ended: with its reply if it has succeeded, and with `undefined` otherwise. Only what
+ * goes through `operate` enters the history, and only what goes through `gate` can be interrupted by a script.
+ */
+export type Perform = (command: Invocation, gate?: Gate) => Promise<Reply | undefined>;
+
+/** The values of the options in a table, which may be unknown. */
+type Options<Table extends OptionTable> = string extends keyof Table ? OptionValues : OptionsOf<Table>;
+
+type Handlers<Name extends string> = Readonly<Record<Name, Perform>> | Perform;
+
+/** What the handlers of one client work with. */
+export interface HandlerContext<Client = unknown, Table extends OptionTable = OptionTable> extends Session {
+  /** The client library, which is connected to the servers. */
+  readonly client: Client;
+  /** The machine of the client. */
+  readonly host: Host<never>;
+  readonly options: Options<Table>;
+  readonly keys: readonly string[];
+  readonly run: WorkloadContext;
+}
+
+/**
+ * Has the client perform an operation, and resolves as its handler does. The command must be JSON, so that a file can hold it.
+ *
+ * The operations between two calls of `think` form a group, such as an acquire and its release. Shrinking removes a group as a whole. It
+ * may also cut off the end of one, as a crash of the client would, unless the failure is a lack of progress. Pass `isOptional` for an
+ * operation that makes sense without the others and that they do not need, so that shrinking can remove it by itself.
+ */
+export type Ask<Name extends string = string> = (
+  command: Command<Name>,
+  options?: { readonly isOptional?: boolean },
+) => Promise<Reply | undefined>;
+
+/** What both `generate` and `readBack` work with. */
+export interface ReaderContext<Table extends OptionTable = OptionTable, View = unknown> {
+  /** What the workload's `view` has returned for this client. */
+  readonly view: View;
+  readonly options: Options<Table>;
+  /** As many names as `workload.keys` says. */
+  readonly keys: readonly string[];
+  /** Returns a positive integer that is unique within the run, for use as a value to write. In the final reads, it is above a million. */
+  fresh(): number;
+  /** Waits for this many milliseconds by the client's clock. */
+  sleep(ms: number): Promise<void>;
+  /** Returns the milliseconds since the run started. It does not reset when a client restarts. */
+  elapsedMs(): number;
+}
+
+/** What `generate` works with. */
+export interface GeneratorContext<Table extends OptionTable = OptionTable, View = unknown>
+  extends ReaderContext<Table, View> {
+  /** The name of the client, such as `c1`. */
+  readonly id: HostId;
+  readonly servers: readonly HostId[];
+  readonly random: Random;
+  /** Waits for a random time, so that all clients together keep the rate of the scenario. The next operation begins a new group. */
+  think(): Promise<void>;
+  /** Returns one of `keys`. */
+  anyKey(): string;
+  /** Draws a name with a probability proportional to its weight, or the last one if all weights are 0. */
+  choose<Name extends string>(weights: Readonly<Record<Name, number>>): Name;
+  /** Whether the faults are over. */
+  isRecovering(): boolean;
+  /** Calls `create` once per run, and shares the result between the generators of all clients that pass the same function. */
+  shared<T>(create: () => T): T;
+}
+
+/** The first argument of `readBack`. Operations performed through it become part of the history. */
+export interface FinalReads<Name extends string = string> {
+  /** The operations of all clients before the final reads. */
+  readonly history: History;
+  /** Retries an operation until it succeeds. The run ends if no operation succeeds for five seconds. */
+  ask(command: Command<Name>): Promise<Reply>;
+  /** Performs an operation once. Resolves with the reply if the outcome is `ok`, and with `undefined` otherwise. */
+  attempt(command: Command<Name>): Promise<Reply | undefined>;
+}
+
+/** The keys that a workload adds to the section `workload`, besides its options. Their values are `WorkloadSpec.settings`. */
+interface WorkloadNotation {
+  readonly keys: z.ZodRawShape;
+  /**
+   * The mistakes that the schemas of the keys cannot find.
+   * @param roles the names of the system's roles
+   */
+  check(spec: WorkloadSpec, roles: readonly string[], machines?: Machines): Issue[];
+  /** The workload that a valid section describes. */
+  configure(spec: WorkloadSpec): ConfiguredWorkload;
+}
+
+/** A workload as one scenario uses it. */
+export interface ConfiguredWorkload<Client = unknown> extends Workload<Client> {
+  /** The operations that must succeed in some run of a sweep, even if no client gets as far as trying them. */
+  readonly requiredOperations?: readonly string[];
+  /** Whether a sweep must show that written data is read back, for a workload that has no model to check this. */
+  readonly mustReadBack?: boolean;
+  /** Whether its operations may use up their data, and so need not succeed again after the faults. */
+  readonly mayRunDry?: boolean;
+  /** Prepares a client. It is called for one client at a time, and no fault begins until all are done. */
+  setUp?(context: WorkloadContext<Client>, host: Host<never>): Promise<SetUpFailure | undefined>;
+  /** Renews what may have expired while the set-up has waited. It is called for each client once all are prepared, if there was a wait. */
+  catchUp?(
+    context: WorkloadContext<Client>,
+    host: Host<never>,
+    waitedMs: number,
+  ): Promise<SetUpFailure | undefined>;
+  /** Looks for mistakes in the scenario that only the system's answers show. It is called once before a sweep, on the first client. */
+  tryOut?(context: WorkloadContext<Client>, host: Host<never>): Promise<SetUpFailure | undefined>;
+  /** What the clients cannot tell yet. */
+  doubtOf?(context: WorkloadContext<Client>): Doubt;
+}
+
+/** Whether the rejections that clients have met are the fault of the system. They are not if a login has merely expired. */
+export interface Doubt {
+  /** Why that is unknown. Absent if nothing is in doubt. */
+  readonly reason?: string;
+  /** What the clients have found out, if the system is to blame. */
+  readonly finding?: string;
+  /** The clients need the run to go on until this time to find out, in virtual microseconds. */
+  readonly untilUs: number;
+}
+
+/** Why a workload cannot begin: a mistake at this path in the scenario. */
+export interface SetUpFailure {
+  readonly path: Path;
+  readonly message: string;
+  readonly hint?: string;
+  /** The address at which no program listens. */
+  readonly unreached?: string;
+}
+
+/** The run to which the clients of a workload belong. Its options and its pace may change when the faults are over. */
+export interface WorkloadContext<Client = unknown> {
+  readonly servers: readonly HostId[];
+  /** The number of clients. */
+  readonly clients: number;
+  /** The mean time between one client's operations, in microseconds. */
+  readonly thinkUs: number;
+  readonly keys: readonly string[];
+  /**
+   * Calls `create` once per run, and shares the result between the handlers of all clients that pass the same function. Available only
+   * in simulations.
+   */
+  shared?<T>(create: () => T): T;
+  /** Reports that a client has got a lock which is valid for this long, so that faults can outlast it. Available only in simulations. */
+  noteLease?(host: Host<never>, ms: number): void;
+  /** Reports that the system makes the set-up wait for this long. The run becomes longer by as much. Available only in simulations. */
+  noteSetUpWait?(ms: number): void;
+
+  /** Whether the faults are over. Available only in simulations. */
+  readonly isRecovering?: boolean;
+  /** Whether a fault has changed a clock. Available only in simulations. */
+  readonly hadWrongClock?: boolean;
+  /** Whether the servers are a cluster, which may have a leader. Available only in simulations. */
+  readonly isCluster?: boolean;
+  /** Where clients note the locks that they hold. Available only to the workload `mutex`. */
+  readonly locks?: LockLog | undefined;
+  /** Whether a check that the scenario has from the start needs facts of this kind. Available only in simulations. */
+  isNeeded?(kind: FactKind): boolean;
+
+  /** The options of the workload. */
+  readonly options: OptionValues;
+  /** Creates a client of the kind that the workload needs. */
+  connect(host: Host<never>): Client;
+  /** Starts a client session, whose operations are recorded in the history. */
+  session(host: Host<never>): Session;
+  /** Returns the milliseconds since the run started. Unlike `host.clock.elapsed()`, it does not reset when a client restarts. */
+  elapsedMs(): number;
+}

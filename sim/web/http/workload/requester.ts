@@ -1,0 +1,30 @@
+/** How the generator of the workload `http` has requests sent. */
+import type { Command } from '../../../engine/scenario/catalogue/session.ts';
+import type { Ask } from '../../../engine/scenario/catalogue/workload.ts';
+import type { RequestTemplate } from '../requests/plan.ts';
+import type { Bindings, Sent } from './memory.ts';
+import type { User } from './user.ts';
+import type { Chooser } from './variables.ts';
+
+/** What a generator may know of its client. It sends nothing itself. */
+export type UserView = Pick<
+  User,
+  'plan' | 'memory' | 'variables' | 'references' | 'nextLabel' | 'commandFor' | 'isCluster'
+> & {
+  readonly host: Pick<User['host'], 'id'>;
+  readonly logins?: Pick<NonNullable<User['logins']>, 'isDue' | 'trust'>;
+};
+
+/** Resolves with what has become of the request, or with undefined if something that it needs was not captured. */
+type Requester = (request: RequestTemplate, given: Bindings, command: Command) => Promise<Sent | undefined>;
+
+/** A service must cope with any request at any time, so shrinking may remove each one by itself. */
+export const requesterOf =
+  (user: UserView, ask: Ask, chooser: Chooser): Requester =>
+  async (request, given, wanted) => {
+    const label = user.nextLabel;
+    const command = user.commandFor(request, given, wanted, chooser);
+    if (command === undefined) return undefined;
+    await ask(command, { isOptional: true });
+    return user.memory.notes.get(label)?.result;
+  };
