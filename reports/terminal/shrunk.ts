@@ -6,6 +6,7 @@ import { indented, type Style } from '../style.ts';
 import { exclusionTexts } from '../words/assumptions.ts';
 import { relianceTexts } from '../words/facts.ts';
 import { faultName } from '../words/faults.ts';
+import { shrinkingCaveats } from '../words/plans.ts';
 
 /** `shrunk: 9 faults → 1, 150 operations → 3, 5 servers → 3`. */
 export const shrunkLine = (shrunk: Shrunk): string => `  shrunk: ${sizes(shrunk)}`;
@@ -40,12 +41,13 @@ const change = (before: number, after: number, noun: string): string | undefined
 /** More faults than this are only counted. */
 const namedMax = 6;
 
-/** Which faults a shrunk failure needs, how to rule them out, and whether it relies on reported facts. */
+/** Which faults a shrunk failure needs, how to rule them out, whether it relies on reported facts, and what shrinking has left out. */
 export const neededFaultLines = (finding: Finding, style: Style): string[] => [
   ...(finding.shrunk === undefined ? [] : necessityLines(finding.shrunk, style)),
   ...[...exclusionTexts(finding), ...relianceTexts(finding)].map((text) =>
     indented(text, style, style.palette.faint),
   ),
+  ...shrinkingCaveats(finding.shrunk ?? {}).map((text) => indented(text, style, style.palette.doubt)),
 ];
 
 /** For each remaining fault, whether the failure needs it: `without the pause of c2 at 5.1 s, the check passes`. */

@@ -7,6 +7,7 @@ import { printableLines } from '../printable.ts';
 import type { ReportedFinding } from '../result.ts';
 import { plainStyle } from '../style.ts';
 import { exclusionTexts } from '../words/assumptions.ts';
+import { shrinkingCaveats } from '../words/plans.ts';
 import { reasonText, undeliveredText } from '../words/reasons.ts';
 import { unsupportedText } from '../words/unsupported.ts';
 import { counterexampleLines, settingLines, violationText } from './counterexample.ts';
@@ -56,7 +57,7 @@ export function testFailureText(failure: TestFailure): string {
     if (!isStated) lines.push(...new Set(violations.map((violation) => `  ${violationText(violation)}`)));
     lines.push(...settingLines(finding, plainStyle));
     lines.push(...counterexampleLines(finding, violations[0], plainStyle));
-    lines.push(...exclusionTexts(finding).map((text) => `  ${text}`));
+    lines.push(...[...exclusionTexts(finding), ...shrinkingCaveats(shrunk ?? {})].map((text) => `  ${text}`));
     if (shrunk !== undefined && isSmaller(shrunk)) lines.push(shrunkLine(shrunk));
     lines.push(...reasons.map((reason) => `  ${reasonText(reason)}`), ...unhealthyLines(outcome, plainStyle));
     if (verdict === 'inconclusive')

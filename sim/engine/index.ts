@@ -15,6 +15,7 @@ export { Choices } from './kernel/choices.ts';
 export type { RunReason } from './run/judging/reason.ts';
 export type { Probe } from './run/observing/probe.ts';
 export * from './run/outcome.ts';
+export type { PlanDifference } from './run/plan.ts';
 export * from './scenario/catalogue/catalogue.ts';
 export * from './scenario/catalogue/content.ts';
 export type { FactReader } from './scenario/catalogue/facts.ts';
@@ -32,12 +33,9 @@ export { type SeedRequest, seedsBetween } from './search/seeds.ts';
 export type { ShrinkBudget } from './search/shrink/budget.ts';
 export type { Decision, PacketDecision } from './search/shrink/decisions.ts';
 export type { NeededSetting } from './search/shrink/needed-settings.ts';
-export {
-  type ShrinkProgress,
-  type Shrunk,
-  shrink,
-  type Trial,
-} from './search/shrink/shrink.ts';
+export { shrink } from './search/shrink/shrink.ts';
+export type { ShrinkProgress, Trial } from './search/shrink/shrinker.ts';
+export type { Shrunk } from './search/shrink/shrunk.ts';
 export { type RunOptions, type RunSettings, simulate } from './search/simulate.ts';
 export { alternativesOf, faultFreeSeed } from './search/strategies/fault-free.ts';
 export { judgeSweep } from './search/sweep.ts';

@@ -4,10 +4,9 @@ import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { shrink, simulate, type Trial } from '../../sim/engine/index.ts';
 import { shortForm, systemName } from '../../sim/engine/scenario/machines/spec.ts';
-import { toScript } from '../../sim/engine/search/shrink/script.ts';
 import { makePump } from '../../sim/sandbox/guards/pump.ts';
 import type { Loaded } from '../../sim/sweep/load/load.ts';
-import { loadedNamed, outcomeOf, shortened } from '../determinism/runs.ts';
+import { loadedNamed } from '../determinism/runs.ts';
 import { failingRun } from './pins.ts';
 import { isLong, knownBad } from './zoo.ts';
 
@@ -46,6 +45,7 @@ async function shrunkFailure(loaded: Loaded) {
     nowMs: () => 0,
     budget: { events },
   });
+  expect([shrunk!.planDifference, shrunk!.errors]).toEqual([undefined, undefined]);
   const verdictWith = async (protocol: string) =>
     (await trial({ ...shrunk!.scenario, machines: shortForm(protocol) }, shrunk!.seed, 'lean')).verdict;
   return verdictWith;
@@ -59,12 +59,4 @@ test.each(isLong ? knownBad.map(({ name }) => name) : ofEachFamily)('%s', async 
     'failed',
     'passed',
   ]);
-});
-
-test('the script of a workload with two connections is the same run', async () => {
-  const loaded = await loadedNamed('events/members');
-  const scenario = shortened(loaded.scenario);
-  const run = await outcomeOf(scenario, '1', { record: 'full' });
-  const again = await outcomeOf(toScript(scenario, run, true), '1', { record: 'full' });
-  expect(again.record!.history.slice(0, 100)).toEqual(run.record!.history.slice(0, 100));
 });

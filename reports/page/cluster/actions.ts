@@ -77,10 +77,7 @@ export function branched(actions: readonly TimedAction[], nowUs: number, action:
   return [...actions.filter(({ atUs }) => atUs <= nowUs), { ...action, atUs: Math.floor(nowUs) + 1 }];
 }
 
-/**
- * @param scenario its faults have fixed times
- * @throws Error there is a request, but the clients follow no script
- */
+/** @param scenario a plan, whose faults and operations have fixed times */
 export function withActions(scenario: Scenario, actions: readonly TimedAction[]): Scenario {
   // Labels keep the random choices of a fault the same when its place changes.
   let faults = scenario.faults.map((line, index): TimedFault => ({ label: `fault ${index + 1}`, ...line }));
@@ -88,7 +85,7 @@ export function withActions(scenario: Scenario, actions: readonly TimedAction[])
   for (const [index, action] of actions.entries()) {
     switch (action.type) {
       case 'request':
-        script = withRequest(script, action);
+        script = withRequest(script ?? [], action);
         break;
       case 'skip':
         faults = faults.filter(({ label }) => label !== action.label);
@@ -107,14 +104,7 @@ export function withActions(scenario: Scenario, actions: readonly TimedAction[])
   return { ...scenario, faults, workload: { ...scenario.workload, ...(script && { script }) } };
 }
 
-function withRequest(
-  script: readonly ScriptedOperation[] | undefined,
-  action: TimedAction & { type: 'request' },
-) {
-  if (script === undefined)
-    throw new Error(
-      'your request cannot be added, because no script repeats this run. Undo the request, or give the scenario a workload.script',
-    );
+function withRequest(script: readonly ScriptedOperation[], action: TimedAction & { type: 'request' }) {
   const { type: _, ...operation } = action;
   // A client works through its operations in the order of the script.
   const next = script.findIndex(({ client, atUs }) => client === action.client && atUs > action.atUs);

@@ -89,7 +89,8 @@ function suggestionFor(
   f: string,
   { playback: { run } }: ClusterScene,
 ): { key: string | undefined; value: string | undefined } {
-  const known = [...run.history, ...(run.scenario.workload.script ?? [])];
+  // A script comes first, because the history may record an operation in another form than the one in which it was asked for.
+  const known = [...(run.scenario.workload.script ?? []), ...run.history];
   const example = known.find((operation) => operation.f === f);
   const key =
     example === undefined

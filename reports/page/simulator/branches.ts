@@ -1,12 +1,13 @@
 /** Runs a scenario together with what was done by hand. */
 import { buildFinding } from '../../../sim/engine/explain/finding.ts';
 import type { Outcome } from '../../../sim/engine/run/outcome.ts';
+import { firstDifference, planOf } from '../../../sim/engine/run/plan.ts';
 import type { Catalogue } from '../../../sim/engine/scenario/catalogue/catalogue.ts';
 import { formatScenario } from '../../../sim/engine/scenario/notation/write.ts';
 import { nothingRequired } from '../../../sim/engine/scenario/regression.ts';
 import type { Scenario } from '../../../sim/engine/scenario/scenario.ts';
-import { toScript } from '../../../sim/engine/search/shrink/script.ts';
 import { jsonFinding } from '../../formats/json.ts';
+import { planDifferenceTexts } from '../../words/plans.ts';
 import { withActions } from '../cluster/actions.ts';
 import type { PageRun, SimulationRequest } from '../data.ts';
 
@@ -17,7 +18,7 @@ export class PlaygroundBranches {
   readonly #catalogue: Catalogue;
   readonly #simulate: Simulate;
   /** By scenario and seed. */
-  readonly #scripts = new Map<string, Scenario>();
+  readonly #plans = new Map<string, Scenario>();
 
   constructor(catalogue: Catalogue, simulate: Simulate) {
     this.#catalogue = catalogue;
@@ -26,7 +27,7 @@ export class PlaygroundBranches {
 
   /** The run, with the text of a scenario file that repeats it. */
   async run({ name, scenario: given, seed, actions }: SimulationRequest): Promise<PageRun> {
-    const changed = actions.length === 0 ? given : withActions(await this.#script(given, seed), actions);
+    const changed = actions.length === 0 ? given : withActions(await this.#plan(given, seed), actions);
     // Someone who breaks a cluster by hand may well want to show that nothing succeeds.
     const atLeast = actions.length === 0 ? given.atLeast : nothingRequired;
     const scenario: Scenario = { ...changed, atLeast, seeds: [seed], expect: { verdict: 'passed' } };
@@ -44,38 +45,22 @@ export class PlaygroundBranches {
   }
 
   /**
-   * The same run with all faults and operations at fixed times, so that faults can be ended and operations added. If a script
-   * would be another run, as little as possible is left to chance.
+   * The plan of a run, in which faults can be ended and operations added.
+   * @throws Error if it is another run, so that the past would change with the first action
    */
-  async #script(scenario: Scenario, seed: string): Promise<Scenario> {
+  async #plan(scenario: Scenario, seed: string): Promise<Scenario> {
     const { faults, nemesis, workload } = scenario;
-    const canScript = this.#catalogue.workloads.get(workload.type)?.operations?.length !== 0;
     const isFixed = nemesis === undefined && faults.every(({ when, every }) => !when && !every);
-    if (isFixed && (workload.script !== undefined || !canScript)) return scenario;
+    if (isFixed && workload.script !== undefined) return scenario;
     const key = JSON.stringify([scenario, seed]);
-    if (!this.#scripts.has(key)) this.#scripts.set(key, await this.#sameAsScript(scenario, seed, canScript));
-    return this.#scripts.get(key)!;
-  }
-
-  async #sameAsScript(scenario: Scenario, seed: string, canScript: boolean): Promise<Scenario> {
+    if (this.#plans.has(key)) return this.#plans.get(key)!;
     const original = await this.#simulate(scenario, seed);
-    const { durationUs, recoveryUs } = original.record!.phases;
-    const story = (outcome: Outcome) => storyOf(outcome, durationUs + recoveryUs);
-    for (const includesOperations of new Set([canScript, false])) {
-      const script = toScript(scenario, original, includesOperations);
-      // The run may have ended as soon as it had recovered. After other faults, that may take longer.
-      if (story(await this.#simulate(script, seed)) === story(original))
-        return { ...script, recoveryUs: Math.max(recoveryUs, scenario.recoveryUs) };
-    }
-    return scenario;
+    const plan = planOf(scenario, original);
+    const difference = firstDifference(original, await this.#simulate(plan, seed));
+    if (difference !== undefined) throw new Error(planDifferenceTexts(difference).join(' '));
+    // The run may have ended as soon as it had recovered. After other faults, that may take longer.
+    const patient = { ...plan, recoveryUs: Math.max(plan.recoveryUs, scenario.recoveryUs) };
+    this.#plans.set(key, patient);
+    return patient;
   }
 }
-
-/** What a viewer can tell of a run before this time. */
-const storyOf = ({ record }: Outcome, untilUs: number): string =>
-  record!.trace
-    .filter(
-      ({ type, atUs }) => atUs < untilUs && ['deliver', 'log', 'operation', 'kill', 'boot'].includes(type),
-    )
-    .map(({ atUs, type, host }) => `${atUs} ${type} ${host}`)
-    .join();

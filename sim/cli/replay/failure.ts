@@ -112,7 +112,9 @@ export async function warnOfChanges(
     warn(`the failure was recorded on Node ${failure.node}, and this is Node ${node}, so the run may differ`);
   }
   if (failure.version !== version()) {
-    warn(`the failure was recorded by skerry ${failure.version}, and this is ${version()}`);
+    warn(
+      `the failure was recorded by skerry ${failure.version}, and this is ${version()}, so the run may differ`,
+    );
   } else if (failure.program.hash !== loaded.programHash) {
     warn('the program has changed since the failure was recorded, so the run may differ');
   }

@@ -11,7 +11,7 @@ import { isClusterOfPrograms } from '../scenario/cluster.ts';
 import type { Scenario } from '../scenario/index.ts';
 import { entriesOf } from '../scenario/machines/spec.ts';
 import { type Decision, decisionsOf } from '../search/shrink/decisions.ts';
-import type { Shrunk } from '../search/shrink/shrink.ts';
+import type { Shrunk } from '../search/shrink/shrunk.ts';
 import type { TraceEvent } from '../world/events.ts';
 import { buildCounterexample, type Counterexample } from './counterexample.ts';
 import { exclusionsFor } from './exclusions.ts';

@@ -2,7 +2,7 @@
 import type { Operation, Subject, Violation } from '../../check/index.ts';
 import type { Tape } from '../kernel/choices.ts';
 import type { RunRecord } from '../run/outcome.ts';
-import type { Necessity } from '../search/shrink/shrink.ts';
+import type { Necessity } from '../search/shrink/shrunk.ts';
 import type { TraceEvent } from '../world/events.ts';
 import type { MessageReader } from '../world/sockets/bytes.ts';
 import { causalPast } from './causes.ts';

@@ -11,7 +11,7 @@ import { causeOf } from '../../engine/run/judging/causes.ts';
 import type { Outcome } from '../../engine/run/outcome.ts';
 import { runsProcesses } from '../../engine/scenario/machines/spec.ts';
 import type { Scenario } from '../../engine/scenario/scenario.ts';
-import type { Shrunk } from '../../engine/search/shrink/shrink.ts';
+import type { Shrunk } from '../../engine/search/shrink/shrunk.ts';
 import { version } from '../../platform/installation.ts';
 import { joinPath } from '../../platform/paths.ts';
 import { sha256 } from '../../platform/program-hash.ts';
@@ -101,7 +101,9 @@ export class FailureFileError extends Error {
   }
 }
 
-const schemaNumber = 4;
+const schemaNumber = 5;
+/** These files can still be read, but some workloads have changed since, so their runs may differ. */
+const schemaBeforePlans = 4;
 const word = z.string();
 const count = z.number().int().nonnegative();
 
@@ -134,6 +136,10 @@ const StoredSmallest = z.object({
   after: StoredSize,
   runs: count,
   wallMs: z.number(),
+  passes: z.array(z.object({ name: word, runs: count, gains: count })).default([]),
+  planDifference: z.looseObject({ type: word }).optional(),
+  keptOperations: z.enum(['needs-load', 'plan-differs']).optional(),
+  errors: z.object({ count, pass: word, first: word }).optional(),
   isCutShort: z.boolean(),
   ranOutOfTime: z.boolean().default(false),
   /** `fault` is a line of the scenario's script, from 1. */
@@ -144,7 +150,7 @@ const StoredSmallest = z.object({
 });
 
 const Stored = z.object({
-  schema: z.literal(schemaNumber),
+  schema: z.literal([schemaBeforePlans, schemaNumber]),
   tool: z.literal('skerry'),
   version: word,
   node: word.optional(),
@@ -327,7 +333,7 @@ function parseFailure(text: string, file: string): Failure {
     const reason = `it was written by skerry ${writer}, which is newer than this one (${version()})`;
     throw new FailureFileError(file, 'newer-version', `${reason}; update skerry to replay it`);
   }
-  if (typeof schema === 'number' && schema < schemaNumber) {
+  if (typeof schema === 'number' && schema < schemaBeforePlans) {
     const reason =
       'it has a format that this version of skerry no longer reads; run its scenario again to get a new one';
     throw new FailureFileError(file, 'older-version', reason);
@@ -362,6 +368,7 @@ function parseFailure(text: string, file: string): Failure {
   const value = scenario.value as unknown as Scenario;
   return {
     ...rest,
+    ...(schema === schemaBeforePlans && { version: `${rest.version} (before its workloads were rewritten)` }),
     scenario: { ...scenario, value },
     ...(services && { services: withReplies(services, (text) => unmasked(text, folder)) }),
     ...(shrunk !== undefined && { shrunk: unpackShrunk(shrunk, file) }),

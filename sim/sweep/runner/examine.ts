@@ -5,7 +5,7 @@ import type { Finding, NotShrunkReason, Outcome, ShrinkBudget, ShrinkProgress } 
 import { buildFinding, withoutRecord } from '../../engine/index.ts';
 import { focusedOn } from '../../engine/run/judging/causes.ts';
 import { methodOf } from '../../engine/search/method.ts';
-import { asShrunk } from '../../engine/search/shrink/shrink.ts';
+import { asShrunk } from '../../engine/search/shrink/shrunk.ts';
 import { isWarning } from '../../engine/search/sweep.ts';
 import { shellArguments, shellWord } from '../../platform/shell.ts';
 import { writeWithFolder } from '../../sandbox/modules/whole-file.ts';

@@ -3,7 +3,8 @@
 import type { Difference, Outcome, RunSettings, Scenario, Violation } from '../../engine/index.ts';
 import type { Coverage } from '../../engine/search/coverage.ts';
 import type { ShrinkBudget } from '../../engine/search/shrink/budget.ts';
-import type { ShrinkProgress, Shrunk } from '../../engine/search/shrink/shrink.ts';
+import type { ShrinkProgress } from '../../engine/search/shrink/shrinker.ts';
+import type { Shrunk } from '../../engine/search/shrink/shrunk.ts';
 import type { Transcripts } from '../../programs/databases/replies.ts';
 import type { Servers } from '../../programs/databases/server-facts.ts';
 import type { CodeTrace } from '../../web/routes/changes/tracer.ts';

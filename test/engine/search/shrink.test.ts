@@ -19,9 +19,8 @@ import {
 import { systemName } from '../../../sim/engine/scenario/machines/spec.ts';
 import { decisionsOf } from '../../../sim/engine/search/shrink/decisions.ts';
 import { minimal } from '../../../sim/engine/search/shrink/minimal.ts';
-import { nodes } from '../../../sim/engine/search/shrink/reductions.ts';
-import { toScript } from '../../../sim/engine/search/shrink/script.ts';
-import type { ShrinkOptions } from '../../../sim/engine/search/shrink/shrink.ts';
+import { fewerServers } from '../../../sim/engine/search/shrink/reductions.ts';
+import type { ShrinkOptions } from '../../../sim/engine/search/shrink/shrinker.ts';
 import { makePump } from '../../../sim/sandbox/guards/pump.ts';
 import { loadedNamed, outcomeOf } from '../../determinism/runs.ts';
 import { failingRun } from '../../zoo/pins.ts';
@@ -62,26 +61,6 @@ describe('delta debugging', () => {
     expect(Math.max(...sizes)).toBeLessThan(40);
   });
 });
-
-/** The history without the numbers of events, which differ in a script. */
-const operationsIn = ({ record }: Outcome) =>
-  record!.history.map(({ call: _, return: __, ...operation }) => operation);
-
-test.each(['raft/overthrow', 'raft/chaos', 'locks/paused-holders'])(
-  'clients observe the same in a run of %s and in its script',
-  async (name) => {
-    const { scenario } = await loadedNamed(name);
-    const short = { ...scenario, durationUs: 5_000_000, recoveryUs: 1_000_000 };
-    let faults = 0;
-    for (const seed of ['1', '2', '3']) {
-      const drawn = await outcomeOf(short, seed, { record: 'full' });
-      faults += drawn.record!.faults.length;
-      const scripted = await outcomeOf(toScript(short, drawn, true), seed, { record: 'full' });
-      expect(operationsIn(scripted)).toEqual(operationsIn(drawn));
-    }
-    expect(faults).toBeGreaterThan(9);
-  },
-);
 
 test.each<[string, number, number, Partial<Decision>]>([
   [
@@ -279,9 +258,11 @@ faults:
   const parsed = parseScenario(text, { file: 'x.yaml', catalogue });
   if (!parsed.ok) throw new Error(JSON.stringify(parsed.problems));
   const protocol = catalogue.protocols.get('locks/redlock')!;
-  const smaller = [...nodes(parsed.scenario, { violatedUs: 0, system: protocol })];
+  const smaller = [...fewerServers(parsed.scenario, { violatedUs: 0, system: protocol })];
   expect(smaller.map((candidate) => candidate.nodes.node)).toEqual([3, 4]);
-  const kept = [...nodes({ ...parsed.scenario, core: ['n4', 'r1'] }, { violatedUs: 0, system: protocol })];
+  const kept = [
+    ...fewerServers({ ...parsed.scenario, core: ['n4', 'r1'] }, { violatedUs: 0, system: protocol }),
+  ];
   expect(kept.map((candidate) => candidate.nodes.node)).toEqual([4]);
   const written = formatScenario(smaller[0]!, catalogue);
   expect(written).not.toMatch(/n4|n5/);

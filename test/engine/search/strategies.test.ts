@@ -1,7 +1,7 @@
 /** The faults that strategies add to those of the nemesis. */
 import { describe, expect, test } from 'vitest';
 import type { Outcome } from '../../../sim/engine/index.ts';
-import { toScript } from '../../../sim/engine/search/shrink/script.ts';
+import { planOf } from '../../../sim/engine/run/plan.ts';
 import { runOf, type Setup, scenarioOf } from '../run/fixture.ts';
 
 /** @param nemesis its fields */
@@ -160,7 +160,7 @@ test('a script lets a machine do what it did before a crash at the first effect 
     true,
   );
   for (const outcome of outcomes) {
-    const change = () => toScript(scenarioOf(setup), outcome, false);
+    const change = () => planOf(scenarioOf(setup), outcome);
     const scripted = await runOf({ ...setup, change, seed: outcome.seed, options: { record: 'full' } });
     expect(logsOf(scripted)).toEqual(logsOf(outcome));
   }
@@ -177,7 +177,7 @@ test.each(['+priorities', '+events', '+majorities'])(
       3,
     );
     for (const outcome of outcomes) {
-      const change = () => toScript(scenarioOf(setup), outcome, false);
+      const change = () => planOf(scenarioOf(setup), outcome);
       const { record, damage } = await runOf({
         ...setup,
         change,

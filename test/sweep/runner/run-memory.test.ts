@@ -2,7 +2,7 @@
 
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { asShrunk } from '../../../sim/engine/search/shrink/shrink.ts';
+import { asShrunk } from '../../../sim/engine/search/shrink/shrunk.ts';
 import type { ScenarioValue } from '../../../sim/main.ts';
 import { runGuarded } from '../../../sim/sandbox/harness/guarded.ts';
 import { loadCatalogue } from '../../../sim/sweep/load/catalogue.ts';

@@ -1,5 +1,6 @@
 /** Ways to make a scenario smaller or simpler. Each yields candidates, the most effective first. */
 import type { HostId } from '../../../../protocols/host.ts';
+import { withScript } from '../../run/plan.ts';
 import { isCluster, isClusterOfPrograms } from '../../scenario/cluster.ts';
 import { conditions } from '../../scenario/conditions.ts';
 import { clientIds, isClient } from '../../scenario/hosts.ts';
@@ -9,6 +10,7 @@ import type { System } from '../../scenario/machines/system.ts';
 import { rounded } from '../../scenario/notation/units.ts';
 import { readBackKinds } from '../../scenario/scenario.ts';
 import type { Distribution, Fault, TimedFault } from '../../world/spec.ts';
+import { groupsOf, only } from './groups.ts';
 
 export interface ReductionContext {
   /** When the violation was found. */
@@ -69,7 +71,7 @@ const within = (scenario: Scenario, durationUs: number): Scenario => ({
 });
 
 /** Fewer servers, but enough for the protocol, and all that the core and the operations name. */
-export const nodes: Reduction = function* (scenario, { system }) {
+export const fewerServers: Reduction = function* (scenario, { system }) {
   // The others would go on looking for a replica that is missing.
   if (isClusterOfPrograms(scenario)) return;
   for (const [role, count] of Object.entries(scenario.nodes)) {
@@ -95,15 +97,16 @@ function isNeeded({ core, workload: { script = [] } }: Scenario, id: HostId): bo
 }
 
 /** Only as many clients as the script needs. Their numbers stay the same. */
-const clients: Reduction = function* (scenario) {
+export const fewerClients: Reduction = function* (scenario, { system }) {
   const { workload } = scenario;
   const used = new Set((workload.script ?? []).map(({ client }) => client));
   const needed = Math.max(1, clientIds(workload.clients).findLastIndex((id) => used.has(id)) + 1);
-  if (needed < workload.clients) yield { ...scenario, workload: { ...workload, clients: needed } };
+  if (needed < workload.clients)
+    yield withExistingHosts({ ...scenario, workload: { ...workload, clients: needed } }, system);
 };
 
 /** Each client waits for its previous operation. */
-const sequential: Reduction = function* (scenario) {
+export const sequential: Reduction = function* (scenario) {
   const { workload } = scenario;
   if (!workload.script?.some(({ overlaps }) => overlaps) || !isCluster(scenario)) return;
   const script = workload.script.map(({ overlaps: _, ...operation }) => operation);
@@ -111,7 +114,7 @@ const sequential: Reduction = function* (scenario) {
 };
 
 /** Simpler network, disks and clocks around the faults. */
-const environment: Reduction = function* (scenario) {
+export const simplerEnvironment: Reduction = function* (scenario) {
   for (const { remove } of conditions) {
     const simpler = remove(scenario);
     if (simpler !== undefined) yield simpler;
@@ -144,7 +147,7 @@ function constantFor(distribution: Distribution): Distribution | undefined {
 }
 
 /** Faults that are shorter or affect fewer machines. */
-const faults: Reduction = function* (scenario) {
+export const milderFaults: Reduction = function* (scenario) {
   for (const [index, line] of scenario.faults.entries()) {
     for (const milder of milderThan(line))
       if ((milder.atUs ?? 0) < scenario.durationUs) yield replaced(scenario, index, milder);
@@ -192,7 +195,8 @@ function* withOneHostLess(fault: Fault): Iterable<Fault> {
   }
 }
 
-const times: Reduction = function* (scenario) {
+/** Faults and operations at round times. */
+export const rounderTimes: Reduction = function* (scenario) {
   for (const [index, line] of scenario.faults.entries()) {
     for (const unit of [second, second / 10, second / 100, second / 1000]) {
       const { atUs, forUs } = line;
@@ -233,24 +237,16 @@ export const beginsLater: Reduction = function* (scenario, { violatedUs }) {
         const atUs = (item.atUs ?? 0) - shiftUs;
         return atUs < 0 ? [] : [{ ...item, atUs }];
       });
-    const { workload } = scenario;
-    yield {
-      ...scenario,
-      durationUs: Math.max(second / 10, scenario.durationUs - shiftUs),
-      faults: sooner(scenario.faults),
-      workload: { ...workload, ...(workload.script && { script: sooner(workload.script) }) },
-    };
+    const { script } = scenario.workload;
+    const whole =
+      script &&
+      only(
+        script,
+        groupsOf(script)
+          .filter(([first]) => first!.atUs >= shiftUs)
+          .flat(),
+      );
+    const durationUs = Math.max(second / 10, scenario.durationUs - shiftUs);
+    yield withScript({ ...scenario, durationUs, faults: sooner(scenario.faults) }, whole && sooner(whole));
   }
 };
-
-/** The reductions that make the run much smaller. */
-export const large: readonly Reduction[] = [endsEarlier, beginsLater, nodes, environment];
-
-/** The reductions that leave the load and the capacity of the system as they are. */
-export const ofFaults: readonly Reduction[] = [faults];
-
-/** The reductions that are worth trying even if the failure is small from the start and each run is expensive. */
-export const cheap: readonly Reduction[] = [nodes, clients, faults];
-
-/** The reductions that make the run easier to understand. */
-export const small: readonly Reduction[] = [clients, sequential, environment, faults, times];

@@ -1,19 +1,20 @@
 /** Guesses which operations a violation needs, so that shrinking does not have to remove the others one by one. */
 import type { Violation } from '../../../check/index.ts';
+import { same } from '../../../check/plain.ts';
 import type { ScriptedOperation } from '../../scenario/index.ts';
 
 type Operations = readonly ScriptedOperation[];
 
 /** The subsets of the script to try, the smallest first. None is empty, and none is the whole script. */
-export function witnessScripts(script: Operations, violation: Violation | undefined): Operations[] {
-  const { operations = [], hosts = [], key, ids = [], sinceUs = [] } = violation?.about ?? {};
+export function witnessScripts(script: Operations, violation: Violation): Operations[] {
+  const { operations = [], hosts = [], key, ids = [], sinceUs = [] } = violation.about;
   const isInEvidence = (scripted: ScriptedOperation) =>
     operations.some(
-      ({ client, f, key, value }) =>
+      ({ client, f, key, value, callUs }) =>
         client === scripted.client &&
-        f === scripted.f &&
-        key === scripted.key &&
-        JSON.stringify(value) === JSON.stringify(scripted.value),
+        // A handler may record another operation than it was asked for, or record it later.
+        (callUs === scripted.atUs ||
+          (f === scripted.f && key === scripted.key && same(value, scripted.value))),
     );
   const isOfKey = (scripted: ScriptedOperation) =>
     scripted.key !== undefined && (scripted.key === key || ids.includes(scripted.key));

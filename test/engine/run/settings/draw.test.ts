@@ -11,9 +11,9 @@ import {
   simulate,
   writeScenario,
 } from '../../../../sim/engine/index.ts';
+import { planOf } from '../../../../sim/engine/run/plan.ts';
 import { withModule } from '../../../../sim/engine/scenario/catalogue/catalogue.ts';
 import { seedsBetween } from '../../../../sim/engine/search/seeds.ts';
-import { toScript } from '../../../../sim/engine/search/shrink/script.ts';
 import { makePump } from '../../../../sim/sandbox/guards/pump.ts';
 
 type Value = string | number | null;
@@ -252,7 +252,7 @@ test('the script of a run has the same history, whatever its seed has drawn', as
     );
   // The latencies that `priorities` chooses depend on the order in which messages first occur.
   for (const outcome of outcomes.filter(({ seed }) => !seed.includes('priorities'))) {
-    const written = writeScenario({ ...toScript(scenario, outcome, true), checks: [] }, catalogue);
+    const written = writeScenario({ ...planOf(scenario, outcome), checks: [] }, catalogue);
     const read = readScenario(written, { file: 'script.yaml', catalogue });
     if (!read.ok) throw new Error(JSON.stringify(read.problems));
     const again = await simulate(read.scenario, outcome.seed, catalogue, pump, { record: 'full' });

@@ -2,11 +2,11 @@
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { settingsOf } from '../../../../sim/engine/run/build.ts';
+import { planOf } from '../../../../sim/engine/run/plan.ts';
 import { withSettings } from '../../../../sim/engine/run/settings/chosen.ts';
 import { writeScenario } from '../../../../sim/engine/scenario/notation/write.ts';
 import { parseSeed } from '../../../../sim/engine/search/seed.ts';
 import { seedsBetween } from '../../../../sim/engine/search/seeds.ts';
-import { toScript } from '../../../../sim/engine/search/shrink/script.ts';
 import type { ScenarioValue } from '../../../../sim/main.ts';
 import { runGuarded } from '../../../../sim/sandbox/harness/guarded.ts';
 import { loadInput } from '../../../../sim/testing/input.ts';
@@ -89,6 +89,6 @@ test('a long outage finds a program that gives up, and so does its script', asyn
   const { scenario, catalogue } = await load(onStore);
   const outcome = await runGuarded(scenario, '1', catalogue, { record: 'full' });
   expect(outcome.violations[0]?.message).toContain('giving up');
-  const scripted = await runGuarded(toScript(scenario, outcome, false), '1', catalogue);
+  const scripted = await runGuarded(planOf(scenario, outcome), '1', catalogue);
   expect(scripted.violations).toEqual(outcome.violations);
 });

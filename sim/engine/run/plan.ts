@@ -1,0 +1,97 @@
+/**
+ * The plan of a run is a scenario that lists the settings, faults and operations which the seed chose. With the same seed, it has the same
+ * history and verdict as the run, because all other random choices keep their labels. Removing one entry changes no other.
+ */
+import type { History, Operation } from '../../check/index.ts';
+import { same } from '../../check/plain.ts';
+import type { Scenario } from '../scenario/index.ts';
+import { nothingRequired } from '../scenario/regression.ts';
+import { interruptionLabel } from './drivers/interruptions.ts';
+import { isFinalFault } from './drivers/read-back.ts';
+import type { Outcome, RunRecord } from './outcome.ts';
+import { type ChosenSetting, withSettings } from './settings/chosen.ts';
+
+/**
+ * @param outcome a run of the scenario, with its record
+ * @throws TypeError if the outcome has no record
+ */
+export function planOf(scenario: Scenario, outcome: Outcome): Scenario {
+  const { script } = recordOf(outcome);
+  return withScript(faultPlanOf(scenario, outcome), script);
+}
+
+/**
+ * The plan without its operations, which the workload then generates again.
+ * @param settings those that the run has chosen, or fewer
+ */
+export function faultPlanOf(
+  scenario: Scenario,
+  outcome: Outcome,
+  settings: readonly ChosenSetting[] = recordOf(outcome).settings,
+): Scenario {
+  const { phases, checks, core, faults, readBack } = recordOf(outcome);
+  const { nemesis, shortRunEvents, killsOutsideCore, standbyChecks, ...rest } = withSettings(
+    scenario,
+    settings,
+  );
+  return {
+    ...rest,
+    ...phases,
+    checks,
+    core,
+    faults: faults.filter(({ label }) => !isFinalFault(label) && label !== interruptionLabel),
+    ...(readBack && { readBack: readBack.kind }),
+    atLeast: nothingRequired,
+  };
+}
+
+/** The scenario with these operations, or as it is if there are none to give. */
+export const withScript = (scenario: Scenario, script: RunRecord['script']): Scenario =>
+  script === undefined ? scenario : { ...scenario, workload: { ...scenario.workload, script } };
+
+function recordOf({ record }: Outcome): RunRecord {
+  if (record === undefined) throw new TypeError('only a recorded run has a plan');
+  return record;
+}
+
+/** Where the run of a plan first departs from the run that it was made from. */
+export type PlanDifference =
+  /** The next call or result in each history. One of them is absent if its history has ended. */
+  | { readonly type: 'history'; readonly original?: HistoryStep; readonly planned?: HistoryStep }
+  /** The check that each run violates first, or else its verdict. */
+  | { readonly type: 'verdict'; readonly original: string; readonly planned: string };
+
+/** The call of an operation, or its end. */
+export interface HistoryStep {
+  readonly stage: 'call' | 'return';
+  readonly operation: Operation;
+}
+
+/** Compares two recorded runs. Undefined if they have the same history and the same verdict. */
+export function firstDifference(original: Outcome, planned: Outcome): PlanDifference | undefined {
+  const [left, right] = [stepsOf(recordOf(original).history), stepsOf(recordOf(planned).history)];
+  for (let at = 0; at < Math.max(left.length, right.length); at += 1) {
+    const [one, other] = [left[at], right[at]];
+    if (one === undefined || other === undefined || !same(gistOf(one), gistOf(other)))
+      return { type: 'history', ...(one && { original: one }), ...(other && { planned: other }) };
+  }
+  const [before, after] = [verdictOf(original), verdictOf(planned)];
+  return before === after ? undefined : { type: 'verdict', original: before, planned: after };
+}
+
+function stepsOf(history: History): HistoryStep[] {
+  const steps: HistoryStep[] = [];
+  for (const operation of history) {
+    steps[operation.call] = { stage: 'call', operation };
+    if (operation.return !== null) steps[operation.return] = { stage: 'return', operation };
+  }
+  return steps.flat();
+}
+
+const gistOf = ({
+  stage,
+  operation: { client, f, key, value, callUs, type, output, returnUs },
+}: HistoryStep) =>
+  stage === 'call' ? [stage, client, f, key, value, callUs] : [stage, client, callUs, type, output, returnUs];
+
+const verdictOf = ({ verdict, violations: [first] }: Outcome): string => first?.check ?? verdict;

@@ -1,0 +1,207 @@
+/** The passes of the shrinker, and the order in which they run. */
+import { withScript } from '../../run/plan.ts';
+import { idle, type ScriptedOperation } from '../../scenario/scenario.ts';
+import { groupsOf, only, withPartners } from './groups.ts';
+import { minimal } from './minimal.ts';
+import {
+  beginsLater,
+  endsEarlier,
+  fewerClients,
+  fewerServers,
+  milderFaults,
+  milderReadBack,
+  type Reduction,
+  rounderTimes,
+  sequential,
+  simplerEnvironment,
+} from './reductions.ts';
+import type { Pass, Shrinker, Traits } from './shrinker.ts';
+import { withSingleFaults } from './single-faults.ts';
+import { witnessScripts } from './witnesses.ts';
+
+/** More seeds are tried if only the operations in evidence are left, since such a run is short. */
+const witnessSeeds = 30;
+/** With more lost and late packets than this, the budget would not suffice to tell which of them matter. */
+const mishapsMax = 400;
+
+const mayLighten = ({ needsLoad }: Traits): boolean => !needsLoad;
+/** A costly failure is small from the start, and only gets the passes that need few runs. */
+const mayPolish = ({ needsLoad, isCostly }: Traits): boolean => !needsLoad && !isCostly;
+const mayRemoveOperations = ({ needsLoad, hasScript }: Traits): boolean => hasScript && !needsLoad;
+
+/** A pass that applies a reduction until none of its candidates fails. */
+const reducing = (name: string, reduction: Reduction, applies: Pass['applies'] = () => true): Pass => ({
+  name,
+  applies,
+  async run(shrinker) {
+    const hasGained = async () => {
+      for (const candidate of reduction(shrinker.best, shrinker.context)) {
+        if (shrinker.isOver) return false;
+        if (await shrinker.try(candidate)) return true;
+      }
+      return false;
+    };
+    while (await hasGained());
+  },
+});
+
+const scriptOf = ({ best }: Shrinker) => best.workload.script ?? [];
+
+const tryScript = (
+  shrinker: Shrinker,
+  script: readonly ScriptedOperation[],
+  otherSeeds = shrinker.otherSeeds,
+) => shrinker.try(withScript(shrinker.best, script), { otherSeeds });
+
+const removeFaults = (shrinker: Shrinker, otherSeeds = shrinker.otherSeeds) =>
+  minimal(shrinker.best.faults, (faults) => shrinker.try({ ...shrinker.best, faults }, { otherSeeds }));
+
+const earlierEnd = reducing('earlier end', endsEarlier, mayPolish);
+const laterStart = reducing('later start', beginsLater, mayPolish);
+const servers = reducing('servers', fewerServers, mayLighten);
+const environment = reducing('environment', simplerEnvironment, mayPolish);
+const faults: Pass = { name: 'faults', run: (shrinker) => removeFaults(shrinker) };
+
+/** These few runs ignore the budget, so a restart of all servers that remains is really needed. */
+const finalReads: Pass = {
+  name: 'final reads',
+  async run(shrinker) {
+    for (const scenario of milderReadBack(shrinker.best)) if (await shrinker.tryOnce(scenario)) return;
+  },
+};
+
+/** Keeps only the operations that the violation points to. */
+const witnesses: Pass = {
+  name: 'witnesses',
+  applies: mayRemoveOperations,
+  async run(shrinker) {
+    const { isCostly, isClusterOfPrograms, hasDeadline } = shrinker.traits;
+    const otherSeeds = shrinker.otherSeeds > 0 && !isCostly && !isClusterOfPrograms ? witnessSeeds : 0;
+    const script = scriptOf(shrinker);
+    for (const wanted of witnessScripts(script, shrinker.violation))
+      if (await tryScript(shrinker, withPartners(script, wanted, !hasDeadline), otherSeeds)) return;
+  },
+};
+
+/** Removes all entries at which a client only wakes up. They rarely matter. */
+const idleTurns: Pass = {
+  name: 'idle turns',
+  applies: mayRemoveOperations,
+  run: (shrinker) =>
+    tryScript(
+      shrinker,
+      scriptOf(shrinker).filter(({ f }) => f !== idle),
+      0,
+    ),
+};
+
+/** Removes everything that a client does. */
+const wholeClients: Pass = {
+  name: 'whole clients',
+  applies: mayRemoveOperations,
+  run(shrinker) {
+    const script = scriptOf(shrinker);
+    const clients = [...new Set(script.map(({ client }) => client))];
+    return minimal(clients, (kept) =>
+      tryScript(
+        shrinker,
+        script.filter(({ client }) => kept.includes(client)),
+      ),
+    );
+  },
+};
+
+const operations: Pass = {
+  name: 'operations',
+  applies: mayRemoveOperations,
+  run(shrinker) {
+    const script = scriptOf(shrinker);
+    return minimal(groupsOf(script), (kept) => tryScript(shrinker, only(script, kept.flat())));
+  },
+};
+
+/** Cuts off the ends of groups. A client may crash at any time, so a correct system stays safe, but it need not make progress. */
+const groupEnds: Pass = {
+  name: 'ends of groups',
+  applies: (traits) => mayRemoveOperations(traits) && !traits.hasDeadline,
+  async run(shrinker) {
+    for (const group of groupsOf(scriptOf(shrinker)).reverse()) {
+      const script = scriptOf(shrinker);
+      for (let length = 1; length < group.length && !shrinker.isOver; length += 1) {
+        const cut = new Set(group.slice(length));
+        if (
+          await tryScript(
+            shrinker,
+            script.filter((operation) => !cut.has(operation)),
+          )
+        )
+          break;
+      }
+    }
+  },
+};
+
+/** Replaces what the links do at random by the few single faults that the failure needs. */
+const singlePackets: Pass = {
+  name: 'single packets',
+  applies: ({ hasShortRuns, needsLoad }) => hasShortRuns && !needsLoad,
+  async run(shrinker) {
+    const { loss, reorder } = shrinker.best.network;
+    if (loss[0] + reorder.odds[0] === 0 || shrinker.isOver) return;
+    const { record } = await shrinker.recorded();
+    if (record?.mishaps === undefined || record.mishaps.length > mishapsMax) return;
+    if (await shrinker.try(withSingleFaults(shrinker.best, record), { otherSeeds: 0 }))
+      await removeFaults(shrinker, 0);
+  },
+};
+
+/** The budget of a cluster of programs may end just as a violation has moved forward. This run ignores it. */
+export const cutOff: Pass = {
+  name: 'cut-off',
+  applies: ({ isClusterOfPrograms, isLiveness, needsLoad }) =>
+    isClusterOfPrograms && !isLiveness && !needsLoad,
+  async run(shrinker) {
+    const [shorter] = endsEarlier(shrinker.best, shrinker.context);
+    if (shorter !== undefined && shrinker.context.violatedUs <= shorter.durationUs)
+      await shrinker.tryOnce(shorter);
+  },
+};
+
+/** Runs of programs are so slow that the guesses which remove much at once must come first. */
+const firstForPrograms = (pass: Pass): Pass => ({
+  ...pass,
+  applies: (traits) => traits.isClusterOfPrograms && mayPolish(traits) && pass.applies!(traits),
+});
+
+/** The passes that remove entries of the plan. Removing faults comes first, because it makes the run shorter. */
+export const removals: readonly Pass[] = [
+  finalReads,
+  earlierEnd,
+  firstForPrograms(witnesses),
+  firstForPrograms(laterStart),
+  faults,
+  earlierEnd,
+  idleTurns,
+  witnesses,
+  wholeClients,
+  operations,
+  groupEnds,
+];
+
+/** One round: first what makes the run much smaller, and last what makes it easier to understand. */
+export const round: readonly Pass[] = [
+  earlierEnd,
+  laterStart,
+  servers,
+  environment,
+  ...removals,
+  singlePackets,
+  reducing('clients', fewerClients, mayLighten),
+  reducing('overlaps', sequential, mayPolish),
+  environment,
+  reducing('milder faults', milderFaults),
+  reducing('rounder times', rounderTimes, mayPolish),
+];
+
+/** The passes that run in the end, even if the budget is spent. */
+export const lastPasses: readonly Pass[] = [finalReads, cutOff];

@@ -1,0 +1,290 @@
+/** Keeps the smallest failure so far, and tries the candidates that passes propose. */
+import type { Violation } from '../../../check/index.ts';
+import type { ChoicesOptions } from '../../kernel/choices.ts';
+import { invariant } from '../../kernel/invariant.ts';
+import { focusedOn } from '../../run/judging/causes.ts';
+import type { Outcome } from '../../run/outcome.ts';
+import type { Catalogue } from '../../scenario/catalogue/catalogue.ts';
+import { hasShortRuns, isClusterOfPrograms } from '../../scenario/cluster.ts';
+import type { Scenario } from '../../scenario/index.ts';
+import { systemOf } from '../../scenario/machines/system.ts';
+import type { SearchPlugin } from '../method.ts';
+import { type ShrinkBudget, Spending, shrinkBudgetDefault } from './budget.ts';
+import { type Candidate, isSmaller } from './order.ts';
+import type { ReductionContext } from './reductions.ts';
+import { type PassCount, sizeOf, type TrialErrors } from './shrunk.ts';
+
+/** Runs a scenario with a seed. `replay` replaces random choices. */
+export type Trial = (
+  scenario: Scenario,
+  seed: string,
+  record: 'lean' | 'full',
+  replay?: ChoicesOptions['replay'],
+) => Promise<Outcome>;
+
+/** The number of runs so far, and the size of the smallest failure. */
+export interface ShrinkProgress {
+  readonly runs: number;
+  readonly faults: number;
+  readonly operations: number;
+  readonly nodes: number;
+}
+
+export interface ShrinkOptions {
+  readonly catalogue: Catalogue;
+  /** Real time. */
+  readonly nowMs: () => number;
+  readonly budget?: Partial<ShrinkBudget>;
+  readonly onProgress?: (progress: ShrinkProgress) => void;
+  /** Ends the search as if the budget were spent. */
+  readonly isStopped?: () => boolean;
+  /** The numbers of runs to leave out, because they hung in an earlier search. */
+  readonly abortedRuns?: readonly number[];
+}
+
+/** What kind of failure is being shrunk. That decides which passes are safe, and which are worth their runs. */
+export interface Traits {
+  /** The check judges rates, so the load and the capacity of the system must stay as they are. */
+  readonly needsLoad: boolean;
+  /** The check belongs to the recovery phase. */
+  readonly isLiveness: boolean;
+  /** The check requires something to happen in time, which a client that stops halfway might prevent. */
+  readonly hasDeadline: boolean;
+  /** Every run needs a long wait for its verdict. */
+  readonly isCostly: boolean;
+  /** The servers are ordinary programs, so runs are slow. */
+  readonly isClusterOfPrograms: boolean;
+  readonly hasShortRuns: boolean;
+  /** The operations are listed, so that they can be removed. */
+  readonly hasScript: boolean;
+}
+
+export function traitsOf(scenario: Scenario, violation: Violation, catalogue: Catalogue): Traits {
+  const { kind, needsLoad = false, options = {} } = catalogue.checks.get(violation.check) ?? {};
+  const isLiveness = kind === 'eventually' || kind === 'finally';
+  const plugins: readonly SearchPlugin[] = catalogue.plugins;
+  return {
+    needsLoad,
+    isLiveness,
+    hasDeadline: isLiveness || 'within' in options || 'grace' in options,
+    isCostly: plugins.some((plugin) => plugin.isSlowToShow?.(violation)),
+    isClusterOfPrograms: isClusterOfPrograms(scenario),
+    hasShortRuns: hasShortRuns(scenario),
+    hasScript: scenario.workload.script !== undefined,
+  };
+}
+
+/** One way to make a failure smaller. */
+export interface Pass {
+  readonly name: string;
+  /** Default: to every failure. */
+  applies?(traits: Traits): boolean;
+  run(shrinker: Shrinker): Promise<unknown>;
+}
+
+/** The part of its patience after which the search tries no more other seeds. */
+const otherSeedsPart = 0.4;
+
+export class Shrinker {
+  readonly traits: Traits;
+  readonly options: ShrinkOptions;
+  readonly spending: Spending;
+  /** The seed of the smallest failure, and its violation. */
+  seed: string;
+  violation: Violation;
+  context: ReductionContext;
+  /** How many other seeds are tried if a candidate does not fail with the current one. */
+  otherSeeds = 0;
+  /** The part of the budget that may be spent at present. */
+  part = 1;
+  errors: TrialErrors | undefined;
+  #best: Candidate;
+  /** The violation of the original run. */
+  readonly #original: Violation;
+  readonly #trial: Trial;
+  /** By operation: the time from the last one to the end of the original run. */
+  readonly #quietUs: ReadonlyMap<string, number>;
+  /** Whether a candidate must pass without its faults, as the original run does. */
+  #needsFaults = false;
+  readonly #counts = new Map<string, { name: string; runs: number; gains: number }>();
+  /** The count of the pass that is running. */
+  #count = { name: '', runs: 0, gains: 0 };
+
+  /** @param plan that of the failed run */
+  constructor(
+    plan: Candidate,
+    { seed, violations: [violation] }: Outcome,
+    trial: Trial,
+    options: ShrinkOptions,
+  ) {
+    const { catalogue, budget, nowMs, isStopped } = options;
+    this.traits = traitsOf(plan.scenario, violation!, catalogue);
+    this.options = options;
+    this.spending = new Spending({ ...shrinkBudgetDefault, ...budget }, nowMs, isStopped);
+    this.seed = seed;
+    this.violation = this.#original = violation!;
+    this.context = { violatedUs: 0, system: systemOf(plan.scenario, catalogue) };
+    this.#best = plan;
+    this.#trial = trial;
+    this.#quietUs = quietUsOf(plan.scenario);
+  }
+
+  /** The smallest failure so far. */
+  get best(): Scenario {
+    return this.#best.scenario;
+  }
+
+  get passes(): PassCount[] {
+    return [...this.#counts.values()];
+  }
+
+  get isOver(): boolean {
+    return this.spending.isSpent(this.part) || this.spending.isStalled(1);
+  }
+
+  /** Runs those of the passes that apply, once each. Resolves with whether the failure has become smaller. */
+  async run(passes: readonly Pass[]): Promise<boolean> {
+    const before = this.#best;
+    for (const pass of passes)
+      if (pass.applies?.(this.traits) ?? true) await this.counted(pass.name, () => pass.run(this));
+    return this.#best !== before;
+  }
+
+  /** Counts the runs and the gains of a task under this name. */
+  counted<T>(name: string, task: () => Promise<T>): Promise<T> {
+    this.#count = this.#counts.get(name) ?? { name, runs: 0, gains: 0 };
+    this.#counts.set(name, this.#count);
+    return task();
+  }
+
+  /** Whether the smallest failure also happens with this seed, whatever the budget. If so, that seed is used from now on. */
+  async failsWith(seed: string): Promise<boolean> {
+    const outcome = await this.attempt(this.best, seed);
+    if (this.isSame(outcome)) this.#note(seed, outcome);
+    return this.isSame(outcome);
+  }
+
+  /**
+   * The control run. A correct system also fails to make progress if it has too few servers, or too little time to start. If the
+   * original failure is caused by faults and a smaller one is not, then the smaller one is another failure.
+   */
+  async runControl(): Promise<void> {
+    this.#needsFaults = await this.#passesWithoutFaults(this.best, this.seed);
+  }
+
+  /** Whether a scenario that fails has the same cause as the original, as far as the control run can tell. */
+  async passesControl(scenario: Scenario, seed: string): Promise<boolean> {
+    return !this.#needsFaults || this.#passesWithoutFaults(scenario, seed);
+  }
+
+  /** Whether a scenario is smaller, and shows the violation with some seed within the budget. If so, it becomes the best one. */
+  async try(
+    scenario: Scenario,
+    { otherSeeds = this.otherSeeds, drawnSettings = this.#best.drawnSettings } = {},
+  ): Promise<boolean> {
+    if (!isSmaller({ scenario, drawnSettings }, this.#best) || this.#isHurried(scenario)) return false;
+    const seeds = [this.seed];
+    const count = this.spending.isStalled(otherSeedsPart) ? 0 : otherSeeds;
+    for (let other = 1; seeds.length <= count; other += 1)
+      if (String(other) !== this.seed) seeds.push(String(other));
+    for (const seed of seeds) {
+      if (this.isOver) return false;
+      const outcome = await this.attempt(scenario, seed);
+      if (!this.isSame(outcome)) continue;
+      if (!(await this.passesControl(scenario, seed))) return false;
+      this.accept(scenario, seed, outcome, drawnSettings);
+      return true;
+    }
+    return false;
+  }
+
+  /** Like `try`, with the present seed only, and whatever the budget. */
+  async tryOnce(scenario: Scenario): Promise<boolean> {
+    const outcome = await this.attempt(scenario, this.seed);
+    if (this.isSame(outcome)) this.accept(scenario, this.seed, outcome);
+    return this.isSame(outcome);
+  }
+
+  /** Makes a smaller scenario the best one. */
+  accept(scenario: Scenario, seed: string, outcome: Outcome, drawnSettings = this.#best.drawnSettings): void {
+    invariant(isSmaller({ scenario, drawnSettings }, this.#best), 'shrinking only accepts a smaller failure');
+    this.#best = { scenario, drawnSettings };
+    this.#count.gains += 1;
+    this.#note(seed, outcome);
+  }
+
+  /** Whether a run has the violation of the original: the same check, and the same kind of evidence. */
+  isSame(outcome: Outcome | undefined): outcome is Outcome {
+    const violation = outcome?.violations[0];
+    return violation?.check === this.#original.check && kindOf(violation) === kindOf(this.#original);
+  }
+
+  /** The run of the smallest failure, with its record. */
+  async recorded(): Promise<Outcome> {
+    return focusedOn(await this.#trial(this.best, this.seed, 'full'), this.#original);
+  }
+
+  /** Runs a scenario. Undefined if it has hung before, or if it throws, which `errors` then tells. */
+  async attempt(
+    scenario: Scenario,
+    seed: string,
+    replay?: ChoicesOptions['replay'],
+  ): Promise<Outcome | undefined> {
+    const { spending, options } = this;
+    spending.runs += 1;
+    this.#count.runs += 1;
+    const { faults, operations, nodes } = sizeOf(this.best, { virtualUs: 0 });
+    options.onProgress?.({ runs: spending.runs, faults, operations, nodes });
+    if (options.abortedRuns?.includes(spending.runs)) return undefined;
+    try {
+      const outcome = await this.#trial(scenario, seed, 'lean', replay);
+      spending.add(outcome);
+      return focusedOn(outcome, this.#original);
+    } catch (error) {
+      // The failure that was found must not get lost, so the search goes on, and the report shows the error.
+      const first = (error as Error | undefined)?.stack ?? String(error);
+      const { count, ...rest } = this.errors ?? { count: 0, pass: this.#count.name, first };
+      this.errors = { count: count + 1, ...rest };
+      return undefined;
+    }
+  }
+
+  #note(seed: string, { violations: [violation], virtualUs }: Outcome): void {
+    this.spending.gain();
+    this.seed = seed;
+    this.violation = violation!;
+    this.context = { ...this.context, violatedUs: Math.min(virtualUs, violation!.atUs ?? virtualUs) };
+  }
+
+  async #passesWithoutFaults(scenario: Scenario, seed: string): Promise<boolean> {
+    return scenario.faults.length > 0 && !this.isSame(await this.attempt({ ...scenario, faults: [] }, seed));
+  }
+
+  /** Checks of the recovery phase may rely on the time that the system has after the last operation of a kind, such as a write. */
+  #isHurried(scenario: Scenario): boolean {
+    return (
+      scenario.recoveryUs > 0 &&
+      [...quietUsOf(scenario)].some(([f, quietUs]) => quietUs < this.#quietUs.get(f)!)
+    );
+  }
+}
+
+/**
+ * The kind of a violation. Shrinking keeps it, because a violation of another kind would have another cause, even if
+ * the check is the same.
+ */
+function kindOf({ evidence, about, cause }: Violation): string {
+  const isShownBy = [about.operations, about.hosts, about.ids].map((some) => (some?.length ?? 0) > 0);
+  return JSON.stringify([
+    cause?.name,
+    cause?.severity,
+    isShownBy,
+    evidence?.type === 'error' ? evidence : evidence?.type,
+  ]);
+}
+
+/** By function: the time from the last scripted operation to the end. */
+function quietUsOf({ durationUs, recoveryUs, workload: { script = [] } }: Scenario): Map<string, number> {
+  const byTime = script.toSorted((left, right) => left.atUs - right.atUs);
+  return new Map(byTime.map(({ f, atUs }) => [f, durationUs + recoveryUs - atUs]));
+}
