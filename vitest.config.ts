@@ -39,7 +39,7 @@ const programs = [
     'maelstrom conformance net network child-processes unsupported machines tls',
   ),
   ...testsIn('programs/process', 'project orders tasks modules mocks runtime'),
-  ...testsIn('determinism', 'versions process'),
+  ...testsIn('determinism', 'plans versions process'),
   ...testsIn('reports', 'counterexamples crashes commands shrunk'),
   ...testsIn('sweep/runner', 'sweep-workers explore mutation report-file coverage run-memory'),
   ...testsIn('engine/search', 'shrink permissions aimed evidence strategies partial-cuts'),

@@ -8,6 +8,7 @@ import { headlineOf } from '../words/crashes.ts';
 import { faultName } from '../words/faults.ts';
 import { packageRelativeText } from '../words/locations.ts';
 import { plainViolation } from '../words/plain.ts';
+import { shrinkingCaveats } from '../words/plans.ts';
 import { reasonText } from '../words/reasons.ts';
 import { capitalized } from '../words/sentences.ts';
 import { drawnSettingTexts, neededSettingTexts } from '../words/settings.ts';
@@ -145,8 +146,8 @@ function Verdict({ run, hosts }: { readonly run: PageRun; readonly hosts: readon
 /** Faults without which the check passes. */
 function Needs({ run, onTry }: Pick<Parameters<typeof CounterexampleView>[0], 'run' | 'onTry'>) {
   const faults = run.shrunk?.necessity ?? [];
-  const exclusions = exclusionTexts(run);
-  if (!faults.some(({ isNeeded }) => isNeeded) && exclusions.length === 0) return null;
+  const notes = [...exclusionTexts(run), ...shrinkingCaveats(run.shrunk ?? {})];
+  if (!faults.some(({ isNeeded }) => isNeeded) && notes.length === 0) return null;
   return (
     <section aria-label="Necessary faults">
       <h2>Necessary faults</h2>
@@ -164,7 +165,7 @@ function Needs({ run, onTry }: Pick<Parameters<typeof CounterexampleView>[0], 'r
           ) : undefined,
         )}
       </ul>
-      {exclusions.map((text) => (
+      {notes.map((text) => (
         <p key={text} class="faint">
           {capitalized(text)}
         </p>

@@ -58,8 +58,17 @@ export class PlaygroundBranches {
     const plan = planOf(scenario, original);
     const difference = firstDifference(original, await this.#simulate(plan, seed));
     if (difference !== undefined) throw new Error(planDifferenceTexts(difference).join(' '));
-    // The run may have ended as soon as it had recovered. After other faults, that may take longer.
-    const patient = { ...plan, recoveryUs: Math.max(plan.recoveryUs, scenario.recoveryUs) };
+    // A script is never excused for facts that no machine reports, so it must not get the checks that lack some.
+    const lacking = original.reasons.flatMap((reason) =>
+      reason.type === 'missing-facts' ? reason.check : [],
+    );
+    const { planned: _, ...script } = plan;
+    const patient = {
+      ...script,
+      checks: plan.checks.filter(({ name }) => !lacking.includes(name)),
+      // The run may have ended as soon as it had recovered. After other faults, that may take longer.
+      recoveryUs: Math.max(plan.recoveryUs, scenario.recoveryUs),
+    };
     this.#plans.set(key, patient);
     return patient;
   }

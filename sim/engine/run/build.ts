@@ -13,6 +13,7 @@ import type { Machines } from '../scenario/machines/spec.ts';
 import { type System, systemOf } from '../scenario/machines/system.ts';
 import { workloadOf } from '../scenario/notation/workload-model.ts';
 import { isOpen, withoutOpenSettings } from '../scenario/open.ts';
+import { isScripted } from '../scenario/scenario.ts';
 import type { TraceEvent } from '../world/events.ts';
 import { Faults } from '../world/faults/faults.ts';
 import { Nemesis } from '../world/faults/nemesis.ts';
@@ -166,8 +167,10 @@ const needsAccesses = ({ workload, machines }: Scenario): boolean =>
   workload.script?.some(({ interrupt }) => interrupt !== undefined) === true ||
   Object.values(machines).some(({ kind }) => kind === 'service');
 
-const driverOf = ({ workload: { script } }: Scenario): Driver =>
-  script === undefined ? workloadDriver : scriptDriver(script);
+function driverOf(scenario: Scenario): Driver {
+  const { script } = scenario.workload;
+  return script === undefined ? workloadDriver : scriptDriver(script, isScripted(scenario));
+}
 
 /** What a seed draws in place of the scenario's values. The numbers of machines do not depend on `options.timescales`. */
 export function settingsOf(

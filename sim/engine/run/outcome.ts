@@ -203,6 +203,8 @@ export interface RunRecord {
   readonly settings: readonly ChosenSetting[];
   /** The lengths of the safety and recovery phases, either of which may have ended early. */
   readonly phases: Pick<Scenario, 'durationUs' | 'recoveryUs'>;
+  /** Set if the recovery phase was cut short, because the system had recovered. */
+  readonly hasEndedEarly?: true;
   /** The checks and the bounds that they used, which may have been scaled to suit the protocol. */
   readonly checks: Scenario['checks'];
   readonly core: Scenario['core'];

@@ -5,7 +5,6 @@
 import type { History, Operation } from '../../check/index.ts';
 import { same } from '../../check/plain.ts';
 import type { Scenario } from '../scenario/index.ts';
-import { nothingRequired } from '../scenario/regression.ts';
 import { interruptionLabel } from './drivers/interruptions.ts';
 import { isFinalFault } from './drivers/read-back.ts';
 import type { Outcome, RunRecord } from './outcome.ts';
@@ -16,8 +15,9 @@ import { type ChosenSetting, withSettings } from './settings/chosen.ts';
  * @throws TypeError if the outcome has no record
  */
 export function planOf(scenario: Scenario, outcome: Outcome): Scenario {
-  const { script } = recordOf(outcome);
-  return withScript(faultPlanOf(scenario, outcome), script);
+  const { script, hasEndedEarly = false } = recordOf(outcome);
+  const plan = { ...withScript(faultPlanOf(scenario, outcome), script), seeds: [outcome.seed] };
+  return script === undefined ? plan : { ...plan, planned: { hasEndedEarly } };
 }
 
 /**
@@ -41,7 +41,6 @@ export function faultPlanOf(
     core,
     faults: faults.filter(({ label }) => !isFinalFault(label) && label !== interruptionLabel),
     ...(readBack && { readBack: readBack.kind }),
-    atLeast: nothingRequired,
   };
 }
 

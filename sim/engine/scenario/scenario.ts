@@ -43,6 +43,11 @@ export interface Scenario {
   readonly core: Core;
   /** The other servers are down in the recovery phase, and not only in half of the runs. Only a seed sets this. */
   readonly killsOutsideCore?: boolean;
+  /**
+   * Set in the unchanged plan of a run, which is judged as that run was, and not as leniently as a script. `hasEndedEarly` means that
+   * the recovery phase was cut short because the system had recovered. No file has this.
+   */
+  readonly planned?: { readonly hasEndedEarly: boolean };
   /** What follows the recovery phase. By default the seed decides, within what the nemesis allows. */
   readonly readBack?: ReadBackKind;
   readonly network: NetworkSpec;
@@ -78,6 +83,10 @@ export interface Scenario {
    */
   readonly regression?: string;
 }
+
+/** Whether the operations were chosen by hand or by shrinking, and may therefore be too few to show anything. */
+export const isScripted = ({ workload, planned }: Scenario): boolean =>
+  workload.script !== undefined && planned === undefined;
 
 /** From the mildest to the harshest. The last two read, restart all servers, and read again. */
 export const readBackKinds = ['none', 'reads', 'failovers', 'restart', 'power-failure'] as const;

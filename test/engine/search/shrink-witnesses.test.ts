@@ -8,10 +8,10 @@ const script = [
   { client: 'c3', atUs: 4, f: 'get', key: 'a' },
   { client: 'c1', atUs: 5, f: 'get', key: 'b' },
 ];
-const times = (...violation: Parameters<typeof witnessScripts>[1][]) =>
-  witnessScripts(script, violation[0]).map((kept) => kept.map(({ atUs }) => atUs));
-
-const violated = (about: object) => times({ check: 'linearizable', message: '', about });
+const violated = (about: object) =>
+  witnessScripts(script, { check: 'linearizable', message: '', about }).map((kept) =>
+    kept.map(({ atUs }) => atUs),
+  );
 
 test('the operations in evidence come first, then those with the same key and clients', () => {
   const operations = [
@@ -32,7 +32,10 @@ test('without operations in evidence, keys and clients are tried', () => {
   ]);
 });
 
+test('an operation that the history records in another form is recognised by its time', () => {
+  expect(violated({ operations: [{ client: 'c2', f: 'transact', callUs: 3 }] })).toEqual([[3]]);
+});
+
 test('no candidate is empty or complete', () => {
-  expect(times({ check: 'progress', message: '', about: {} })).toEqual([]);
-  expect(times(undefined)).toEqual([]);
+  expect(violated({})).toEqual([]);
 });

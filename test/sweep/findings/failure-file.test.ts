@@ -49,6 +49,7 @@ function failure(): Omit<Failure, 'version'> {
       after: { faults: 1, operations: 3, nodes: 3, clients: 2, virtualUs: 1e6 },
       runs: 400,
       wallMs: 900,
+      passes: [{ name: 'faults', runs: 12, gains: 2 }],
       isCutShort: false,
       ranOutOfTime: false,
       necessity: [{ line, isNeeded: true }],

@@ -214,6 +214,7 @@ describe.skipIf(browserPath === undefined)('in a browser (skipped without Chromi
       after: size,
       runs: 1,
       wallMs: 1,
+      passes: [],
       isCutShort: false,
       ranOutOfTime: false,
       necessity,

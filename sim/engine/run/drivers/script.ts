@@ -11,9 +11,10 @@ import { driveClients } from './workload.ts';
 
 const regressionUsMax = 120_000_000;
 
-export const scriptDriver = (script: readonly ScriptedOperation[]): Driver => ({
+/** @param isScripted false for the plan of a run */
+export const scriptDriver = (script: readonly ScriptedOperation[], isScripted: boolean): Driver => ({
   controlsRun: false,
-  isScripted: true,
+  isScripted,
   start(run) {
     const { scenario, world } = run;
     const clients = new Clients(run);

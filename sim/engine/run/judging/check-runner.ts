@@ -17,7 +17,7 @@ import { type Catalogue, entryOf } from '../../scenario/catalogue/catalogue.ts';
 import type { Check, FinishedRun } from '../../scenario/catalogue/content.ts';
 import { type Lack, lackOf } from '../../scenario/catalogue/facts.ts';
 import type { Scenario } from '../../scenario/index.ts';
-import type { CheckSpec } from '../../scenario/scenario.ts';
+import { type CheckSpec, isScripted } from '../../scenario/scenario.ts';
 import { standbyChecksOf } from '../../scenario/standby-checks.ts';
 import { actingAs } from '../../world/machines/actor.ts';
 import type { FactReaders } from '../../world/machines/context.ts';
@@ -178,8 +178,7 @@ export class CheckRunner implements FactReaders {
    */
   #releaseViolationOf(name: string): void {
     const violation = this.#premature.get(name);
-    if (violation === undefined || (this.#lackOf(name) && this.#scenario.workload.script === undefined))
-      return;
+    if (violation === undefined || (this.#lackOf(name) && !isScripted(this.#scenario))) return;
     this.#premature.delete(name);
     this.violations.push(violation);
   }
@@ -429,12 +428,11 @@ export class CheckRunner implements FactReaders {
 
   /** The verdict of an `always` invariant without a violation. */
   #unviolated(name: string): Verdict {
-    const { workload, atLeast } = this.#scenario;
     const invariant = this.#always.find((candidate) => candidate.name === name);
     const problem = invariant?.fold.problem?.();
     if (problem !== undefined) return inconclusive(problem);
     // A script with `atLeast.operations` set to 0 may be testing that nothing happens.
-    if (workload.script !== undefined && atLeast.operations === 0) return passed;
+    if (isScripted(this.#scenario) && this.#scenario.atLeast.operations === 0) return passed;
     const hasSeenNothing =
       invariant?.hasJudged === false && (invariant.readsState || invariant.reads !== undefined);
     return this.#excusingIdleness(

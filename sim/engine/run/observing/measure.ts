@@ -46,6 +46,7 @@ export function describeRun(
         checks: run.checks.applied,
         core: scenario.core,
         phases: run.phases.lengths,
+        ...(run.recovery.hasEndedEarly && { hasEndedEarly: true }),
         ...(readBack && { readBack }),
       }),
     }),

@@ -54,7 +54,10 @@ export class Recording {
   finish(
     world: World,
     { started }: Faults,
-    known: Pick<RunRecord, 'history' | 'script' | 'readBack' | 'settings' | 'phases' | 'checks' | 'core'>,
+    known: Pick<
+      RunRecord,
+      'history' | 'script' | 'readBack' | 'settings' | 'phases' | 'hasEndedEarly' | 'checks' | 'core'
+    >,
   ): RunRecord {
     const { responseLines } = world.programs.accesses;
     const clocks = world.machines.map(({ id, clock }) => ({

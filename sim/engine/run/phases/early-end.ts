@@ -14,22 +14,33 @@ const pauseUsMax = 1_000_000;
  * @param afterUs the least time that the phase lasts
  */
 export function endWhenRecovered(run: Run, afterUs = firstPauseUs): void {
-  const { world, phases, recovery, checks, recorder } = run;
+  const { world, phases, recovery } = run;
   const fromUs = world.nowUs;
   const lookAfter = (pauseUs: number) => {
     if (world.nowUs + pauseUs >= phases.recoveryEndUs) return;
     world.at(world.nowUs + pauseUs, () => {
-      const phaseUs = { from: fromUs, to: world.nowUs };
-      const hasRecovered =
-        !checks.judgesRecovery ||
-        (isServedSince(fromUs, recorder.history()) &&
-          checks.isLive({ ...finishedRun(run), recoveryUs: phaseUs, hasRecovered: true }));
-      if (!hasRecovered) return lookAfter(Math.min(pauseUsMax, Math.round(1.5 * pauseUs)));
+      if (!hasRecovered(run, fromUs)) return lookAfter(Math.min(pauseUsMax, Math.round(1.5 * pauseUs)));
       recovery.endEarly();
       phases.endRecoveryNow();
     });
   };
   lookAfter(afterUs);
+}
+
+/** To be called at the end of the recovery phase. If a run has ended it early, its plan has that shorter phase, and gets the same credit. */
+export function endAsPlanned(run: Run): void {
+  const { scenario, recovery } = run;
+  if (scenario.planned?.hasEndedEarly && hasRecovered(run, recovery.phaseUs!.from)) recovery.endEarly();
+}
+
+function hasRecovered(run: Run, fromUs: number): boolean {
+  const { world, checks, recorder } = run;
+  const recoveryUs = { from: fromUs, to: world.nowUs };
+  return (
+    !checks.judgesRecovery ||
+    (isServedSince(fromUs, recorder.history()) &&
+      checks.isLive({ ...finishedRun(run), recoveryUs, hasRecovered: true }))
+  );
 }
 
 /** Whether all earlier operations have ended, each client that has tried since then has succeeded, and so has each kind of operation. */

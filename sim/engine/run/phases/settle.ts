@@ -4,7 +4,7 @@ import type { Pump, Stop } from '../../kernel/loop.ts';
 import { runsProcesses } from '../../scenario/machines/spec.ts';
 import { finishedRun, type Run } from '../build.ts';
 import type { Step } from '../driver.ts';
-import { endWhenRecovered } from './early-end.ts';
+import { endAsPlanned, endWhenRecovered } from './early-end.ts';
 import { Extension } from './extension.ts';
 
 /** How often copies that must converge are compared, at first. */
@@ -36,6 +36,7 @@ function* stepsOf(run: Run, onRecovered: () => void): Generator<Step> {
   if (!run.driver.controlsRun) {
     // Recovery phase: the core is healed, and must make progress again. It gets more time while that is undecided.
     yield () => beginRecovery(run);
+    endAsPlanned(run);
     const extension = new Extension(run);
     for (let endUs = extension.next(); endUs !== undefined; endUs = extension.next()) yield waitUntil(endUs);
 

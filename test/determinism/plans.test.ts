@@ -1,0 +1,216 @@
+/** The law of plans: a run and its plan have the same history and the same verdict, whatever the workload and the strategy. */
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, describe, expect, test } from 'vitest';
+import { catalogue } from '../../scenarios/catalogue.ts';
+import { ParsedArgs } from '../../sim/cli/command.ts';
+import { maelstromTest } from '../../sim/cli/maelstrom/maelstrom.ts';
+import { formatScenario as maelstromScenario, workloadNames } from '../../sim/cli/maelstrom/scenario.ts';
+import { formatScenario, parseScenario, type Scenario } from '../../sim/engine/index.ts';
+import { firstDifference, planOf } from '../../sim/engine/run/plan.ts';
+import { calledFunctions } from '../../sim/engine/scenario/called-functions.ts';
+import { rotations } from '../../sim/engine/search/strategies/index.ts';
+import type { ScenarioValue } from '../../sim/main.ts';
+import { runGuarded } from '../../sim/sandbox/harness/guarded.ts';
+import { type Loaded, loadScenario } from '../../sim/sweep/load/load.ts';
+import { loadInput } from '../../sim/testing/input.ts';
+import { isRelease } from '../release.ts';
+import { root } from './runs.ts';
+
+const strategies = [...new Set([...rotations.longRuns, ...rotations.shortRuns])];
+
+/** One seed for each strategy that applies. */
+const seedsOfStrategies = (scenario: Scenario): string[] =>
+  strategies
+    .filter((strategy) => strategy.appliesTo(scenario))
+    .map(({ name }, at) => (name === 'random' ? `${at + 1}` : `${at + 1}+${name}`));
+
+const someSeeds = (count: number): string[] =>
+  Array.from({ length: isRelease ? 4 * count : count }, (_, at) => `${at + 1}`);
+
+/** Clients that are killed, paused and slowed down, or whose clocks are wrong, are the hardest to replay. */
+const againstClients = {
+  faults: ['kill', 'pause', 'slow', 'clock', 'packet'],
+  targets: ['one-client'],
+  every: '60ms',
+  lasts: '200ms',
+};
+
+const loaded = async (scenario: object): Promise<Loaded> =>
+  (await loadInput(scenario as ScenarioValue, {})).loaded;
+
+async function expectLaw(
+  { scenario, catalogue }: Pick<Loaded, 'scenario' | 'catalogue'>,
+  seeds: readonly string[],
+) {
+  const timescalesCache = new WeakMap();
+  let operations = 0;
+  for (const seed of seeds) {
+    const run = (given: Scenario) => runGuarded(given, seed, catalogue, { record: 'full', timescalesCache });
+    const original = await run(scenario);
+    const plan = planOf(scenario, original);
+    expect(plan.workload.script, `seed ${seed}`).toBeDefined();
+    expect(firstDifference(original, await run(plan)), `seed ${seed}`).toBeUndefined();
+    operations += original.operations.ok;
+  }
+  expect(operations).toBeGreaterThan(seeds.length);
+}
+
+/** The workloads that some built-in protocol serves, each with the first such protocol. */
+const ofProtocols = [...catalogue.workloads.values()].flatMap((workload) => {
+  const protocol = [...catalogue.protocols.values()].find((one) => workload.needs.of(one) !== undefined);
+  return protocol === undefined || workload.operations?.length === 0
+    ? []
+    : { type: workload.name, protocol: protocol.name, workload };
+});
+
+describe.each(ofProtocols)('the workload $type', ({ type, protocol, workload }) => {
+  test('with the strategies of a sweep', async () => {
+    const subject = await loaded({ protocol, workload: { type } });
+    const seeds = seedsOfStrategies(subject.scenario);
+    // Only a release tries every pair. Otherwise the workloads take turns, and two cheap ones get all strategies.
+    const turn = ofProtocols.findIndex((other) => other.type === type) % seeds.length;
+    await expectLaw(subject, isRelease || type === 'cache' || type === 'lock' ? seeds : [seeds[turn]!]);
+  });
+
+  test('with faults of the clients', async () => {
+    const options = 'concurrency' in workload.options ? { concurrency: 3 } : {};
+    const scenario = {
+      protocol,
+      duration: '1500ms',
+      recovery: '3s',
+      nemesis: againstClients,
+      workload: { type, clients: 2, rate: 60, ...options },
+    };
+    await expectLaw(await loaded(scenario), someSeeds(1));
+  });
+});
+
+test('the workload lock, whose holders outstay their leases', async () => {
+  const workload = { type: 'lock', overstay: 60, ttlMax: '200ms', asking: true };
+  const scenario = { protocol: 'locks/redlock', duration: '3s', nemesis: againstClients, workload };
+  await expectLaw(await loaded(scenario), someSeeds(3));
+});
+
+test('a plan is the same run after it has been written to a file', async () => {
+  const workload = { type: 'lock', overstay: 60, ttlMax: '200ms' };
+  const { scenario } = await loaded({
+    protocol: 'locks/redlock',
+    duration: '3s',
+    nemesis: againstClients,
+    workload,
+  });
+  const original = await runGuarded(scenario, '1', catalogue, { record: 'full' });
+  const text = formatScenario(planOf(scenario, original), catalogue);
+  expect(text).toMatch(/group: \d.*f: \(idle\)/s);
+  const parsed = parseScenario(text, { file: 'plan.yaml', catalogue });
+  if (!parsed.ok) throw new Error(JSON.stringify(parsed.problems));
+  expect(
+    firstDifference(original, await runGuarded(parsed.scenario, '1', catalogue, { record: 'full' })),
+  ).toBeUndefined();
+});
+
+const programs = {
+  duration: '2s',
+  recovery: '3s',
+  nemesis: { ...againstClients, targets: ['one', 'one-client'], every: '150ms' },
+};
+
+describe('exported functions', () => {
+  const fixture = (name: string) => `${root}test/programs/functions/fixtures/${name}.js`;
+  const servers: Readonly<Record<string, string>> = { kv: 'local', mutex: 'local' };
+
+  test.each(Object.keys(calledFunctions))('%s', async (type) => {
+    const machines = { n: { run: fixture(servers[type] ?? 'families') } };
+    const subject = await loaded({ ...programs, machines, workload: { type, clients: 2, rate: 20 } });
+    await expectLaw(subject, someSeeds(2));
+  });
+
+  test('of a cluster, with each strategy', async () => {
+    const subject = await loaded({
+      machines: { n: { run: fixture('replica'), count: 3 } },
+      workload: { type: 'kv' },
+    });
+    await expectLaw(subject, seedsOfStrategies(subject.scenario));
+  });
+});
+
+describe('HTTP', () => {
+  const fixture = (name: string) => `${root}test/web/http/fixtures/${name}`;
+  const shop = { machines: { shop: fixture('shop.js') }, target: 'http://shop:8080' };
+  const book = {
+    request: 'POST /shows/{show}/bookings',
+    headers: { 'idempotency-key': '{uuid}' },
+    capture: { booking: '$.id' },
+    retries: 1,
+  };
+  const listed = {
+    headers: { authorization: 'Bearer {token}' },
+    setup: [{ request: 'POST /shows', json: { seats: 200 }, capture: { show: '$.id' } }],
+    login: [
+      {
+        request: 'POST /login',
+        form: { name: '{client}', password: 'secret' },
+        capture: { token: '$.token' },
+      },
+    ],
+    requests: { book, cancel: 'DELETE /bookings/{booking}', list: 'GET /bookings' },
+  };
+  const expiring = {
+    machines: { api: { run: fixture('sessions.js'), env: { TTL: 1 } } },
+    target: 'http://api:3000',
+  };
+  const store = {
+    machines: { n: { run: fixture('leader.js'), count: 3, env: { AWAY: 'unavailable' } } },
+    target: 'http://n:8080',
+  };
+
+  test.each([
+    ['requests that capture values', shop, listed],
+    ['requests that are recorded in full', shop, { ...listed, model: 'self' }],
+    ['a function', shop, { run: fixture('visitor.ts') }],
+    ['a function that sends requests side by side', shop, { run: fixture('hasty-visitor.ts') }],
+    ['a function whose session expires', expiring, { run: fixture('sessions-client.js') }],
+    ['a key-value store', store, { model: 'kv', requests: { put: 'PUT /{key} {value}', get: 'GET /{key}' } }],
+  ])('%s', async (_, { machines, target }, workload) => {
+    const checks = ['requests-answered'];
+    const subject = await loaded({
+      ...programs,
+      machines,
+      checks,
+      workload: { target, clients: 2, rate: 20, ...workload },
+    });
+    await expectLaw(subject, someSeeds(2));
+  });
+});
+
+describe('Maelstrom', () => {
+  const folder = mkdtempSync(join(tmpdir(), 'skerry-plans-'));
+  afterAll(() => rmSync(folder, { recursive: true }));
+
+  test.each(workloadNames)('%s', async (name) => {
+    const [bin, file] = [join(folder, `${name}.cjs`), join(folder, `${name}.yaml`)];
+    writeFileSync(
+      bin,
+      `require(${JSON.stringify(`${root}test/programs/process/fixtures/alone.cjs`)})('${name}');`,
+    );
+    const flags = { 'time-limit': '2', rate: '20', 'node-count': '1', concurrency: '3' };
+    const values = new Map(Object.entries(flags).map(([flag, value]) => [flag, [value]]));
+    writeFileSync(file, maelstromScenario(name, bin, file, new ParsedArgs(maelstromTest, [], values)));
+    const loading = await loadScenario(file, { set: [`nemesis=${JSON.stringify(againstClients)}`] });
+    if (!loading.ok) throw new Error(JSON.stringify(loading.problems));
+    await expectLaw(loading.loaded, someSeeds(1));
+  });
+});
+
+test('every workload is covered', () => {
+  const covered = [
+    ...ofProtocols.map(({ type }) => type),
+    ...Object.keys(calledFunctions),
+    ...workloadNames,
+    'http',
+    'none',
+  ];
+  expect([...catalogue.workloads.keys()].filter((name) => !covered.includes(name))).toEqual([]);
+});
