@@ -81,8 +81,10 @@ function forPrograms(workload: Omit<ConfiguredWorkload, 'needs'>): Workload {
 function createKvWorkload(kv: Workload, startClient?: StartClient): Workload {
   const callerOn = (context: WorkloadContext, host: Host<never>) =>
     new FunctionCaller(context, host, startClient);
+  // Clients leave out what is not exported, instead of refusing to start.
+  const { uses: _, ...rest } = kv;
   return forPrograms({
-    ...kv,
+    ...rest,
     tryOut: (context, host) => callerOn(context, host).tryOut([['get'], ['put', 'cas']]),
     async handlers(context) {
       const caller = callerOn(context.run, context.host);

@@ -62,7 +62,7 @@ export function scenarioOf(setup: Setup, catalogue: Catalogue = catalogueFor(set
   return setup.change?.(parsed.scenario) ?? parsed.scenario;
 }
 
-function catalogueFor(setup: Setup): Catalogue {
+export function catalogueFor(setup: Setup): Catalogue {
   const client = setup.client ?? putAndGet;
   const workload = defineWorkload({
     name: 'clients',

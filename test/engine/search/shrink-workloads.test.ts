@@ -1,0 +1,236 @@
+/** A user's own workload: what its plan holds, how its failures shrink, and what the report says if something goes wrong. */
+import { expect, test } from 'vitest';
+import { clientKind } from '../../../protocols/clients.ts';
+import type { Host } from '../../../protocols/host.ts';
+import type { Protocol } from '../../../protocols/protocol.ts';
+import { shrinkingCaveats } from '../../../reports/words/plans.ts';
+import {
+  type Check,
+  createCatalogue,
+  defineWorkload,
+  failed,
+  type History,
+  parseScenario,
+  passed,
+  type Shrunk,
+  shrink,
+  simulate,
+  type Trial,
+  type Workload,
+} from '../../../sim/engine/index.ts';
+import { firstDifference, planOf } from '../../../sim/engine/run/plan.ts';
+import { validateModule } from '../../../sim/engine/scenario/catalogue/validation.ts';
+import { makePump } from '../../../sim/sandbox/guards/pump.ts';
+
+type Wire = { echo(value: number): number };
+
+const protocol: Protocol = {
+  name: 'echo',
+  about: 'A server that answers with what it was sent.',
+  options: {},
+  roles: {
+    server: { prefix: 'n', count: 1, program: () => (host: Host<Wire>) => host.on('echo', (value) => value) },
+  },
+  clients: {
+    echo: (host: Host<Wire>) => (value: number) => host.call('n1', 'echo', value, { timeoutMs: 100 }),
+  },
+};
+
+/** Each visit opens, writes and closes. Only the write is optional. */
+const visits = defineWorkload({
+  name: 'visits',
+  about: 'Visits.',
+  needs: clientKind<(value: number) => Promise<number>>('echo'),
+  operations: ['open', 'write', 'close'],
+  checks: ['test'],
+  handlers:
+    ({ client, operate }) =>
+    (command) =>
+      operate(command, async () => ({ value: await client(Number(command.value)) })),
+  async generate(ask, { think, fresh }) {
+    for (;;) {
+      await think();
+      const value = fresh();
+      await ask({ f: 'open', value });
+      await ask({ f: 'write', value }, { isOptional: true });
+      await ask({ f: 'close', value });
+    }
+  },
+});
+
+/** Fails if the server has answered this operation with 7. */
+const failingAt = (f: string, more: Partial<Pick<Check, 'needsLoad'>> & { kind?: 'eventually' } = {}) => ({
+  ...more,
+  isViolated: (history: History) => history.some((operation) => operation.f === f && operation.output === 7),
+});
+
+async function runnerOf(workload: Workload, { isViolated, ...traits } = failingAt('none')) {
+  const check: Check = {
+    name: 'test',
+    about: 'A check of a test.',
+    kind: 'history',
+    judge: ({ history }) =>
+      isViolated(history) ? failed({ check: 'test', message: 'seven', about: {} }) : passed,
+    ...traits,
+  };
+  const catalogue = createCatalogue({ protocols: [protocol], workloads: [workload], checks: [check] });
+  const text =
+    'protocol: echo\nduration: 1s\nrecovery: 100ms\nfaults: []\nworkload: { type: visits, clients: 2, rate: 20 }';
+  const parsed = parseScenario(text, { file: 'x.yaml', catalogue });
+  if (!parsed.ok) throw new Error(JSON.stringify(parsed.problems));
+  const pump = await makePump();
+  const trial: Trial = (scenario, seed, record, replay) =>
+    simulate(scenario, seed, catalogue, pump, { record, ...(replay && { replay }) });
+  const { scenario } = parsed;
+  const outcome = await trial(scenario, '1', 'full');
+  return {
+    outcome,
+    difference: async () => firstDifference(outcome, await trial(planOf(scenario, outcome), '1', 'full')),
+    shrunk: async (through = trial) =>
+      (await shrink(scenario, outcome, through, { catalogue, nowMs: () => 0, budget: { runs: 400 } }))!,
+    trial,
+  };
+}
+
+const shrunkBy = async (...args: Parameters<typeof runnerOf>) => (await runnerOf(...args)).shrunk();
+const operationsOf = ({ scenario }: Shrunk) => scenario.workload.script?.map(({ f }) => f);
+
+test('a close keeps its open, whereas an optional operation is removed by itself', async () => {
+  const shrunk = await shrunkBy(visits, failingAt('close'));
+  expect(operationsOf(shrunk)).toEqual(['open', 'close']);
+  expect(shrinkingCaveats(shrunk)).toEqual([]);
+});
+
+test('an optional operation needs no other', async () => {
+  expect(operationsOf(await shrunkBy(visits, failingAt('write')))).toEqual(['write']);
+});
+
+test('a group is cut off after the violation, unless the check is about progress', async () => {
+  expect(operationsOf(await shrunkBy(visits, failingAt('open')))).toEqual(['open']);
+  expect(operationsOf(await shrunkBy(visits, failingAt('open', { kind: 'eventually' })))).toEqual([
+    'open',
+    'close',
+  ]);
+});
+
+test('every run belongs to a pass, and so does every gain', async () => {
+  const { passes, runs } = await shrunkBy(visits, failingAt('open'));
+  expect(passes.reduce((sum, pass) => sum + pass.runs, 0)).toBe(runs);
+  expect(passes.filter(({ gains }) => gains > 0).map(({ name }) => name)).toEqual(
+    expect.arrayContaining(['operations', 'ends of groups', 'rounder times']),
+  );
+});
+
+test('a check that needs the load keeps the workload, and the report says so', async () => {
+  const shrunk = await shrunkBy(visits, failingAt('open', { needsLoad: true }));
+  expect([operationsOf(shrunk), shrunk.keptOperations]).toEqual([undefined, 'needs-load']);
+  expect(shrinkingCaveats(shrunk)).toHaveLength(1);
+});
+
+test('an error in a smaller run is reported with its pass and its stack, and the failure is not lost', async () => {
+  const { shrunk, trial } = await runnerOf(visits, failingAt('write'));
+  const result = await shrunk((scenario, ...rest) => {
+    if (scenario.workload.script?.length === 0) throw new RangeError('the engine has a bug');
+    return trial(scenario, ...rest);
+  });
+  expect(operationsOf(result)).toEqual(['write']);
+  expect(result.errors).toMatchObject({ pass: 'whole clients' });
+  expect(shrinkingCaveats(result).join('\n')).toMatch(/RangeError: the engine has a bug\n.*shrink-workloads/);
+});
+
+/** Its generator tells the handlers what to send through a variable, which no plan records. */
+const leaky = defineWorkload({
+  ...visits,
+  view: ({ run }) => run.shared!(createNote),
+  handlers({ client, operate, run }) {
+    const note = run.shared!(createNote);
+    return (command) => operate(command, async () => ({ value: await client(note.value) }));
+  },
+  async generate(ask, { view: note, think, fresh }) {
+    for (;;) {
+      await think();
+      note.value = fresh();
+      await ask({ f: 'write' });
+    }
+  },
+});
+const createNote = () => ({ value: 0 });
+
+test('if the plan of a run lacks its violation, the operations are kept, and the first difference is named', async () => {
+  const shrunk = await shrunkBy(leaky, failingAt('write'));
+  expect(shrunk).toMatchObject({
+    keptOperations: 'plan-differs',
+    planDifference: {
+      original: { stage: 'return', operation: { f: 'write', output: 1 } },
+      planned: { stage: 'return', operation: { f: 'write', output: 0 } },
+    },
+  });
+  expect(shrinkingCaveats(shrunk).join()).toMatch(/write returns 1 at .*write returns 0 at/);
+});
+
+test('a difference is also named if the plan still shows the violation', async () => {
+  const shrunk = await shrunkBy(leaky, { isViolated: ({ length }) => length > 0 });
+  expect([operationsOf(shrunk), shrunk.keptOperations, shrunk.planDifference?.type]).toEqual([
+    ['write'],
+    undefined,
+    'history',
+  ]);
+});
+
+test('a generator may use the same label for its random choices as the handlers', async () => {
+  const { outcome, difference } = await runnerOf(
+    defineWorkload({
+      ...visits,
+      handlers:
+        ({ client, operate, host }) =>
+        (command) =>
+          operate(command, async () => ({ value: await client(host.random.below(1000, 'number')) })),
+      async generate(ask, { think, random }) {
+        for (;;) {
+          await think();
+          await ask({ f: 'write', value: random.below(1000, 'number') });
+        }
+      },
+    }),
+  );
+  expect(await difference()).toBeUndefined();
+  expect(outcome.record!.history.filter(({ value, output }) => value === output).length).toBeLessThanOrEqual(
+    2,
+  );
+});
+
+test('a plan keeps a value as it was asked for, although the generator changes it later', async () => {
+  const { outcome } = await runnerOf(
+    defineWorkload({
+      ...visits,
+      async generate(ask) {
+        const value = [1];
+        await ask({ f: 'write', value });
+        value[0] = 2;
+      },
+    }),
+  );
+  expect(outcome.record!.script!.map(({ value }) => value)).toEqual([[1], [1]]);
+});
+
+test('the final reads of a plan write the same fresh values as those of the run, and none that was written before', async () => {
+  const { outcome, difference } = await runnerOf(
+    defineWorkload({ ...visits, readBack: ({ ask }, { fresh }) => ask({ f: 'write', value: fresh() }) }),
+  );
+  expect(outcome.record!.history.at(-1)).toMatchObject({ value: 1_000_001, type: 'ok' });
+  expect(await difference()).toBeUndefined();
+});
+
+test('an operation without a handler is named', async () => {
+  const { outcome } = await runnerOf({
+    ...visits,
+    handlers: () => ({ write: async () => undefined }),
+  } as Workload);
+  expect(outcome.violations[0]?.message).toContain('has no handler for "open"; it has write');
+});
+
+test('a workload that has a program is told what replaces it', () => {
+  expect(validateModule({ workloads: [{ name: 'old', program: () => () => {} }] })).toMatch(
+    /"old".*defineWorkload.*handlers.*generate/,
+  );
+});
