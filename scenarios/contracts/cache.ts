@@ -59,6 +59,8 @@ const freshAsPromised: Check = {
 
 export const cacheChecks: readonly Check[] = [
   // A time to live is often minutes long.
-  mayBeIdle(fromFacts(atRest(coherent, 600_000), contents, [stores, caches])),
+  mayBeIdle(
+    fromFacts(atRest(coherent, { settleMs: 600_000, afterReads: false }), contents, [stores, caches]),
+  ),
   fromFacts(freshAsPromised, weakestPromise, [promises]),
 ];

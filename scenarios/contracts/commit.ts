@@ -11,11 +11,11 @@ import {
   perMachine,
   select,
   shownByStates,
-  sumConserved,
 } from '../../sim/check/index.ts';
 import type { Check } from '../../sim/engine/index.ts';
 import { withOptions } from '../../sim/engine/scenario/catalogue/with-options.ts';
-import { factsOf, fromFacts, latestFacts, reading } from './reading.ts';
+import { books, moneyConserved } from './money.ts';
+import { factsOf, fromFacts, reading } from './reading.ts';
 import { atRest } from './settling.ts';
 
 const { begun, voted, decided, gained } = commitContract.facts;
@@ -126,25 +126,11 @@ const transactionsEnd = atTheEnd(
   },
 );
 
-/** A machine may have several participants, each in a mount. */
-const gains = reading({
-  kinds: [gained],
-  start: () => latestFacts(({ amount }: Extract<CommitFact, { type: 'gained' }>) => amount),
-});
-
-const conserved = sumConserved(
-  'money-conserved',
-  'In the end, the sum of all accounts is what it was at the start.',
-  'money that was made or lost',
-  0,
-  select(gains.state, (amounts) =>
-    amounts.length === 0 ? undefined : amounts.reduce((sum, amount) => sum + amount),
-  ),
-);
+const settling = { settleMs: 100_000, afterReads: true };
 
 export const commitChecks: readonly Check[] = [
   fromFacts(commitment, commits, [begun, voted, decided]),
   fromFacts(inDoubt, doubts, [voted, decided]),
-  fromFacts(atRest(transactionsEnd, 100_000), doubts, [voted, decided]),
-  fromFacts(atRest(conserved, 100_000), gains, [gained]),
+  fromFacts(atRest(transactionsEnd, settling), doubts, [voted, decided]),
+  fromFacts(atRest(moneyConserved, settling), books, [gained]),
 ];

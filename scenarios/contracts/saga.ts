@@ -22,5 +22,8 @@ const ends = sagasEnd(
 
 export const sagaChecks: readonly Check[] = [
   fromFacts(order, sagas, [begun, done]),
-  exoneratedBy(compensated, fromFacts(atRest(ends, 100_000), sagas, [begun, done])),
+  exoneratedBy(
+    compensated,
+    fromFacts(atRest(ends, { settleMs: 100_000, afterReads: true }), sagas, [begun, done]),
+  ),
 ];

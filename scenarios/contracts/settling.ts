@@ -1,19 +1,31 @@
 /** Checks of what holds once a system has come to rest. */
-import { duration } from '../../protocols/options.ts';
+import { duration, flag } from '../../protocols/options.ts';
 import type { FinalInvariant } from '../../sim/check/index.ts';
 import type { Check } from '../../sim/engine/index.ts';
 
-/** While the invariant fails after the recovery phase, clients stop and the run goes on, by default for up to `settleMs`. */
-export const atRest = (invariant: FinalInvariant, settleMs: number): Check => ({
+/** The defaults of the options. */
+interface Settling {
+  readonly settleMs: number;
+  /** True for work that may be left to the next reader. False for copies, since a read could refresh one that nothing else would. */
+  readonly afterReads: boolean;
+}
+
+/** The options of a check that needs quiet. */
+export const settlingOptions = ({ settleMs, afterReads }: Settling) => ({
+  settle: duration(
+    settleMs,
+    'How long the machines may take after the recovery phase, without new operations. With 0s, the check is judged at once, and never after the final reads.',
+    { min: 0 },
+  ),
+  afterReads: flag(
+    afterReads,
+    'Judges the state after the final reads, so that a reader may repair it. The machines then get the time of `settle` once more.',
+  ),
+});
+
+/** While the invariant fails after the recovery phase, clients stop and the run goes on. */
+export const atRest = (invariant: FinalInvariant, settling: Settling): Check => ({
   ...invariant,
   needsQuiet: true,
-  options: {
-    settle: duration(
-      settleMs,
-      'How long the machines may take after the recovery phase, without new operations.',
-      {
-        min: 0,
-      },
-    ),
-  },
+  options: settlingOptions(settling),
 });

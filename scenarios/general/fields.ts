@@ -1,5 +1,5 @@
 /** Checks that one line of a scenario applies to fields of the exposed state: `never-decreases: term`. */
-import { duration, type Option } from '../../protocols/options.ts';
+import type { Option } from '../../protocols/options.ts';
 import {
   agrees,
   converges,
@@ -9,6 +9,7 @@ import {
   type Watcher,
 } from '../../sim/check/index.ts';
 import type { Check } from '../../sim/engine/index.ts';
+import { settlingOptions } from '../contracts/settling.ts';
 
 const fields: Option = {
   type: 'text',
@@ -52,14 +53,7 @@ export const fieldChecks: readonly Check[] = [
       'Once faults are over and clients have stopped, all machines expose the same values of these fields.',
     kind: 'finally',
     needsQuiet: true,
-    options: {
-      fields,
-      settle: duration(
-        100_000,
-        'How long the machines may take after the recovery phase, without new operations.',
-        { min: 0 },
-      ),
-    },
+    options: { fields, ...settlingOptions({ settleMs: 100_000, afterReads: false }) },
     shorthand: 'fields',
     start: (options) => converges('converges', String(options.fields)),
   },

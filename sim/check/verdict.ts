@@ -56,6 +56,11 @@ export interface Violation {
   readonly evidence?: Evidence;
   /** Identifies the bug behind the violation. If the check does not set it, skerry fills it in during the run. */
   readonly cause?: Cause;
+  /**
+   * Shrinking only accepts a smaller run whose violation has the same variant. Without one, it compares whether `about` has operations,
+   * machines and ids.
+   */
+  readonly variant?: string;
 }
 
 /** The check had something to judge, and found no violation. */

@@ -1,7 +1,8 @@
 import { describe, expect, test } from 'vitest';
 import type { CommitFact } from '../../protocols/contracts/index.ts';
 import { commitChecks } from '../../scenarios/contracts/commit.ts';
-import { alwaysNamed, endOf, finallyNamed, hostsIn, type Shown } from '../check/watched.ts';
+import { violationsOf } from '../check/violations.ts';
+import { alwaysNamed, endOf, finallyNamed, hostsIn, type Shown, verdictOf } from '../check/watched.ts';
 import { inMount, takingFacts } from './reported.ts';
 
 const checks = takingFacts(commitChecks);
@@ -128,6 +129,54 @@ describe('money-conserved', () => {
       endOf(invariant, ['p1', [gained(3)]], ['p2', [gained(-5)]], ['p1', [gained(5)]], ['p2', 'down']),
     ).toBe('passed');
     expect(endOf(invariant, ['p1', [gained(3)]], ['p2', [gained(-5)]], ['p1', []])).toEqual(['p1', 'p2']);
+  });
+
+  const decided = (transaction: string, decision: 'commit' | 'abort' = 'commit'): CommitFact => ({
+    type: 'decided',
+    transaction,
+    decision,
+  });
+  const violationOf = (...shown: Shown[]) => violationsOf(verdictOf(invariant, ...shown))[0]!;
+
+  test.each([
+    ['has no decision', [], 'is unfinished'],
+    ['has aborted it', [decided('t', 'abort')], 'is half done'],
+  ])('names a committed transaction if a participant %s', (_, facts, words) => {
+    const { about, message } = violationOf(
+      ['p1', [yes, decided('t'), gained(-5)]],
+      ['p2', [yes, ...facts]],
+      ['p1', [decided('later'), gained(-10)]],
+      ['p3', [decided('later'), gained(5)]],
+    );
+    expect(about).toMatchObject({ ids: ['t'], hosts: ['p1', 'p2'], sinceUs: [0, 1_000_000] });
+    expect(message).toContain(words);
+  });
+
+  test('only suspects a transaction whose votes and decisions are complete, and not others of the same amount', () => {
+    const { about, message } = violationOf(
+      ['p2', [decided('earlier'), gained(-5)], 1],
+      ['p1', [yes, gained(-5)], 2],
+      ['p1', [decided('t')], 2.1],
+      ['p3', [decided('earlier'), gained(5)], 3],
+    );
+    expect(about).toMatchObject({ ids: ['t'], hosts: ['p1'], sinceUs: [2_000_000] });
+    expect(message).toContain('may be unfinished');
+  });
+
+  test('names nobody if many transactions look alike, and is still the same failure to shrinking', () => {
+    const halves = [1, 2, 3, 4].map((count): Shown => ['p1', [decided(`t${count}`), gained(-count)]]);
+    const [vague, precise] = [violationOf(...halves), violationOf(halves[0]!)];
+    expect([vague.about.ids, precise.about.ids]).toEqual([undefined, ['t1']]);
+    expect(vague.variant).toBeDefined();
+    expect(vague.variant).toBe(precise.variant);
+  });
+
+  test('does not accuse every transaction if a participant never reports decisions', () => {
+    const transfers = [1, 2, 3, 4, 5].flatMap((count): Shown[] => [
+      ['p2', [{ type: 'voted', transaction: `t${count}`, vote: 'yes' }, gained(Math.min(count, 4))]],
+      ['p1', [decided(`t${count}`), gained(-count)]],
+    ]);
+    expect(violationOf(...transfers).about.ids).toHaveLength(1);
   });
 
   test('each mount has accounts of its own', () => {

@@ -186,7 +186,7 @@ function whenJudged({ kind, everywhere }: Check): string {
     case 'eventually':
       return `Checked during the recovery phase, after all faults have ended.${always}`;
     case 'finally':
-      return `Checked at the end of the recovery phase, against the state of the machines.${always}`;
+      return `Checked against the state of the machines after the recovery phase, or with afterReads, after the final reads.${always}`;
     case 'history':
       return `Checked after the run has finished.${always}`;
   }

@@ -23,6 +23,7 @@ import { World, type WorldMachine, type WorldObserver, type WorldSpec } from '..
 import type { ActiveDriver, Driver, DriverContext } from './driver.ts';
 import { scriptDriver } from './drivers/script.ts';
 import { workloadDriver } from './drivers/workload.ts';
+import type { ReadsSoFar } from './judging/after-reads.ts';
 import { Assertions, uncaughtViolation } from './judging/assertions.ts';
 import { CheckRunner } from './judging/check-runner.ts';
 import { DataInvariants } from './judging/data-invariants.ts';
@@ -127,6 +128,8 @@ export function buildRun(given: Scenario, seed: Seed, catalogue: Catalogue, opti
   world.programs.disturbances.untilUs = disturbedUntilUs;
   const nemesis = scenario.nemesis && new Nemesis(world, faults, scenario.nemesis, scenario.durationUs);
   const verdictOf = (check: string) => checks.verdictOf(check, finishedRun(run));
+  const awaitsReads = () => checks.awaitsReads();
+  const judgeAfterReads = (reads: ReadsSoFar) => checks.judgeAfterReads(finishedRun(run), reads);
   const context: DriverContext = {
     scenario,
     settings,
@@ -142,6 +145,8 @@ export function buildRun(given: Scenario, seed: Seed, catalogue: Catalogue, opti
     recorder,
     locks: scenario.workload.type === 'mutex' ? new LockRecorder(scenario, world, faults) : undefined,
     verdictOf,
+    awaitsReads,
+    judgeAfterReads,
     end,
   };
   driving = driver.start(context);

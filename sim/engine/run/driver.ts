@@ -10,6 +10,7 @@ import type {
   WorkloadContext,
 } from '../scenario/catalogue/content.ts';
 import type { System } from '../scenario/machines/system.ts';
+import type { ReadsSoFar } from './judging/after-reads.ts';
 import type { Recorder } from './observing/recorder.ts';
 import type { ReadBackRecord } from './outcome.ts';
 import type { Recovery } from './phases/recovery.ts';
@@ -73,6 +74,10 @@ export interface DriverContext extends Stage {
   readonly recovery: Recovery;
   /** The verdict of a check so far; undefined if the scenario does not apply it. */
   verdictOf(check: string): Verdict | undefined;
+  /** Whether some checks are judged after the final reads. */
+  awaitsReads(): boolean;
+  /** Judges those checks. Returns false while one fails that may still pass. */
+  judgeAfterReads(reads: ReadsSoFar): boolean;
   /** Ends the run. */
   end(violation?: Violation): void;
 }

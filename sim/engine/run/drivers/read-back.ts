@@ -23,7 +23,10 @@ const failoverLabel = 'final failover';
 export const isFinalFault = (label = ''): boolean =>
   label === finalRestartLabel || label.startsWith(failoverLabel);
 
-/** The run ends if nothing was answered for this long. That is no violation: liveness has been judged before. */
+/**
+ * The run ends if nothing was answered for this long, unless a check still waits for the reads. That is no violation: liveness has been
+ * judged before.
+ */
 const patienceUs = 5_000_000;
 const downUs = 10_000;
 /** Servers are cut off until the reads are done, but no longer than this: the others may be unable to take over. */
@@ -34,6 +37,8 @@ const rejoinUs = 200_000;
 const retryUsMin = 25_000;
 /** The pause before all reads are repeated because the system is not at rest yet. It triples each time. */
 const restUsMin = 100_000;
+/** A read may only start a repair, which may also do damage. It gets this long before the state is judged. */
+const repairUs = 1_000_000;
 
 /** The largest minorities. Seven replicas would have 35, so from that size on only neighbours are cut off together. */
 function minoritiesOf(replicas: readonly string[]): string[][] {
@@ -51,6 +56,8 @@ export class ReadBack {
   #operationsBefore: number | undefined;
   #deadlineUs = 0;
   #isOver = false;
+  /** When everything had been read for the first time. */
+  #finishedUs: number | undefined;
   /** When it began; undefined if it has not. */
   finalReadsUs: number | undefined;
   /** When servers were first killed or cut off; undefined if they were not. */
@@ -115,12 +122,17 @@ export class ReadBack {
     // From here on, this runs in turns of the client.
     await sleep(1);
     const read = () => reader.readBack(reads);
+    const rest = (us: number) => {
+      this.#deadlineUs += us;
+      return sleep(us);
+    };
     const readUntilAtRest = async () => {
-      await read();
-      for (let pauseUs = restUsMin; this.#isUndecided(); pauseUs *= 3) {
-        this.#deadlineUs += pauseUs;
-        await sleep(pauseUs);
+      for (let pauseUs = restUsMin; ; pauseUs *= 3) {
         await read();
+        this.#finishedUs ??= this.#run.world.nowUs;
+        if (this.#run.awaitsReads()) await rest(repairUs);
+        if (this.#judgeState() && !this.#isUndecided()) return;
+        await rest(pauseUs);
       }
     };
     if (this.#hasFailovers()) {
@@ -136,7 +148,14 @@ export class ReadBack {
     this.#end();
   }
 
-  /** Whether a check waits for the system to come to rest. */
+  /** Returns false while a check of the final state fails that may still pass. What the final faults do to that state does not count. */
+  #judgeState(): boolean {
+    if (this.#isOver || this.finalFaultsUs !== undefined || !this.#run.awaitsReads()) return true;
+    const waitedUs = this.#run.world.nowUs - (this.#finishedUs ?? this.finalReadsUs!);
+    return this.#run.judgeAfterReads({ haveFinished: this.#finishedUs !== undefined, waitedUs });
+  }
+
+  /** Whether a check of the history waits for the system to come to rest. */
   #isUndecided(): boolean {
     const { scenario, catalogue, verdictOf } = this.#run;
     return scenario.checks.some(({ name }) => {
@@ -233,6 +252,7 @@ export class ReadBack {
 
   #watchDeadline(): void {
     const { world } = this.#run;
+    if (world.nowUs >= this.#deadlineUs && !this.#judgeState()) this.#extendDeadline();
     if (world.nowUs >= this.#deadlineUs) this.#end();
     else world.at(this.#deadlineUs, () => this.#watchDeadline());
   }

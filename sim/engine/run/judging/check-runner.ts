@@ -23,6 +23,7 @@ import { actingAs } from '../../world/machines/actor.ts';
 import type { FactReaders } from '../../world/machines/context.ts';
 import type { Machine } from '../../world/machines/machine.ts';
 import type { World } from '../../world/world.ts';
+import { qualified, type ReadsSoFar, settleMsDefault } from './after-reads.ts';
 import { type FactSource, FactWatch } from './fact-watch.ts';
 import type { MissingFacts, UndecidedCheck } from './reason.ts';
 
@@ -69,7 +70,7 @@ export class CheckRunner implements FactReaders {
   /** The optional checks that have found nothing to judge. */
   readonly #idle = new Set<string>();
   #world: World | undefined;
-  /** The verdicts that `conclude` has reached, by the name of the check. */
+  /** The verdicts that were reached before the end of the run, by the name of the check. */
   readonly #concluded = new Map<string, Verdict>();
   /** Reused for all observations. Invariants may not keep it. */
   readonly #observation = {
@@ -241,11 +242,12 @@ export class CheckRunner implements FactReaders {
    * @param kind judges only the checks of this kind
    */
   conclude(run: FinishedRun, kind?: Check['kind']): void {
-    for (const { name, options } of this.applied) {
+    for (const spec of this.applied) {
+      const { name, options } = spec;
       const check = this.#check(name);
       if (this.#concluded.has(name) || (kind !== undefined && check.kind !== kind)) continue;
       if (isAboutTime(check) && !check.needsQuiet && !this.#isWaived(check))
-        this.#concluded.set(name, this.#verdict(name, run, options));
+        this.#concludeBeforeReads(spec, this.#verdict(name, run, options));
     }
     this.#always = this.#always.filter(({ name }) => !this.#concluded.has(name));
   }
@@ -257,18 +259,51 @@ export class CheckRunner implements FactReaders {
 
   /** Judges the checks that need quiet. Returns false while one fails that may still pass. */
   settle(run: FinishedRun, quietUs: number): boolean {
-    return this.applied.every(({ name, options }) => {
+    return this.applied.every((spec) => {
+      const { name, options } = spec;
       if (!this.#check(name).needsQuiet || this.#concluded.has(name)) return true;
       const verdict = this.#final(name, run);
       if (verdict.verdict === 'failed' && quietUs < Number(options.settle ?? 0) * 1000) return false;
-      this.#concluded.set(name, verdict);
+      this.#concludeBeforeReads(spec, verdict);
       return true;
     });
   }
 
-  /** Whether a check that `conclude` or `settle` has judged has failed. */
-  get hasFailed(): boolean {
-    return [...this.#concluded.values()].some(({ verdict }) => verdict === 'failed');
+  /** For a check that awaits the final reads, this verdict only stands if the run has none. */
+  #concludeBeforeReads(spec: CheckSpec, verdict: Verdict): void {
+    this.#concluded.set(spec.name, this.#awaitsReads(spec) ? qualified(verdict, 'none') : verdict);
+  }
+
+  #awaitsReads({ name, options }: CheckSpec): boolean {
+    const { kind, afterReads } = this.#check(name);
+    const isWanted = kind === 'finally' && (options.afterReads ?? afterReads) === true;
+    return isWanted && options.settle !== 0 && this.#lackOf(name) === undefined;
+  }
+
+  /** Whether there are checks for `judgeAfterReads`. */
+  awaitsReads(): boolean {
+    return this.applied.some((spec) => this.#awaitsReads(spec));
+  }
+
+  /** Whether a check has failed, and the final reads could not change the verdict of any that has. */
+  get hasFailedForGood(): boolean {
+    const failing = this.applied.filter(({ name }) => this.#concluded.get(name)?.verdict === 'failed');
+    return failing.length > 0 && !failing.some((spec) => this.#awaitsReads(spec));
+  }
+
+  /**
+   * Judges the checks that await the final reads, also those that have passed before, since a reader may do damage. Returns false while
+   * one fails that may still pass.
+   */
+  judgeAfterReads(run: FinishedRun, { haveFinished, waitedUs }: ReadsSoFar): boolean {
+    let isSettled = true;
+    for (const { name, options } of this.applied.filter((spec) => this.#awaitsReads(spec))) {
+      const verdict = this.#final(name, run);
+      this.#concluded.set(name, haveFinished ? verdict : qualified(verdict, 'unfinished'));
+      if (verdict.verdict === 'failed' && waitedUs < Number(options.settle ?? settleMsDefault) * 1000)
+        isSettled = false;
+    }
+    return isSettled;
   }
 
   /** Applies the checks that need the finished run, and adds their violations. Returns why checks could not decide. */

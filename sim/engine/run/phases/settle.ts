@@ -57,7 +57,8 @@ function* stepsOf(run: Run, onRecovered: () => void): Generator<Step> {
       yield waitUntil(world.nowUs + Math.ceil(run.locks.terms.noticeUs / 10));
     }
 
-    const finalReads = checks.hasFailed ? undefined : run.driving.finalReads?.();
+    // The reads replace the verdicts of checks that allow a reader to finish what is pending.
+    const finalReads = checks.hasFailedForGood ? undefined : run.driving.finalReads?.();
     if (finalReads !== undefined) yield finalReads;
   }
 

@@ -223,6 +223,11 @@ interface CheckInfo {
   readonly shorthand?: string;
   /** For the kind `finally`: while it fails after the recovery phase, clients stop, and the run goes on for up to its option `settle`. */
   readonly needsQuiet?: boolean;
+  /**
+   * For the kind `finally`: whether the next reader may finish what is pending. The check is then judged after the final reads, which are
+   * repeated while it fails, for up to its option `settle` or else 100 seconds. An option `afterReads` takes precedence.
+   */
+  readonly afterReads?: boolean;
   /** Applies to every run, even if the scenario does not list it. */
   readonly everywhere?: boolean;
   /** Whether it judges rates or proportions, which are meaningless for a few operations. Shrinking then removes only faults. */

@@ -591,12 +591,12 @@ const sum = (counts: Readonly<Record<string, number>>): number =>
  * The kind of a violation. Shrinking keeps it, because a violation of another kind would have another cause, even if
  * the check is the same.
  */
-function kindOf({ evidence, about, cause }: Violation): string {
+function kindOf({ evidence, about, cause, variant }: Violation): string {
   const isShownBy = [about.operations, about.hosts, about.ids].map((some) => (some?.length ?? 0) > 0);
   return JSON.stringify([
     cause?.name,
     cause?.severity,
-    isShownBy,
+    variant ?? isShownBy,
     evidence?.type === 'error' ? evidence : evidence?.type,
   ]);
 }
