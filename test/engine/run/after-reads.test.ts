@@ -168,7 +168,9 @@ test.each<[string, Bank['onRead']]>([
 test('the final restart neither repairs nor disturbs the state that is judged', async () => {
   expect(await runOf({ onRead: nothing }, undefined, 'restart')).toMatchObject({ verdict: 'failed' });
   let boots = 0;
-  const onBoot = (books: Books) => ++boots > 1 && (books.a = -5);
+  const onBoot = (books: Books) => {
+    if (++boots > 1) books.a = -5;
+  };
   expect(await runOf({ onBoot }, undefined, 'restart')).toMatchObject({ verdict: 'passed' });
   expect(boots).toBe(2);
 });
