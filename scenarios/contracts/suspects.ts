@@ -67,12 +67,12 @@ export class Transactions {
     const lone = groupBy(pairings.reduce(withoutOpposites, changes), ({ transactions }) => transactions[0]);
     const suspects = [...groupBy(this.#reported, ({ fact }) => fact.transaction)].flatMap(
       ([transaction, reported]) => {
-        const own = lone.get(transaction) ?? [];
+        const unpaired = lone.get(transaction) ?? [];
         const split = splitOf(reported);
-        const finding = split ?? imbalanceOf(own);
+        const finding = split ?? imbalanceOf(unpaired);
         if (finding === undefined) return [];
         const begun = reported.find(({ fact }) => fact.type === 'begun');
-        const amounts = own.map(({ amount }) => Math.abs(amount));
+        const amounts = unpaired.map(({ amount }) => Math.abs(amount));
         return { transaction, begun, amounts, isSplit: split !== undefined, ...finding };
       },
     );
