@@ -38,7 +38,7 @@ export { illegal, type Model } from './check/models/model.ts';
 export { failed, inconclusive, passed, type Subject, type Verdict, type Violation } from './check/verdict.ts';
 export type { Counterexample, Finding, Outcome, RunRecord, TraceEvent } from './engine/index.ts';
 export type { Check, Data, FinishedRun } from './engine/scenario/catalogue/content.ts';
-export type { Command, Invocation, Reply, Session } from './engine/scenario/catalogue/session.ts';
+export type { ClientCommand, Invocation, Reply, Session } from './engine/scenario/catalogue/session.ts';
 export {
   type Ask,
   defineWorkload,

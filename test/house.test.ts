@@ -260,7 +260,7 @@ const layers: readonly Layer[] = [
       'sim/programs/functions',
       'sim/engine/world/machines/clock.ts',
       'sim/engine/world/machines/operator-view.ts',
-      ...['catalogue', 'grace', 'implemented', 'key-writes', 'think', 'with-options'].map(
+      ...['catalogue', 'grace', 'implemented', 'key-writes', 'with-options', 'workload'].map(
         (name) => `sim/engine/scenario/catalogue/${name}.ts`,
       ),
     ],

@@ -1,6 +1,5 @@
 /** What shrinking has left out or run into, in words. */
-import type { PlanDifference, Shrunk } from '../../sim/engine/index.ts';
-import type { HistoryStep } from '../../sim/engine/run/plan.ts';
+import type { HistoryStep, PlanDifference, Shrunk } from '../../sim/engine/index.ts';
 import { counted } from '../numbers.ts';
 import { answerText, invocationText } from './counterexample.ts';
 

@@ -4,7 +4,7 @@ import { cacheClients } from '../../protocols/caching/main.ts';
 import type { Value } from '../../protocols/clients.ts';
 import type { Random } from '../../protocols/host.ts';
 import { duration, flag, integer } from '../../protocols/options.ts';
-import { defineWorkload } from '../../sim/engine/index.ts';
+import { defineWorkload } from '../../sim/engine/scenario/catalogue/workload.ts';
 import { concurrency, deadline, inUse, nothing, readingKeys, weight } from '../general/workload.ts';
 
 export const cache = defineWorkload({

@@ -2,7 +2,7 @@
 
 import { clockClients } from '../../protocols/clocks/main.ts';
 import { timestampText } from '../../protocols/clocks/timestamp-text.ts';
-import { defineWorkload } from '../../sim/engine/index.ts';
+import { defineWorkload } from '../../sim/engine/scenario/catalogue/workload.ts';
 import { asking, repeatedly } from '../general/workload.ts';
 
 export const stamps = defineWorkload({

@@ -3,7 +3,7 @@
 import { configurationClients } from '../../protocols/coordination/main.ts';
 import { failed, inconclusive, type Operation, passed, shownByOperations } from '../../sim/check/index.ts';
 import type { Check, Workload } from '../../sim/engine/index.ts';
-import { defineWorkload } from '../../sim/engine/index.ts';
+import { defineWorkload } from '../../sim/engine/scenario/catalogue/workload.ts';
 import { repeatedly } from '../general/workload.ts';
 
 /** The answer to a `look`: the copy of a client, and the time since it was certainly the latest configuration. */

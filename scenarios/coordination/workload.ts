@@ -10,7 +10,7 @@ import {
   type Session,
 } from '../../protocols/coordination/main.ts';
 import { duration, integer } from '../../protocols/options.ts';
-import { defineWorkload } from '../../sim/engine/index.ts';
+import { defineWorkload } from '../../sim/engine/scenario/catalogue/workload.ts';
 
 type Value = string | number | null;
 

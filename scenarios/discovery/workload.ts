@@ -4,7 +4,7 @@ import { viewKind } from '../../protocols/building-blocks/view-kind.ts';
 import { serviceName } from '../../protocols/discovery/instance.ts';
 import { discoveryClients } from '../../protocols/discovery/main.ts';
 import { Refused } from '../../protocols/host.ts';
-import { defineWorkload } from '../../sim/engine/index.ts';
+import { defineWorkload } from '../../sim/engine/scenario/catalogue/workload.ts';
 import { repeatedly } from '../general/workload.ts';
 
 /** The state that a client exposes. */

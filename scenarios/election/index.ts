@@ -3,7 +3,7 @@
 import { electionWith } from '../../protocols/election/index.ts';
 import { election, electionClients } from '../../protocols/election/main.ts';
 import { Refused } from '../../protocols/host.ts';
-import { defineWorkload } from '../../sim/engine/index.ts';
+import { defineWorkload } from '../../sim/engine/scenario/catalogue/workload.ts';
 import { madeFor } from '../general/made-for.ts';
 import { variant } from '../general/variant.ts';
 import { asking, repeatedly } from '../general/workload.ts';

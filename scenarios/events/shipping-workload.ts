@@ -1,7 +1,7 @@
 /** Customers of a shop that ships its orders. */
 
 import { orderClients } from '../../protocols/events/main.ts';
-import { defineWorkload } from '../../sim/engine/index.ts';
+import { defineWorkload } from '../../sim/engine/scenario/catalogue/workload.ts';
 import { elementsOf, type Ledger, withLedger } from '../general/promises.ts';
 import { asking, deadline, nothing, percentage, repeatedly } from '../general/workload.ts';
 

@@ -1,7 +1,7 @@
 /** Clients that send events and consume those of all, in the notation of Jepsen's Kafka workload. */
 
 import { type Consumer, type EventClient, eventClients } from '../../protocols/events/main.ts';
-import { defineWorkload } from '../../sim/engine/index.ts';
+import { defineWorkload } from '../../sim/engine/scenario/catalogue/workload.ts';
 import { percentage } from '../general/workload.ts';
 
 const topic = 'events';

@@ -2,7 +2,7 @@
 
 import { type KvClient, kvClients, type Value } from '../../protocols/clients.ts';
 import { duration, integer } from '../../protocols/options.ts';
-import { defineWorkload, type HandlerContext, type Perform } from '../../sim/engine/index.ts';
+import type { HandlerContext, Perform } from '../../sim/engine/index.ts';
 import {
   type KeyOperation,
   operateOnKeys,
@@ -10,6 +10,7 @@ import {
   replicationChecks,
   writesOption,
 } from '../../sim/engine/scenario/catalogue/key-writes.ts';
+import { defineWorkload } from '../../sim/engine/scenario/catalogue/workload.ts';
 import { concurrency, inUse, nothing, percentage, readingKeys, weight, writesUntil } from './workload.ts';
 
 /** The operations of a key-value store. */

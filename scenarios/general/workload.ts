@@ -1,7 +1,7 @@
 /** What the built-in workloads have in common. */
 
 import { duration, integer, type OptionTable } from '../../protocols/options.ts';
-import type { Ask, Command, FinalReads, GeneratorContext, Reply } from '../../sim/engine/index.ts';
+import type { Ask, ClientCommand, FinalReads, GeneratorContext, Reply } from '../../sim/engine/index.ts';
 
 /** The option of workloads whose `generate` may go on several times at once, with one client library. */
 export const concurrency = integer(1, 'How many calls each client may have in flight.');
@@ -9,7 +9,7 @@ export const concurrency = integer(1, 'How many calls each client may have in fl
 /** A `generate` for clients that perform one operation after each pause, until `stopAfter` if the workload has that option. */
 export const repeatedly =
   <Table extends OptionTable, Name extends string, View>(
-    next: (context: GeneratorContext<Table, View>) => Command<NoInfer<Name>>,
+    next: (context: GeneratorContext<Table, View>) => ClientCommand<NoInfer<Name>>,
   ) =>
   async (ask: Ask<Name>, context: GeneratorContext<Table, View>): Promise<void> => {
     const { stopAfter = Number.POSITIVE_INFINITY } = context.options as { readonly stopAfter?: number };

@@ -1,7 +1,7 @@
 /** Clients of a replicated map. */
 
 import { mapClients } from '../../protocols/gossip/main.ts';
-import { defineWorkload } from '../../sim/engine/index.ts';
+import { defineWorkload } from '../../sim/engine/scenario/catalogue/workload.ts';
 import { deadline, nothing, readingKeys, repeatedly, weight } from '../general/workload.ts';
 
 export const entries = defineWorkload({

@@ -1,5 +1,5 @@
 import { idClients } from '../../protocols/ids/main.ts';
-import { defineWorkload } from '../../sim/engine/index.ts';
+import { defineWorkload } from '../../sim/engine/scenario/catalogue/workload.ts';
 import { asking, concurrency, repeatedly } from '../general/workload.ts';
 
 export const ids = defineWorkload({

@@ -1,6 +1,6 @@
 import { sectionClients } from '../../protocols/locks/main.ts';
 import { duration, integer } from '../../protocols/options.ts';
-import { defineWorkload } from '../../sim/engine/index.ts';
+import { defineWorkload } from '../../sim/engine/scenario/catalogue/workload.ts';
 import { repeatedly } from '../general/workload.ts';
 
 export const sections = defineWorkload({

@@ -7,8 +7,8 @@ import { notFair } from '../../protocols/locks/lock.ts';
 import { type Lock, type LockOptions, lockClients } from '../../protocols/locks/main.ts';
 import { duration, flag, integer } from '../../protocols/options.ts';
 import type { GeneratorContext, Reply } from '../../sim/engine/index.ts';
-import { defineWorkload } from '../../sim/engine/index.ts';
 import { isImplemented, missingMethod } from '../../sim/engine/scenario/catalogue/implemented.ts';
+import { defineWorkload } from '../../sim/engine/scenario/catalogue/workload.ts';
 import { inUse, percentage } from '../general/workload.ts';
 
 /** The state that a client exposes: its locks, and its work under them. */

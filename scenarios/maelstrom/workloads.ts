@@ -4,14 +4,8 @@
  */
 import type { Random } from '../../protocols/host.ts';
 import { integer, type OptionTable } from '../../protocols/options.ts';
-import {
-  type Ask,
-  defineWorkload,
-  type GeneratorContext,
-  type Invocation,
-  type Reply,
-  type Workload,
-} from '../../sim/engine/index.ts';
+import type { Ask, GeneratorContext, Invocation, Reply, Workload } from '../../sim/engine/index.ts';
+import { defineWorkload } from '../../sim/engine/scenario/catalogue/workload.ts';
 import { deadline } from '../general/workload.ts';
 import { type Request, requestClients } from './clients.ts';
 import { hasMessages, type Messages, quietMs } from './messages.ts';

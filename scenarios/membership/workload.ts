@@ -1,5 +1,5 @@
 import { membershipClients } from '../../protocols/membership/main.ts';
-import { defineWorkload } from '../../sim/engine/index.ts';
+import { defineWorkload } from '../../sim/engine/scenario/catalogue/workload.ts';
 import { repeatedly } from '../general/workload.ts';
 
 export const membership = defineWorkload({

@@ -1,6 +1,6 @@
 /** What clients do in scenarios with `machines`, and what is guaranteed there. */
 import { programClients } from '../../protocols/clients.ts';
-import { defineWorkload } from '../../sim/engine/index.ts';
+import { defineWorkload } from '../../sim/engine/scenario/catalogue/workload.ts';
 import { grantsLocks, keepsLeases } from '../../sim/programs/functions/checks.ts';
 import { createMutexWorkload } from '../../sim/programs/functions/workloads.ts';
 import { httpChecks, httpMachineKinds, httpWorkload, patientAnswers } from '../../sim/web/http/index.ts';

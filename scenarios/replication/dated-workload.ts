@@ -2,7 +2,7 @@ import { duration } from '../../protocols/options.ts';
 import { type Dated, datedClients } from '../../protocols/replication/main.ts';
 import { failed, inconclusive, type Operation, passed, shownByOperations } from '../../sim/check/index.ts';
 import type { Check } from '../../sim/engine/index.ts';
-import { defineWorkload } from '../../sim/engine/index.ts';
+import { defineWorkload } from '../../sim/engine/scenario/catalogue/workload.ts';
 import { percentage, readingKeys, repeatedly } from '../general/workload.ts';
 
 export const dated = defineWorkload({

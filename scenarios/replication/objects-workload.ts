@@ -1,7 +1,7 @@
 import { integer } from '../../protocols/options.ts';
 import { objectsClients } from '../../protocols/replication/main.ts';
 import type { Invocation, Reply } from '../../sim/engine/index.ts';
-import { defineWorkload } from '../../sim/engine/index.ts';
+import { defineWorkload } from '../../sim/engine/scenario/catalogue/workload.ts';
 import { nothing, percentage, readingKeys, repeatedly, writesUntil } from '../general/workload.ts';
 import { settleMsDefault } from './updates-kept.ts';
 

@@ -3,7 +3,8 @@ import { answerOf } from '../../protocols/building-blocks/calls.ts';
 import type { Host, HostId } from '../../protocols/host.ts';
 import { duration } from '../../protocols/options.ts';
 import { type PrimaryClient, primaryClients } from '../../protocols/replication/main.ts';
-import { defineWorkload, type Perform } from '../../sim/engine/index.ts';
+import type { Perform } from '../../sim/engine/index.ts';
+import { defineWorkload } from '../../sim/engine/scenario/catalogue/workload.ts';
 import { kv, storeHandlers } from '../general/kv.ts';
 
 /** The operator notices within this time that there is no primary. */

@@ -1,6 +1,6 @@
 import { type SiblingsClient, siblingsClients } from '../../protocols/replication/main.ts';
 import type { Invocation, Value } from '../../sim/engine/index.ts';
-import { defineWorkload } from '../../sim/engine/index.ts';
+import { defineWorkload } from '../../sim/engine/scenario/catalogue/workload.ts';
 import { percentage, readingKeys, repeatedly, weight, writesUntil } from '../general/workload.ts';
 
 /** A write in the history: its value (null deletes), and the values that the client had seen. */

@@ -7,7 +7,7 @@ import {
   versionedClients,
 } from '../../protocols/building-blocks/consistency.ts';
 import type { KvClient } from '../../protocols/clients.ts';
-import { defineWorkload } from '../../sim/engine/index.ts';
+import { defineWorkload } from '../../sim/engine/scenario/catalogue/workload.ts';
 import { kv, storeHandlers } from '../general/kv.ts';
 
 export const versioned = defineWorkload({

@@ -3,7 +3,7 @@
 import type { Value } from '../../protocols/clients.ts';
 import { flag, integer } from '../../protocols/options.ts';
 import { type ShardedStore, shardClients } from '../../protocols/shards/main.ts';
-import { defineWorkload } from '../../sim/engine/index.ts';
+import { defineWorkload } from '../../sim/engine/scenario/catalogue/workload.ts';
 import type { Step } from '../coordination/workload.ts';
 
 export const moving = defineWorkload({

@@ -4,7 +4,7 @@ import { trafficWith } from '../../protocols/traffic/service.ts';
 import { groupBy } from '../../sim/check/collections.ts';
 import { failed, inconclusive, passed, shownByOperations } from '../../sim/check/index.ts';
 import type { Check } from '../../sim/engine/index.ts';
-import { defineWorkload } from '../../sim/engine/index.ts';
+import { defineWorkload } from '../../sim/engine/scenario/catalogue/workload.ts';
 import { variant } from '../general/variant.ts';
 import { nothing, repeatedly } from '../general/workload.ts';
 

@@ -1,6 +1,6 @@
 import { bookingClients } from '../../protocols/transactions/main.ts';
 import type { Operation } from '../../sim/check/index.ts';
-import { defineWorkload } from '../../sim/engine/index.ts';
+import { defineWorkload } from '../../sim/engine/scenario/catalogue/workload.ts';
 import { elementsOf, type Ledger, withLedger } from '../general/promises.ts';
 import { concurrency, deadline, nothing, percentage, repeatedly } from '../general/workload.ts';
 

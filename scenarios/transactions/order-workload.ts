@@ -1,7 +1,7 @@
 import { integer } from '../../protocols/options.ts';
 import { type Order, shopClients } from '../../protocols/transactions/main.ts';
 import { identityOf } from '../../protocols/transactions/order/order.ts';
-import { defineWorkload } from '../../sim/engine/index.ts';
+import { defineWorkload } from '../../sim/engine/scenario/catalogue/workload.ts';
 import { elementsOf, type Ledger, withLedger } from '../general/promises.ts';
 import { asking, concurrency, deadline, nothing, percentage } from '../general/workload.ts';
 

@@ -59,7 +59,9 @@ async function expectLaw(
 
 /** The workloads that some built-in protocol serves, each with the first such protocol. */
 const ofProtocols = [...catalogue.workloads.values()].flatMap((workload) => {
-  const protocol = [...catalogue.protocols.values()].find((one) => workload.needs.of(one) !== undefined);
+  const protocol = [...catalogue.protocols.values()].find(
+    (candidate) => workload.needs.of(candidate) !== undefined,
+  );
   return protocol === undefined || workload.operations?.length === 0
     ? []
     : { type: workload.name, protocol: protocol.name, workload };
@@ -98,7 +100,7 @@ test('a plan is the same run after it has been written to a file', async () => {
   const { scenario } = await loaded({
     protocol: 'locks/redlock',
     duration: '3s',
-    nemesis: againstClients,
+    faults: [],
     workload,
   });
   const original = await runGuarded(scenario, '1', catalogue, { record: 'full' });
@@ -127,12 +129,15 @@ describe('exported functions', () => {
     await expectLaw(subject, someSeeds(2));
   });
 
-  test('of a cluster, with each strategy', async () => {
+  test('of a cluster, with the strategies of a sweep', async () => {
     const subject = await loaded({
       machines: { n: { run: fixture('replica'), count: 3 } },
       workload: { type: 'kv' },
     });
-    await expectLaw(subject, seedsOfStrategies(subject.scenario));
+    await expectLaw(
+      subject,
+      seedsOfStrategies(subject.scenario).filter((_, at) => isRelease || at % 3 === 1),
+    );
   });
 });
 
@@ -147,7 +152,7 @@ describe('HTTP', () => {
   };
   const listed = {
     headers: { authorization: 'Bearer {token}' },
-    setup: [{ request: 'POST /shows', json: { seats: 200 }, capture: { show: '$.id' } }],
+    setup: [{ request: 'POST /shows', json: { seats: 5 }, capture: { show: '$.id' } }],
     login: [
       {
         request: 'POST /login',
@@ -179,7 +184,11 @@ describe('HTTP', () => {
       machines,
       workload: { target, clients: 2, rate: 6, ...workload },
     });
-    await expectLaw(subject, someSeeds(1));
+    // With `model: self`, only a seed that names a strategy is an ordinary run.
+    await expectLaw(
+      subject,
+      someSeeds(1).map((seed) => `${seed}+events`),
+    );
   });
 });
 

@@ -146,11 +146,13 @@ export class Choices {
   }
 
   /**
-   * Draws that do not count towards those of `stream`, so that leaving them out shifts no other draw. If `stream` uses the label too,
-   * they get one of their own, or both would draw the same numbers.
+   * Draws that do not count towards those of `stream`, so that leaving them out shifts no other draw. Once `stream` uses the label too,
+   * they move to one of their own, or both would draw the same numbers.
    */
-  separateStream(label: string): RandomStream {
-    return new RandomStream(this, this.#streams.has(label) ? `${label}, separately` : label);
+  separateStream(label: string): Pick<RandomStream, 'below' | 'chance'> {
+    const usual = new RandomStream(this, label);
+    const current = () => (this.#streams.has(label) ? this.stream(`${label}, separately`) : usual);
+    return { below: (limit) => current().below(limit), chance: (odds) => current().chance(odds) };
   }
 
   /** All draws so far; empty unless `record` was set. */

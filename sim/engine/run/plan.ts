@@ -68,11 +68,11 @@ export interface HistoryStep {
 
 /** Compares two recorded runs. Undefined if they have the same history and the same verdict. */
 export function firstDifference(original: Outcome, planned: Outcome): PlanDifference | undefined {
-  const [left, right] = [stepsOf(recordOf(original).history), stepsOf(recordOf(planned).history)];
-  for (let at = 0; at < Math.max(left.length, right.length); at += 1) {
-    const [one, other] = [left[at], right[at]];
-    if (one === undefined || other === undefined || !same(gistOf(one), gistOf(other)))
-      return { type: 'history', ...(one && { original: one }), ...(other && { planned: other }) };
+  const [expected, found] = [stepsOf(recordOf(original).history), stepsOf(recordOf(planned).history)];
+  for (let at = 0; at < Math.max(expected.length, found.length); at += 1) {
+    const [left, right] = [expected[at], found[at]];
+    if (left === undefined || right === undefined || !same(gistOf(left), gistOf(right)))
+      return { type: 'history', ...(left && { original: left }), ...(right && { planned: right }) };
   }
   const [before, after] = [verdictOf(original), verdictOf(planned)];
   return before === after ? undefined : { type: 'verdict', original: before, planned: after };

@@ -56,7 +56,7 @@ export function runExperiments(
   pump: Pump,
   options: Options,
 ): Promise<Outcome> | undefined {
-  if (options.driver !== undefined || options.isTrial) return undefined;
+  if (options.driver !== undefined || options.isTrial || scenario.planned) return undefined;
   const isPart = isPartOfAgenda(scenario, seed.text) || isRecoverySeed(scenario, seed.text);
   if (!isPart && (hasAgenda(scenario) || !isJudgedSerially(scenario))) return undefined;
   if (!isPart && !isExperiment(scenario)) {

@@ -2,7 +2,7 @@
 import type { AnyProgram, Host, Random } from '../../../../protocols/host.ts';
 import { getOrCreate } from '../../../check/collections.ts';
 import { drawable } from '../../kernel/choices.ts';
-import type { Command, Reply } from '../../scenario/catalogue/session.ts';
+import type { ClientCommand, Reply } from '../../scenario/catalogue/session.ts';
 import type {
   FinalReads,
   HandlerContext,
@@ -46,7 +46,7 @@ export interface GeneratorControls {
   readonly random: Random;
   sleep(ms: number): Promise<void>;
   /** @param group the same number for operations that belong together; undefined for an optional one */
-  ask(command: Command, group: number | undefined): Promise<Reply | undefined>;
+  ask(command: ClientCommand, group: number | undefined): Promise<Reply | undefined>;
 }
 
 /** Generators and the final reads take their fresh values from alternating blocks of this size, so that neither affects the other. */

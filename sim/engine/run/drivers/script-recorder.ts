@@ -5,7 +5,7 @@
  * replay gives the client's machine the same events. That matters if the machine is paused or slow, because each event then waits its turn.
  */
 import type { HostId } from '../../../../protocols/host.ts';
-import type { Command } from '../../scenario/catalogue/session.ts';
+import type { ClientCommand } from '../../scenario/catalogue/session.ts';
 import { idle, type ScriptedOperation } from '../../scenario/scenario.ts';
 import { loggedFieldsOf } from '../../world/machines/copy.ts';
 import type { ClientTimer } from '../../world/machines/timers.ts';
@@ -54,7 +54,7 @@ export class ScriptRecorder {
         wakingEvent = world.loop.event;
         busyUs = world.nowUs;
       },
-      asked(command: Command, group: number | undefined): void {
+      asked(command: ClientCommand, group: number | undefined): void {
         const start =
           wakingEvent === world.loop.event
             ? entries.pop()!

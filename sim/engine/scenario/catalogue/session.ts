@@ -2,7 +2,7 @@
 import type { Answer } from '../../../check/index.ts';
 
 /** An operation that a client is asked to perform. */
-export interface Command<Name extends string = string> {
+export interface ClientCommand<Name extends string = string> {
   /** The name of the operation, such as `get`, `put` or `cas`. */
   readonly f: Name;
   /** Operations on different keys are checked independently. */
@@ -16,13 +16,13 @@ export function commandOf({
   f,
   key,
   value,
-}: Pick<Command, 'f' | 'value'> & { readonly key?: string | undefined }): Command {
+}: Pick<ClientCommand, 'f' | 'value'> & { readonly key?: string | undefined }): ClientCommand {
   if (key === undefined) return value === undefined ? { f } : { f, value };
   return value === undefined ? { f, key } : { f, key, value };
 }
 
 /** An operation as the history records it. */
-export interface Invocation extends Command {
+export interface Invocation extends ClientCommand {
   /** Identifies the operation in its run, such as `c1.3`. */
   readonly id?: string | undefined;
   /** The text that reports show instead of the function, key and value, such as `POST /bookings {"seat":"1A"}`. */

@@ -10,7 +10,7 @@ import type { Gate } from '../interruption.ts';
 import type { Machines } from '../machines/spec.ts';
 import type { Issue, Path } from '../problem.ts';
 import type { WorkloadSpec } from '../scenario.ts';
-import type { Command, Invocation, Reply, Session } from './session.ts';
+import type { ClientCommand, Invocation, Reply, Session } from './session.ts';
 
 /**
  * Defines what clients do. Create one with {@link defineWorkload}, and export it in `workloads` from a module that your scenario names.
@@ -152,7 +152,7 @@ export interface HandlerContext<Client = unknown, Table extends OptionTable = Op
  * operation that makes sense without the others and that they do not need, so that shrinking can remove it by itself.
  */
 export type Ask<Name extends string = string> = (
-  command: Command<Name>,
+  command: ClientCommand<Name>,
   options?: { readonly isOptional?: boolean },
 ) => Promise<Reply | undefined>;
 
@@ -195,9 +195,9 @@ export interface FinalReads<Name extends string = string> {
   /** The operations of all clients before the final reads. */
   readonly history: History;
   /** Retries an operation until it succeeds. The run ends if no operation succeeds for five seconds. */
-  ask(command: Command<Name>): Promise<Reply>;
+  ask(command: ClientCommand<Name>): Promise<Reply>;
   /** Performs an operation once. Resolves with the reply if the outcome is `ok`, and with `undefined` otherwise. */
-  attempt(command: Command<Name>): Promise<Reply | undefined>;
+  attempt(command: ClientCommand<Name>): Promise<Reply | undefined>;
 }
 
 /** The keys that a workload adds to the section `workload`, besides its options. Their values are `WorkloadSpec.settings`. */

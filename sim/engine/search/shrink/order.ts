@@ -5,7 +5,7 @@ import { readBackKinds, type Scenario } from '../../scenario/scenario.ts';
 import type { Fault } from '../../world/spec.ts';
 
 /** A scenario that shrinking tries. */
-export interface Candidate {
+export interface ShrinkCandidate {
   readonly scenario: Scenario;
   /** How many of the settings that the seed has drawn it still has. */
   readonly drawnSettings: number;
@@ -41,7 +41,7 @@ const measures: Readonly<Record<string, (scenario: Scenario, drawnSettings: numb
     sum(script.map(({ atUs }) => digitsOf(atUs))),
 };
 
-export function isSmaller(candidate: Candidate, best: Candidate): boolean {
+export function isSmaller(candidate: ShrinkCandidate, best: ShrinkCandidate): boolean {
   for (const measure of Object.values(measures)) {
     const difference =
       measure(candidate.scenario, candidate.drawnSettings) - measure(best.scenario, best.drawnSettings);

@@ -15,7 +15,7 @@ import {
   sequential,
   simplerEnvironment,
 } from './reductions.ts';
-import type { Pass, Shrinker, Traits } from './shrinker.ts';
+import type { FailureTraits, Pass, Shrinker } from './shrinker.ts';
 import { withSingleFaults } from './single-faults.ts';
 import { witnessScripts } from './witnesses.ts';
 
@@ -24,10 +24,10 @@ const witnessSeeds = 30;
 /** With more lost and late packets than this, the budget would not suffice to tell which of them matter. */
 const mishapsMax = 400;
 
-const mayLighten = ({ needsLoad }: Traits): boolean => !needsLoad;
+const mayLighten = ({ needsLoad }: FailureTraits): boolean => !needsLoad;
 /** A costly failure is small from the start, and only gets the passes that need few runs. */
-const mayPolish = ({ needsLoad, isCostly }: Traits): boolean => !needsLoad && !isCostly;
-const mayRemoveOperations = ({ needsLoad, hasScript }: Traits): boolean => hasScript && !needsLoad;
+const mayPolish = ({ needsLoad, isCostly }: FailureTraits): boolean => !needsLoad && !isCostly;
+const mayRemoveOperations = ({ needsLoad, hasScript }: FailureTraits): boolean => hasScript && !needsLoad;
 
 /** A pass that applies a reduction until none of its candidates fails. */
 const reducing = (name: string, reduction: Reduction, applies: Pass['applies'] = () => true): Pass => ({

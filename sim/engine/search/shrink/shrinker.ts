@@ -10,7 +10,7 @@ import type { Scenario } from '../../scenario/index.ts';
 import { systemOf } from '../../scenario/machines/system.ts';
 import type { SearchPlugin } from '../method.ts';
 import { type ShrinkBudget, Spending, shrinkBudgetDefault } from './budget.ts';
-import { type Candidate, isSmaller } from './order.ts';
+import { isSmaller, type ShrinkCandidate } from './order.ts';
 import type { ReductionContext } from './reductions.ts';
 import { type PassCount, sizeOf, type TrialErrors } from './shrunk.ts';
 
@@ -43,7 +43,7 @@ export interface ShrinkOptions {
 }
 
 /** What kind of failure is being shrunk. That decides which passes are safe, and which are worth their runs. */
-export interface Traits {
+export interface FailureTraits {
   /** The check judges rates, so the load and the capacity of the system must stay as they are. */
   readonly needsLoad: boolean;
   /** The check belongs to the recovery phase. */
@@ -59,7 +59,7 @@ export interface Traits {
   readonly hasScript: boolean;
 }
 
-export function traitsOf(scenario: Scenario, violation: Violation, catalogue: Catalogue): Traits {
+function traitsOf(scenario: Scenario, violation: Violation, catalogue: Catalogue): FailureTraits {
   const { kind, needsLoad = false, options = {} } = catalogue.checks.get(violation.check) ?? {};
   const isLiveness = kind === 'eventually' || kind === 'finally';
   const plugins: readonly SearchPlugin[] = catalogue.plugins;
@@ -78,7 +78,7 @@ export function traitsOf(scenario: Scenario, violation: Violation, catalogue: Ca
 export interface Pass {
   readonly name: string;
   /** Default: to every failure. */
-  applies?(traits: Traits): boolean;
+  applies?(traits: FailureTraits): boolean;
   run(shrinker: Shrinker): Promise<unknown>;
 }
 
@@ -86,7 +86,7 @@ export interface Pass {
 const otherSeedsPart = 0.4;
 
 export class Shrinker {
-  readonly traits: Traits;
+  readonly traits: FailureTraits;
   readonly options: ShrinkOptions;
   readonly spending: Spending;
   /** The seed of the smallest failure, and its violation. */
@@ -98,7 +98,7 @@ export class Shrinker {
   /** The part of the budget that may be spent at present. */
   part = 1;
   errors: TrialErrors | undefined;
-  #best: Candidate;
+  #best: ShrinkCandidate;
   /** The violation of the original run. */
   readonly #original: Violation;
   readonly #trial: Trial;
@@ -112,7 +112,7 @@ export class Shrinker {
 
   /** @param plan that of the failed run */
   constructor(
-    plan: Candidate,
+    plan: ShrinkCandidate,
     { seed, violations: [violation] }: Outcome,
     trial: Trial,
     options: ShrinkOptions,

@@ -1,7 +1,7 @@
 /** Makes clocks jump, run fast or slow, or stop. */
 import { eventKind } from '../machines/context.ts';
 import type { Machine } from '../machines/machine.ts';
-import { Alarm } from '../machines/timers.ts';
+import { RunAlarm } from '../machines/timers.ts';
 import type { FaultOf } from '../spec.ts';
 import type { World } from '../world.ts';
 import { type FaultInjector, onEach } from './injector.ts';
@@ -90,7 +90,7 @@ function errorOf(fault: FaultOf<'clock'>, world: World): Record<'begin' | 'end',
 function skip({ clock, index }: Machine, byUs: number, { loop }: World): void {
   const isTimer = (kind: number, subject: number, payload: unknown) =>
     subject === index &&
-    (kind === eventKind.callTimeout || (kind === eventKind.timer && !(payload instanceof Alarm)));
+    (kind === eventKind.callTimeout || (kind === eventKind.timer && !(payload instanceof RunAlarm)));
   clock.skip(byUs);
   // A timer that fires early is an effect, even if the program never looks at the clock.
   clock.reads += loop.queue.bringForward(isTimer, clock.virtualUs(byUs / 1000), loop.nowUs);

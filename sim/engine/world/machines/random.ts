@@ -1,18 +1,25 @@
 /** The random numbers of a machine. */
 import type { Random, Ratio } from '../../../../protocols/host.ts';
-import type { Choices, RandomStream } from '../../kernel/choices.ts';
+import type { RandomStream } from '../../kernel/choices.ts';
+
+type Draws = Pick<RandomStream, 'below' | 'chance'>;
+
+/** Gives the draws under a label. */
+interface DrawSource {
+  stream(label: string): Draws;
+}
 
 export class SimulatedRandom implements Random {
-  readonly #source: Pick<Choices, 'stream'>;
+  readonly #source: DrawSource;
   readonly #prefix: string;
-  readonly #streams = new Map<string, RandomStream>();
+  readonly #streams = new Map<string, Draws>();
   /** The label of the last draw. */
   #label: string | undefined;
   /** The stream for that label. */
-  #last: RandomStream | undefined;
+  #last: Draws | undefined;
 
   /** @param prefix precedes each label: the name of the machine, and those of the mounts */
-  constructor(source: Pick<Choices, 'stream'>, prefix: string) {
+  constructor(source: DrawSource, prefix: string) {
     this.#source = source;
     this.#prefix = prefix;
   }
@@ -32,7 +39,7 @@ export class SimulatedRandom implements Random {
     return this.#stream(label).chance(odds);
   }
 
-  #stream(label: string): RandomStream {
+  #stream(label: string): Draws {
     if (label === this.#label) return this.#last!;
     let stream = this.#streams.get(label);
     if (stream === undefined) {

@@ -63,7 +63,7 @@ export function checkDuration(ms: number): void {
 }
 
 /** A timer of the simulator, which goes by the time of the run. If its client has been killed, it costs the next incarnation nothing. */
-export class Alarm extends SimulatedTimer {
+export class RunAlarm extends SimulatedTimer {
   override mustWait(): boolean {
     return this.incarnation.alive;
   }
@@ -72,7 +72,7 @@ export class Alarm extends SimulatedTimer {
 /** Resolves after `delayUs` of virtual time, whatever the clocks of the machine show. */
 export function alarm(incarnation: Incarnation, delayUs: number): Promise<void> {
   return new Promise((resolve) => {
-    incarnation.machine.schedule(delayUs, eventKind.timer, new Alarm(incarnation, resolve));
+    incarnation.machine.schedule(delayUs, eventKind.timer, new RunAlarm(incarnation, resolve));
   });
 }
 
@@ -82,7 +82,7 @@ interface ClientTimerListener {
   fired(timer: ClientTimer): void;
 }
 
-/** The pause of a client between two operations, by its own clock. In a script, an `Alarm` takes the place of each of its events. */
+/** The pause of a client between two operations, by its own clock. In a script, an `RunAlarm` takes the place of each of its events. */
 export class ClientTimer extends SimulatedTimer {
   /** When its event became due, if it then had to wait for the machine. */
   deferredUs: number | undefined = undefined;

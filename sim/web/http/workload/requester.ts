@@ -1,5 +1,5 @@
 /** How the generator of the workload `http` has requests sent. */
-import type { Command } from '../../../engine/scenario/catalogue/session.ts';
+import type { ClientCommand } from '../../../engine/scenario/catalogue/session.ts';
 import type { Ask } from '../../../engine/scenario/catalogue/workload.ts';
 import type { RequestTemplate } from '../requests/plan.ts';
 import type { Bindings, Sent } from './memory.ts';
@@ -16,7 +16,11 @@ export type UserView = Pick<
 };
 
 /** Resolves with what has become of the request, or with undefined if something that it needs was not captured. */
-type Requester = (request: RequestTemplate, given: Bindings, command: Command) => Promise<Sent | undefined>;
+type Requester = (
+  request: RequestTemplate,
+  given: Bindings,
+  command: ClientCommand,
+) => Promise<Sent | undefined>;
 
 /** A service must cope with any request at any time, so shrinking may remove each one by itself. */
 export const requesterOf =

@@ -5,7 +5,12 @@ import type { ProgramClient } from '../../../../protocols/clients.ts';
 import type { Host } from '../../../../protocols/host.ts';
 import { getOrCreate } from '../../../check/collections.ts';
 import { ServerChoice } from '../../../engine/scenario/catalogue/server-choice.ts';
-import type { Command, Invocation, Reply, Session } from '../../../engine/scenario/catalogue/session.ts';
+import type {
+  ClientCommand,
+  Invocation,
+  Reply,
+  Session,
+} from '../../../engine/scenario/catalogue/session.ts';
 import type { WorkloadContext } from '../../../engine/scenario/catalogue/workload.ts';
 import type { Gate } from '../../../engine/scenario/interruption.ts';
 import type { Route } from '../../evidence.ts';
@@ -166,9 +171,9 @@ export class User {
   commandFor(
     request: RequestTemplate,
     given: Bindings,
-    command: Command,
+    command: ClientCommand,
     chooser: Chooser,
-  ): Command | undefined {
+  ): ClientCommand | undefined {
     const ofModel = modelValues(command);
     const chosen = this.variables.bind(request, { ...given, ...ofModel }, chooser);
     if (chosen === undefined) return undefined;
