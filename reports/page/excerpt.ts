@@ -54,6 +54,7 @@ export function excerptOf(whole: PageRun, most: number): PageRun {
       history: run.history.filter(
         ({ call, callUs = 0, returnUs }) => blamed.has(call) || isKept(callUs) || isKept(returnUs ?? callUs),
       ),
+      ...(run.script && { script: run.script.filter(({ atUs }) => isKept(atUs)) }),
       states: merged(run.states, gapAt, mergeStates),
       sketches: merged(run.sketches ?? [], gapAt, (earlier, later) => ({ ...earlier, ...later })),
     },

@@ -91,14 +91,14 @@ describe.each(ofProtocols)('the workload $type', ({ type, protocol, workload }) 
 
 test('the workload lock, whose holders outstay their leases', async () => {
   const workload = { type: 'lock', overstay: 60, ttlMax: '200ms', asking: true };
-  const scenario = { protocol: 'locks/redlock', duration: '3s', nemesis: againstClients, workload };
+  const scenario = { protocol: 'locks/single-node', duration: '3s', nemesis: againstClients, workload };
   await expectLaw(await loaded(scenario), someSeeds(3));
 });
 
 test('a plan is the same run after it has been written to a file', async () => {
   const workload = { type: 'lock', overstay: 60, ttlMax: '200ms' };
   const { scenario } = await loaded({
-    protocol: 'locks/redlock',
+    protocol: 'locks/single-node',
     duration: '3s',
     faults: [],
     workload,

@@ -2,6 +2,7 @@
 
 import { useRef, useState } from 'preact/hooks';
 import { jsonOrText } from '../../../sim/check/plain.ts';
+import { idle } from '../../../sim/engine/scenario/scenario.ts';
 import type { Controls } from './actions.ts';
 import { useKeys } from './keys.ts';
 import type { ClusterScene } from './scene.ts';
@@ -21,7 +22,9 @@ export function RequestForm({ scene, controls, clients }: RequestFormProps) {
   const [typed, setTyped] = useState<{ client?: string; f?: string; key?: string; value?: string }>({});
   const form = useRef<HTMLFormElement>(null);
   useKeys({ s: () => form.current?.requestSubmit() });
-  const { operations } = controls;
+  // A workload need not list its operations.
+  const operations =
+    controls.operations.length > 0 ? controls.operations : [...new Set(askedIn(scene).map(({ f }) => f))];
   if (!controls.tools.includes('request') || operations.length === 0 || clients.length === 0) return null;
   const { client = clients[0]!, f = operations.find((name) => name === 'put') ?? operations[0]! } = typed;
   const suggested = suggestionFor(f, scene);
@@ -84,13 +87,17 @@ export function RequestForm({ scene, controls, clients }: RequestFormProps) {
   );
 }
 
+/** What the clients of the run were asked to do. */
+const askedIn = ({ playback: { run } }: ClusterScene) =>
+  (run.script ?? run.scenario.workload.script ?? []).filter(({ f }) => f !== idle);
+
 /** Arguments like those that the run has, with a number that was not written yet. Undefined: the function takes none. */
 function suggestionFor(
   f: string,
-  { playback: { run } }: ClusterScene,
+  scene: ClusterScene,
 ): { key: string | undefined; value: string | undefined } {
-  // A script comes first, because the history may record an operation in another form than the one in which it was asked for.
-  const known = [...(run.scenario.workload.script ?? []), ...run.history];
+  // The history may record an operation in another form than the one in which it was asked for, so it comes last.
+  const known = [...askedIn(scene), ...scene.playback.run.history];
   const example = known.find((operation) => operation.f === f);
   const key =
     example === undefined

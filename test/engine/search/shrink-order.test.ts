@@ -4,7 +4,7 @@ import type { Scenario, ScriptedOperation, TimedFault } from '../../../sim/engin
 import { withScript } from '../../../sim/engine/run/plan.ts';
 import { groupsOf, withPartners } from '../../../sim/engine/search/shrink/groups.ts';
 import { isSmaller } from '../../../sim/engine/search/shrink/order.ts';
-import { beginsLater, fewerClients } from '../../../sim/engine/search/shrink/reductions.ts';
+import { beginsLater, endsEarlier, fewerClients } from '../../../sim/engine/search/shrink/reductions.ts';
 import { catalogueFor, scenarioOf } from '../run/fixture.ts';
 
 const operation = (atUs: number, f = 'get', group?: number): ScriptedOperation => ({
@@ -76,6 +76,15 @@ test('a run that begins later has no release whose acquire came before', () => {
     operation(800_000, 'acquire', 2),
     operation(900_000, 'release', 2),
   ]);
+});
+
+test('a run that ends earlier loses the groups that would begin after its end', () => {
+  const [earlier] = endsEarlier(
+    { ...withScript(base, locked), durationUs: 4_000_000 },
+    { violatedUs: 150_000 },
+  );
+  expect(earlier).toMatchObject({ durationUs: 160_000, recoveryUs: 0 });
+  expect(namesOf(earlier!.workload.script)).toBe('acquire release');
 });
 
 test('a client that is removed is removed from the faults, too', () => {

@@ -15,7 +15,7 @@ import { Playback } from '../../../reports/page/cluster/playback.ts';
 import { lockChips } from '../../../reports/page/cluster/words.ts';
 import { PlaygroundBranches } from '../../../reports/page/simulator/branches.ts';
 import { catalogue } from '../../../scenarios/catalogue.ts';
-import { parseScenario, type Scenario } from '../../../sim/engine/index.ts';
+import { parseScenario, type Scenario, type ScriptedOperation } from '../../../sim/engine/index.ts';
 import { playgroundOf } from '../../../sim/sweep/load/playground.ts';
 import { loadedNamed, outcomeOf, recorded } from '../../determinism/runs.ts';
 
@@ -311,3 +311,28 @@ test('a saved run that violates a check expects that failure', async () => {
     by: playback.run.outcome.violations[0]!.check,
   });
 });
+
+test.each([
+  ['transactions/order-naive', 'order', { f: 'orders' }],
+  ['replication/primary-secondary', 'operated-kv', { f: 'get', key: 'by hand' }],
+  ['shards', 'moving-shards', { f: 'get', key: 'by hand' }],
+])(
+  'a request can be sent to %s with the workload %s, and changes nothing that came before',
+  async (protocol, type, request) => {
+    const scenario = parsed(
+      `{ protocol: ${protocol}, duration: 1500ms, recovery: 3s, faults: [], workload: { type: ${type}, rate: 20 } }`,
+    );
+    const { playback: original } = await played(scenario);
+    const { playback } = await played(scenario, [
+      { type: 'request', client: 'c2', atUs: nowUs + 1, ...request },
+    ]);
+    expect(story(playback, nowUs)).toEqual(story(original, nowUs));
+    const countIn = (script: readonly ScriptedOperation[] = []) =>
+      script.filter(({ f }) => f === request.f).length;
+    expect(countIn(playback.run.scenario.workload.script)).toBe(countIn(original.run.script) + 1);
+    expect(playback.run.history).toContainEqual(expect.objectContaining({ client: 'c2', ...request }));
+    expect(playback.run.outcome.violations.map(({ check }) => check)).toEqual(
+      original.run.outcome.violations.map(({ check }) => check),
+    );
+  },
+);

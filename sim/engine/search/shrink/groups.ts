@@ -22,6 +22,15 @@ export function withPartners(script: Operations, wanted: Operations, mayCutOff: 
   return only(script, needed);
 }
 
+/** The script with only those groups whose first operation is due at a wanted time. */
+export const groupsBeginning = (script: Operations, isWanted: (atUs: number) => boolean): Operations =>
+  only(
+    script,
+    groupsOf(script)
+      .filter(([first]) => isWanted(first!.atUs))
+      .flat(),
+  );
+
 /** These operations, in the order of the script. */
 export function only(script: Operations, kept: Operations): Operations {
   const isKept = new Set(kept);

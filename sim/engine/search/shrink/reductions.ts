@@ -10,7 +10,7 @@ import type { System } from '../../scenario/machines/system.ts';
 import { rounded } from '../../scenario/notation/units.ts';
 import { readBackKinds } from '../../scenario/scenario.ts';
 import type { Distribution, Fault, TimedFault } from '../../world/spec.ts';
-import { groupsOf, only } from './groups.ts';
+import { groupsBeginning } from './groups.ts';
 
 export interface ReductionContext {
   /** When the violation was found. */
@@ -32,9 +32,9 @@ export function* endsEarlier(
   if (violatedUs <= durationUs) {
     for (const marginUs of [second / 100, second / 2, 2 * second]) {
       const shorter = Math.ceil((violatedUs + marginUs) / (second / 100)) * (second / 100);
-      if (shorter < durationUs) yield { ...within(scenario, shorter), recoveryUs: 0 };
+      if (shorter < durationUs) yield withoutRecovery(within(scenario, shorter));
     }
-    if (recoveryUs > 0) yield { ...scenario, recoveryUs: 0 };
+    if (recoveryUs > 0) yield withoutRecovery(scenario);
   }
   if (violatedUs > durationUs + recoveryUs) yield* readsBackEarlier(scenario);
   for (const part of [4, 2]) {
@@ -47,13 +47,13 @@ export function* endsEarlier(
 function* readsBackEarlier(scenario: Scenario): Iterable<Scenario> {
   const { durationUs, recoveryUs, faults, workload, readBack = 'none' } = scenario;
   if (readBack === 'none') return;
-  if (recoveryUs > 0) yield { ...scenario, recoveryUs: 0 };
+  if (recoveryUs > 0) yield withoutRecovery(scenario);
   const lastUs = [...faults, ...(workload.script ?? [])].reduce(
     (last, { atUs = 0 }) => Math.max(last, atUs),
     0,
   );
   const shorter = (Math.ceil(lastUs / (second / 10)) + 1) * (second / 10);
-  if (shorter < durationUs) yield { ...scenario, durationUs: shorter, recoveryUs: 0 };
+  if (shorter < durationUs) yield withoutRecovery({ ...scenario, durationUs: shorter });
 }
 
 /** Tries the scenario without the final reads, without the restart, or without the loss of power. */
@@ -69,6 +69,18 @@ const within = (scenario: Scenario, durationUs: number): Scenario => ({
   durationUs,
   faults: scenario.faults.filter(({ atUs = 0 }) => atUs < durationUs),
 });
+
+/** The operations that would only begin after the end are removed, too. */
+function withoutRecovery(scenario: Scenario): Scenario {
+  const {
+    durationUs,
+    workload: { script },
+  } = scenario;
+  return withScript(
+    { ...scenario, recoveryUs: 0 },
+    script && groupsBeginning(script, (atUs) => atUs <= durationUs),
+  );
+}
 
 /** Fewer servers, but enough for the protocol, and all that the core and the operations name. */
 export const fewerServers: Reduction = function* (scenario, { system }) {
@@ -238,14 +250,7 @@ export const beginsLater: Reduction = function* (scenario, { violatedUs }) {
         return atUs < 0 ? [] : [{ ...item, atUs }];
       });
     const { script } = scenario.workload;
-    const whole =
-      script &&
-      only(
-        script,
-        groupsOf(script)
-          .filter(([first]) => first!.atUs >= shiftUs)
-          .flat(),
-      );
+    const whole = script && groupsBeginning(script, (atUs) => atUs >= shiftUs);
     const durationUs = Math.max(second / 10, scenario.durationUs - shiftUs);
     yield withScript({ ...scenario, durationUs, faults: sooner(scenario.faults) }, whole && sooner(whole));
   }
