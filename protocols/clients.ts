@@ -8,12 +8,12 @@ import type { Host, HostId, Wire } from './host.ts';
  * Creates a client library on a host. `servers` lists every server in a fixed order, including spare ones that have not
  * joined yet; `options` holds a value for every option of the protocol.
  */
-export type Connect<T> = (
+export interface Connect<T> {
   // biome-ignore lint/suspicious/noExplicitAny: a client calls its own protocol's messages, which the caller cannot name.
-  host: Host<any>,
-  servers: readonly HostId[],
-  options: never,
-) => T;
+  (host: Host<any>, servers: readonly HostId[], options: never): T;
+  /** What the library promises, such as its `isolation`. Each entry is the default of a workload's option with that name. */
+  readonly promises?: Readonly<Record<string, string>> | undefined;
+}
 
 /**
  * The client libraries of a protocol, by the name of their kind. Protocols and workloads may define kinds of their own;

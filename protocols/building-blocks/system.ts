@@ -65,12 +65,13 @@ export function combine(parts: readonly Part[]): Pick<Protocol, 'roles' | 'clien
   for (const part of parts) {
     for (const [kind, connect] of Object.entries(part.protocol.clients)) {
       if (connect === undefined || membershipKinds.includes(kind)) continue;
-      clients[kind] ??= (host, servers) =>
+      const inPart: Connect<unknown> = (host, servers) =>
         connect(
           hostIn(part, host, host, parts),
           serversOf(createNaming(part), servers),
           part.options as never,
         );
+      clients[kind] ??= Object.assign(inPart, { promises: connect.promises });
     }
   }
   return { roles: Object.fromEntries(roles), clients };

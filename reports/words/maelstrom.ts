@@ -6,7 +6,7 @@ const sum = (outcomes: readonly Outcome[], of: (outcome: Outcome) => number): nu
 
 /** The requests of clients and the replies to them. After a poll, a client commits its offsets with another request. */
 const clientMessages = ({ operations: { invoked, ok, fail }, figures }: Outcome): number =>
-  invoked + ok + fail + 2 * (figures?.commits ?? 0);
+  invoked + ok + fail + 2 * (figures?.['polls with events'] ?? 0);
 
 const milliseconds = (us: number): string => `${Math.round(us / 1000)} ms`;
 

@@ -49,11 +49,12 @@ function checkedText(scenario: Scenario, { outcomes, sometimes, unusedChecks = [
   const recoveredUs = largest(outcomes, 'recoveredUs');
   const names = all
     .filter((name) => !skipped.includes(name))
-    .map((name) =>
-      name === 'progress' && recoveredUs > 0
-        ? `progress (recovery took up to ${duration(recoveredUs / 1000)})`
-        : name,
-    );
+    .map((name) => {
+      if (name === 'progress' && recoveredUs > 0)
+        return `progress (recovery took up to ${duration(recoveredUs / 1000)})`;
+      const level = checks.find((check) => check.name === name)?.options.level;
+      return name === 'transactions-isolated' ? `${name} (${level})` : name;
+    });
   const unjudged = outcomes.filter(({ verdict }) => verdict === 'inconclusive').length;
   return [
     names.length === 0 ? 'only uncaught errors and assertions' : names.join(', '),

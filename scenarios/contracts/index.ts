@@ -1,19 +1,25 @@
-/** The checks of the contracts in `protocols/contracts`. They read nothing but facts, so they suit any protocol that reports those. */
+/** The checks of the contracts in `protocols/contracts`. They read nothing but facts and what clients saw, so they suit any protocol. */
 import {
   type Contract,
   cacheContract,
   commitContract,
+  eventLogContract,
   lockContract,
   logContract,
   sagaContract,
   storeContract,
+  transactionContract,
 } from '../../protocols/contracts/index.ts';
 import { cacheChecks } from './cache.ts';
 import { commitChecks } from './commit.ts';
+import { eventLogChecks } from './event-log.ts';
+import { events } from './events-workload.ts';
 import { lockChecks } from './lock.ts';
 import { logChecks } from './log.ts';
 import { sagaChecks } from './saga.ts';
 import { storeChecks } from './store.ts';
+import { transactionChecks } from './transactions.ts';
+import { txn } from './txn-workload.ts';
 
 export const contracts: readonly Contract<unknown>[] = [
   lockContract,
@@ -22,7 +28,12 @@ export const contracts: readonly Contract<unknown>[] = [
   commitContract,
   sagaContract,
   cacheContract,
+  transactionContract,
+  eventLogContract,
 ];
+
+/** The workloads of the other contracts are with the built-in protocols that they were made for. */
+export const workloads = [txn, events];
 
 export const checks = [
   ...lockChecks,
@@ -31,4 +42,6 @@ export const checks = [
   ...commitChecks,
   ...sagaChecks,
   ...cacheChecks,
+  ...transactionChecks,
+  ...eventLogChecks,
 ];

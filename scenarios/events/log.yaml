@@ -41,6 +41,7 @@ vary:
   options.snapshotEntries: [5]
 checks:
   - event-log
+  - events-delivered
   - never-decreases-while-up: machine.committed.*.*
   - state-machine-safety
   - leader-completeness

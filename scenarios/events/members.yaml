@@ -47,6 +47,7 @@ nemesis:
 checks:
   - same-members
   - event-log
+  - events-delivered
   - members-changed
   - never-decreases-while-up: machine.committed.*.*
   - state-machine-safety

@@ -1,15 +1,9 @@
 /** Checks of Maelstrom's workloads. */
 import { duration } from '../../protocols/options.ts';
 import {
-  eventLog,
   failed,
   type History,
-  HistoryError,
   inconclusive,
-  isolated,
-  isolationLevelNamed,
-  isolationLevels,
-  type MicroOperation,
   type Operation,
   passed,
   setFull,
@@ -19,7 +13,7 @@ import {
 } from '../../sim/check/index.ts';
 import { same } from '../../sim/check/plain.ts';
 import type { Check, Workload } from '../../sim/engine/index.ts';
-import { hasMessages, quietMs } from './messages.ts';
+import { quietMs } from './messages.ts';
 
 const of =
   (...names: readonly string[]) =>
@@ -89,33 +83,6 @@ const elementsKept: Check = {
   },
 };
 
-/** A poll that returns nothing shows that there is no more only if the node has had this long to find it. */
-const drainedAfterUs = 5_000_000;
-
-const messagesDelivered: Check = {
-  name: 'messages-delivered',
-  about: 'In the end, every message that was acknowledged has been polled.',
-  kind: 'history',
-  fits: of('kafka'),
-  judge({ history }) {
-    const verdict = eventLog(history, { complete: true });
-    if (verdict.verdict !== 'failed') return verdict;
-    // That is for `event-log` to report.
-    if (eventLog(history).verdict === 'failed') return passed;
-    const isDrained = history.some(({ f, key, client, callUs = 0 }) => {
-      if (f !== 'assign' || key !== 'beginning') return false;
-      const last = history.findLast(
-        (operation) => operation.client === client && operation.f === 'poll' && operation.type === 'ok',
-      );
-      return last !== undefined && last.callUs! >= callUs + drainedAfterUs && !hasMessages(last.output);
-    });
-    return isDrained ? verdict : inconclusive('no client has polled all logs to their end');
-  },
-  figures: ({ history }) => ({
-    commits: history.filter(({ f, output }) => f === 'poll' && hasMessages(output)).length,
-  }),
-};
-
 const countersAgree = afterRecovery(
   'counters-agree',
   'By the end of the run, every client reads the sum of all additions.',
@@ -140,57 +107,4 @@ function sumsRead(history: History, reads: readonly Operation[]): Verdict {
   return failed({ ...shownByOperations([first]), check: 'counters-agree', message });
 }
 
-/** Typed programs answer 0 for a register that was never written. Clients never write 0, and Elle accepts it, too. */
-function withoutZeros(operation: Operation): Operation {
-  if (!Array.isArray(operation.output)) return operation;
-  const output = operation.output.map((micro) =>
-    Array.isArray(micro) && micro[0] === 'r' && micro[2] === 0 ? [micro[0], micro[1], null] : micro,
-  );
-  return { ...operation, output };
-}
-
-const transactionsIsolated: Check = {
-  name: 'transactions-isolated',
-  about: 'Transactions show no anomaly that their isolation level forbids.',
-  kind: 'history',
-  options: {
-    level: {
-      type: 'choice',
-      of: isolationLevels,
-      default: 'strict-serializable',
-      about: 'The isolation level that the program guarantees.',
-    },
-  },
-  fits: of('txn-list-append', 'txn-rw-register'),
-  judge({ history }, { level }) {
-    const appends = history.some(({ value }) =>
-      (value as readonly MicroOperation[]).some(([f]) => f === 'append'),
-    );
-    let verdict: ReturnType<typeof isolated>;
-    try {
-      verdict = isolated(appends ? history : history.map(withoutZeros), {
-        level: isolationLevelNamed(String(level)),
-        workload: appends ? 'list-append' : 'rw-register',
-      });
-    } catch (error) {
-      // The requests are well-formed, so an answer is not.
-      if (!(error instanceof HistoryError) || error.at === undefined) throw error;
-      return failed({
-        ...shownByOperations([history[error.at]!]),
-        check: 'transactions-isolated',
-        message: error.message,
-      });
-    }
-    // Registers rarely show in which order they were written, and this level guarantees nothing else. Elle accepts that, too.
-    const showsLittle = level === 'read-uncommitted' && verdict.inference.strength === 'partial';
-    return verdict.verdict === 'inconclusive' && showsLittle ? passed : verdict;
-  },
-};
-
-export const checks: readonly Check[] = [
-  echoed,
-  elementsKept,
-  countersAgree,
-  messagesDelivered,
-  transactionsIsolated,
-];
+export const checks: readonly Check[] = [echoed, elementsKept, countersAgree];

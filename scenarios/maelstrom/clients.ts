@@ -3,15 +3,10 @@ import { clientKind, type KvClient } from '../../protocols/clients.ts';
 import { type Host, type HostId, Refused, TimedOut } from '../../protocols/host.ts';
 import type { IdClient } from '../../protocols/ids/main.ts';
 import type { Protocol } from '../../protocols/protocol.ts';
+import { eventLogClient, transactionalClient } from './contracts.ts';
 import { type Body, isDefinite, type MaelstromWire } from './messages.ts';
+import { numberOf, type Request } from './requests.ts';
 import { serviceHost } from './services.ts';
-
-/**
- * Sends a request to the client's node, and resolves to the body of the reply.
- * @throws Refused the node replied with a definite error, so the request had no effect
- * @throws TimedOut the node did not reply in time, or with an indefinite error
- */
-export type Request = (type: string, fields?: Readonly<Record<string, unknown>>) => Promise<Body>;
 
 export const requestClients = clientKind<Request>('maelstrom');
 
@@ -69,12 +64,6 @@ async function unless<T>(code: number, otherwise: T, result: Promise<T>): Promis
   }
 }
 
-/** Maelstrom's keys are numbers: 0 for `a`, 1 for `b` and so on. Others, from scripts, stay as they are. */
-function numberOf(key: string): number | string {
-  if (/^[a-z]$/.test(key)) return key.charCodeAt(0) - 97;
-  return /^k\d+$/.test(key) ? Number(key.slice(1)) - 1 : key;
-}
-
 const keyMissing = 20;
 const valueDiffers = 22;
 
@@ -100,6 +89,8 @@ export const clients: Protocol['clients'] = {
       delete: () => Promise.reject(new Refused('Maelstrom has no deletions')),
     };
   },
+  txn: (host, servers, options: ClientOptions) => transactionalClient(connect(host, servers, options)),
+  events: (host, servers, options: ClientOptions) => eventLogClient(connect(host, servers, options)),
   /** Of the workload `unique-ids`. */
   ids(host: Host<MaelstromWire>, servers: readonly HostId[], options: ClientOptions): IdClient {
     const request = connect(host, servers, options);

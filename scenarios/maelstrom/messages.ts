@@ -25,12 +25,3 @@ export const isDefinite = ({ code }: Body): boolean => definite.includes(code);
 
 /** After the last request, nodes are left alone for this long. Then clients read for the last time. */
 export const quietMs = 10_000;
-
-/** The answer to a poll of the workload `kafka`, by the name of the log. */
-export type Messages = Readonly<Record<string, readonly (readonly [offset: number, message: unknown])[]>>;
-
-/** @param output that of a poll in a history, if it has succeeded */
-export function hasMessages(output: unknown): boolean {
-  const [[, messages = {}] = []] = (output ?? []) as readonly (readonly [string, Messages])[];
-  return Object.values(messages).some((events) => events?.length > 0);
-}

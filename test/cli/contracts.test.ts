@@ -10,8 +10,8 @@ const { folder, write, skerry, reported } = workplace();
 const read = (name: string) => readFileSync(join(folder, name), 'utf8');
 const inOneLine = (text: string) => text.replaceAll(/\s+/g, ' ');
 
-/** The checks that each starter must get from its facts. The first finds the bug that it suggests. */
-const factChecks: Readonly<Record<string, readonly string[]>> = {
+/** The checks that each starter must get from its contract. The first finds the bug that it suggests. */
+const contractChecks: Readonly<Record<string, readonly string[]>> = {
   lock: ['fencing', 'mutual-exclusion', 'tokens-unique'],
   'replicated-store': ['quorums-intersect'],
   'replicated-log': [
@@ -21,6 +21,8 @@ const factChecks: Readonly<Record<string, readonly string[]>> = {
   'atomic-commit': ['atomic-commitment', 'transactions-end', 'money-conserved'],
   saga: ['sagas-end', 'saga-order'],
   cache: ['fresh-as-promised', 'cache-coherent'],
+  'transactional-store': ['transactions-isolated', 'commits-kept'],
+  'event-log': ['event-log', 'events-delivered'],
 };
 
 describe.each(starterContracts)('the starter for %s', (contract) => {
@@ -30,7 +32,7 @@ describe.each(starterContracts)('the starter for %s', (contract) => {
     expect((await skerry('init', name, '--from', contract)).code).toBe(exitCodes.ok);
     const { code, out } = await skerry('run', `${name}.yaml`, '--seeds', '8');
     const [, checked = ''] = /checked: (.*?) faults:/.exec(inOneLine(out)) ?? [];
-    expect(checked.split(', ')).toEqual(expect.arrayContaining([...factChecks[contract]!]));
+    expect(checked.split(/(?: \(.*?\))?, /)).toEqual(expect.arrayContaining([...contractChecks[contract]!]));
     expect([code, out.includes('on offer')]).toEqual([exitCodes.ok, false]);
   });
 
@@ -45,7 +47,7 @@ describe.each(starterContracts)('the starter for %s', (contract) => {
     const rest = source.slice(index + comment.length);
     write(`${name}.ts`, source.slice(0, index) + rest.replace(correct!, broken!));
     const { report } = await reported('run', `${name}.yaml`, '--seeds', '60', '--bail', '--no-shrink');
-    expect(report.results.at(-1)!.violations[0]!.check).toBe(factChecks[contract]![0]);
+    expect(report.results.at(-1)!.violations[0]!.check).toBe(contractChecks[contract]![0]);
   });
 });
 

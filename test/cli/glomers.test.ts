@@ -43,7 +43,7 @@ test.each([
     'elements-kept',
   ],
   ['4', 'counter', `-w g-counter --node-count 3 --rate 100 --time-limit 2 ${partition}`, 'counters-agree'],
-  ['5a', 'own log', `${kafka} --node-count 1`, 'messages-delivered'],
+  ['5a', 'own log', `${kafka} --node-count 1`, 'events-delivered'],
   ['5b and 5c', 'shared log', `${kafka} --node-count 2`, 'event-log'],
   [
     '6a',

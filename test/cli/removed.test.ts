@@ -20,6 +20,10 @@ const scenarios: Readonly<Record<string, string>> = {
   'upgrade.args': 'machines: { api: { run: ./api.js, upgrade: { args: [new] } } }',
   'workload.openapi': withWorkload('openapi: ./openapi.yaml'),
   'workload.refusals': withWorkload('refusals: [503]'),
+  'workload kafka': 'protocol: events/log\nworkload: { type: kafka }',
+  'workload txn-list-append': 'protocol: raft\nworkload: { type: txn-list-append }',
+  'workload txn-rw-register': 'protocol: raft\nworkload: { type: txn-rw-register }',
+  'check messages-delivered': 'protocol: events/log\nchecks: [messages-delivered]',
 };
 
 function commandWith(removed: string): string[] {

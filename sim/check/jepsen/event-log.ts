@@ -16,6 +16,8 @@ import { formatCaller } from '../wording.ts';
 export interface EventLogOptions {
   /** Whether consumers have read every partition to its end, so that no acknowledged event may be missing. */
   readonly complete?: boolean;
+  /** Whether an event may be at several offsets, as when producers retry without being idempotent. */
+  readonly duplicates?: boolean;
 }
 
 export type EventLogVerdict = Verdict & {
@@ -56,17 +58,21 @@ class Partition {
  *
  * @throws HistoryError if the history is malformed, or an event is sent to a partition twice
  */
-export function eventLog(history: History, { complete = false }: EventLogOptions = {}): EventLogVerdict {
+export function eventLog(
+  history: History,
+  { complete = false, duplicates = false }: EventLogOptions = {},
+): EventLogVerdict {
   assertWellFormed(history);
   const partitions = new Map<string, Partition>();
   const partitionOf = (name: string): Partition => getOrCreate(partitions, name, () => new Partition());
   for (const [at, operation] of history.entries()) recordSends(operation, at, partitionOf);
   const violations: Violation[] = [];
   for (const operation of history) {
-    for (const sighting of sent(operation)) note(partitionOf(sighting.partition), sighting, violations);
+    for (const sighting of sent(operation))
+      note(partitionOf(sighting.partition), sighting, violations, duplicates);
     for (const sighting of polled(operation).flat()) {
       const partition = partitionOf(sighting.partition);
-      note(partition, sighting, violations);
+      note(partition, sighting, violations, duplicates);
       partition.polled.add(sighting.offset);
       partition.received.push(sighting);
     }
@@ -132,7 +138,12 @@ function polled(operation: Operation): Sighting[][] {
 }
 
 /** Adds a sighting to what is known, and reports what it contradicts. */
-function note(partition: Partition, sighting: Sighting, violations: Violation[]): void {
+function note(
+  partition: Partition,
+  sighting: Sighting,
+  violations: Violation[],
+  allowsDuplicates: boolean,
+): void {
   const { offset, event, operation } = sighting;
   const id = canonical(event);
   const [here, elsewhere] = [partition.at.get(offset), partition.of.get(id)];
@@ -142,7 +153,7 @@ function note(partition: Partition, sighting: Sighting, violations: Violation[])
     violations.push(buildViolation('inconsistent-offset', [here, sighting], words));
   }
   if (elsewhere === undefined) partition.of.set(id, sighting);
-  else if (elsewhere.offset !== offset) {
+  else if (elsewhere.offset !== offset && !allowsDuplicates) {
     const words = `${show(event)} is in ${show(sighting.partition)} twice, at the offsets ${elsewhere.offset} and ${offset}`;
     violations.push(buildViolation('duplicate', [elsewhere, sighting], words));
   }

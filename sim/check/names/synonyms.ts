@@ -126,6 +126,7 @@ export const synonyms: Readonly<Record<string, string>> = {
   'atomic-commit': '2pc 3pc twoPhaseCommit transaction bank',
   'replicated-log': 'raft paxos consensus',
   'replicated-store': 'kv register quorum keyValue',
+  'transactional-store': 'mvcc percolator',
   lock: 'mutex lease',
   'locks/raft': 'lease mutex',
   kv: 'register casRegister keyValue linKv map store readWrite replicatedStore replicatedLog',

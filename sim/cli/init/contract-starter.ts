@@ -10,6 +10,8 @@ const scenarioLines: Readonly<Record<string, string>> = {
   'atomic-commit': '',
   saga: '',
   cache: '',
+  'transactional-store': '# workload: { isolation: serializable }   # a stronger level than it promises\n',
+  'event-log': '',
 };
 
 export const starterContracts = Object.keys(scenarioLines);

@@ -31,6 +31,7 @@ export function contractPage(contract: Contract<unknown>, layout: ListStyle): st
 function clientText({ calls = [], uses, options }: Workload): string {
   const needed = uses?.(defaultsOf(options)) ?? calls;
   const others = calls.filter((method) => !needed.includes(method));
+  if (needed.length === 0) return `The client needs ${listed(others, 'or')}.`;
   const also = others.length === 0 ? '' : ` The workload can also use ${listed(others)}.`;
   return `By default, the client needs ${listed(needed)}.${also}`;
 }
@@ -80,6 +81,7 @@ export function needsOf(check: Check, layout: ListStyle): string[] {
 const alternatives = (needs: readonly (readonly FactKind[])[]): string => listed(needs.map(factNames), 'or');
 
 function factSection(kinds: readonly FactKind[], { palette, columns }: ListStyle): string[] {
+  if (kinds.length === 0) return [];
   const lines = kinds.flatMap((kind) => [
     '',
     `  ${wrapped(kind.signature, 6, 2, columns)}`,

@@ -17,12 +17,14 @@ interface Traits {
   /** Seconds after the time limit: ten quiet ones, and those for the final reads. Default: it ends with the time limit. */
   readonly recovery?: number;
   readonly topology?: string;
+  /** Options of the workload that no flag sets. */
+  readonly settings?: readonly string[];
   /** The options of the workload that flags set, with their defaults. */
   readonly flags?: Readonly<Record<string, readonly [option: string, standard: number]>>;
 }
 
 const writesMax = { 'max-writes-per-key': ['writesMax', 16] } as const;
-const transactions: Traits = { flags: { ...writesMax, 'max-txn-length': ['lengthMax', 4] } };
+const transactions: Traits = { type: 'txn', flags: { ...writesMax, 'max-txn-length': ['lengthMax', 4] } };
 
 /** The workloads, by their names in Maelstrom. */
 const workloads: Readonly<Record<string, Traits>> = {
@@ -32,10 +34,10 @@ const workloads: Readonly<Record<string, Traits>> = {
   'g-set': { recovery: 15 },
   'g-counter': { recovery: 15 },
   'pn-counter': { recovery: 15 },
-  'lin-kv': { type: 'kv' },
-  'txn-list-append': transactions,
-  'txn-rw-register': transactions,
-  kafka: { recovery: 20, flags: writesMax },
+  'lin-kv': { type: 'kv', settings: ['deletes: 0'] },
+  'txn-list-append': { ...transactions, settings: ['values: lists'] },
+  'txn-rw-register': { ...transactions, settings: ['values: registers'] },
+  kafka: { type: 'events', flags: writesMax },
 };
 
 export const workloadNames = Object.keys(workloads);
@@ -59,19 +61,25 @@ export function formatScenario(workload: string, bin: string, file: string, give
   };
   const nodes = number('node-count', 5);
   const seconds = number('time-limit', 20);
-  const { type = workload, recovery = 0, topology, flags = {} } = workloads[workload]!;
+  const { type = workload, recovery = 0, topology, settings: fixed = [], flags = {} } = workloads[workload]!;
   const concurrency = /^(\d{1,4})(n?)$/.exec(given.text('concurrency') ?? '1n');
   if (concurrency === null)
     throw new UsageError('--concurrency must be a number, optionally followed by n', 'Write 10 or 2n.');
   const clients = Number(concurrency[1]) * (concurrency[2] === 'n' ? nodes : 1);
   const path = relativePath(dirname(file), bin);
+  const level = nameOf(
+    'consistency-models',
+    given.text('consistency-models') ?? 'strict-serializable',
+    isolationLevels,
+  );
   const settings = [
     `type: ${type}`,
     `clients: ${clients}`,
     `rate: ${number('rate', 5)}`,
     ...(given.text('key-count') === undefined ? [] : [`keys: ${number('key-count', 5)}`]),
     ...(recovery > 0 ? [`writesUntil: ${seconds}s`] : []),
-    ...(type === 'kv' ? ['deletes: 0'] : []),
+    ...fixed,
+    ...(type === 'txn' ? [`isolation: ${level}`] : []),
     ...Object.entries(flags).map(([flag, [option, standard]]) => `${option}: ${number(flag, standard)}`),
   ];
   const unfit = Object.keys(transactions.flags!).find(
@@ -119,17 +127,17 @@ export function formatScenario(workload: string, bin: string, file: string, give
   return `${lines.join('\n')}\n`;
 }
 
-/** The checks of the workload, as the flags change them. Like Maelstrom, they do not limit how long a recovery takes. */
+/** Maelstrom does not limit how long a recovery takes, and asks no more of transactions than their level does. */
+const unchecked = ['progress', 'commits-kept'];
+
+/** The checks of the workload, as the flags change them. */
 function checksOf(type: string, timeoutMs: number, given: ParsedArgs): string[] {
-  const level = given.text('consistency-models');
   const availability = given.text('availability');
-  const known = level === undefined ? undefined : nameOf('consistency-models', level, isolationLevels);
   const checks = catalogue.workloads
     .get(type)!
-    .checks.filter((name) => name !== 'progress' && catalogue.checks.get(name)!.facts === undefined)
-    .map((name) =>
-      name === 'transactions-isolated' && known !== undefined ? `{ ${name}: { level: ${known} } }` : name,
-    );
+    .checks.filter((name) => !unchecked.includes(name) && catalogue.checks.get(name)!.facts === undefined)
+    // A program in another language waits in real time.
+    .map((name) => (name === 'events-delivered' ? `{ ${name}: { settle: 12s } }` : name));
   if (availability !== undefined) {
     const share = availability === 'total' ? 1 : Number(availability);
     if (!(share >= 0 && share <= 1)) {

@@ -7,4 +7,6 @@ export const calledFunctions = {
   transfer: ['transfer', 'balance'],
   book: ['book', 'booked'],
   cache: ['get', 'set'],
+  txn: ['begin', 'execute'],
+  events: ['send', 'consumer'],
 } as const;

@@ -137,6 +137,7 @@ export function replicasAmong({ servers, machines }: Pick<World, 'servers' | 'ma
 
 /** The keys of a workload: a, b, … z, k27, k28 … */
 export const keyNames = (count: number): string[] =>
-  Array.from({ length: count }, (_, index) =>
-    index < 26 ? String.fromCharCode(97 + index) : `k${index + 1}`,
-  );
+  Array.from({ length: count }, (_, index) => keyName(index));
+
+export const keyName = (index: number): string =>
+  index < 26 ? String.fromCharCode(97 + index) : `k${index + 1}`;

@@ -1,6 +1,6 @@
 import type { Path } from './problem.ts';
 
-/** The commands, options, reporters and scenario keys that skerry no longer has, and what replaces each. */
+/** The commands, options, reporters, scenario keys, workloads and checks that skerry no longer has, and what replaces each. */
 const replacements: ReadonlyMap<string, string> = new Map([
   ['skerry analyze bisect', 'git bisect run, as in docs/guides/replaying.md'],
   [
@@ -25,6 +25,10 @@ const replacements: ReadonlyMap<string, string> = new Map([
   ['restart.rounds', '"cycles"'],
   ['upgrade.args', 'a command as "run", such as node ./api.js --new-editor'],
   ['workload.openapi', 'skerry init, which reads the document and tries each request'],
+  ['workload kafka', 'the workload events'],
+  ['workload txn-list-append', 'workload: { type: txn, values: lists, isolation: strict-serializable }'],
+  ['workload txn-rw-register', 'workload: { type: txn, values: registers, isolation: strict-serializable }'],
+  ['check messages-delivered', 'the check events-delivered'],
 ]);
 
 /** Those that have no replacement, and what skerry does without each. */

@@ -20,6 +20,9 @@ export interface Returned {
   readonly begunUs: number;
 }
 
+/** Calls a function that a program exports. */
+export type Call = (name: string, ...args: unknown[]) => Promise<Returned>;
+
 /** Programs may take this long to load their main module. */
 const loadMsMax = 60_000;
 const labelLengthMax = 60;
@@ -31,7 +34,15 @@ const parameters: Readonly<Record<string, string>> = {
   balance: 'account',
   book: 'steps',
   booked: 'service',
+  begin: '',
+  execute: 'steps',
+  send: 'partition, event',
+  read: 'partition, offset',
+  consumer: '',
 };
+
+/** The name of an export, or several of which one is enough. */
+type Wanted = string | readonly string[];
 
 const createStarted = () => new Set<Host<never>>();
 
@@ -74,9 +85,9 @@ export class FunctionCaller {
   }
 
   /** Resolves once programs have exported all of these names, or the time is up. */
-  async awaitExports(names: readonly string[], withinMs = Number.POSITIVE_INFINITY): Promise<void> {
+  async awaitExports(names: readonly Wanted[], withinMs = Number.POSITIVE_INFINITY): Promise<void> {
     const { clock } = this.host;
-    const isMissing = (name: string) => this.constant(name) === undefined;
+    const isMissing = (wanted: Wanted) => [wanted].flat().every((name) => this.constant(name) === undefined);
     for (let waitedMs = 0; names.some(isMissing) && waitedMs < withinMs; ) {
       const ms = 2 + Math.min(waitedMs / 4, 250);
       await clock.sleep(ms);
@@ -90,7 +101,7 @@ export class FunctionCaller {
    */
   async tryOut(
     needed: readonly (readonly string[])[],
-    awaited = needed[0]!,
+    awaited: readonly Wanted[] = needed[0]!,
   ): Promise<SetUpFailure | undefined> {
     await this.awaitExports(awaited, loadMsMax);
     const missing = needed.find((names) => names.every((name) => this.exporters(name).length === 0));
@@ -123,22 +134,33 @@ export class FunctionCaller {
   }
 
   /** Like `call`, on a given machine. */
-  async callOn(
+  callOn(machine: HostId, name: string, args: readonly unknown[], timeoutMs?: number): Promise<Returned> {
+    const process = this.#processOn(machine)!;
+    const task = process.isRunning ? process.find(name) : undefined;
+    return this.#run(process, machine, task && (() => task(...args)), timeoutMs);
+  }
+
+  /** Like `call`, for a task in the process that has returned something, such as a method of that result. */
+  async callBeside({ process, answer }: Returned, task: () => unknown): Promise<unknown> {
+    const machine = answer.by ?? this.host.id;
+    return (await this.#run(process, machine, process.isRunning ? task : undefined, this.timeoutMs)).result;
+  }
+
+  /** @param task undefined if the process has ended */
+  async #run(
+    process: Exporter,
     machine: HostId,
-    name: string,
-    args: readonly unknown[],
+    task: (() => unknown) | undefined,
     timeoutMs?: number,
   ): Promise<Returned> {
     const { host } = this;
-    const process = this.#processOn(machine)!;
     const place = machine === host.id ? {} : { by: machine };
-    const task = process.isRunning ? process.find(name) : undefined;
     if (task === undefined)
       throw Object.assign(new Refused(), { answer: { kind: 'unavailable', label: 'not running', ...place } });
     let begunUs = 0;
     const returned = process.run(host, () => {
       begunUs = host.run.nowUs;
-      return task(...args);
+      return task();
     });
     try {
       const result = await (timeoutMs === undefined ? returned : this.within(timeoutMs, returned));

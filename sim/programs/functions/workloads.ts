@@ -20,8 +20,9 @@ import type { Issue } from '../../engine/scenario/problem.ts';
 import type { WorkloadSpec } from '../../engine/scenario/scenario.ts';
 import { timeoutOption } from '../../engine/scenario/temporary.ts';
 import { deepCopyOf } from '../../engine/world/machines/copy.ts';
-import { FunctionCaller, type StartClient } from './caller.ts';
+import { type Call, FunctionCaller, type StartClient } from './caller.ts';
 import { MutexClient } from './mutex-client.ts';
+import { eventLogClientOf, transactionalClientOf } from './sessions.ts';
 
 const keys = {
   run: text(1_000)
@@ -42,6 +43,9 @@ export const workloadsForPrograms = (
 ): Workload[] =>
   Object.keys(calledFunctions).map((name) => {
     if (name === 'mutex') return createMutexWorkload(startClient);
+    if (name === 'txn')
+      return createSessionWorkload(originals.get(name)!, transactionalClientOf, startClient);
+    if (name === 'events') return createSessionWorkload(originals.get(name)!, eventLogClientOf, startClient);
     return (name === 'kv' ? createKvWorkload : createContractWorkload)(originals.get(name)!, startClient);
   });
 
@@ -106,7 +110,7 @@ function createContractWorkload(workload: Workload, startClient?: StartClient): 
       const properties = usedIn(context.run).map((name) => {
         // The arguments are part of the history, so the program gets copies that it may change.
         const method = async (...args: Value[]) =>
-          resultOf(name, await call(name, ...(args.map(deepCopyOf) as Value[])));
+          resultOf(name, (await call(name, ...args.map(deepCopyOf))).result);
         return [name, { get: () => (functions.includes(name) ? method : caller.constant(name)) }];
       });
       return Object.defineProperties({}, Object.fromEntries(properties));
@@ -137,13 +141,38 @@ function createContractWorkload(workload: Workload, startClient?: StartClient): 
   });
 }
 
+/** @param workload that of a contract whose client opens transactions or consumers */
+function createSessionWorkload(
+  { uses, ...workload }: Workload,
+  clientOf: (call: Call, caller: FunctionCaller) => unknown,
+  startClient?: StartClient,
+): Workload {
+  const callerOn = (context: WorkloadContext, host: Host<never>) =>
+    new FunctionCaller(context, host, startClient);
+  /** A workload that insists on no function can do with any one. */
+  const neededIn = ({ options }: WorkloadContext) => {
+    const used = uses!(options);
+    return used.length === 0 ? [workload.calls!] : used.map((name) => [name]);
+  };
+  const contextOf = (context: HandlerContext, caller: FunctionCaller) =>
+    withClient(context, caller, (call) => clientOf(call, caller));
+  return forPrograms({
+    ...workload,
+    tryOut: (context, host) => callerOn(context, host).tryOut(neededIn(context), neededIn(context)),
+    async handlers(context) {
+      const caller = callerOn(context.run, context.host);
+      await caller.awaitExports(neededIn(context.run));
+      return workload.handlers(contextOf(context, caller));
+    },
+    view: (context) => workload.view?.(contextOf(context, callerOn(context.run, context.host))),
+  });
+}
+
 /** What a workload makes of the result of a function. Numbers may return from a database as text, and only reads have results that count. */
 function resultOf(name: string, result: unknown): unknown {
   if (name === 'booked') return Array.from(result as Iterable<unknown>, writtenValue);
   return name === 'get' || name === 'balance' ? writtenValue(deepCopyOf(result)) : undefined;
 }
-
-type Call = (name: string, ...args: Value[]) => Promise<unknown>;
 
 /** The options of the workload `kv` that leave out the operations for which no program exports a function. */
 const zeroWeightsOf = (caller: FunctionCaller) =>
@@ -153,16 +182,16 @@ const zeroWeightsOf = (caller: FunctionCaller) =>
     ),
   );
 
-const storeOf = (call: Call, lastAnswer: () => Answer): KvClient => ({
-  get: async (key) => writtenValue(await call('get', key)) as Value,
+const storeOf = (call: Call): KvClient => ({
+  get: async (key) => writtenValue((await call('get', key)).result) as Value,
   put: async (key, value) => void (await call('put', key, value)),
   delete: async (key) => void (await call('delete', key)),
   async cas(key, from, to) {
-    const result = await call('cas', key, from, to);
+    const { result, answer } = await call('cas', key, from, to);
     if (typeof result === 'boolean') return result;
     const output = 'cas must return true or false';
     throw Object.assign(new Error(output), {
-      answer: { ...lastAnswer(), kind: 'failed', label: output },
+      answer: { ...answer, kind: 'failed', label: output },
       output,
     });
   },
@@ -172,17 +201,17 @@ const storeOf = (call: Call, lastAnswer: () => Answer): KvClient => ({
 function withClient(
   context: HandlerContext,
   caller: FunctionCaller,
-  clientOf: (call: Call, lastAnswer: () => Answer) => unknown,
+  clientOf: (call: Call) => unknown,
 ): HandlerContext {
   let answer: Answer = { kind: 'success' };
   const call: Call = async (name, ...args) => {
     const returned = await caller.call(name, args, caller.timeoutMs);
     answer = returned.answer;
-    return returned.result;
+    return returned;
   };
   return {
     ...context,
-    client: clientOf(call, () => answer),
+    client: clientOf(call),
     operate: (invocation, run) => context.operate(invocation, async () => ({ ...(await run()), answer })),
   };
 }

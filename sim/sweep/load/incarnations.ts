@@ -34,11 +34,11 @@ export function perIncarnation({ exports, instance }: Pick<LoadedModule, 'export
       }),
     ),
     clients: Object.fromEntries(
-      Object.keys(original.clients).map((kind) => [
-        kind,
-        (host: Host<never>, servers: readonly string[], options: never) =>
-          find(exportsFor(host)).clients[kind]!(host, servers, options),
-      ]),
+      Object.entries(original.clients).map(([kind, library]) => {
+        const connect = (host: Host<never>, servers: readonly string[], options: never) =>
+          find(exportsFor(host)).clients[kind]!(host, servers, options);
+        return [kind, Object.assign(connect, { promises: library?.promises })];
+      }),
     ),
   });
   const workloadAt = (

@@ -27,6 +27,22 @@ test.each(['book', 'cache'])(
   },
 );
 
+test.each([
+  ['optimistic-store', { type: 'txn', isolation: 'serializable', keys: 3 }, 'transactions-isolated'],
+  ['streams', { type: 'events' }, 'events-delivered'],
+])('the program %s is called through the objects that it returns', async (name, workload, check) => {
+  const outcomeWith = async (BUG: string) =>
+    (await sweep({ run: fixture(name), env: { BUG } }, { clients: 3, rate: 20, ...workload })).outcomes[0]!;
+  expect(await outcomeWith('none')).toMatchObject({ violations: [], verdict: 'passed' });
+  expect((await outcomeWith('wrong')).violations[0]?.check).toBe(check);
+});
+
+test('a program without transactions is told which function to export', async () => {
+  await expect(
+    sweep({ run: fixture('streams') }, { type: 'txn', isolation: 'serializable' }),
+  ).rejects.toThrow('no program exports a function called begin or execute');
+});
+
 test('the exports of a client may be spread over programs that start at different times', async () => {
   const machines = { teller: fixture('refusing-teller'), ledger: fixture('slow-ledger') };
   const workload = { type: 'transfer', clients: 2, rate: 5, reads: 50 };

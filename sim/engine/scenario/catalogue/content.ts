@@ -29,6 +29,11 @@ interface CheckInfo {
   readonly anyOption?: Option;
   /** An option that must be given, and that scenarios may write in place of the map of options: `durable: [term, vote]`. */
   readonly shorthand?: string;
+  /** Returns the options that follow from those of the workload, or what the scenario has yet to say. It is called when that is loaded. */
+  complete?(
+    options: OptionValues,
+    ofWorkload: OptionValues,
+  ): { readonly options: OptionValues } | { readonly message: string; readonly hint: string };
   /** For the kind `finally`: while it fails after the recovery phase, clients stop, and the run goes on for up to its option `settle`. */
   readonly needsQuiet?: boolean;
   /** Applies to every run, even if the scenario does not list it. */

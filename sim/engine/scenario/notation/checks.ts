@@ -6,6 +6,7 @@ import { type Catalogue, isBuiltIn, lookUp } from '../catalogue/catalogue.ts';
 import type { Check } from '../catalogue/content.ts';
 import type { Workload } from '../catalogue/workload.ts';
 import type { Issue, Path, ProblemDetails } from '../problem.ts';
+import { removalHint } from '../removed.ts';
 import type { CheckSpec } from '../scenario.ts';
 import { unknownName } from './issues.ts';
 import { readOptions } from './options.ts';
@@ -23,23 +24,26 @@ interface ResolvedChecks {
 
 /**
  * @param written the file as data, which shows whether it lists its checks
- * @param workload undefined if that section is invalid
+ * @param workload undefined if that section is invalid, like its `workloadOptions`
  */
 export function resolveChecks(
   sections: Sections,
   written: DataMap,
   workload: Workload | undefined,
+  workloadOptions: OptionValues | undefined,
   catalogue: Catalogue,
 ): ResolvedChecks {
-  return new CheckResolver(sections, catalogue).resolve(written, workload);
+  return new CheckResolver(sections, workloadOptions, catalogue).resolve(written, workload);
 }
 
 class CheckResolver {
   readonly #issues: Issue[] = [];
   readonly #sections: Sections;
+  readonly #workloadOptions: OptionValues | undefined;
   readonly #catalogue: Catalogue;
 
-  constructor(sections: Sections, catalogue: Catalogue) {
+  constructor(sections: Sections, workloadOptions: OptionValues | undefined, catalogue: Catalogue) {
+    this.#workloadOptions = workloadOptions;
     this.#sections = sections;
     this.#catalogue = catalogue;
   }
@@ -98,7 +102,7 @@ class CheckResolver {
     const known = usable.map((check) => check.name);
     return {
       ...unknownName('check', name, known, path),
-      hint: didYouMean(name, known) ?? 'skerry list checks shows them',
+      hint: removalHint(`check ${name}`) ?? didYouMean(name, known) ?? 'skerry list checks shows them',
     };
   }
 
@@ -152,9 +156,21 @@ class CheckResolver {
       const hint = `write ${check.name}: [term, slots.*.promised], with names from host.expose`;
       this.#reject(path, { code: 'missing', message: `${check.name} needs ${shorthand}`, hint });
     }
-    if (workload !== undefined) this.#checkFit(found, workload, path);
+    const fits = workload === undefined || this.#checkFit(found, workload, path);
     if (workload !== undefined) this.#checkBound(found, options, path);
-    return [{ name: check.name, options }];
+    const isValid = fits && issues.length === 0;
+    return [{ name: check.name, options: isValid ? this.#completed(found, options, path) : options }];
+  }
+
+  #completed(check: Check, options: OptionValues, path: Path): OptionValues {
+    const completion = this.#workloadOptions && check.complete?.(options, this.#workloadOptions);
+    if (completion === undefined) return options;
+    if ('options' in completion) return { ...options, ...completion.options };
+    this.#reject(this.#sections.checks === undefined ? ['workload'] : path, {
+      code: 'missing',
+      ...completion,
+    });
+    return options;
   }
 
   #withShorthand(
@@ -177,21 +193,27 @@ class CheckResolver {
     return options;
   }
 
-  #checkFit(check: Check, workload: Workload, path: Path): void {
+  /** Rejects a check that cannot judge the operations of the workload. Returns whether it can. */
+  #checkFit(check: Check, workload: Workload, path: Path): boolean {
     const { checks, models } = this.#catalogue;
     const { vocabulary } = models.get(workload.model ?? '') ?? {};
     const { operations = vocabulary && Object.keys(vocabulary) } = workload;
     const known: Workload = { ...workload, ...(operations && { operations }) };
     const fits = (other: Check): boolean => !('judge' in other) || (other.fits?.(known) ?? true);
-    if (fits(check)) return;
+    if (fits(check)) return true;
     const others = [...checks.values()].filter(
       (other) => 'judge' in other && !other.everywhere && !other.facts && fits(other),
     );
+    const usual = workload.checks.filter((name) => checks.has(name) && fits(checks.get(name)!));
+    const compatible = `compatible checks: ${listed([...new Set([...usual, ...others.map(({ name }) => name)])])}`;
+    const lacksModel =
+      workload.model === undefined && 'judge' in check && check.fits!({ ...known, model: '?' });
     this.#reject(path, {
       code: 'unsupported',
       message: `"${check.name}" cannot check the operations of the workload "${workload.name}"`,
-      hint: `compatible checks: ${listed([...new Set([...workload.checks, ...others.map(({ name }) => name)])])}`,
+      hint: lacksModel ? `it needs a workload with a model; ${compatible}` : compatible,
     });
+    return false;
   }
 
   /** If a check's `within` is too long to expire in the phase that it judges, returns that phase. Such a check could never fail. */

@@ -3,7 +3,7 @@ import { z } from 'zod';
 import { hintFor, listed, nearest } from '../../../check/names/nearest.ts';
 import { isMap } from '../../../check/plain.ts';
 import { formatPath, type Issue, type Path, type ProblemDetails } from '../problem.ts';
-import { keyRemovalHint } from '../removed.ts';
+import { keyRemovalHint, removalHint } from '../removed.ts';
 import { type Notation, notText, nounOf, shown } from './units.ts';
 
 /** What zod passes to refinements and transformations. */
@@ -198,9 +198,10 @@ export function unknownName(
     suggestion,
     message: `unknown ${noun} ${shown(value)}`,
     hint:
-      otherwise === undefined || suggestion !== undefined
+      removalHint(`${noun} ${name}`) ??
+      (otherwise === undefined || suggestion !== undefined
         ? hintFor(name, known)
-        : hintFor('', [...known, otherwise]),
+        : hintFor('', [...known, otherwise])),
   };
 }
 

@@ -82,6 +82,7 @@ class Resolver {
       this.#sections,
       written,
       workload?.info,
+      workload?.spec.options,
       this.#catalogue,
     );
     this.issues.push(...issues);
@@ -274,7 +275,7 @@ class Resolver {
     const selfModelKeys = pluginKeys(this.#catalogue, 'selfModelKeys');
     const others = Object.fromEntries(Object.entries(rest).filter(([key]) => !(key in selfModelKeys)));
     const found = this.#workloadInfo(type, system);
-    const specific = found && this.#optionsAndSettings(found, others);
+    const specific = found && this.#optionsAndSettings(found, { ...promisedTo(found, system), ...others });
     if (found === undefined || specific === undefined) return undefined;
     // With `model: self`, random runs only add to what the search method tries, so they are kept small.
     const isSmall = isComparedSerially(written);
@@ -503,4 +504,10 @@ class Resolver {
     this.issues.push({ path, ...details });
     return undefined;
   }
+}
+
+/** The options of a workload for which the system's client library has values. */
+function promisedTo({ needs, options }: Workload, system: System | undefined): Record<string, string> {
+  const promises = (system && needs.of(system)?.promises) ?? {};
+  return Object.fromEntries(Object.entries(promises).filter(([name]) => name in options));
 }

@@ -1,0 +1,71 @@
+/** Stores with transactions over several keys (Adya, *Weak Consistency*, MIT 1999; Kingsbury & Alvaro, *Elle*, VLDB 2020). */
+import { type Clients, type Connect, clientKind, type Value } from '../clients.ts';
+import type { Contract } from './contract.ts';
+
+/**
+ * The levels of Adya's thesis. Under `snapshot-isolation` and `serializable`, a transaction may read from the past. With `strong-session`,
+ * it sees the earlier transactions of its client, and with `strong` or `strict`, all that had committed before it began.
+ */
+export type Isolation =
+  | 'read-uncommitted'
+  | 'read-committed'
+  | 'repeatable-read'
+  | 'snapshot-isolation'
+  | 'serializable'
+  | 'strong-session-snapshot-isolation'
+  | 'strong-session-serializable'
+  | 'strong-snapshot-isolation'
+  | 'strict-serializable';
+
+/** An open transaction. Its methods are called one at a time. If `get` or `put` rejects, the transaction must never take effect. */
+export interface Transaction {
+  /** Resolves with the key's value, or with `null` or `undefined` if it has none. It sees the earlier writes of this transaction. */
+  get(key: string): Promise<Value | undefined>;
+  /** Writes a value, or keeps it for `commit`. It may return a promise. */
+  put(key: string, value: Value): unknown;
+  /**
+   * Resolves once all writes are durable. Rejects with `Refused` if none has taken effect, as after a conflict, and with any other error if
+   * the outcome is unknown.
+   */
+  commit(): Promise<unknown>;
+  /** Is called after `get` or `put` has rejected, so that locks can be released. */
+  abort?(): unknown;
+}
+
+/** Reads a key, overwrites it, or appends to its list. In a result, a read has what it found in place of `null`. */
+export type TransactionStep = readonly [f: 'r' | 'w' | 'append', key: string, value: unknown];
+
+/** The client of a transactional store has one of these two methods. Any string may be a key, and no key has a value at first. */
+export type TransactionalClient =
+  | { begin(): Transaction | Promise<Transaction> }
+  /** For a store that takes a whole transaction at once. Resolves with the steps and their results, and rejects like `Transaction.commit`. */
+  | { execute(steps: readonly TransactionStep[]): Promise<readonly TransactionStep[]> };
+
+export const txnClients = clientKind<TransactionalClient>('txn');
+
+interface TransactionContract extends Contract<TransactionalClient, never> {
+  /** @param promises the level that is checked, unless a scenario says `workload: { isolation: … }`. One of the two must name a level */
+  clients(connect: Connect<TransactionalClient>, promises?: { readonly isolation: Isolation }): Clients;
+}
+
+/**
+ * The contract of transactional stores. Clients read and write several keys in each transaction. They must see no anomaly that the
+ * declared isolation level forbids, and no committed write may be lost. Machines report nothing.
+ *
+ * @example
+ * import { type Transaction, transactionContract } from 'skerry/contracts';
+ *
+ * export const clientsOf = (begin: () => Promise<Transaction>) =>
+ *   transactionContract.clients(() => ({ begin }), { isolation: 'snapshot-isolation' });
+ */
+export const transactionContract: TransactionContract = {
+  name: 'transactional-store',
+  facts: {},
+  about: 'Transactions over several keys are isolated as declared, and their commits last.',
+  workload: 'txn',
+  clients(connect, promises) {
+    // A copy, because protocols with different promises may share a library.
+    const copy: typeof connect = (...parameters) => connect(...parameters);
+    return { [txnClients.name]: Object.assign(copy, { promises }) };
+  },
+};

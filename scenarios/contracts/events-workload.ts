@@ -1,0 +1,174 @@
+/** Clients that send events and consume those of all. `event-log.ts` describes the notation. */
+import { eventLogClients, type LogConsumer, type LoggedEvent } from '../../protocols/contracts/event-log.ts';
+import { distinctBy, groupBy } from '../../sim/check/collections.ts';
+import { show } from '../../sim/check/plain.ts';
+import { defineWorkload, type FinalReads, type ReaderContext } from '../../sim/engine/index.ts';
+import { isImplemented } from '../../sim/engine/scenario/catalogue/implemented.ts';
+import { percentage } from '../general/workload.ts';
+import { changingKeys, writesMax } from './changing-keys.ts';
+import {
+  acknowledgedIn,
+  beginning,
+  type Polled,
+  placeOf,
+  placesIn,
+  polledIn,
+  receivedIn,
+} from './event-log.ts';
+
+type Reads = FinalReads<'send' | 'assign' | 'poll'>;
+type Sending = [[f: 'send', partition: string, event: number]];
+
+const [topic, group] = ['events', 'readers'];
+const poll = { f: 'poll', value: [['poll']] } as const;
+
+export const events = defineWorkload({
+  name: 'events',
+  about: 'sending events to partitions, and polling them in one consumer group',
+  needs: eventLogClients,
+  calls: ['send', 'read', 'consumer', 'partitions'],
+  uses: ({ polls }) => (polls === 0 ? ['send', 'read'] : ['send', 'read', 'consumer']),
+  options: {
+    polls: percentage(60, 'operations that poll.'),
+    writesMax: writesMax(0, 'Unless the client lists its partitions, a partition'),
+  },
+  operations: ['send', 'assign', 'poll'],
+  checks: ['event-log', 'events-delivered', 'progress'],
+  view: ({ client }) => (isImplemented(client.partitions) ? client.partitions!(topic) : undefined),
+  handlers({ client: log, keys, operate }) {
+    let consumer: LogConsumer | undefined;
+    let partitions = isImplemented(log.partitions) ? log.partitions!(topic) : keys;
+    /** Whether the consumer belongs to its group, as far as it knows. */
+    let isMember = false;
+    /** For reads outside the group: the next offset of each partition. */
+    const positions = new Map<string, number>();
+
+    async function join(): Promise<unknown> {
+      consumer ??= log.consumer!(topic, group);
+      const mustLeave = isMember;
+      isMember = false;
+      if (mustLeave) await consumer.leave?.();
+      const share = await consumer.join([...partitions]);
+      isMember = true;
+      return Array.isArray(share) ? [...share] : partitions;
+    }
+
+    async function pollGroup(): Promise<Polled> {
+      // A script may have left out the assign.
+      if (!isMember) await join();
+      isMember = false;
+      const polled = byPartition('poll', await consumer!.poll());
+      isMember = true;
+      return polled;
+    }
+
+    async function readOn(partition: string): Promise<Polled> {
+      const polled = byPartition('read', await log.read(partition, positions.get(partition) ?? 0));
+      const [last] = polled[partition]?.at(-1) ?? [];
+      if (last !== undefined) positions.set(partition, last + 1);
+      return polled;
+    }
+
+    return {
+      send: (command) =>
+        operate(command, async () => {
+          const [[, partition, event]] = command.value as Sending;
+          const offset = await log.send(partition, event);
+          if (!isOffset(offset))
+            throw new TypeError(`send must resolve with an offset such as 7, not ${show(offset)}`);
+          return { value: [['send', partition, [offset, event]]] };
+        }),
+      assign: (command) =>
+        operate(command, async () => {
+          if (command.key === beginning) {
+            positions.clear();
+            return {};
+          }
+          partitions = (command.value as readonly string[] | undefined) ?? partitions;
+          return { value: await join() };
+        }),
+      poll: (command) =>
+        operate(command, async () => ({
+          value: [['poll', await (command.key === undefined ? pollGroup() : readOn(command.key))]],
+        })),
+    };
+  },
+  async generate(ask, context) {
+    const { view: fixed, random, options, think, fresh } = context;
+    const changing = changingKeys(context, options.writesMax);
+    let hasJoined = false;
+    for (;;) {
+      await think();
+      if (random.below(100, 'operation') >= options.polls) {
+        const place = random.below((fixed ?? context.keys).length, 'partition');
+        await ask({ f: 'send', value: [['send', fixed?.[place] ?? changing.toWrite(place), fresh()]] });
+      } else {
+        const polls = hasJoined && !random.chance([1, 20], 'leave and join again');
+        const reply = await ask(polls ? poll : { f: 'assign', value: fixed ?? changing.current() });
+        hasJoined = reply !== undefined;
+      }
+    }
+  },
+  async readBack(reads, { view: fixed, options, fresh, sleep }) {
+    const sends = reads.history.filter(({ f }) => f === 'send');
+    const partitions = fixed ?? distinctBy(sends.map(({ value }) => (value as Sending)[0][1]));
+    await reads.ask({ f: 'assign', key: beginning });
+    for (const partition of partitions) {
+      // If the last events were lost, this one gets the offset of one of them, or leaves a gap where they were.
+      await reads.attempt({ f: 'send', value: [['send', partition, fresh()]] });
+      await readToEnd(reads, partition);
+    }
+    if (options.polls > 0) await drain(reads, partitions, sleep);
+  },
+});
+
+const isOffset = (value: unknown): boolean => Number.isSafeInteger(value) && (value as number) >= 0;
+
+/** @throws TypeError the result is malformed, so that the checks would overlook its events */
+function byPartition(method: string, result: readonly LoggedEvent[]): Polled {
+  const isEvent = (entry: unknown) =>
+    Array.isArray(entry) && typeof entry[0] === 'string' && isOffset(entry[1]);
+  if (!Array.isArray(result) || !result.every(isEvent))
+    throw new TypeError(
+      `${method} must resolve with a list of [partition, offset, event], not ${show(result)}`,
+    );
+  const groups = [...groupBy<LoggedEvent, string>(result, ([partition]) => partition)];
+  return Object.fromEntries(
+    groups.map(([partition, some]) => [partition, some.map(([, offset, event]) => [offset, event])]),
+  );
+}
+
+async function readToEnd({ ask }: Reads, key: string): Promise<void> {
+  for (let reached = -1; ; ) {
+    const [last = reached] = polledIn((await ask({ key, ...poll })).value)[key]?.at(-1) ?? [];
+    if (last <= reached) return;
+    reached = last;
+  }
+}
+
+/** The pauses after polls that bring nothing new. A consumer may fetch in the background. */
+const idlePausesMs = [20, 100, 400];
+
+/** Polls until the group has received all acknowledged events, or gets no further. The check has it try again later. */
+async function drain(
+  { history, ask, attempt }: Reads,
+  partitions: readonly string[],
+  sleep: ReaderContext['sleep'],
+): Promise<void> {
+  const received = receivedIn(history);
+  const awaited = acknowledgedIn(history)
+    .map(placeOf)
+    .filter((place) => !received.has(place));
+  const seen = new Set<string>();
+  let hasJoined = false;
+  for (let idle = 0; awaited.some((place) => !seen.has(place)); ) {
+    if (!hasJoined) await ask({ f: 'assign', value: partitions });
+    const reply = await attempt(poll);
+    hasJoined = reply !== undefined;
+    const known = seen.size;
+    for (const place of placesIn(reply?.value)) seen.add(place);
+    if (seen.size > known) idle = 0;
+    else if (idle === idlePausesMs.length) return;
+    else await sleep(idlePausesMs[idle++]!);
+  }
+}

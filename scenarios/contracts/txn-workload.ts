@@ -1,0 +1,120 @@
+/** Clients that run transactions over several keys, in the notation of Elle. */
+import type { Value } from '../../protocols/clients.ts';
+import {
+  type Transaction,
+  type TransactionalClient,
+  type TransactionStep,
+  txnClients,
+} from '../../protocols/contracts/transactions.ts';
+import { integer, type OptionValues } from '../../protocols/options.ts';
+import { defineWorkload } from '../../sim/engine/index.ts';
+import { programmingErrorIn } from '../../sim/engine/run/judging/programming-errors.ts';
+import { isImplemented } from '../../sim/engine/scenario/catalogue/implemented.ts';
+import { writtenValue } from '../../sim/engine/scenario/catalogue/key-writes.ts';
+import { changingKeys, writesMax } from './changing-keys.ts';
+import { allowsLostUpdates, isolationOption } from './transactions.ts';
+
+type Client = Extract<TransactionalClient, { begin: unknown }> &
+  Extract<TransactionalClient, { execute: unknown }>;
+
+const hasLists = ({ values, isolation }: OptionValues): boolean =>
+  values === 'auto' ? !allowsLostUpdates(isolation) : values === 'lists';
+
+/** A read followed by a write only amounts to an append if no other write can come between them. */
+const needsRealAppends = (options: OptionValues): boolean =>
+  hasLists(options) && allowsLostUpdates(options.isolation);
+
+export const txn = defineWorkload({
+  name: 'txn',
+  about: 'transactions that read and write several keys',
+  needs: txnClients,
+  calls: ['begin', 'execute'],
+  uses: (options) => (needsRealAppends(options) ? ['execute'] : []),
+  options: {
+    isolation: isolationOption('The isolation level to check, in place of the one that the protocol declares.'),
+    values: {
+      type: 'choice',
+      of: ['auto', 'lists', 'registers'],
+      default: 'auto',
+      about:
+        'Lists reveal the order of all writes, and are stored as text such as "3,7". Registers hold one number. auto means lists, unless the level allows lost updates: lists then need execute.',
+    },
+    lengthMax: integer(4, 'The maximum number of reads and writes in one transaction.'),
+    writesMax: writesMax(16, 'A key'),
+  },
+  operations: ['txn'],
+  checks: ['transactions-isolated', 'commits-kept', 'progress'],
+  handlers({ client: library, options, operate }) {
+    const client = library as Client;
+    const isOneShot =
+      isImplemented(client.execute) && (!isImplemented(client.begin) || needsRealAppends(options));
+    return {
+      txn: (command) =>
+        operate(command, async () => {
+          const steps = command.value as readonly TransactionStep[];
+          // The steps are part of the history, so the client gets copies that it may change.
+          if (isOneShot) return { value: await client.execute(steps.map((step) => [...step])) };
+          return { value: await stepByStep(await client.begin(), steps, hasLists(options)) };
+        }),
+    };
+  },
+  async generate(ask, context) {
+    const { options, random, think, fresh } = context;
+    const keys = changingKeys(context, options.writesMax);
+    const write = hasLists(options) ? 'append' : 'w';
+    for (;;) {
+      await think();
+      let lastRead = -1;
+      const next = (): TransactionStep => {
+        const place = random.below(context.keys.length, 'key');
+        if (random.below(2, 'operation') === 0) {
+          lastRead = place;
+          return ['r', keys.toRead(place), null];
+        }
+        // A write after a read of the same key reveals the order of their versions.
+        const isSame = lastRead >= 0 && random.below(2, 'same key') === 0;
+        return [write, keys.toWrite(isSame ? lastRead : place), fresh()];
+      };
+      const length = 1 + random.below(options.lengthMax, 'operations');
+      await ask({ f: 'txn', value: Array.from({ length }, next) });
+    }
+  },
+  async readBack({ history, ask }) {
+    const steps = history.flatMap(({ value }) => value as readonly TransactionStep[]);
+    for (const key of new Set(steps.map(([, key]) => key)))
+      await ask({ f: 'txn', key, value: [['r', key, null]] });
+  },
+});
+
+/** Performs the steps and commits them. Resolves with their results. */
+async function stepByStep(
+  transaction: Transaction,
+  steps: readonly TransactionStep[],
+  areLists: boolean,
+): Promise<TransactionStep[]> {
+  const results: TransactionStep[] = [];
+  try {
+    for (const [f, key, value] of steps) {
+      const old = f === 'w' ? null : ((await transaction.get(key)) ?? null);
+      if (f === 'r') results.push([f, key, areLists && old !== null ? listIn(old) : writtenValue(old)]);
+      else {
+        await transaction.put(key, f === 'append' && old !== null ? `${old},${value}` : textOf(f, value));
+        results.push([f, key, value]);
+      }
+    }
+  } catch (error) {
+    try {
+      await transaction.abort?.();
+    } catch (second) {
+      if (programmingErrorIn(second) !== undefined) throw second;
+    }
+    throw error;
+  }
+  await transaction.commit();
+  return results;
+}
+
+const textOf = (f: TransactionStep[0], value: unknown): Value =>
+  f === 'append' ? `${value}` : (value as Value);
+
+const listIn = (text: Value): unknown[] => `${text}`.split(',').map(writtenValue);

@@ -1,0 +1,104 @@
+/** The checks of event logs, with histories that they accept and reject. Each event is ten times its offset, unless a test says otherwise. */
+import { describe, expect, test } from 'vitest';
+import { eventLogChecks } from '../../scenarios/contracts/event-log.ts';
+import type { Check } from '../../sim/engine/index.ts';
+import { type Entry, historyOf } from './sequential-history.ts';
+
+const [kept, delivered] = eventLogChecks as Extract<Check, { judge: unknown }>[];
+
+const send = (offset: number): Entry => ({
+  f: 'send',
+  value: [['send', 'a', 10 * offset]],
+  output: [['send', 'a', [offset, 10 * offset]]],
+});
+const pollOf = (...events: [offset: number, event: number][]): Entry => ({
+  f: 'poll',
+  value: [['poll']],
+  output: [['poll', { a: events }]],
+});
+const poll = (...offsets: number[]) =>
+  pollOf(...offsets.map((offset): [number, number] => [offset, 10 * offset]));
+const join: Entry = { f: 'assign', value: ['a'] };
+const start: Entry = { f: 'assign', key: 'beginning' };
+const read = (...offsets: number[]): Entry => ({ ...poll(...offsets), key: 'a' });
+const readAll = (...offsets: number[]) => [start, read(...offsets), read()];
+const sends = [send(0), send(1), send(2)];
+
+describe('event-log', () => {
+  const verdictOf = (entries: readonly Entry[], duplicates = false) =>
+    kept!.judge({ history: historyOf([...sends, ...entries]) } as never, { duplicates }).verdict;
+
+  test('a consumer repeats events only after it has joined again', () => {
+    expect(verdictOf([join, poll(0, 1), join, poll(1, 2)])).toBe('passed');
+    expect(verdictOf([join, poll(0, 1), poll(1, 2)])).toBe('failed');
+  });
+
+  test('events arrive in order', () => {
+    expect(verdictOf([join, poll(0, 2, 1)])).toBe('failed');
+  });
+
+  test('reads outside the group do not hide an event that the group has skipped', () => {
+    expect(verdictOf([join, poll(0), join, poll(2), ...readAll(0, 1, 2)])).toBe('failed');
+  });
+
+  test('reads outside the group do not move the consumer', () => {
+    expect(verdictOf([join, poll(0), ...readAll(0, 1, 2), poll(1, 2)])).toBe('passed');
+  });
+
+  test('an event is stored once, unless duplicates are allowed', () => {
+    const twice = [join, poll(0, 1, 2), pollOf([3, 20])];
+    expect([verdictOf(twice), verdictOf(twice, true)]).toEqual(['failed', 'passed']);
+  });
+});
+
+describe('events-delivered', () => {
+  /** @param faultsAt the number of final operations before the servers are restarted */
+  function verdictOf(
+    before: readonly Entry[],
+    final: readonly Entry[],
+    { settle = 0, faultsAt = Infinity } = {},
+  ) {
+    const finalReadsUs = (sends.length + before.length - 0.5) * 1_000_000;
+    const history = historyOf([...sends, ...before, ...final]);
+    const finalFaultsUs = finalReadsUs + faultsAt * 1_000_000;
+    return delivered!.judge({ history, finalReadsUs, finalFaultsUs } as never, { settle }).verdict;
+  }
+  const consumed = [join, poll(0, 1, 2)];
+  const patient = { settle: 60_000 };
+
+  test('passes once every event has been read and consumed', () => {
+    expect(verdictOf(consumed, readAll(0, 1, 2))).toBe('passed');
+    expect(verdictOf([join, poll(0)], [...readAll(0, 1, 2), join, poll(1, 2)])).toBe('passed');
+  });
+
+  test('a log without consumers only has to be read', () => {
+    expect(verdictOf([], readAll(0, 1, 2))).toBe('passed');
+  });
+
+  test('an event that the log has lost fails at once, although a consumer has had it', () => {
+    expect(verdictOf(consumed, readAll(1, 2), patient)).toBe('failed');
+  });
+
+  test('the last events may take their time, but must come', () => {
+    expect(verdictOf(consumed, readAll(0, 1), patient)).toBe('inconclusive');
+    expect(verdictOf(consumed, [...readAll(0, 1), ...readAll(0, 1, 2)], patient)).toBe('passed');
+    expect(verdictOf(consumed, readAll(0, 1))).toBe('failed');
+  });
+
+  test('the consumers must not miss the last events', () => {
+    const final = [...readAll(0, 1, 2), join, poll()];
+    expect(verdictOf([join, poll(0, 1)], final, patient)).toBe('inconclusive');
+    expect(verdictOf([join, poll(0, 1)], final)).toBe('failed');
+  });
+
+  test('nothing passes unless the final reads are complete', () => {
+    expect(verdictOf(consumed, [])).toBe('inconclusive');
+    expect(verdictOf(consumed, [start, read(0)])).toBe('inconclusive');
+  });
+
+  test('nothing passes if events are missing after the final restart', () => {
+    const finding = (...offsets: number[]) =>
+      verdictOf(consumed, [...readAll(0, 1, 2), ...readAll(...offsets)], { faultsAt: 3 });
+    expect([finding(0, 1, 2), finding(0, 1), finding(2)]).toEqual(['passed', 'inconclusive', 'failed']);
+  });
+});
