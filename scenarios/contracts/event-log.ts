@@ -161,31 +161,33 @@ const delivered: Check = {
   hasSubject: ({ finalReadsUs, isScripted }) => finalReadsUs !== undefined || !isScripted,
   judge({ history, finalReadsUs, finalFaultsUs = Infinity }, { settle }) {
     if (finalReadsUs === undefined) return inconclusive('the run had no final reads');
-    const events = acknowledgedIn(history).filter(({ send }) => send.returnUs! < finalReadsUs);
-    const rounds = roundsIn(history.filter(({ callUs = 0 }) => callUs > finalReadsUs)).map((round) => ({
-      atUs: round.start.callUs!,
-      ...absentFrom(round, events),
-    }));
+    const acknowledged = acknowledgedIn(history);
+    const rounds = roundsIn(history.filter(({ callUs = 0 }) => callUs > finalReadsUs)).map((round) => {
+      const atUs = round.start.callUs!;
+      const events = acknowledged.filter(({ send }) => send.return! < round.start.call);
+      return { atUs, events, ...absentFrom(round, events) };
+    });
     const [lost] = rounds.flatMap((round) => round.lost);
     if (lost !== undefined)
       return missing(lost, 'a final read of that partition went past it without finding it');
     const last = rounds.findLast(({ atUs }) => atUs < finalFaultsUs);
     if (!last?.isComplete) return inconclusive('the final reads did not get to the end of every partition');
     const [late] = last.late;
-    const absence = late ?? undelivered(history, events);
+    const absence = late ?? undelivered(history, last.events);
     if (absence === undefined) {
-      const hasShrunk = rounds.some((round) => round.atUs > last.atUs && round.late.length > 0);
+      const later = rounds.filter(({ atUs }) => atUs > last.atUs).flatMap((round) => round.late);
+      const hasShrunk = later.some((event) => event.send.returnUs! < last.atUs);
       return hasShrunk
         ? inconclusive('events were missing after the final faults, but might have returned')
         : passed;
     }
-    const waitedUs = last.atUs - finalReadsUs;
+    const waitedUs = last.atUs - Math.max(finalReadsUs, absence.send.returnUs!);
     if (waitedUs < Number(settle) * 1000)
       return inconclusive('the final reads ended before the last events had arrived');
     const what = late ? 'the partition still ended before it' : 'no consumer had received it';
     return missing(
       absence,
-      `${what} ${Math.floor(waitedUs / 1_000_000)} s after the clients had stopped, although one of them kept asking; if that may take longer, raise the option settle of this check`,
+      `${what} ${Math.floor(waitedUs / 1_000_000)} s later, although the faults were over and a client kept asking; if that may take longer, raise the option settle of this check`,
     );
   },
 };

@@ -113,12 +113,15 @@ export const events = defineWorkload({
     const sends = reads.history.filter(({ f }) => f === 'send');
     const partitions = fixed ?? distinctBy(sends.map(({ value }) => (value as Sending)[0][1]));
     await reads.ask({ f: 'assign', key: beginning });
-    for (const partition of partitions) {
-      // If the last events were lost, this one gets the offset of one of them, or leaves a gap where they were.
+    const stored = acknowledgedIn(reads.history).map(placeOf);
+    for (const partition of partitions) stored.push(...(await readToEnd(reads, partition)));
+    const received = receivedIn(reads.history);
+    const awaited = stored.filter((place) => !received.has(place));
+    if (options.polls > 0) await drain(reads, partitions, awaited, sleep);
+    // If the last events were lost, one more gets the offset of one of them, or leaves a gap where they were. It comes last, because it
+    // could also push along an event that is stuck.
+    for (const partition of partitions)
       await reads.attempt({ f: 'send', value: [['send', partition, fresh()]] });
-      await readToEnd(reads, partition);
-    }
-    if (options.polls > 0) await drain(reads, partitions, sleep);
   },
 });
 
@@ -138,10 +141,14 @@ function byPartition(method: string, result: readonly LoggedEvent[]): Polled {
   );
 }
 
-async function readToEnd({ ask }: Reads, key: string): Promise<void> {
+/** Resolves with the places of the events. */
+async function readToEnd({ ask }: Reads, key: string): Promise<string[]> {
+  const places: string[] = [];
   for (let reached = -1; ; ) {
-    const [last = reached] = polledIn((await ask({ key, ...poll })).value)[key]?.at(-1) ?? [];
-    if (last <= reached) return;
+    const { value } = await ask({ key, ...poll });
+    const [last = reached] = polledIn(value)[key]?.at(-1) ?? [];
+    if (last <= reached) return places;
+    places.push(...placesIn(value));
     reached = last;
   }
 }
@@ -149,16 +156,13 @@ async function readToEnd({ ask }: Reads, key: string): Promise<void> {
 /** The pauses after polls that bring nothing new. A consumer may fetch in the background. */
 const idlePausesMs = [20, 100, 400];
 
-/** Polls until the group has received all acknowledged events, or gets no further. The check has it try again later. */
+/** Polls until the consumer has received the events at the `awaited` places, or gets no further. The check has it try again later. */
 async function drain(
-  { history, ask, attempt }: Reads,
+  { ask, attempt }: Reads,
   partitions: readonly string[],
+  awaited: readonly string[],
   sleep: ReaderContext['sleep'],
 ): Promise<void> {
-  const received = receivedIn(history);
-  const awaited = acknowledgedIn(history)
-    .map(placeOf)
-    .filter((place) => !received.has(place));
   const seen = new Set<string>();
   let hasJoined = false;
   for (let idle = 0; awaited.some((place) => !seen.has(place)); ) {

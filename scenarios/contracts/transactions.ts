@@ -60,7 +60,8 @@ const transactionsIsolated: Check = {
           : "write workload: { isolation: serializable }, or another level; a protocol can declare it with transactionContract.clients(client, { isolation: 'serializable' })";
       return { message: 'nothing says which isolation level the transactions must have', hint };
     }
-    if (isolation === undefined || isolation === level || !allowsLostUpdates(level)) return { options: { level: level! } };
+    if (isolation === undefined || isolation === level || !allowsLostUpdates(level))
+      return { options: { level: level! } };
     return {
       message: `the workload must know that the level is ${level}, which allows lost updates`,
       hint: `write workload: { isolation: ${level} }`,

@@ -31,7 +31,9 @@ export const txn = defineWorkload({
   calls: ['begin', 'execute'],
   uses: (options) => (needsRealAppends(options) ? ['execute'] : []),
   options: {
-    isolation: isolationOption('The isolation level to check, in place of the one that the protocol declares.'),
+    isolation: isolationOption(
+      'The isolation level to check, in place of the one that the protocol declares.',
+    ),
     values: {
       type: 'choice',
       of: ['auto', 'lists', 'registers'],
