@@ -1,4 +1,4 @@
 extends: events/log
 protocol: zoo/events-committed-first
-seeds: [34+events]
+seeds: [15+messages]
 expect: { verdict: failed, by: event-log, within: 200 }
