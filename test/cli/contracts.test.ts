@@ -235,3 +235,24 @@ report(logContract, () => ({ type: 'state', ...state, commitIndex: 0, entries: [
   const { report } = await reported('run', file, '--seed', '1', '--no-shrink');
   expect(report.results[0]!.violations).toMatchObject([{ check: 'election-safety' }]);
 });
+
+describe('a workload without a model', () => {
+  function dryRunWith(check: string) {
+    const file = bank(`own-${check}`, '', { scenario: `workload: { type: own }\nchecks: [${check}]` });
+    const workload = `{ name: 'own', about: 'Idles.', needs: { name: 'any', of: () => () => ({}) }, options: {},
+      checks: ['${check}'], handlers: () => ({}), async generate() {} }`;
+    write(`own-${check}.ts`, `${read(`own-${check}.ts`)}\nexport const workloads = [${workload}];`);
+    return skerry('run', file, '--dry-run');
+  }
+
+  test('may have a check that needs none', async () => {
+    expect((await dryRunWith('event-log')).code).toBe(exitCodes.ok);
+  });
+
+  test('is told that a check needs one, and is not offered that check', async () => {
+    const [, offered] = inOneLine((await dryRunWith('linearizable')).out).split(
+      'needs a workload with a model',
+    );
+    expect(offered).not.toContain('linearizable');
+  });
+});

@@ -24,7 +24,7 @@ test('Percolator is not serializable, because it allows write skew', async () =>
 });
 
 test('Percolator loses snapshot isolation once reads ignore locks', async () => {
-  expect(await firstViolation({ protocol, options: { bug: 'reads-ignore-locks' } }, 8)).toMatchObject({
+  expect(await firstViolation({ protocol, options: { readsIgnoreLocks: true } }, 8)).toMatchObject({
     check: 'transactions-isolated',
     evidence: { rulesOut: expect.arrayContaining(['snapshot-isolation']) },
   });
