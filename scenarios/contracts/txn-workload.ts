@@ -39,7 +39,7 @@ export const txn = defineWorkload({
       of: ['auto', 'lists', 'registers'],
       default: 'auto',
       about:
-        'Lists reveal the order of all writes, and are stored as text such as "3,7". Registers hold one number. auto means lists, unless the level allows lost updates: lists then need execute.',
+        'Lists reveal the order of all writes, and are stored as text such as "[3,7]". Registers hold one number. auto means lists, unless the level allows lost updates: lists then need execute.',
     },
     lengthMax: integer(4, 'The maximum number of reads and writes in one transaction.'),
     writesMax: writesMax(16, 'A key'),
@@ -56,7 +56,7 @@ export const txn = defineWorkload({
           const steps = command.value as readonly TransactionStep[];
           // The steps are part of the history, so the client gets copies that it may change.
           if (isOneShot) return { value: await client.execute(steps.map((step) => [...step])) };
-          return { value: await stepByStep(await client.begin(), steps, hasLists(options)) };
+          return { value: await stepByStep(await client.begin(), steps) };
         }),
     };
   },
@@ -92,17 +92,14 @@ export const txn = defineWorkload({
 async function stepByStep(
   transaction: Transaction,
   steps: readonly TransactionStep[],
-  areLists: boolean,
 ): Promise<TransactionStep[]> {
   const results: TransactionStep[] = [];
   try {
     for (const [f, key, value] of steps) {
-      const old = f === 'w' ? null : ((await transaction.get(key)) ?? null);
-      if (f === 'r') results.push([f, key, areLists && old !== null ? listIn(old) : writtenValue(old)]);
-      else {
-        await transaction.put(key, f === 'append' && old !== null ? `${old},${value}` : textOf(f, value));
-        results.push([f, key, value]);
-      }
+      const old = f === 'w' ? null : decoded(await transaction.get(key));
+      if (f === 'w') await transaction.put(key, value as Value);
+      if (f === 'append') await transaction.put(key, `[${[old ?? [], value].flat().join(',')}]`);
+      results.push([f, key, f === 'r' ? old : value]);
     }
   } catch (error) {
     try {
@@ -116,7 +113,9 @@ async function stepByStep(
   return results;
 }
 
-const textOf = (f: TransactionStep[0], value: unknown): Value =>
-  f === 'append' ? `${value}` : (value as Value);
-
-const listIn = (text: Value): unknown[] => `${text}`.split(',').map(writtenValue);
+/** What a store has returned, as a list or a number. Anything else stays as it is, for the check to report. */
+function decoded(stored: unknown): unknown {
+  if (Array.isArray(stored)) return [...stored];
+  const [, elements] = /^\[(.+)\]$/.exec(typeof stored === 'string' ? stored : '') ?? [];
+  return elements?.split(',').map((element) => writtenValue(element.trim())) ?? writtenValue(stored);
+}
