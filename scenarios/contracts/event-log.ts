@@ -117,10 +117,10 @@ function absentFrom({ polls }: Round, events: readonly Acknowledged[]) {
   let isComplete = true;
   for (const event of events.filter((candidate) => !found.has(placeOf(candidate)))) {
     const { partition, offset } = event;
-    const own = polls.get(partition) ?? [];
+    const ofPartition = polls.get(partition) ?? [];
     const eventsOf = ({ output }: Operation) => polledIn(output)[partition] ?? [];
-    const beyond = own.find((poll) => eventsOf(poll).some(([other]) => other > offset));
-    const last = own.at(-1);
+    const beyond = ofPartition.find((poll) => eventsOf(poll).some(([other]) => other > offset));
+    const last = ofPartition.at(-1);
     if (beyond !== undefined) lost.push({ ...event, witness: beyond });
     else if (last !== undefined && eventsOf(last).length === 0) late.push({ ...event, witness: last });
     else isComplete = false;

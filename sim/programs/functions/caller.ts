@@ -21,7 +21,7 @@ export interface Returned {
 }
 
 /** Calls a function that a program exports. */
-export type Call = (name: string, ...args: unknown[]) => Promise<Returned>;
+export type FunctionCall = (name: string, ...args: unknown[]) => Promise<Returned>;
 
 /** Programs may take this long to load their main module. */
 const loadMsMax = 60_000;

@@ -6,7 +6,7 @@ import { isRefused } from '../../../protocols/host.ts';
 import type { Answer } from '../../check/index.ts';
 import { writtenValue } from '../../engine/scenario/catalogue/key-writes.ts';
 import { deepCopyOf } from '../../engine/world/machines/copy.ts';
-import type { Call, FunctionCaller, Returned } from './caller.ts';
+import type { FunctionCall, FunctionCaller, Returned } from './caller.ts';
 
 /** Returns a function that calls the methods of what the function `origin` has returned. */
 function methodsOf(caller: FunctionCaller, origin: string, owner: Returned, optional: string) {
@@ -26,7 +26,7 @@ function asConflict(error: unknown): never {
   throw Object.assign(error as Error, { answer: { ...answer, kind: 'busy' } });
 }
 
-export function transactionalClientOf(call: Call, caller: FunctionCaller): TransactionalClient {
+export function transactionalClientOf(call: FunctionCall, caller: FunctionCaller): TransactionalClient {
   async function begin(): Promise<Transaction> {
     const method = methodsOf(caller, 'begin', await call('begin'), 'abort');
     return {
@@ -53,7 +53,7 @@ function eventsIn(result: unknown): LoggedEvent[] {
   ]);
 }
 
-export function eventLogClientOf(call: Call, caller: FunctionCaller): EventLogClient {
+export function eventLogClientOf(call: FunctionCall, caller: FunctionCaller): EventLogClient {
   function consumer(topic: string, group: string): LogConsumer {
     let current: ReturnType<typeof methodsOf> | undefined;
     /** After an error, the program's consumer is replaced: its process may have ended, or a call that timed out may still be running. */

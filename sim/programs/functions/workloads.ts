@@ -20,7 +20,7 @@ import type { Issue } from '../../engine/scenario/problem.ts';
 import type { WorkloadSpec } from '../../engine/scenario/scenario.ts';
 import { timeoutOption } from '../../engine/scenario/temporary.ts';
 import { deepCopyOf } from '../../engine/world/machines/copy.ts';
-import { type Call, FunctionCaller, type StartClient } from './caller.ts';
+import { type FunctionCall, FunctionCaller, type StartClient } from './caller.ts';
 import { MutexClient } from './mutex-client.ts';
 import { eventLogClientOf, transactionalClientOf } from './sessions.ts';
 
@@ -144,7 +144,7 @@ function createContractWorkload(workload: Workload, startClient?: StartClient): 
 /** @param workload that of a contract whose client opens transactions or consumers */
 function createSessionWorkload(
   { uses, ...workload }: Workload,
-  clientOf: (call: Call, caller: FunctionCaller) => unknown,
+  clientOf: (call: FunctionCall, caller: FunctionCaller) => unknown,
   startClient?: StartClient,
 ): Workload {
   const callerOn = (context: WorkloadContext, host: Host<never>) =>
@@ -182,7 +182,7 @@ const zeroWeightsOf = (caller: FunctionCaller) =>
     ),
   );
 
-const storeOf = (call: Call): KvClient => ({
+const storeOf = (call: FunctionCall): KvClient => ({
   get: async (key) => writtenValue((await call('get', key)).result) as Value,
   put: async (key, value) => void (await call('put', key, value)),
   delete: async (key) => void (await call('delete', key)),
@@ -201,10 +201,10 @@ const storeOf = (call: Call): KvClient => ({
 function withClient(
   context: HandlerContext,
   caller: FunctionCaller,
-  clientOf: (call: Call) => unknown,
+  clientOf: (call: FunctionCall) => unknown,
 ): HandlerContext {
   let answer: Answer = { kind: 'success' };
-  const call: Call = async (name, ...args) => {
+  const call: FunctionCall = async (name, ...args) => {
     const returned = await caller.call(name, args, caller.timeoutMs);
     answer = returned.answer;
     return returned;
