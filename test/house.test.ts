@@ -131,7 +131,7 @@ const layers: readonly Layer[] = [
       'protocols/contracts/lock.ts',
       ...interfaces,
     ],
-    ['sim/engine/world'],
+    ['sim/engine/world', 'protocols/contracts/event-log.ts', 'protocols/contracts/transactions.ts'],
   ),
   onNode(
     'sim/programs/process',
@@ -258,9 +258,10 @@ const layers: readonly Layer[] = [
       'sim/web/plugin.ts',
       'sim/web/evidence.ts',
       'sim/programs/functions',
+      'sim/engine/run/judging/programming-errors.ts',
       'sim/engine/world/machines/clock.ts',
       'sim/engine/world/machines/operator-view.ts',
-      ...['catalogue', 'grace', 'implemented', 'key-writes', 'think', 'with-options'].map(
+      ...['catalogue', 'grace', 'implemented', 'key-writes', 'with-options', 'workload'].map(
         (name) => `sim/engine/scenario/catalogue/${name}.ts`,
       ),
     ],

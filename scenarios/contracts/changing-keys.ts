@@ -1,7 +1,7 @@
 /** Keys that make way for new ones, so that lists and logs stay short. */
 import { integer } from '../../protocols/options.ts';
 import type { GeneratorContext } from '../../sim/engine/index.ts';
-import { keyName } from '../../sim/engine/scenario/hosts.ts';
+import { keyName } from '../../sim/engine/scenario/catalogue/key-writes.ts';
 
 export const writesMax = (value: number, what: string) =>
   integer(value, `${what} is replaced with a new one after this many writes. Use 0 to disable this.`, {

@@ -110,7 +110,7 @@ interface Absence extends Acknowledged {
   readonly witness: Operation | undefined;
 }
 
-/** The events that a round has read past, and those before which it has come to the end of their partition. */
+/** The events that a round has read past, and those before which it has got no further. */
 function absentFrom({ polls }: Round, events: readonly Acknowledged[]) {
   const found = new Set([...polls.values()].flat().flatMap(({ output }) => placesIn(output)));
   const [lost, late]: [Absence[], Absence[]] = [[], []];
@@ -120,9 +120,10 @@ function absentFrom({ polls }: Round, events: readonly Acknowledged[]) {
     const ofPartition = polls.get(partition) ?? [];
     const eventsOf = ({ output }: Operation) => polledIn(output)[partition] ?? [];
     const beyond = ofPartition.find((poll) => eventsOf(poll).some(([other]) => other > offset));
-    const last = ofPartition.at(-1);
+    const [previous, last] = [ofPartition.at(-2), ofPartition.at(-1)];
+    const reachOf = (poll?: Operation) => (poll && eventsOf(poll).at(-1)?.[0]) ?? -1;
     if (beyond !== undefined) lost.push({ ...event, witness: beyond });
-    else if (last !== undefined && eventsOf(last).length === 0) late.push({ ...event, witness: last });
+    else if (last !== undefined && reachOf(last) <= reachOf(previous)) late.push({ ...event, witness: last });
     else isComplete = false;
   }
   return { lost, late, isComplete };

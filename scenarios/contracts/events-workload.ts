@@ -2,8 +2,9 @@
 import { eventLogClients, type LogConsumer, type LoggedEvent } from '../../protocols/contracts/event-log.ts';
 import { distinctBy, groupBy } from '../../sim/check/collections.ts';
 import { show } from '../../sim/check/plain.ts';
-import { defineWorkload, type FinalReads, type ReaderContext } from '../../sim/engine/index.ts';
+import type { FinalReads, ReaderContext } from '../../sim/engine/index.ts';
 import { isImplemented } from '../../sim/engine/scenario/catalogue/implemented.ts';
+import { defineWorkload } from '../../sim/engine/scenario/catalogue/workload.ts';
 import { percentage } from '../general/workload.ts';
 import { changingKeys, writesMax } from './changing-keys.ts';
 import {
@@ -111,7 +112,7 @@ export const events = defineWorkload({
   },
   async readBack(reads, { view: fixed, options, fresh, sleep }) {
     const sends = reads.history.filter(({ f }) => f === 'send');
-    const partitions = fixed ?? distinctBy(sends.map(({ value }) => (value as Sending)[0][1]));
+    const partitions = distinctBy([...(fixed ?? []), ...sends.map(({ value }) => (value as Sending)[0][1])]);
     await reads.ask({ f: 'assign', key: beginning });
     const stored = acknowledgedIn(reads.history).map(placeOf);
     for (const partition of partitions) stored.push(...(await readToEnd(reads, partition)));

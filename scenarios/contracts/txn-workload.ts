@@ -7,10 +7,10 @@ import {
   txnClients,
 } from '../../protocols/contracts/transactions.ts';
 import { integer, type OptionValues } from '../../protocols/options.ts';
-import { defineWorkload } from '../../sim/engine/index.ts';
 import { programmingErrorIn } from '../../sim/engine/run/judging/programming-errors.ts';
 import { isImplemented } from '../../sim/engine/scenario/catalogue/implemented.ts';
 import { writtenValue } from '../../sim/engine/scenario/catalogue/key-writes.ts';
+import { defineWorkload } from '../../sim/engine/scenario/catalogue/workload.ts';
 import { changingKeys, writesMax } from './changing-keys.ts';
 import { allowsLostUpdates, isolationOption } from './transactions.ts';
 

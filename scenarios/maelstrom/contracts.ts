@@ -5,7 +5,7 @@ import type {
   LoggedEvent,
   TransactionalClient,
 } from '../../protocols/contracts/index.ts';
-import { keyName } from '../../sim/engine/scenario/hosts.ts';
+import { keyName } from '../../sim/engine/scenario/catalogue/key-writes.ts';
 import { answered, numberOf, type Request } from './requests.ts';
 
 /** Of the workloads `txn-list-append` and `txn-rw-register`. */

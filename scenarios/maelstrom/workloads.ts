@@ -4,14 +4,8 @@
  */
 import type { Random } from '../../protocols/host.ts';
 import type { OptionTable } from '../../protocols/options.ts';
-import {
-  type Ask,
-  defineWorkload,
-  type GeneratorContext,
-  type Invocation,
-  type Reply,
-  type Workload,
-} from '../../sim/engine/index.ts';
+import type { Ask, GeneratorContext, Invocation, Reply, Workload } from '../../sim/engine/index.ts';
+import { defineWorkload } from '../../sim/engine/scenario/catalogue/workload.ts';
 import { deadline } from '../general/workload.ts';
 import { requestClients } from './clients.ts';
 import { quietMs } from './messages.ts';

@@ -85,6 +85,10 @@ describe('events-delivered', () => {
     expect(verdictOf(consumed, readAll(0, 1))).toBe('failed');
   });
 
+  test('a read that repeats itself has come to its end', () => {
+    expect(verdictOf(consumed, [start, read(0), read(0)])).toBe('failed');
+  });
+
   test('the consumers must not miss the last events', () => {
     const final = [...readAll(0, 1, 2), join, poll()];
     expect(verdictOf([join, poll(0, 1)], final, patient)).toBe('inconclusive');

@@ -286,7 +286,8 @@ type StartFinal<State> = () => {
 };
 
 /**
- * Creates an invariant that must hold at the end of the recovery phase, when the system has settled.
+ * Creates an invariant that must hold at the end of the recovery phase, when the system has settled. If the next reader may finish
+ * what is pending, use `{ ...atTheEnd(…), afterReads: true }`, which is judged after the final reads.
  *
  * `start` is called once per run and returns a watcher, which observes the machines that match `selector`. The watcher should
  * return an inconclusive verdict if it observed nothing.

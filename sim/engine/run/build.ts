@@ -13,6 +13,7 @@ import type { Machines } from '../scenario/machines/spec.ts';
 import { type System, systemOf } from '../scenario/machines/system.ts';
 import { workloadOf } from '../scenario/notation/workload-model.ts';
 import { isOpen, withoutOpenSettings } from '../scenario/open.ts';
+import { isScripted } from '../scenario/scenario.ts';
 import type { TraceEvent } from '../world/events.ts';
 import { Faults } from '../world/faults/faults.ts';
 import { Nemesis } from '../world/faults/nemesis.ts';
@@ -23,6 +24,7 @@ import { World, type WorldMachine, type WorldObserver, type WorldSpec } from '..
 import type { ActiveDriver, Driver, DriverContext } from './driver.ts';
 import { scriptDriver } from './drivers/script.ts';
 import { workloadDriver } from './drivers/workload.ts';
+import type { ReadsSoFar } from './judging/after-reads.ts';
 import { Assertions, uncaughtViolation } from './judging/assertions.ts';
 import { CheckRunner } from './judging/check-runner.ts';
 import { DataInvariants } from './judging/data-invariants.ts';
@@ -127,6 +129,8 @@ export function buildRun(given: Scenario, seed: Seed, catalogue: Catalogue, opti
   world.programs.disturbances.untilUs = disturbedUntilUs;
   const nemesis = scenario.nemesis && new Nemesis(world, faults, scenario.nemesis, scenario.durationUs);
   const verdictOf = (check: string) => checks.verdictOf(check, finishedRun(run));
+  const awaitsReads = () => checks.awaitsReads();
+  const judgeAfterReads = (reads: ReadsSoFar) => checks.judgeAfterReads(finishedRun(run), reads);
   const context: DriverContext = {
     scenario,
     settings,
@@ -143,6 +147,8 @@ export function buildRun(given: Scenario, seed: Seed, catalogue: Catalogue, opti
     isRecorded: recording !== undefined,
     locks: scenario.workload.type === 'mutex' ? new LockRecorder(scenario, world, faults) : undefined,
     verdictOf,
+    awaitsReads,
+    judgeAfterReads,
     end,
   };
   driving = driver.start(context);
@@ -166,8 +172,10 @@ const needsAccesses = ({ workload, machines }: Scenario): boolean =>
   workload.script?.some(({ interrupt }) => interrupt !== undefined) === true ||
   Object.values(machines).some(({ kind }) => kind === 'service');
 
-const driverOf = ({ workload: { script } }: Scenario): Driver =>
-  script === undefined ? workloadDriver : scriptDriver(script);
+function driverOf(scenario: Scenario): Driver {
+  const { script } = scenario.workload;
+  return script === undefined ? workloadDriver : scriptDriver(script, isScripted(scenario));
+}
 
 /** What a seed draws in place of the scenario's values. The numbers of machines do not depend on `options.timescales`. */
 export function settingsOf(

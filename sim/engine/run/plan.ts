@@ -5,7 +5,6 @@
 import type { History, Operation } from '../../check/index.ts';
 import { same } from '../../check/plain.ts';
 import type { Scenario } from '../scenario/index.ts';
-import { nothingRequired } from '../scenario/regression.ts';
 import { interruptionLabel } from './drivers/interruptions.ts';
 import { isFinalFault } from './drivers/read-back.ts';
 import type { Outcome, RunRecord } from './outcome.ts';
@@ -16,8 +15,9 @@ import { type ChosenSetting, withSettings } from './settings/chosen.ts';
  * @throws TypeError if the outcome has no record
  */
 export function planOf(scenario: Scenario, outcome: Outcome): Scenario {
-  const { script } = recordOf(outcome);
-  return withScript(faultPlanOf(scenario, outcome), script);
+  const { script, hasEndedEarly = false } = recordOf(outcome);
+  const plan = { ...withScript(faultPlanOf(scenario, outcome), script), seeds: [outcome.seed] };
+  return script === undefined ? plan : { ...plan, planned: { hasEndedEarly } };
 }
 
 /**
@@ -41,7 +41,6 @@ export function faultPlanOf(
     core,
     faults: faults.filter(({ label }) => !isFinalFault(label) && label !== interruptionLabel),
     ...(readBack && { readBack: readBack.kind }),
-    atLeast: nothingRequired,
   };
 }
 
@@ -69,11 +68,11 @@ export interface HistoryStep {
 
 /** Compares two recorded runs. Undefined if they have the same history and the same verdict. */
 export function firstDifference(original: Outcome, planned: Outcome): PlanDifference | undefined {
-  const [left, right] = [stepsOf(recordOf(original).history), stepsOf(recordOf(planned).history)];
-  for (let at = 0; at < Math.max(left.length, right.length); at += 1) {
-    const [one, other] = [left[at], right[at]];
-    if (one === undefined || other === undefined || !same(gistOf(one), gistOf(other)))
-      return { type: 'history', ...(one && { original: one }), ...(other && { planned: other }) };
+  const [expected, found] = [stepsOf(recordOf(original).history), stepsOf(recordOf(planned).history)];
+  for (let at = 0; at < Math.max(expected.length, found.length); at += 1) {
+    const [left, right] = [expected[at], found[at]];
+    if (left === undefined || right === undefined || !same(gistOf(left), gistOf(right)))
+      return { type: 'history', ...(left && { original: left }), ...(right && { planned: right }) };
   }
   const [before, after] = [verdictOf(original), verdictOf(planned)];
   return before === after ? undefined : { type: 'verdict', original: before, planned: after };

@@ -82,3 +82,10 @@ export const replicationChecks = [
   'state-machine-safety',
   'one-vote',
 ];
+
+/** The keys of a workload: a, b, … z, k27, k28 … */
+export const keyNames = (count: number): string[] =>
+  Array.from({ length: count }, (_, index) => keyName(index));
+
+export const keyName = (index: number): string =>
+  index < 26 ? String.fromCharCode(97 + index) : `k${index + 1}`;

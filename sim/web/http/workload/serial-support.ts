@@ -1,6 +1,7 @@
 /** Describes the requests of a scenario for `model: self`. */
+
+import { keyNames } from '../../../engine/scenario/catalogue/key-writes.ts';
 import type { WorkloadContext } from '../../../engine/scenario/catalogue/workload.ts';
-import { keyNames } from '../../../engine/scenario/hosts.ts';
 import type { WorkloadSpec } from '../../../engine/scenario/scenario.ts';
 import type { ListedRequest, RequestVariable, SerialSupport } from '../../serial-support.ts';
 import { retryAfterMsOf } from '../client/rate-limits.ts';
