@@ -121,11 +121,17 @@ const programs = {
 
 describe('exported functions', () => {
   const fixture = (name: string) => `${root}test/programs/functions/fixtures/${name}.js`;
-  const servers: Readonly<Record<string, string>> = { kv: 'local', mutex: 'local' };
+  const servers: Readonly<Record<string, string>> = {
+    kv: 'local',
+    mutex: 'local',
+    txn: 'optimistic-store',
+    events: 'streams',
+  };
 
   test.each(Object.keys(calledFunctions))('%s', async (type) => {
     const machines = { n: { run: fixture(servers[type] ?? 'families') } };
-    const subject = await loaded({ ...programs, machines, workload: { type, clients: 2, rate: 20 } });
+    const workload = { type, clients: 2, rate: 20, ...(type === 'txn' && { isolation: 'serializable' }) };
+    const subject = await loaded({ ...programs, machines, workload });
     await expectLaw(subject, someSeeds(2));
   });
 

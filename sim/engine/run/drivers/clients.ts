@@ -1,9 +1,10 @@
 /** The clients of a run, as all drivers that use the scenario's workload need them. */
 
 import type { AnyProgram, Host, HostId } from '../../../../protocols/host.ts';
+import { keyNames } from '../../scenario/catalogue/key-writes.ts';
 import type { SetUpFailure, WorkloadContext } from '../../scenario/catalogue/workload.ts';
 import { isCluster } from '../../scenario/cluster.ts';
-import { clientIds, hostsOf, keyNames } from '../../scenario/hosts.ts';
+import { clientIds, hostsOf } from '../../scenario/hosts.ts';
 import { isNeededBy } from '../../scenario/standby-checks.ts';
 import type { Incarnation } from '../../world/machines/incarnation.ts';
 import { alarm } from '../../world/machines/timers.ts';
