@@ -15,7 +15,7 @@ export function shrinkingCaveats({
     ...(errors === undefined
       ? []
       : [
-          `${counted(errors.count, 'smaller run')} ended with an error, so the failure may not be minimal. Unless the error is in one of your checks, it is a bug in skerry. The first, in the pass "${errors.pass}":`,
+          `${counted(errors.count, 'smaller run')} ended with an error, so the failure may not be minimal. Unless the error is in a check or a model of yours, it is a bug in skerry. The first, in the pass "${errors.pass}":`,
           ...errors.first.split('\n').slice(0, stackLinesMax),
         ]),
   ];
@@ -27,6 +27,9 @@ const keptTexts = {
   'needs-load': 'No operations were removed, because this check needs the whole load.',
   'plan-differs':
     'No operations were removed, because the failure disappears when they are replayed from a list.',
+  'generator-throws': 'No operations were removed, because the error comes from the code that chooses them.',
+  'large-group':
+    'Many operations stay together, because the workload does not call think() between them. If they are independent, call it, or pass { isOptional: true } to ask.',
 };
 
 export function planDifferenceTexts(difference: PlanDifference): string[] {

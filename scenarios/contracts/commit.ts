@@ -16,7 +16,7 @@ import type { Check } from '../../sim/engine/index.ts';
 import { withOptions } from '../../sim/engine/scenario/catalogue/with-options.ts';
 import { books, moneyConserved } from './money.ts';
 import { factsOf, fromFacts, reading } from './reading.ts';
-import { atRest } from './settling.ts';
+import { atRest, pendingWork } from './settling.ts';
 
 const { begun, voted, decided, gained } = commitContract.facts;
 const commits = factsOf(commitContract);
@@ -126,11 +126,9 @@ const transactionsEnd = atTheEnd(
   },
 );
 
-const settling = { settleMs: 100_000, afterReads: true };
-
 export const commitChecks: readonly Check[] = [
   fromFacts(commitment, commits, [begun, voted, decided]),
   fromFacts(inDoubt, doubts, [voted, decided]),
-  fromFacts(atRest(transactionsEnd, settling), doubts, [voted, decided]),
-  fromFacts(atRest(moneyConserved, settling), books, [gained]),
+  fromFacts(atRest(transactionsEnd, pendingWork), doubts, [voted, decided]),
+  fromFacts(atRest(moneyConserved, pendingWork), books, [gained]),
 ];

@@ -3,7 +3,7 @@ import { sagaContract } from '../../protocols/contracts/index.ts';
 import { sagaOrder, sagasEnd } from '../../sim/check/index.ts';
 import type { Check } from '../../sim/engine/index.ts';
 import { exoneratedBy, factsOf, fromFacts } from './reading.ts';
-import { atRest } from './settling.ts';
+import { atRest, pendingWork } from './settling.ts';
 
 const sagas = factsOf(sagaContract);
 const { begun, done, compensated } = sagaContract.facts;
@@ -22,8 +22,5 @@ const ends = sagasEnd(
 
 export const sagaChecks: readonly Check[] = [
   fromFacts(order, sagas, [begun, done]),
-  exoneratedBy(
-    compensated,
-    fromFacts(atRest(ends, { settleMs: 100_000, afterReads: true }), sagas, [begun, done]),
-  ),
+  exoneratedBy(compensated, fromFacts(atRest(ends, pendingWork), sagas, [begun, done])),
 ];

@@ -10,6 +10,9 @@ interface Settling {
   readonly afterReads: boolean;
 }
 
+/** The defaults for transactions and sagas, which the next reader may finish. */
+export const pendingWork: Settling = { settleMs: 100_000, afterReads: true };
+
 /** The options of a check that needs quiet. */
 export const settlingOptions = ({ settleMs, afterReads }: Settling) => ({
   settle: duration(

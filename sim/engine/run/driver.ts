@@ -58,6 +58,8 @@ export interface DriverReport {
   /** Why the clients cannot begin, or have not yet. */
   readonly setUpFailure?: SetUpFailure | undefined;
   readonly doubt?: Doubt | undefined;
+  /** How many operations of a script have got another reply than they expect. */
+  readonly unexpectedReplies?: number;
   /** Why a driver that must finish has not. */
   readonly unfinished?: string | undefined;
   /** Present once the clients have begun to read back. */

@@ -127,6 +127,8 @@ export interface Diagnostics {
   readonly undelivered?: readonly UndeliveredMessage[];
   /** The kinds of messages for which some machine had a handler. Absent if there are none. */
   readonly handled?: readonly string[];
+  /** How many operations of a script got another reply than they expect, so that clients did less than their workload would. Absent if none. */
+  readonly unexpectedReplies?: number;
   /** Set if a protocol wrote to `console`. In a recorded run, the output appears in the trace as log events named `console`. */
   readonly hasPrinted?: true;
   /** Set if a protocol used global timers, clocks or random numbers, such as `setTimeout`. HTML pages cannot repeat such a run. */

@@ -185,10 +185,15 @@ export interface ScriptedOperation {
   readonly value?: unknown;
   /** How many earlier operations of its client may still be running when it starts; `true` means any number. Default: none. */
   readonly overlaps?: boolean | number;
-  /** Operations with the same number belong together, such as an acquire and its release. Only shrinking reads it. */
+  /** Operations with the same number belong together, such as an acquire and its release. */
   readonly group?: number;
+  /** The reply on which the rest of its group depends. After any other, that rest is skipped. */
+  readonly expects?: ExpectedReply;
   readonly interrupt?: Interruption;
 }
+
+/** Whether an operation has succeeded, or the fields that its reply must have. */
+export type ExpectedReply = 'success' | 'failure' | { readonly ok?: unknown; readonly value?: unknown };
 
 /** The `f` of an entry of a script at which the client only wakes up. Checks see its state then, as they do after any other turn. */
 export const idle = '(idle)';

@@ -11,7 +11,7 @@ import { causeOf } from '../../engine/run/judging/causes.ts';
 import type { Outcome } from '../../engine/run/outcome.ts';
 import { runsProcesses } from '../../engine/scenario/machines/spec.ts';
 import type { Scenario } from '../../engine/scenario/scenario.ts';
-import type { Shrunk } from '../../engine/search/shrink/shrunk.ts';
+import { reasonsToKeep, type Shrunk } from '../../engine/search/shrink/shrunk.ts';
 import { version } from '../../platform/installation.ts';
 import { joinPath } from '../../platform/paths.ts';
 import { sha256 } from '../../platform/program-hash.ts';
@@ -138,7 +138,7 @@ const StoredSmallest = z.object({
   wallMs: z.number(),
   passes: z.array(z.object({ name: word, runs: count, gains: count })).default([]),
   planDifference: z.looseObject({ type: word }).optional(),
-  keptOperations: z.enum(['needs-load', 'plan-differs']).optional(),
+  keptOperations: z.enum(reasonsToKeep).optional(),
   errors: z.object({ count, pass: word, first: word }).optional(),
   isCutShort: z.boolean(),
   ranOutOfTime: z.boolean().default(false),

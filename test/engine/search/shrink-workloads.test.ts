@@ -140,7 +140,10 @@ test('an error in a smaller run is reported with its pass and its stack, and the
 
 /** Its generator tells the handlers what to send through a variable, which no plan records. */
 const leaky = defineWorkload({
-  ...visits,
+  name: 'visits',
+  about: 'Visits.',
+  needs: visits.needs,
+  checks: ['test'],
   view: ({ run }) => run.shared!(createNote),
   handlers({ client, operate, run }) {
     const note = run.shared!(createNote);
@@ -219,6 +222,117 @@ test('the final reads of a plan write the same fresh values as those of the run,
   );
   expect(outcome.record!.history.at(-1)).toMatchObject({ value: 1_000_001, type: 'ok' });
   expect(await difference()).toBeUndefined();
+});
+
+/** Its close passes on what its open has returned. */
+const chained = defineWorkload({
+  ...visits,
+  handlers({ client, operate, run }) {
+    const tickets = run.shared!(createNote);
+    return (command) =>
+      operate(command, async () => ({
+        value: await client(command.f === 'open' ? ++tickets.value : Number(command.value)),
+      }));
+  },
+  async generate(ask, { think }) {
+    for (;;) {
+      await think();
+      const reply = await ask({ f: 'open' });
+      if (reply !== undefined) await ask({ f: 'close', value: reply.value });
+    }
+  },
+});
+
+test('a close that passes on a reply is only replayed after that reply', async () => {
+  const { outcome } = await shrunkBy(chained, failingAt('close'));
+  const opened = outcome.record!.history.filter(({ f }) => f === 'open').map(({ output }) => output);
+  expect(opened).toEqual([1, 2, 3, 4, 5, 6, 7]);
+  expect(outcome.record!.history.filter(({ f }) => f === 'close')).toHaveLength(1);
+});
+
+test('a script only expects the fields of a reply that the generator has read', async () => {
+  const expectations = async (workload: Workload) =>
+    (await runnerOf(workload)).outcome.record!.script![0]!.expects;
+  expect([await expectations(visits), await expectations(chained)]).toEqual(['success', { value: 1 }]);
+});
+
+test('a stall is not shrunk to a run in which a client has got an unexpected reply', async () => {
+  const { outcome } = await shrunkBy(chained, {
+    kind: 'eventually',
+    isViolated: (history) => history.some(({ value }) => value === 7),
+  });
+  expect(outcome.unexpectedReplies).toBeUndefined();
+  expect(outcome.record!.history.filter(({ f }) => f === 'close')).toHaveLength(7);
+});
+
+test('the report says so if a generator that never thinks has made one group of all its operations', async () => {
+  const hasty = defineWorkload({
+    ...visits,
+    async generate(ask, { sleep, id }) {
+      for (let value = 20; id === 'c1'; value -= 1) await sleep(10).then(() => ask({ f: 'write', value }));
+    },
+  });
+  expect((await shrunkBy(hasty, failingAt('write'))).keptOperations).toBe('large-group');
+});
+
+test('an error of the generator is not blamed on the plan', async () => {
+  const throwing = defineWorkload({
+    ...visits,
+    async generate(ask, { think }) {
+      await think();
+      if ((await ask({ f: 'write', value: 1 }))?.value === 1) throw new Error('the wrong answer');
+    },
+  });
+  const { keptOperations, planDifference } = await shrunkBy(throwing);
+  expect([keptOperations, planDifference]).toEqual(['generator-throws', undefined]);
+});
+
+test('the final reads cope with a handler that waits first, and with one that does not return its operation', async () => {
+  const { outcome } = await runnerOf(
+    defineWorkload({
+      ...visits,
+      handlers: ({ operate, host }) => ({
+        open: (command) => host.clock.sleep(1).then(() => operate(command, async () => ({}))),
+        write: async (command) => void operate(command, async () => ({})),
+        close: (command) => operate(command, async () => ({})),
+      }),
+      async generate() {},
+      async readBack({ ask }) {
+        for (const f of ['open', 'write', 'close'] as const) await ask({ f });
+      },
+    }),
+  );
+  expect(outcome.record!.history.map(({ f }) => f)).toEqual(['open', 'write', 'close']);
+});
+
+test.each<[string, Workload['generate']]>([
+  ['ask takes a command such as', (ask) => ask('write' as never).then()],
+  ['the key of "write" must be a string, not 1', (ask) => ask({ f: 'write', key: 1 as never }).then()],
+  ['the value of "write" must be JSON', (ask) => ask({ f: 'write', value: [1n] }).then()],
+  ['the value of "write" must be JSON', (ask) => ask({ f: 'write', value: { at: new Map() } }).then()],
+  ['has the field "amount"', (ask) => ask({ f: 'write', amount: 1 } as never).then()],
+  ['choose takes whole numbers', (ask, { choose }) => ask({ f: choose({ open: 0.5, close: 0.5 }) }).then()],
+])('a mistake in a generator is named: %s', async (message, generate) => {
+  expect((await runnerOf({ ...visits, generate } as Workload)).outcome.violations[0]?.message).toContain(
+    message,
+  );
+});
+
+test.each<[string, Workload['handlers']]>([
+  ['again and again while no time passes', () => async () => undefined],
+  [
+    'has returned 7 to operate',
+    ({ operate }) =>
+      (command) =>
+        operate(command, async () => 7 as never),
+  ],
+])('a mistake in a handler is named: %s', async (message, handlers) => {
+  const generate: Workload['generate'] = async (ask) => {
+    for (;;) await ask({ f: 'write' });
+  };
+  expect(
+    (await runnerOf({ ...visits, handlers, generate } as Workload)).outcome.violations[0]?.message,
+  ).toContain(message);
 });
 
 test('an operation without a handler is named', async () => {

@@ -158,6 +158,13 @@ describe('the template of a request', () => {
     );
   });
 
+  test('keeps the machine of a URL whose whole path comes from a response', async () => {
+    const repeat = await afterResponse({ location: '/v1/orders/abc123' }, ({ location }) => location);
+    expect(repeat(post('/v1/orders/abc123', '{}'), { location: '/v1/orders/def456' }).url).toBe(
+      'http://api/v1/orders/def456',
+    );
+  });
+
   test('takes an id from a read, but keeps what goes back to the address that it was read from', async () => {
     const repeat = await afterResponse({ id: 7 }, ({ id }) => id, true);
     expect(repeat(post('/orders', '{"user":7}'), { id: 8 }).body).toEqual(encode('{"user":8}'));

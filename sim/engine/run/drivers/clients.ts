@@ -1,6 +1,7 @@
 /** The clients of a run, as all drivers that use the scenario's workload need them. */
 
 import type { AnyProgram, Host, HostId } from '../../../../protocols/host.ts';
+import { getOrCreate } from '../../../check/collections.ts';
 import { keyNames } from '../../scenario/catalogue/key-writes.ts';
 import type { SetUpFailure, WorkloadContext } from '../../scenario/catalogue/workload.ts';
 import { isCluster } from '../../scenario/cluster.ts';
@@ -141,10 +142,7 @@ export class Clients {
       connect: (host: Host<never>) =>
         withStandIns(connect(host, servers, scenario.options as never), workload, used, world),
       session: (host) => recorder.session(host),
-      shared<T>(create: () => T) {
-        if (!shared.has(create)) shared.set(create, create());
-        return shared.get(create) as T;
-      },
+      shared: <T>(create: () => T) => getOrCreate(shared, create, create) as T,
       noteLease: ({ id }, ms) => world.observers.leases(world.indexOf(id), 1000 * ms),
       noteSetUpWait: (ms) => {
         this.waitedUs += 1000 * ms;

@@ -1,8 +1,9 @@
 /** Runs the two halves of a workload on clients, in a simulation or on real machines. */
 import type { AnyProgram, Host, Random } from '../../../../protocols/host.ts';
 import { getOrCreate } from '../../../check/collections.ts';
+import { show } from '../../../check/plain.ts';
 import { drawable } from '../../kernel/choices.ts';
-import type { ClientCommand, Reply } from '../../scenario/catalogue/session.ts';
+import type { ClientCommand, Reply, Session } from '../../scenario/catalogue/session.ts';
 import type {
   FinalReads,
   HandlerContext,
@@ -11,6 +12,7 @@ import type {
   Workload,
   WorkloadContext,
 } from '../../scenario/catalogue/workload.ts';
+import { checkedCommand } from './commands.ts';
 
 /** A client whose handlers are ready. */
 export interface StartedClient {
@@ -27,18 +29,34 @@ export async function startClient(
 ): Promise<StartedClient> {
   const { options, keys } = run;
   const client = run.connect(host);
-  const context: HandlerContext = { client, host, options, keys, run, operate: run.session(host).operate };
-  const handlers = await workload.handlers(context);
-  const view = workload.view?.(context);
-  if (typeof handlers === 'function') return { host, view, perform: handlers };
-  const byName = new Map(Object.entries(handlers ?? {}));
-  const perform: Perform = (command, gate) => {
-    const handler = byName.get(command.f);
-    if (handler !== undefined) return handler(command, gate);
-    const known = byName.size === 0 ? 'it has no handlers' : `it has ${[...byName.keys()].join(', ')}`;
-    throw new TypeError(`the workload "${workload.name}" has no handler for "${command.f}"; ${known}`);
+  const session = run.session(host);
+  let latest: Promise<Reply | undefined> | undefined;
+  const operate: Session['operate'] = (invocation, task) => {
+    latest = session.operate(invocation, task);
+    return latest;
   };
-  return { host, view, perform };
+  const context: HandlerContext = { client, host, options, keys, run, operate };
+  const handlers = await workload.handlers(context);
+  const handle = typeof handlers === 'function' ? handlers : byName(workload.name, handlers);
+  const perform: Perform = (command, gate) => {
+    const before = latest;
+    const result = handle(command, gate);
+    const operation = latest;
+    if (operation === before || operation === result) return result;
+    // If a handler has forgotten to return its operation, that would look like a failure, and the final reads would repeat it.
+    return Promise.resolve(result).then((reply) => reply ?? operation);
+  };
+  return { host, perform, view: workload.view?.(context) };
+}
+
+function byName(workload: string, handlers: Readonly<Record<string, Perform>>): Perform {
+  const known = new Map(Object.entries(handlers ?? {}));
+  return (command, gate) => {
+    const handler = known.get(command.f);
+    if (handler !== undefined) return handler(command, gate);
+    const others = known.size === 0 ? 'it has no handlers' : `it has ${[...known.keys()].join(', ')}`;
+    throw new TypeError(`the workload "${workload}" has no handler for "${command.f}"; ${others}`);
+  };
 }
 
 /** All that the generator of one client can do. Whoever provides this sees every operation and every pause. */
@@ -93,25 +111,28 @@ export class Generators {
     const run = this.#run;
     const { options, keys, servers, elapsedMs } = run;
     let group = this.#nextGroup();
-    return this.#workload.generate((command, how) => ask(command, how?.isOptional ? undefined : group), {
-      id: host.id,
-      view,
-      options,
-      keys,
-      servers,
-      random,
-      sleep,
-      elapsedMs,
-      fresh: this.#fresh,
-      think: () => {
-        group = this.#nextGroup();
-        return sleep(random.below(drawable(2 * run.thinkUs * concurrency + 1), 'think') / 1000);
+    return this.#workload.generate(
+      (command, how) => ask(checkedCommand(command), how?.isOptional ? undefined : group),
+      {
+        id: host.id,
+        view,
+        options,
+        keys,
+        servers,
+        random,
+        sleep,
+        elapsedMs,
+        fresh: this.#fresh,
+        think: () => {
+          group = this.#nextGroup();
+          return sleep(random.below(drawable(2 * run.thinkUs * concurrency + 1), 'think') / 1000);
+        },
+        anyKey: () => keys[random.below(keys.length, 'key')]!,
+        choose: (weights) => choose(weights, random),
+        isRecovering: () => run.isRecovering === true,
+        shared: <T>(create: () => T) => getOrCreate(this.#shared, create, create) as T,
       },
-      anyKey: () => keys[random.below(keys.length, 'key')]!,
-      choose: (weights) => choose(weights, random),
-      isRecovering: () => run.isRecovering === true,
-      shared: <T>(create: () => T) => getOrCreate(this.#shared, create, create) as T,
-    });
+    );
   }
 
   #nextGroup(): number {
@@ -123,6 +144,10 @@ export class Generators {
 function choose<Name extends string>(weights: Readonly<Record<Name, number>>, random: Random): Name {
   const names = Object.keys(weights) as Name[];
   const total = names.reduce((sum, name) => sum + weights[name], 0);
+  if (names.some((name) => !Number.isInteger(weights[name]) || weights[name] < 0))
+    throw new RangeError(
+      `choose takes whole numbers from 0 as weights, such as { get: 9, put: 1 }, not ${show(weights)}`,
+    );
   let drawn = random.below(Math.max(1, total), 'operation');
   for (const name of names) {
     if (drawn < weights[name]) return name;

@@ -35,8 +35,8 @@ const downUs = 10_000;
 const cutOffUsMax = 3_000_000;
 /** The time that servers get to rejoin before others are cut off. */
 const rejoinUs = 200_000;
-/** The pause before a read is repeated. It doubles each time. */
-const retryUsMin = 25_000;
+/** The pause before a read is repeated. It doubles each time, up to a limit. */
+const [retryUsMin, retryUsMax] = [25_000, 4_000_000];
 /** The pause before all reads are repeated because the system is not at rest yet. It triples each time. */
 const restUsMin = 100_000;
 /** A read may only start a repair, which may also do damage. It gets this long before the state is judged. */
@@ -114,12 +114,13 @@ export class ReadBack {
   async #read(client: Machine, reader: StartedClient): Promise<void> {
     const sleep = (us: number) => alarm(client.incarnation!, us);
     const attempt = async (invocation: Invocation) => {
-      const reply = await this.#recorder.admitting(() => reader.perform(invocation));
+      const reply = await this.#recorder.admitting(client.id, () => reader.perform(invocation));
       if (reply !== undefined) this.#extendDeadline();
       return reply;
     };
     const ask = async (invocation: Invocation, retryUs = retryUsMin): Promise<Reply> =>
-      (await attempt(invocation)) ?? sleep(retryUs).then(() => ask(invocation, 2 * retryUs));
+      (await attempt(invocation)) ??
+      sleep(retryUs).then(() => ask(invocation, Math.min(retryUsMax, 2 * retryUs)));
     const reads: FinalReads = { history: this.#recorder.history(), attempt, ask };
     // From here on, this runs in turns of the client.
     await sleep(1);

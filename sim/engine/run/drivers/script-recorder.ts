@@ -5,15 +5,24 @@
  * replay gives the client's machine the same events. That matters if the machine is paused or slow, because each event then waits its turn.
  */
 import type { HostId } from '../../../../protocols/host.ts';
-import type { ClientCommand } from '../../scenario/catalogue/session.ts';
-import { idle, type ScriptedOperation } from '../../scenario/scenario.ts';
+import { groupBy } from '../../../check/collections.ts';
+import type { ClientCommand, Reply } from '../../scenario/catalogue/session.ts';
+import { type ExpectedReply, idle, type ScriptedOperation } from '../../scenario/scenario.ts';
 import { loggedFieldsOf } from '../../world/machines/copy.ts';
 import type { ClientTimer } from '../../world/machines/timers.ts';
 import type { World } from '../../world/world.ts';
+import { isJson } from './commands.ts';
+
+interface Entry {
+  readonly operation: ScriptedOperation;
+  readonly group?: number | undefined;
+  /** What its generator has seen of the reply so far. */
+  seen?: ExpectedReply;
+}
 
 export class ScriptRecorder {
   readonly #world: World;
-  readonly #entries: ScriptedOperation[] = [];
+  readonly #entries: Entry[] = [];
   /** The timers that have not fired, with their clients. */
   readonly #timers = new Map<ClientTimer, HostId>();
 
@@ -23,18 +32,23 @@ export class ScriptRecorder {
 
   /** The entries in the order in which they began. Groups are numbered from 1, and a group of one has no number. */
   script(): ScriptedOperation[] {
-    const sizes = new Map<number | undefined, number>();
-    for (const { group } of this.#entries) sizes.set(group, (sizes.get(group) ?? 0) + 1);
-    const groups = [...sizes].filter(([group, size]) => group !== undefined && size > 1);
-    const numbers = new Map(groups.map(([group], at) => [group, at + 1]));
+    const grouped = this.#entries.filter(({ group }) => group !== undefined);
+    const groups = [...groupBy(grouped, ({ group }) => group).values()].filter(({ length }) => length > 1);
+    const numbers = new Map(groups.map(([first], at) => [first!.group, at + 1]));
+    // If one acquire is followed by a release, then another one that stands alone would have been, too, after a different reply.
+    const followed = new Set(
+      groups.flatMap((group) => group.slice(0, -1).map(({ operation }) => operation.f)),
+    );
+    const operations = this.#entries.map(({ operation, group, seen = 'failure' }) => ({
+      ...operation,
+      ...(numbers.has(group) && { group: numbers.get(group)! }),
+      ...(group !== undefined && followed.has(operation.f) && { expects: seen }),
+    }));
     // A timer that was still waiting when its client or the run ended has held up other events.
     const waiting = [...this.#timers].flatMap(([{ deferredUs: atUs }, client]) =>
       atUs === undefined ? [] : [{ client, atUs, f: idle, overlaps: true }],
     );
-    const numbered = this.#entries.map(({ group, ...entry }) =>
-      numbers.has(group) ? { ...entry, group: numbers.get(group)! } : entry,
-    );
-    return [...numbered, ...waiting];
+    return [...operations, ...waiting];
   }
 
   /** Returns the functions that record one boot of a client. */
@@ -50,25 +64,43 @@ export class ScriptRecorder {
       fired: (timer: ClientTimer): void => {
         this.#timers.delete(timer);
         const atUs = timer.deferredUs ?? world.nowUs;
-        entries.push({ client, atUs, f: idle, ...((open > 0 || busyUs > atUs) && { overlaps: true }) });
+        const overlaps = open > 0 || busyUs > atUs;
+        entries.push({ operation: { client, atUs, f: idle, ...(overlaps && { overlaps }) } });
         wakingEvent = world.loop.event;
         busyUs = world.nowUs;
       },
-      asked(command: ClientCommand, group: number | undefined): void {
+      /** Returns the function to call with the reply. That returns what the generator should get in its place. */
+      asked(command: ClientCommand, group: number | undefined) {
         const start =
           wakingEvent === world.loop.event
-            ? entries.pop()!
+            ? entries.pop()!.operation
             : { client, atUs: world.nowUs, ...(open > 0 && { overlaps: open }) };
         // The value may be changed later, by the generator or by the client library.
-        const copy = loggedFieldsOf(command);
-        entries.push({ ...start, f: command.f, ...copy, ...(group !== undefined && { group }) });
+        const entry: Entry = { operation: { ...start, f: command.f, ...loggedFieldsOf(command) }, group };
+        entries.push(entry);
         wakingEvent = undefined;
         open += 1;
-      },
-      ended(): void {
-        open -= 1;
-        busyUs = world.nowUs;
+        return (reply: Reply | undefined): Reply | undefined => {
+          open -= 1;
+          busyUs = world.nowUs;
+          return reply && watched(reply, entry);
+        };
       },
     };
   }
+}
+
+/** A reply that notes which of its fields are read. A script must not expect the others, such as a token that only the handlers use. */
+function watched(reply: Reply, entry: Entry): Reply {
+  const fields: Record<string, unknown> = {};
+  entry.seen = 'success';
+  if (typeof reply !== 'object') return reply;
+  return new Proxy(reply, {
+    get(target, field) {
+      const value: unknown = Reflect.get(target, field);
+      if ((field === 'ok' || field === 'value') && !(field in fields) && isJson(value ?? null))
+        entry.seen = Object.assign(fields, loggedFieldsOf({ [field]: value ?? null }));
+      return value;
+    },
+  });
 }

@@ -1,12 +1,13 @@
 /** The driver that has clients perform given operations, each at its time or after the previous one of its client has ended. */
 import type { Host } from '../../../../protocols/host.ts';
-import { commandOf } from '../../scenario/catalogue/session.ts';
+import { commandOf, type Reply } from '../../scenario/catalogue/session.ts';
 import type { Gate } from '../../scenario/interruption.ts';
 import { idle, type ScriptedOperation } from '../../scenario/scenario.ts';
 import { loggedFieldsOf } from '../../world/machines/copy.ts';
 import { alarm } from '../../world/machines/timers.ts';
 import type { Driver } from '../driver.ts';
 import { Clients } from './clients.ts';
+import { isExpected } from './commands.ts';
 import { driveClients } from './workload.ts';
 
 const regressionUsMax = 120_000_000;
@@ -21,6 +22,9 @@ export const scriptDriver = (script: readonly ScriptedOperation[], isScripted: b
     const { interruptions } = clients;
 
     let finished = 0;
+    let unexpectedReplies = 0;
+    /** The groups in which an operation has got another reply than their rest depends on. */
+    const abandoned = new Set<number | undefined>();
     // A program may have become slower since its regression test was kept.
     if (
       scenario.regression !== undefined &&
@@ -29,7 +33,7 @@ export const scriptDriver = (script: readonly ScriptedOperation[], isScripted: b
       !scenario.nemesis
     )
       run.phases.isBusy = () => finished < scenario.workload.clients && world.nowUs < regressionUsMax;
-    return driveClients(clients, async (host: Host<never>) => {
+    const driving = driveClients(clients, async (host: Host<never>) => {
       const { incarnation, boots } = world.machine(host.id);
       // Operations that were due while the client was down are skipped. Those that were due during the set-up are only late.
       const fromUs = clients.hasSetUp && boots === 1 ? 0 : world.nowUs;
@@ -43,18 +47,23 @@ export const scriptDriver = (script: readonly ScriptedOperation[], isScripted: b
         overlaps === true && atUs !== entries[at - 1]?.atUs ? alarmAt(atUs) : undefined,
       );
       const open = new OpenOperations();
-      for (const [at, { atUs, overlaps, interrupt, f, key, value }] of entries.entries()) {
+      for (const [at, { atUs, overlaps, interrupt, group, expects, f, key, value }] of entries.entries()) {
         if (overlaps !== true) await open.atMost(Number(overlaps ?? 0));
         await (alarms[at] ?? alarmAt(atUs));
-        if (f === idle) continue;
+        if (f === idle || abandoned.has(group)) continue;
         if (interruptions.awaited !== undefined)
           await interruptions.awaited.then(() => alarm(incarnation!, 0));
         const gate: Gate = (id, send) => interruptions.during(id, interrupt, send);
-        open.add(perform(commandOf({ f, key, value: copyOf(value) }), gate));
+        open.add(perform(commandOf({ f, key, value: copyOf(value) }), gate), (reply) => {
+          if (expects === undefined || isExpected(reply, expects)) return;
+          unexpectedReplies += 1;
+          if (group !== undefined) abandoned.add(group);
+        });
       }
       await open.atMost(0);
       finished += 1;
     });
+    return Object.assign({}, driving, { report: () => ({ unexpectedReplies, ...driving.report() }) });
   },
 });
 
@@ -66,9 +75,12 @@ const copyOf = (value: unknown): unknown =>
 class OpenOperations {
   readonly #open = new Set<Promise<unknown>>();
 
-  add(operation: Promise<unknown>): void {
+  add(operation: Promise<Reply | undefined>, onReply: (reply: Reply | undefined) => void): void {
     // An error is left unhandled, which ends the run.
-    const ending: Promise<unknown> = Promise.resolve(operation).then(() => this.#open.delete(ending));
+    const ending: Promise<void> = Promise.resolve(operation).then((reply) => {
+      this.#open.delete(ending);
+      onReply(reply);
+    });
     this.#open.add(ending);
   }
 

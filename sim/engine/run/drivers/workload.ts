@@ -1,13 +1,15 @@
 /** The driver that has each client perform the operations which the scenario's workload generates. */
 import type { AnyProgram, Host, HostId } from '../../../../protocols/host.ts';
 import { getOrCreate } from '../../../check/collections.ts';
-import { commandOf } from '../../scenario/catalogue/session.ts';
 import { SimulatedRandom } from '../../world/machines/random.ts';
 import { ClientTimer } from '../../world/machines/timers.ts';
 import type { ActiveDriver, Driver } from '../driver.ts';
 import { Clients } from './clients.ts';
 import { ReadBack } from './read-back.ts';
 import { ScriptRecorder } from './script-recorder.ts';
+
+/** A generator that asks for more operations than this in one event would never stop. */
+const burstMax = 100_000;
 
 export const workloadDriver: Driver = {
   controlsRun: false,
@@ -19,6 +21,8 @@ export const workloadDriver: Driver = {
     // A script has no generators, so their draws must not shift those of the client library.
     const streams = { stream: (label: string) => world.choices.separateStream(label) };
     const randoms = new Map<HostId, SimulatedRandom>();
+    /** How many operations were asked for in the latest event that had any. */
+    const burst = { event: -1, count: 0 };
     const driving = driveClients(clients, async (host: Host<never>) => {
       const incarnation = world.machine(host.id).incarnation!;
       const client = await clients.start(host);
@@ -26,12 +30,16 @@ export const workloadDriver: Driver = {
       await clients.generators.generate(client, {
         random: getOrCreate(randoms, host.id, () => new SimulatedRandom(streams, `${host.id} `)),
         sleep: (ms) => new Promise((resolve) => new ClientTimer(incarnation, resolve, recording).start(ms)),
-        async ask(asked, group) {
-          const command = commandOf(asked);
-          recording?.asked(command, group);
+        async ask(command, group) {
+          if (world.loop.event !== burst.event) Object.assign(burst, { event: world.loop.event, count: 0 });
+          burst.count += 1;
+          if (burst.count > burstMax)
+            throw new Error(
+              `the workload "${workload.name}" asks for "${command.f}" again and again while no time passes; await think() in its loop`,
+            );
+          const ended = recording?.asked(command, group);
           const reply = await client.perform(command);
-          recording?.ended();
-          return reply;
+          return ended === undefined ? reply : ended(reply);
         },
       });
     });

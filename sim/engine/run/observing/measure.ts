@@ -19,7 +19,7 @@ export function describeRun(
 ): Omit<Outcome, keyof Judgement | 'seed' | 'wallMs'> {
   const { world, scenario, recording } = run;
   const absences = world.programs.absences.list();
-  const { readBack } = run.driving.report();
+  const { readBack, unexpectedReplies = 0 } = run.driving.report();
   const skippedChecks = run.checks.skipped(() => finishedRun(run));
   const reportedFacts = run.checks.reported;
   const joinedChecks = run.checks.applied.slice(scenario.checks.length).map(({ name }) => name);
@@ -32,6 +32,7 @@ export function describeRun(
     ...(skippedChecks.length > 0 && { skippedChecks }),
     ...(joinedChecks.length > 0 && { joinedChecks }),
     ...(reportedFacts.length > 0 && { reportedFacts }),
+    ...(unexpectedReplies > 0 && { unexpectedReplies }),
     ...measurements,
     ...unhealthyIn(run),
     ...messagesWithoutHandler(run),

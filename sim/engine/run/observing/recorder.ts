@@ -3,6 +3,7 @@
 import { type Host, type HostId, isRefused } from '../../../../protocols/host.ts';
 import { getOrCreate } from '../../../check/collections.ts';
 import { type History, type HistoryEvent, historyOf } from '../../../check/index.ts';
+import { show } from '../../../check/plain.ts';
 import type { Invocation, Reply, Session } from '../../scenario/catalogue/session.ts';
 import { neverSettles } from '../../world/machines/incarnation.ts';
 import { programmingErrorIn } from '../judging/programming-errors.ts';
@@ -22,6 +23,20 @@ interface RecorderListener {
   bug?(host: HostId, error: Error): void;
 }
 
+/** @throws TypeError if the function that was given to `operate` has returned its result as it is */
+function checkedReply(reply: Reply | undefined, { f }: Invocation): Reply {
+  if (reply === undefined) return {};
+  const isReply =
+    typeof reply === 'object' &&
+    reply !== null &&
+    !Array.isArray(reply) &&
+    ('value' in reply || 'ok' in reply || 'answer' in reply || Object.keys(reply).length === 0);
+  if (isReply) return reply;
+  throw new TypeError(
+    `the operation "${f}" has returned ${show(reply)} to operate; return { value: … }, { ok: … } or nothing`,
+  );
+}
+
 export class Recorder {
   /** The number of successful operations so far. */
   ok = 0;
@@ -37,6 +52,7 @@ export class Recorder {
   /** The history of the first `#historyEvents` events. */
   #history: History | undefined;
   #historyEvents = 0;
+  #admitted: HostId | undefined;
   #processes = 0;
   #sessions = 0;
   /** By client: a function for each of its open operations, which records that the outcome is unknown. */
@@ -58,14 +74,24 @@ export class Recorder {
     this.isClosed = true;
   }
 
-  /** Calls a function, and lets the operations that it starts through even if clients have been told to stop. */
-  admitting<T>(start: () => T): T {
+  /**
+   * Lets the operations of a task through, even if clients have been told to stop: those that it starts at once, and until it has ended,
+   * any that its client starts while it has no other one open.
+   */
+  async admitting<T>(host: HostId, task: () => Promise<T>): Promise<T> {
     const { isClosed } = this;
     this.isClosed = false;
+    let result: Promise<T>;
     try {
-      return start();
+      result = task();
     } finally {
       this.isClosed = isClosed;
+    }
+    this.#admitted = host;
+    try {
+      return await result;
+    } finally {
+      this.#admitted = undefined;
     }
   }
 
@@ -79,7 +105,9 @@ export class Recorder {
     const idle = [this.#sequence(host)];
     return {
       operate: (invocation, run) =>
-        this.isClosed ? neverSettles() : (idle.pop() ?? this.#sequence(host))(invocation, run, idle),
+        this.isClosed && (this.#admitted !== host.id || this.isWaiting(host.id))
+          ? neverSettles()
+          : (idle.pop() ?? this.#sequence(host))(invocation, run, idle),
     };
   }
 
@@ -119,7 +147,7 @@ export class Recorder {
       const open = getOrCreate(this.#open, host.id, () => new Set()).add(abandon);
       this.callsInFlight = Math.max(this.callsInFlight, open.size);
       try {
-        const reply = await run();
+        const reply = checkedReply(await run(), invocation);
         // The code of a killed client runs on to the end of its turn, but must not have any effect.
         if (isAbandoned) return neverSettles();
         open.delete(abandon);

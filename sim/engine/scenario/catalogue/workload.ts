@@ -81,7 +81,7 @@ export interface WorkloadDefinition<Client, Table extends OptionTable, Name exte
   generate(ask: Ask<NoInfer<Name>>, context: GeneratorContext<NoInfer<Table>, NoInfer<View>>): Promise<void>;
   /**
    * Issues the final reads, which show whether the system has kept what it acknowledged. It is called on one client after the recovery
-   * phase, and again if servers are then restarted or cut off. The handlers that it uses must call `operate` before they await anything.
+   * phase, and again if servers are then restarted or cut off.
    */
   readBack?(
     reads: FinalReads<NoInfer<Name>>,
@@ -148,7 +148,8 @@ export interface HandlerContext<Client = unknown, Table extends OptionTable = Op
  * Has the client perform an operation, and resolves as its handler does. The command must be JSON, so that a file can hold it.
  *
  * The operations between two calls of `think` form a group, such as an acquire and its release. Shrinking removes a group as a whole. It
- * may also cut off the end of one, as a crash of the client would, unless the failure is a lack of progress. Pass `isOptional` for an
+ * may also cut off the end of one, as a crash of the client would, unless the failure is a lack of progress. If an
+ * operation gets another reply than `generate` saw, the rest of its group is skipped. Pass `isOptional` for an
  * operation that makes sense without the others and that they do not need, so that shrinking can remove it by itself.
  */
 export type Ask<Name extends string = string> = (
@@ -182,7 +183,7 @@ export interface GeneratorContext<Table extends OptionTable = OptionTable, View 
   think(): Promise<void>;
   /** Returns one of `keys`. */
   anyKey(): string;
-  /** Draws a name with a probability proportional to its weight, or the last one if all weights are 0. */
+  /** Draws a name with a probability proportional to its weight, which is a whole number, or the last one if all weights are 0. */
   choose<Name extends string>(weights: Readonly<Record<Name, number>>): Name;
   /** Whether the faults are over. */
   isRecovering(): boolean;

@@ -147,6 +147,10 @@ const scriptedOperation = map({
   group: whole(1, 1_000_000_000)
     .optional()
     .describe('Shrinking removes operations with the same number together.'),
+  expects: z
+    .union([z.enum(['success', 'failure']), map({ ok: z.json().optional(), value: z.json().optional() })])
+    .optional()
+    .describe('The reply that the rest of its group depends on. After any other, that rest is skipped.'),
   interrupt: interruption
     .optional()
     .describe(

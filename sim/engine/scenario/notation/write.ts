@@ -153,11 +153,12 @@ function writeWorkload(
   } as Written<'workload'>;
 }
 
-function writeOperation({ atUs, value, ...operation }: ScriptedOperation) {
+function writeOperation({ atUs, value, expects, ...operation }: ScriptedOperation) {
   return {
     ...operation,
     at: formatDuration(atUs),
     ...(value !== undefined && { value: value as Json }),
+    ...(expects !== undefined && { expects: expects as 'success' | Record<string, Json> }),
   };
 }
 

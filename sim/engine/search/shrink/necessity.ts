@@ -58,15 +58,23 @@ export async function neededFaults(
 /** These few runs do not depend on the budget. */
 async function neededWithThisTiming(shrinker: Shrinker): Promise<TimedFault[]> {
   const { faults } = shrinker.best;
-  const needed: TimedFault[] = [];
+  /** For each fault that stays, whether the run without it has shown that it is needed. */
+  const kept = new Map<TimedFault, boolean>();
   for (const line of faults) {
-    if (needed.length === necessityMax || shrinker.options.isStopped?.()) break;
+    if (kept.size === necessityMax || shrinker.options.isStopped?.()) break;
     if (!shrinker.best.faults.includes(line)) continue;
-    if (!(await shrinker.tryOnce(without(shrinker.best, line)))) needed.push(line);
-    else if (cutOff.applies!(shrinker.traits)) await cutOff.run(shrinker);
+    const fewer = without(shrinker.best, line);
+    const outcome = await shrinker.attempt(fewer, shrinker.seed);
+    const isTelling = shrinker.isTelling(outcome);
+    if (shrinker.isSame(outcome)) {
+      shrinker.accept(fewer, shrinker.seed, outcome);
+      if (cutOff.applies!(shrinker.traits)) await cutOff.run(shrinker);
+    } else kept.set(line, isTelling);
   }
   // Some faults may have been needed only because of one that is now gone.
-  return shrinker.best.faults.length === faults.length ? needed : neededWithThisTiming(shrinker);
+  return shrinker.best.faults.length === faults.length
+    ? faults.filter((line) => kept.get(line))
+    : neededWithThisTiming(shrinker);
 }
 
 /** @param number counts the other timings from 1 */

@@ -34,7 +34,7 @@ const measures: Readonly<Record<string, (scenario: Scenario, drawnSettings: numb
   'overlapping operations': ({ workload: { script = [] } }) =>
     script.filter(({ overlaps }) => overlaps).length,
   'harshness of the faults': ({ faults }) => sum(faults.map(({ fault }) => harshnessOf(fault))),
-  // Only halving a fault counts as making it shorter, so that rounding may make it a little longer.
+  // Lengths count in powers of two, so that rounding may make a fault a little longer.
   'length of the faults': ({ faults }) => sum(faults.map(({ forUs = 1 }) => Math.round(Math.log2(forUs)))),
   'digits in times': ({ faults, workload: { script = [] } }) =>
     sum(faults.map(({ atUs, forUs }) => digitsOf(atUs) + digitsOf(forUs))) +

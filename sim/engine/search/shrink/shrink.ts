@@ -8,19 +8,23 @@ import { focusedOn } from '../../run/judging/causes.ts';
 import type { Outcome } from '../../run/outcome.ts';
 import { faultPlanOf, firstDifference, planOf, withScript } from '../../run/plan.ts';
 import type { ChosenSetting } from '../../run/settings/chosen.ts';
+import { isClient } from '../../scenario/hosts.ts';
 import type { Scenario, ScriptedOperation } from '../../scenario/index.ts';
 import { asRegression } from '../../scenario/regression.ts';
 import { checksIn } from '../../scenario/standby-checks.ts';
 import { methodOf } from '../method.ts';
 import { parseSeed } from '../seed.ts';
+import { groupsOf } from './groups.ts';
 import { minimal } from './minimal.ts';
 import { decisiveDraws, neededFaults, neededSettings } from './necessity.ts';
 import { lastPasses, removals, round } from './passes.ts';
 import { type Pass, Shrinker, type ShrinkOptions, type Trial } from './shrinker.ts';
-import { asShrunk, type Shrunk, sizeOf } from './shrunk.ts';
+import { asShrunk, type Shrunk, sizeOf, withError } from './shrunk.ts';
 
 /** The part of the budget for the original seed. It comes first, because its run is the one that was seen. */
 const originalSeedPart = 0.25;
+/** A larger group suggests that a generator never calls `think`. */
+const groupMax = 8;
 
 /**
  * @param outcome a failed run of the scenario, with its record
@@ -53,22 +57,34 @@ export async function shrink(
     shrinkPlan(scenario, outcome, script, trial, options);
   const { script } = outcome.record ?? {};
   if (script === undefined) return search();
-  if (options.catalogue.checks.get(check)?.needsLoad) {
-    // Scripted clients would catch up after a fault, whereas those of a workload keep their pace.
+  const keeping = async (facts: Pick<Shrunk, 'keptOperations' | 'planDifference' | 'errors'>) => {
     const shrunk = await search();
-    return shrunk && { ...shrunk, keptOperations: 'needs-load' };
+    return shrunk && { ...facts, ...shrunk };
+  };
+  // Scripted clients would catch up after a fault, whereas those of a workload keep their pace.
+  if (options.catalogue.checks.get(check)?.needsLoad) return keeping({ keptOperations: 'needs-load' });
+  let planned: Outcome;
+  try {
+    planned = await trial(planOf(scenario, outcome), outcome.seed, 'full');
+  } catch (error) {
+    return keeping({ keptOperations: 'plan-differs', errors: withError(undefined, error, 'plan') });
   }
-  const planned = focusedOn(
-    await trial(planOf(scenario, outcome), outcome.seed, 'full'),
-    outcome.violations[0],
-  );
-  const planDifference = firstDifference(outcome, planned);
+  const [violation] = outcome.violations;
+  const planDifference = firstDifference(outcome, focusedOn(planned, violation));
   const shrunk = await search(script);
-  if (shrunk !== undefined) return { ...shrunk, ...(planDifference && { planDifference }) };
-  const ofFaults = await search();
-  return (
-    ofFaults && { ...ofFaults, keptOperations: 'plan-differs', ...(planDifference && { planDifference }) }
-  );
+  if (shrunk !== undefined) {
+    const hasLargeGroup = groupsOf(shrunk.scenario.workload.script!).some(({ length }) => length > groupMax);
+    return {
+      ...shrunk,
+      ...(planDifference && { planDifference }),
+      ...(hasLargeGroup && { keptOperations: 'large-group' }),
+    };
+  }
+  const isErrorOfClient = violation!.evidence?.type === 'error' && violation!.about.hosts?.some(isClient);
+  // A plan does not run the generator, so after its error the plan's history merely goes on.
+  const agreesSoFar = planDifference?.type !== 'history' || planDifference.original === undefined;
+  if (isErrorOfClient && agreesSoFar) return keeping({ keptOperations: 'generator-throws' });
+  return keeping({ keptOperations: 'plan-differs', ...(planDifference && { planDifference }) });
 }
 
 /**

@@ -12,7 +12,7 @@ import type { SearchPlugin } from '../method.ts';
 import { type ShrinkBudget, Spending, shrinkBudgetDefault } from './budget.ts';
 import { isSmaller, type ShrinkCandidate } from './order.ts';
 import type { ReductionContext } from './reductions.ts';
-import { type PassCount, sizeOf, type TrialErrors } from './shrunk.ts';
+import { type PassCount, sizeOf, type TrialErrors, withError } from './shrunk.ts';
 
 /** Runs a scenario with a seed. `replay` replaces random choices. */
 export type Trial = (
@@ -213,10 +213,24 @@ export class Shrinker {
     this.#note(seed, outcome);
   }
 
+  /**
+   * Whether a run says anything about the check. If a client has got a lock that it did not get originally, the plan has no release
+   * for it, and even a correct system may then stall.
+   */
+  isTelling(outcome: Outcome | undefined): boolean {
+    const isExcused =
+      this.traits.hasDeadline && outcome?.unexpectedReplies !== undefined && outcome.verdict === 'failed';
+    return outcome !== undefined && !isExcused;
+  }
+
   /** Whether a run has the violation of the original: the same check, and the same kind of evidence. */
   isSame(outcome: Outcome | undefined): outcome is Outcome {
     const violation = outcome?.violations[0];
-    return violation?.check === this.#original.check && kindOf(violation) === kindOf(this.#original);
+    return (
+      this.isTelling(outcome) &&
+      violation?.check === this.#original.check &&
+      kindOf(violation) === kindOf(this.#original)
+    );
   }
 
   /** The run of the smallest failure, with its record. */
@@ -242,9 +256,7 @@ export class Shrinker {
       return focusedOn(outcome, this.#original);
     } catch (error) {
       // The failure that was found must not get lost, so the search goes on, and the report shows the error.
-      const first = (error as Error | undefined)?.stack ?? String(error);
-      const { count, ...rest } = this.errors ?? { count: 0, pass: this.#count.name, first };
-      this.errors = { count: count + 1, ...rest };
+      this.errors = withError(this.errors, error, this.#count.name);
       return undefined;
     }
   }

@@ -28,8 +28,11 @@ export interface Shrunk {
   readonly passes: readonly PassCount[];
   /** Present if the plan of the original run was another run. The workload then depends on something that plans do not record. */
   readonly planDifference?: PlanDifference;
-  /** Present if no operation was removed: because the check judges rates, or because the plan did not show the violation. */
-  readonly keptOperations?: 'needs-load' | 'plan-differs';
+  /**
+   * Present if operations could not be removed: the check judges rates, the plan did not show the violation, the error comes from the
+   * workload's `generate`, or many operations form one group.
+   */
+  readonly keptOperations?: (typeof reasonsToKeep)[number];
   /** Present if some of the smaller runs have ended with an error instead of a verdict. */
   readonly errors?: TrialErrors;
   /** Whether the budget ended the search. */
@@ -46,6 +49,8 @@ export interface Shrunk {
    */
   readonly draws?: Tape;
 }
+
+export const reasonsToKeep = ['needs-load', 'plan-differs', 'generator-throws', 'large-group'] as const;
 
 export interface PassCount {
   readonly name: string;
@@ -108,6 +113,12 @@ export function asShrunk(
     ...effort,
   };
 }
+
+/** The errors so far, and one more. */
+export const withError = (errors: TrialErrors | undefined, error: unknown, pass: string): TrialErrors =>
+  errors === undefined
+    ? { count: 1, pass, first: (error as Error | undefined)?.stack ?? String(error) }
+    : { ...errors, count: errors.count + 1 };
 
 export const sizeOf = (scenario: Scenario, { virtualUs }: Pick<Outcome, 'virtualUs'>): Size => ({
   faults: scenario.faults.length,

@@ -82,7 +82,7 @@ interface ClientTimerListener {
   fired(timer: ClientTimer): void;
 }
 
-/** The pause of a client between two operations, by its own clock. In a script, an `RunAlarm` takes the place of each of its events. */
+/** The pause of a client between two operations, by its own clock. In a script, a `RunAlarm` takes the place of each of its events. */
 export class ClientTimer extends SimulatedTimer {
   /** When its event became due, if it then had to wait for the machine. */
   deferredUs: number | undefined = undefined;

@@ -1,6 +1,5 @@
 /** What clients do with the requests that a scenario lists. */
 
-import type { Random } from '../../../../protocols/host.ts';
 import type { OptionTable } from '../../../../protocols/options.ts';
 import { type KeyOperation, operateOnKeys } from '../../../engine/scenario/catalogue/key-writes.ts';
 import type { Ask, FinalReads, GeneratorContext } from '../../../engine/scenario/catalogue/workload.ts';
@@ -19,7 +18,7 @@ export async function runAtRate(
   context: GeneratorContext<OptionTable, UserView>,
   isStore: boolean,
 ): Promise<void> {
-  const { view: user, random, options, think, anyKey } = context;
+  const { view: user, choose, options, think, anyKey } = context;
   const { plan } = user;
   const { fresh } = user.memory;
   const quietMs = Number(options.writesUntil) || Number.POSITIVE_INFINITY;
@@ -33,11 +32,9 @@ export async function runAtRate(
   const send = requesterOf(user, ask, context);
   for (;;) {
     await think();
-    const flow = choose(
-      random,
-      usable(user, context.elapsedMs() >= quietMs && reads.length > 0 ? reads : plan.flows),
-    );
-    if (flow === undefined) continue;
+    const flows = usable(user, context.elapsedMs() >= quietMs && reads.length > 0 ? reads : plan.flows);
+    if (flows.length === 0) continue;
+    const flow = flows[Number(choose(Object.fromEntries(flows.map(({ weight }, at) => [at, weight]))))]!;
     const hasKey = ({ variables }: RequestTemplate) => variables.includes('key');
     const key = flow.steps.some(hasKey) ? anyKey() : '';
     if (isStore && (user.isCluster || options.writes !== 'overwrite')) {
@@ -89,12 +86,3 @@ async function runFlow(
 
 const usable = ({ variables, host }: UserView, flows: readonly Flow[]): Flow[] =>
   flows.filter(({ weight, steps }) => weight > 0 && variables.canBind(steps[0]!, host.id));
-
-function choose(random: Random, flows: readonly Flow[]): Flow | undefined {
-  const total = flows.reduce((sum, { weight }) => sum + weight, 0);
-  let drawn = total === 0 ? 0 : random.below(total, 'operation');
-  return flows.find(({ weight }) => {
-    drawn -= weight;
-    return drawn < 0;
-  });
-}

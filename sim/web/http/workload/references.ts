@@ -3,10 +3,12 @@
  * can repeat those requests with its own. A long random text is recognised by itself. A short value such as `7` could be anything,
  * so it only counts if the function was seen to read it.
  */
+
+import { same } from '../../../check/plain.ts';
 import type { WorkloadContext } from '../../../engine/scenario/catalogue/workload.ts';
 import { formatJsonPath, type PathStep, select } from '../../../engine/scenario/json-path.ts';
 import { bodyText, type Outgoing, parsed, percentDecoded, type Received } from '../messages.ts';
-import type { Template } from '../requests/fill.ts';
+import { fill, type Template } from '../requests/fill.ts';
 import { escapeTemplate } from '../template.ts';
 import type { Bindings, Memory, Reference } from './memory.ts';
 
@@ -104,18 +106,30 @@ export class References {
     f: string,
     turn: readonly string[],
   ): { readonly request: Template; readonly bindings: Bindings } {
-    const bindings: Record<string, Reference> = {};
     const used = new Set<Source>();
+    const referring = this.#templateWith(outgoing, (text, place) => {
+      const source = this.#sourceOf(text, place, `${f} ${place.name}`, { url: outgoing.url, turn, used });
+      if (source === undefined) return undefined;
+      used.add(source);
+      this.#observations.everUsed.add(source);
+      return this.#memory.referenceTo(source.from, source.at);
+    });
+    if (used.size === 0) return referring;
+    // The request is sent from its template. A reference may lead to other text, for example once a later login has replaced its response.
+    const literal = this.#templateWith(outgoing, () => undefined);
+    const values = this.#memory.valuesOf(referring.bindings);
+    const isFaithful =
+      values !== undefined && same(fill(referring.request, values, ''), fill(literal.request, {}, ''));
+    return isFaithful ? referring : literal;
+  }
+
+  #templateWith(outgoing: Outgoing, referenceFor: (text: string, place: Place) => Reference | undefined) {
+    const bindings: Record<string, Reference> = {};
     const verbatim: string[] = [];
     /** @param written how the request has the text, if it is in the URL */
     const replace = (text: string, place: Place, written?: string): string => {
-      const source = this.#sourceOf(text, place, `${f} ${place.name}`, { url: outgoing.url, turn, used });
-      const reference = source && this.#memory.referenceTo(source.from, source.at);
-      // A later login replaces the response of the earlier one, so a reference may no longer lead to the same text.
-      if (!source || !reference || String(this.#memory.valuesOf({ reference })?.reference) !== text)
-        return escapeTemplate(written ?? text);
-      used.add(source);
-      this.#observations.everUsed.add(source);
+      const reference = referenceFor(text, place);
+      if (reference === undefined) return escapeTemplate(written ?? text);
       const name = `ref${Object.keys(bindings).length + 1}`;
       bindings[name] = reference;
       if (written === text && encodeURIComponent(text) !== text) verbatim.push(name);
@@ -172,7 +186,7 @@ type Replace = (text: string, place: Place, written?: string) => string;
 
 function urlTemplate({ origin, pathname, search }: URL, replace: Replace): string {
   // The whole path may be a `Location`.
-  const whole = isDistinctive(pathname) ? replace(pathname, { name: '' }) : pathname;
+  const whole = isDistinctive(pathname) ? replace(pathname, { name: '' }, pathname) : pathname;
   const segments = pathname.split('/');
   // The last id is most likely the one that was read last.
   const inSegments = () =>
@@ -182,7 +196,7 @@ function urlTemplate({ origin, pathname, search }: URL, replace: Replace): strin
       .map(({ segment, name }) => replace(percentDecoded(segment), { name, isAddress: true }, segment))
       .reverse()
       .join('/');
-  const address = whole === pathname ? origin + inSegments() : whole;
+  const address = origin + (whole === pathname ? inSegments() : whole);
   const inParameter = (_: string, name: string, equals = '', value = '') =>
     escapeTemplate(name) + equals + replace(percentDecoded(value), { name }, value);
   return address + search.replace(/([^&=]+)(=)?([^&]*)/g, inParameter);

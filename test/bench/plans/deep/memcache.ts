@@ -83,7 +83,9 @@ const cache =
     let token = bug === 'token-reuse' ? 0 : host.random.below(2 ** 30, 'first token') * 2 ** 20;
     host.report(cacheContract, () => ({
       type: 'caches',
-      entries: [...items].filter(([, { end }]) => now() < end).map(([key, { value }]) => [key, value]),
+      entries: [...items]
+        .filter(([, { end }]) => now() < end)
+        .map(([key, { value }]) => [key, value] as const),
     }));
 
     host.on('get', ({ key }) => {
