@@ -3,9 +3,10 @@ import { buildFinding } from '../../../sim/engine/explain/finding.ts';
 import type { Outcome } from '../../../sim/engine/run/outcome.ts';
 import { firstDifference, planOf } from '../../../sim/engine/run/plan.ts';
 import type { Catalogue } from '../../../sim/engine/scenario/catalogue/catalogue.ts';
+import { lackOf } from '../../../sim/engine/scenario/catalogue/facts.ts';
 import { formatScenario } from '../../../sim/engine/scenario/notation/write.ts';
 import { nothingRequired } from '../../../sim/engine/scenario/regression.ts';
-import type { Scenario } from '../../../sim/engine/scenario/scenario.ts';
+import type { CheckSpec, Scenario } from '../../../sim/engine/scenario/scenario.ts';
 import { jsonFinding } from '../../formats/json.ts';
 import { planDifferenceTexts } from '../../words/plans.ts';
 import { withActions } from '../cluster/actions.ts';
@@ -58,14 +59,15 @@ export class PlaygroundBranches {
     const plan = planOf(scenario, original);
     const difference = firstDifference(original, await this.#simulate(plan, seed));
     if (difference !== undefined) throw new Error(planDifferenceTexts(difference).join(' '));
-    // A script is never excused for facts that no machine reports, so it must not get the checks that lack some.
-    const lacking = original.reasons.flatMap((reason) =>
-      reason.type === 'missing-facts' ? reason.check : [],
-    );
+    // In a script, a kind of fact that no machine reports looks like a violation.
+    const hasItsFacts = ({ name }: CheckSpec) => {
+      const { facts } = this.#catalogue.checks.get(name)!;
+      return facts === undefined || !lackOf(facts, new Set(original.reportedFacts))?.isPartial;
+    };
     const { planned: _, ...script } = plan;
     const patient = {
       ...script,
-      checks: plan.checks.filter(({ name }) => !lacking.includes(name)),
+      checks: plan.checks.filter(hasItsFacts),
       // The run may have ended as soon as it had recovered. After other faults, that may take longer.
       recoveryUs: Math.max(plan.recoveryUs, scenario.recoveryUs),
     };
