@@ -34,7 +34,7 @@ export interface EventLogClient {
   /** Resolves with one or more events from this offset on, or with none at the end of the partition. It involves no group. */
   read(partition: string, offset: number): Promise<readonly LoggedEvent[]>;
   /** Creates a consumer. All clients name the same topic and group. A log without consumers needs `workload: { polls: 0 }`. */
-  consumer?(topic: string, group: string): LogConsumer;
+  consumer?(topic: string, group: string): LogConsumer | Promise<LogConsumer>;
   /** For a log whose partitions are fixed. Without it, any string may name a partition. */
   partitions?(topic: string): readonly string[];
 }

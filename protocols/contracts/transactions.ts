@@ -25,7 +25,7 @@ export interface Transaction {
   put(key: string, value: Value): unknown;
   /**
    * Resolves once all writes are durable. Rejects with `Refused` if none has taken effect, as after a conflict, and with any other error if
-   * the outcome is unknown.
+   * the outcome is unknown. It must not resolve with `false`.
    */
   commit(): Promise<unknown>;
   /** Is called after `get` or `put` has rejected, so that locks can be released. */
@@ -50,7 +50,7 @@ interface TransactionContract extends Contract<TransactionalClient, never> {
 
 /**
  * The contract of transactional stores. Clients read and write several keys in each transaction. They must see no anomaly that the
- * declared isolation level forbids, and no committed write may be lost. Machines report nothing.
+ * declared isolation level forbids, and a list must keep every committed element. Machines report nothing.
  *
  * @example
  * import { type Transaction, transactionContract } from 'skerry/contracts';
@@ -61,7 +61,7 @@ interface TransactionContract extends Contract<TransactionalClient, never> {
 export const transactionContract: TransactionContract = {
   name: 'transactional-store',
   facts: {},
-  about: 'Transactions over several keys are isolated as declared, and their commits last.',
+  about: 'Transactions over several keys are isolated as declared, and lists keep what was committed.',
   workload: 'txn',
   clients(connect, promises) {
     // A copy, because protocols with different promises may share a library.

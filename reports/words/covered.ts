@@ -9,13 +9,22 @@ import { abridged, routeLines } from './routes.ts';
 
 const routesMax = 3;
 
-/** A line that begins with `covered:`, followed by what was not. For other kinds of scenarios, at most a line about replicas that got no request. */
+/** A line that begins with `covered:`, followed by what was not. For other kinds of scenarios, at most a line about what was left out. */
 export function coveredLines({ sweep, scenario, findings, replay }: Result): string[] {
   const { outcomes } = sweep;
   const timings = timingsIn(outcomes);
   if (replay !== undefined) return [];
-  if (timings > 1)
-    return [`covered: the saved run, and ${counted(timings, 'other timing')} of its operations and faults`];
+  const diverted = outcomes.filter(({ unexpectedReplies }) => unexpectedReplies !== undefined).length;
+  const skipped =
+    diverted === 0
+      ? []
+      : [
+          `not covered: progress in ${counted(diverted, 'run')} with a reply that the script does not expect, and the operations that depend on it`,
+        ];
+  if (timings > 1) {
+    const saved = `covered: the saved run, and ${counted(timings, 'other timing')} of its operations and faults`;
+    return [saved, ...skipped];
+  }
   const coverages = raceCoveragesOf(outcomes);
   const replicas = outcomes.flatMap(
     ({ exercised }) => (!scenario.workload.script && exercised?.replicas) || [],
@@ -23,7 +32,7 @@ export function coveredLines({ sweep, scenario, findings, replay }: Result): str
   const asked = new Set(replicas.flatMap(({ id, wasAsked }) => (wasAsked ? id : [])));
   const unasked = [...new Set(replicas.map(({ id }) => id))].filter((id) => !asked.has(id));
   const neglected = unasked.length > 0 && `${abridged(unasked)}, which got no request`;
-  if (coverages.length === 0) return neglected ? [`not covered: ${neglected}`] : [];
+  if (coverages.length === 0) return neglected ? [`not covered: ${neglected}`] : skipped;
   const { writes, unreached, pairs, parts } = coverages[0]!;
   const metWorkers = [...new Set(coverages.flatMap((coverage) => coverage.metWorkers))];
   const distinct = [...new Map(coverages.map((coverage) => [coverage.part, coverage])).values()];

@@ -25,8 +25,7 @@ const stackLinesMax = 6;
 
 const keptTexts = {
   'needs-load': 'No operations were removed, because this check needs the whole load.',
-  'plan-differs':
-    'No operations were removed, because the failure disappears when they are replayed from a list.',
+  'plan-differs': 'No operations were removed, because the run changes when they are replayed from a list.',
   'generator-throws': 'No operations were removed, because the error comes from the code that chooses them.',
   'large-group':
     'Many operations stay together, because the workload does not call think() between them. If they are independent, call it, or pass { isOptional: true } to ask.',

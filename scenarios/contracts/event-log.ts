@@ -110,7 +110,7 @@ interface Absence extends Acknowledged {
   readonly witness: Operation | undefined;
 }
 
-/** The events that a round has read past, and those before which it has got no further. */
+/** The events that a round has not found: `lost` if it has read later ones, and `late` if the partition has ended before them. */
 function absentFrom({ polls }: Round, events: readonly Acknowledged[]) {
   const found = new Set([...polls.values()].flat().flatMap(({ output }) => placesIn(output)));
   const [lost, late]: [Absence[], Absence[]] = [[], []];
@@ -133,8 +133,8 @@ function absentFrom({ polls }: Round, events: readonly Acknowledged[]) {
 function undelivered(history: History, events: readonly Acknowledged[]): Absence | undefined {
   const witness = history.findLast((operation) => operation.f !== 'send' && !isOutsideGroup(operation));
   const received = receivedIn(history);
-  const missing = witness && events.find((event) => !received.has(placeOf(event)));
-  return missing && { ...missing, witness };
+  const first = witness && events.find((event) => !received.has(placeOf(event)));
+  return first && { ...first, witness };
 }
 
 function missing({ partition, offset, event, send, witness }: Absence, but: string): Verdict {
@@ -175,21 +175,22 @@ const delivered: Check = {
     if (!last?.isComplete) return inconclusive('the final reads did not get to the end of every partition');
     const [late] = last.late;
     const absence = late ?? undelivered(history, last.events);
-    if (absence === undefined) {
-      const later = rounds.filter(({ atUs }) => atUs > last.atUs).flatMap((round) => round.late);
-      const hasShrunk = later.some((event) => event.send.returnUs! < last.atUs);
-      return hasShrunk
-        ? inconclusive('events were missing after the final faults, but might have returned')
-        : passed;
+    const overdue = (event: Absence, waitedUs: number, what: string): Verdict =>
+      waitedUs < Number(settle) * 1000
+        ? inconclusive('the final reads ended before the last events had arrived')
+        : missing(
+            event,
+            `${what} ${Math.floor(waitedUs / 1_000_000)} s later, although the faults were over and a client kept asking; if that may take longer, raise the option settle of this check`,
+          );
+    if (absence !== undefined) {
+      const what = late ? 'the partition still ended before it' : 'no consumer had received it';
+      return overdue(absence, last.atUs - Math.max(finalReadsUs, absence.send.returnUs!), what);
     }
-    const waitedUs = last.atUs - Math.max(finalReadsUs, absence.send.returnUs!);
-    if (waitedUs < Number(settle) * 1000)
-      return inconclusive('the final reads ended before the last events had arrived');
-    const what = late ? 'the partition still ended before it' : 'no consumer had received it';
-    return missing(
-      absence,
-      `${what} ${Math.floor(waitedUs / 1_000_000)} s later, although the faults were over and a client kept asking; if that may take longer, raise the option settle of this check`,
-    );
+    const afterFaults = rounds.findLast(({ isComplete }) => isComplete)!;
+    const gone = afterFaults.late.find(({ send }) => send.returnUs! < last.atUs);
+    return gone === undefined
+      ? passed
+      : overdue(gone, afterFaults.atUs - finalFaultsUs, 'the final faults removed it, and it was still gone');
   },
 };
 

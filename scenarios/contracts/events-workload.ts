@@ -34,7 +34,7 @@ export const events = defineWorkload({
     writesMax: writesMax(0, 'Unless the client lists its partitions, a partition'),
   },
   operations: ['send', 'assign', 'poll'],
-  checks: ['event-log', 'events-delivered', 'progress'],
+  checks: ['event-log', 'events-delivered', 'writes-resume', 'progress'],
   view: ({ client }) => (isImplemented(client.partitions) ? client.partitions!(topic) : undefined),
   handlers({ client: log, keys, operate }) {
     let consumer: LogConsumer | undefined;
@@ -45,7 +45,7 @@ export const events = defineWorkload({
     const positions = new Map<string, number>();
 
     async function join(): Promise<unknown> {
-      consumer ??= log.consumer!(topic, group);
+      consumer ??= await log.consumer!(topic, group);
       const mustLeave = isMember;
       isMember = false;
       if (mustLeave) await consumer.leave?.();
@@ -114,13 +114,21 @@ export const events = defineWorkload({
     const sends = reads.history.filter(({ f }) => f === 'send');
     const partitions = distinctBy([...(fixed ?? []), ...sends.map(({ value }) => (value as Sending)[0][1])]);
     await reads.ask({ f: 'assign', key: beginning });
-    const stored = acknowledgedIn(reads.history).map(placeOf);
-    for (const partition of partitions) stored.push(...(await readToEnd(reads, partition)));
-    const received = receivedIn(reads.history);
-    const awaited = stored.filter((place) => !received.has(place));
-    if (options.polls > 0) await drain(reads, partitions, awaited, sleep);
-    // If the last events were lost, one more gets the offset of one of them, or leaves a gap where they were. It comes last, because it
-    // could also push along an event that is stuck.
+    const acknowledged = acknowledgedIn(reads.history).map(placeOf);
+    const stored = new Set<string>();
+    for (const partition of partitions)
+      for (const place of await readToEnd(reads, partition)) stored.add(place);
+    const awaited = (places: readonly string[]) => {
+      const received = receivedIn(reads.history);
+      return options.polls > 0 ? places.filter((place) => !received.has(place)) : [];
+    };
+    await drain(reads, partitions, awaited([...acknowledged, ...stored]), sleep);
+    // One more event could push along one that is stuck, so the first waits until all have arrived. If the final faults then lose the last
+    // events, the next one gets the offset of one of them, or leaves a gap where they were.
+    const haveArrived =
+      acknowledged.every((place) => stored.has(place)) && awaited(acknowledged).length === 0;
+    const start = reads.history.find(({ key }) => key === beginning)!;
+    if (!haveArrived && !sends.some(({ call }) => call > start.call)) return;
     for (const partition of partitions)
       await reads.attempt({ f: 'send', value: [['send', partition, fresh()]] });
   },

@@ -20,6 +20,7 @@ import { sagaChecks } from './saga.ts';
 import { storeChecks } from './store.ts';
 import { transactionChecks } from './transactions.ts';
 import { txn } from './txn-workload.ts';
+import { writesResume } from './writes-resume.ts';
 
 export const contracts: readonly Contract<unknown>[] = [
   lockContract,
@@ -44,4 +45,5 @@ export const checks = [
   ...cacheChecks,
   ...transactionChecks,
   ...eventLogChecks,
+  writesResume,
 ];

@@ -16,7 +16,7 @@ import {
 import { show } from '../../sim/check/plain.ts';
 import { assertTransactions } from '../../sim/check/transactions/transaction.ts';
 import type { Check } from '../../sim/engine/index.ts';
-import { atRest } from '../general/at-rest.ts';
+import { atRest, despiteFinalFaults, type Leftover } from '../general/at-rest.ts';
 
 const undeclared = 'undeclared';
 
@@ -107,6 +107,26 @@ function committedWrites(history: History): Map<string, Write[]> {
   return writes;
 }
 
+/**
+ * The first committed write that a read lacks. Only the strong levels order the writes to a register by time, so any value will do for one.
+ * @param reads the last one of each key
+ */
+export function lostCommitIn(reads: ReadonlyMap<string, Operation>, history: History): Leftover | undefined {
+  for (const [key, writes] of committedWrites(history)) {
+    const read = reads.get(key)!;
+    const found = stepsOf(read.output)[0]?.[2];
+    const isLost = ([[f, , value], transaction]: Write) =>
+      transaction.return! < read.call &&
+      (f === 'append' ? !(Array.isArray(found) && found.includes(value)) : !found);
+    const lost = writes.find(isLost);
+    if (lost === undefined) continue;
+    const [[, , value], transaction] = lost;
+    const message = `${transaction.client} committed ${show(value)} to ${show(key)}, but the last read of that key returned ${show(found ?? null)}`;
+    return { message, operations: [transaction, read] };
+  }
+  return undefined;
+}
+
 /** Most levels let a transaction read from the past, so to them a commit that nobody ever sees is no anomaly. */
 const commitsKept = atRest({
   name: 'commits-kept',
@@ -114,22 +134,9 @@ const commitsKept = atRest({
     'In the end, every list has all elements that were committed, and no register that was written is empty.',
   settleMs: 30_000,
   fits: ({ name }) => name === 'txn',
+  isRead: ({ key }) => key !== undefined,
   keysOf: (history) => committedWrites(history).keys(),
-  leftoverIn(reads, history) {
-    for (const [key, writes] of committedWrites(history)) {
-      const read = reads.get(key)!;
-      const found = stepsOf(read.output)[0]?.[2];
-      const isLost = ([[f, , value], transaction]: Write) =>
-        transaction.return! < read.call &&
-        (f === 'append' ? !(Array.isArray(found) && found.includes(value)) : !found);
-      const lost = writes.find(isLost);
-      if (lost === undefined) continue;
-      const [[, , value], transaction] = lost;
-      const message = `${transaction.client} committed ${show(value)} to ${show(key)}, but the last read of that key returned ${show(found ?? null)}`;
-      return { message, operations: [transaction, read] };
-    }
-    return undefined;
-  },
+  leftoverIn: lostCommitIn,
 });
 
-export const transactionChecks: readonly Check[] = [transactionsIsolated, commitsKept];
+export const transactionChecks: readonly Check[] = [transactionsIsolated, despiteFinalFaults(commitsKept)];

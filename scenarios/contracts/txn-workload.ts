@@ -6,13 +6,15 @@ import {
   type TransactionStep,
   txnClients,
 } from '../../protocols/contracts/transactions.ts';
+import { Refused } from '../../protocols/host.ts';
 import { integer, type OptionValues } from '../../protocols/options.ts';
 import { programmingErrorIn } from '../../sim/engine/run/judging/programming-errors.ts';
 import { isImplemented } from '../../sim/engine/scenario/catalogue/implemented.ts';
 import { writtenValue } from '../../sim/engine/scenario/catalogue/key-writes.ts';
 import { defineWorkload } from '../../sim/engine/scenario/catalogue/workload.ts';
 import { changingKeys, writesMax } from './changing-keys.ts';
-import { allowsLostUpdates, isolationOption } from './transactions.ts';
+import { allowsLostUpdates, isolationOption, lostCommitIn } from './transactions.ts';
+import { lastWrites } from './writes-resume.ts';
 
 type Client = Extract<TransactionalClient, { begin: unknown }> &
   Extract<TransactionalClient, { execute: unknown }>;
@@ -45,7 +47,7 @@ export const txn = defineWorkload({
     writesMax: writesMax(16, 'A key'),
   },
   operations: ['txn'],
-  checks: ['transactions-isolated', 'commits-kept', 'progress'],
+  checks: ['transactions-isolated', 'commits-kept', 'writes-resume', 'progress'],
   handlers({ client: library, options, operate }) {
     const client = library as Client;
     const isOneShot =
@@ -81,10 +83,22 @@ export const txn = defineWorkload({
       await ask({ f: 'txn', value: Array.from({ length }, next) });
     }
   },
-  async readBack({ history, ask }) {
-    const steps = history.flatMap(({ value }) => value as readonly TransactionStep[]);
-    for (const key of new Set(steps.map(([, key]) => key)))
-      await ask({ f: 'txn', key, value: [['r', key, null]] });
+  async readBack(reads, { options, fresh }) {
+    const steps = reads.history.flatMap(({ value }) => value as readonly TransactionStep[]);
+    const keys = new Set(steps.map(([, key]) => key));
+    for (const key of keys) await reads.ask({ f: 'txn', key, value: [['r', key, null]] });
+    // A write could push along a commit that is stuck, or repair a wrong copy. So it waits until all commits are there, and only goes to
+    // the keys that may be locked, and to those of the last transaction that wrote.
+    const { history } = reads;
+    const lastReads = new Map(history.flatMap((read) => (read.key === undefined ? [] : [[read.key, read]])));
+    if (lostCommitIn(lastReads, history) !== undefined) return;
+    const writes = lastWrites(history);
+    const lastCall = Math.max(...[...writes.values()].map(({ call }) => call));
+    for (const [key, { type, call }] of writes) {
+      if (type === 'ok' && call < lastCall) continue;
+      const value = [[hasLists(options) ? 'append' : 'w', key, fresh()]];
+      if ((await reads.attempt({ f: 'txn', value })) === undefined) return;
+    }
   },
 });
 
@@ -94,9 +108,11 @@ async function stepByStep(
   steps: readonly TransactionStep[],
 ): Promise<TransactionStep[]> {
   const results: TransactionStep[] = [];
+  let hasWritten = false;
   try {
     for (const [f, key, value] of steps) {
       const old = f === 'w' ? null : decoded(await transaction.get(key));
+      hasWritten ||= f !== 'r';
       if (f === 'w') await transaction.put(key, value as Value);
       if (f === 'append') await transaction.put(key, `[${[old ?? [], value].flat().join(',')}]`);
       results.push([f, key, f === 'r' ? old : value]);
@@ -107,9 +123,12 @@ async function stepByStep(
     } catch (second) {
       if (programmingErrorIn(second) !== undefined) throw second;
     }
-    throw error;
+    // Nobody has asked for a commit, so the checks must know that these writes may never show.
+    if (!hasWritten || programmingErrorIn(error) !== undefined) throw error;
+    throw Object.assign(new Refused('aborted'), { cause: error });
   }
-  await transaction.commit();
+  if ((await transaction.commit()) === false)
+    throw new TypeError('commit has resolved with false; after a conflict, it must reject with Refused');
   return results;
 }
 

@@ -42,6 +42,7 @@ vary:
 checks:
   - event-log
   - events-delivered
+  - writes-resume
   - never-decreases-while-up: machine.committed.*.*
   - state-machine-safety
   - leader-completeness

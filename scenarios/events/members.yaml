@@ -48,6 +48,7 @@ checks:
   - same-members
   - event-log
   - events-delivered
+  - writes-resume
   - members-changed
   - never-decreases-while-up: machine.committed.*.*
   - state-machine-safety

@@ -16,12 +16,16 @@ export interface Leftover {
   readonly operations: readonly Operation[];
 }
 
+type HistoryCheck = Extract<Check, { judge: unknown }>;
+
 interface Definition {
   readonly name: string;
   readonly about: string;
   /** The default of the option `settle`. */
   readonly settleMs: number;
   fits(workload: Workload): boolean;
+  /** For a workload whose final reads also write. Default: every operation is a read. */
+  isRead?(operation: Operation): boolean;
   /** The keys that must have been read before the check can judge. */
   keysOf(history: History, workload: Workload): Iterable<string>;
   /** @param reads the last one of each key */
@@ -33,7 +37,15 @@ interface Definition {
 }
 
 /** A check that fails if the final reads are still wrong after the time of its option `settle`. They are repeated until then. */
-export const atRest = ({ name, about, settleMs, fits, keysOf, leftoverIn }: Definition): Check => ({
+export const atRest = ({
+  name,
+  about,
+  settleMs,
+  fits,
+  isRead,
+  keysOf,
+  leftoverIn,
+}: Definition): HistoryCheck => ({
   name,
   about,
   kind: 'history',
@@ -46,11 +58,11 @@ export const atRest = ({ name, about, settleMs, fits, keysOf, leftoverIn }: Defi
   fits,
   readsAgain: true,
   hasSubject(run) {
-    const reads = lastReads(run);
+    const reads = lastReads(run, isRead);
     return reads.size > 0 && [...keysOf(run.history, run.workload!)].every((key) => reads.has(key));
   },
   judge(run, { settle }) {
-    const reads = lastReads(run);
+    const reads = lastReads(run, isRead);
     const leftover = leftoverIn(reads, run.history, run.workload!);
     if (leftover === undefined) return passed;
     const waitedUs = Math.min(...[...reads.values()].map(({ callUs = 0 }) => callUs)) - run.finalReadsUs!;
@@ -61,14 +73,24 @@ export const atRest = ({ name, about, settleMs, fits, keysOf, leftoverIn }: Defi
   },
 });
 
+/** Makes a check from `atRest` also judge the reads after the servers were restarted or cut off. It gets its `settle` once more for them. */
+export const despiteFinalFaults = (check: HistoryCheck): Check => ({
+  ...check,
+  judge({ finalFaultsUs, ...run }, options) {
+    if (finalFaultsUs === undefined) return check.judge(run, options);
+    const before = check.judge({ ...run, finalFaultsUs }, options);
+    const later = { ...run, finalReadsUs: finalFaultsUs };
+    return before.verdict === 'passed' && check.hasSubject!(later) ? check.judge(later, options) : before;
+  },
+});
+
 /** The last of the final reads of each key, before any server was restarted or cut off for them. */
-function lastReads({
-  history,
-  finalReadsUs = Infinity,
-  finalFaultsUs = Infinity,
-}: FinishedRun): Map<string, Operation> {
+function lastReads(
+  { history, finalReadsUs = Infinity, finalFaultsUs = Infinity }: FinishedRun,
+  isRead: Definition['isRead'] = () => true,
+): Map<string, Operation> {
   const reads = history.filter(
     ({ type, callUs = 0, returnUs }) => type === 'ok' && callUs > finalReadsUs && returnUs! <= finalFaultsUs,
   );
-  return new Map(reads.map((read) => [read.key ?? '', read]));
+  return new Map(reads.filter(isRead).map((read) => [read.key ?? '', read]));
 }

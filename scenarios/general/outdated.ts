@@ -36,7 +36,7 @@ function readsIn(history: History): { readonly read: Operation; readonly missed:
 }
 
 /** A cache may serve an old value for a while. How long is up to it, so only the end of the run is judged; see `bounded-staleness`. */
-export const freshAtRest = atRest({
+export const freshAtRest: Check = atRest({
   name: 'fresh-at-rest',
   about: 'Once writes have stopped, reads do not keep returning a value that was overwritten.',
   settleMs: 600_000,

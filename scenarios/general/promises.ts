@@ -59,7 +59,7 @@ export const promisesKept: Check = {
   },
 };
 
-export const allOrNothing = atRest({
+export const allOrNothing: Check = atRest({
   name: 'all-or-nothing',
   about: 'Once the system is at rest, reads show either all effects of an operation or none.',
   settleMs: 120_000,

@@ -14,8 +14,9 @@ export const transactionalClient = (request: Request): TransactionalClient => ({
     const txn = steps.map(([f, key, value]) => [f, numberOf(key), value]);
     const results = await answered(request, 'txn', 'txn', { txn });
     // The check reports an answer of any other shape.
+    const names = new Map<unknown, string>(steps.map(([, key]) => [numberOf(key), key]));
     const named = (step: unknown) =>
-      Array.isArray(step) && typeof step[1] === 'number' ? step.with(1, keyName(step[1])) : step;
+      Array.isArray(step) && names.has(step[1]) ? step.with(1, names.get(step[1])) : step;
     return (Array.isArray(results) ? results.map(named) : results) as never;
   },
 });
@@ -30,9 +31,10 @@ const byLog = (offsets: Offsets): Offsets =>
 
 async function poll(request: Request, offsets: Offsets): Promise<LoggedEvent[]> {
   const logs = await answered(request, 'poll', 'msgs', { offsets: byLog(offsets) });
+  const names = new Map(Object.keys(offsets).map((partition) => [logOf(partition), partition]));
   return Object.entries(logs as Record<string, [offset: number, message: unknown][] | null>).flatMap(
     ([log, messages]) => {
-      const partition = /^\d+$/.test(log) ? keyName(Number(log)) : log;
+      const partition = names.get(log) ?? (/^\d+$/.test(log) ? keyName(Number(log)) : log);
       return (messages ?? []).map(([offset, message]): LoggedEvent => [partition, offset, message]);
     },
   );

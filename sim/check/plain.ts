@@ -6,6 +6,22 @@ export const isObject = (value: unknown): value is Readonly<Record<string, unkno
 export const isMap = (value: unknown): value is Readonly<Record<string, unknown>> =>
   isObject(value) && !Array.isArray(value);
 
+/** Deeper values are taken for cycles. */
+const jsonDepthMax = 100;
+
+/** Whether a value is the same after it has been written as JSON. It may come from another realm. */
+export function isJson(value: unknown, depth = 0): boolean {
+  if (typeof value === 'number') return Number.isFinite(value);
+  if (typeof value !== 'object') return typeof value === 'string' || typeof value === 'boolean';
+  if (value === null) return true;
+  if (depth === jsonDepthMax) return false;
+  if (Array.isArray(value)) return value.every((item) => isJson(item, depth + 1));
+  const isPlain =
+    Object.getPrototypeOf(Object.getPrototypeOf(value) ?? {}) === null ||
+    Object.getPrototypeOf(value) === null;
+  return isPlain && Object.values(value).every((field) => field === undefined || isJson(field, depth + 1));
+}
+
 /** Deep equality; the order of an object's keys does not matter. */
 export function same(left: unknown, right: unknown): boolean {
   if (left === right) return true;

@@ -21,8 +21,8 @@ const contractChecks: Readonly<Record<string, readonly string[]>> = {
   'atomic-commit': ['atomic-commitment', 'transactions-end', 'money-conserved'],
   saga: ['sagas-end', 'saga-order'],
   cache: ['fresh-as-promised', 'cache-coherent'],
-  'transactional-store': ['transactions-isolated', 'commits-kept'],
-  'event-log': ['event-log', 'events-delivered'],
+  'transactional-store': ['transactions-isolated', 'commits-kept', 'writes-resume'],
+  'event-log': ['event-log', 'events-delivered', 'writes-resume'],
 };
 
 describe.each(starterContracts)('the starter for %s', (contract) => {
@@ -49,6 +49,65 @@ describe.each(starterContracts)('the starter for %s', (contract) => {
     const { report } = await reported('run', `${name}.yaml`, '--seeds', '60', '--bail', '--no-shrink');
     expect(report.results.at(-1)!.violations[0]!.check).toBe(contractChecks[contract]![0]);
   });
+});
+
+const restart = 'faults: [{ at: 1s, kill: [n1], for: 100ms }]';
+
+test.each([
+  {
+    bug: 'refuses all writes after a restart',
+    contract: 'transactional-store',
+    edit: [
+      "host.on('commit', async ({ id, writes, snapshot }) => {",
+      'const old = commits.state; $& if (old.length > 0) return old.some((commit) => commit.id === id);',
+    ],
+    scenario: restart,
+    check: 'writes-resume',
+  },
+  {
+    bug: 'keeps nothing on its disk',
+    contract: 'transactional-store',
+    edit: [
+      'await durable<Commit[]>(host.disk, [])',
+      '{ state: [], update(f) { return (this.state = f(this.state)); } }',
+    ],
+    scenario: 'faults: []\nreadBack: restart',
+    check: 'commits-kept',
+  },
+  {
+    bug: 'commits what a timeout has aborted',
+    contract: 'transactional-store',
+    edit: [
+      'put(key, value) {\n        writes[key] = value;',
+      "abort() { return this.commit(); }, $& if (host.random.below(3, 'x') === 0) throw new Error('timed out');",
+    ],
+    scenario: 'faults: []\nworkload: { lengthMax: 1 }',
+    check: 'transactions-isolated',
+  },
+  {
+    bug: 'holds an event back until the next one comes',
+    contract: 'event-log',
+    edit: [
+      '?.slice(from, from + batchMax)',
+      '?.filter((_, at, log) => at < (log.length & ~1)).slice(from, from + batchMax)',
+    ],
+    scenario: 'faults: []',
+    check: 'events-delivered',
+  },
+  {
+    bug: 'reports a conflict with false',
+    contract: 'transactional-store',
+    edit: ['if (!isCommitted) throw', 'if (!isCommitted) return false; $&'],
+    scenario: 'faults: []',
+    check: 'no-uncaught-error',
+  },
+])('a system that $bug fails $check', async ({ contract, edit: [correct, wrong], scenario, check }) => {
+  const name = `against-${check}`;
+  await skerry('init', name, '--from', contract);
+  write(`${name}.ts`, read(`${name}.ts`).replace(correct!, wrong!));
+  write(`${name}.yaml`, `protocol: ./${name}.ts\nduration: 2s\n${scenario}\n`);
+  const { report } = await reported('run', `${name}.yaml`, '--seeds', '3', '--bail', '--no-shrink');
+  expect(report.results.at(-1)!.violations[0]?.check).toBe(check);
 });
 
 test('an unknown contract gets the names of the others', async () => {

@@ -100,9 +100,15 @@ describe('events-delivered', () => {
     expect(verdictOf(consumed, [start, read(0)])).toBe('inconclusive');
   });
 
-  test('nothing passes if events are missing after the final restart', () => {
-    const finding = (...offsets: number[]) =>
-      verdictOf(consumed, [...readAll(0, 1, 2), ...readAll(...offsets)], { faultsAt: 3 });
-    expect([finding(0, 1, 2), finding(0, 1), finding(2)]).toEqual(['passed', 'inconclusive', 'failed']);
+  test('events must be there again after the final restart', () => {
+    const finding = (settle: number, ...rounds: number[][]) =>
+      verdictOf(
+        consumed,
+        [[0, 1, 2], ...rounds].flatMap((offsets) => readAll(...offsets)),
+        { settle, faultsAt: 3 },
+      );
+    expect([finding(60_000, [0, 1, 2]), finding(60_000, [2])]).toEqual(['passed', 'failed']);
+    expect([finding(60_000, [0, 1]), finding(0, [0, 1])]).toEqual(['inconclusive', 'failed']);
+    expect(finding(0, [0, 1], [0, 1, 2])).toBe('passed');
   });
 });

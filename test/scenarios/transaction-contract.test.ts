@@ -1,6 +1,7 @@
 /** The checks of transactional stores, with histories that they accept and reject. */
 import { describe, expect, test } from 'vitest';
 import { transactionChecks } from '../../scenarios/contracts/transactions.ts';
+import { writesResume } from '../../scenarios/contracts/writes-resume.ts';
 import { HistoryError } from '../../sim/check/index.ts';
 import type { Check } from '../../sim/engine/index.ts';
 import { type Entry, historyOf } from './sequential-history.ts';
@@ -83,8 +84,43 @@ describe('commits-kept', () => {
     expect(verdictOf([appends[0]!, { ...appends[1]!, type: 'info' }], [1])).toBe('passed');
   });
 
+  test('a commit must be there again after the final restart', () => {
+    const afterRestart = (found: number[], settle: number) => {
+      const reads = [[1, 2], found].map((list) => ({ ...txn(r('x', list)), key: 'x' }));
+      const run = {
+        history: historyOf([...appends, ...reads]),
+        finalReadsUs: 1_500_000,
+        finalFaultsUs: 2_500_000,
+      };
+      return kept!.judge(run as never, { settle }).verdict;
+    };
+    expect([afterRestart([1, 2], 0), afterRestart([], 0), afterRestart([], 5000)]).toEqual([
+      'passed',
+      'failed',
+      'inconclusive',
+    ]);
+  });
+
   test('a register that was written has a value', () => {
     expect(verdictOf([txn(w('x', 1))], 1)).toBe('passed');
     expect(verdictOf([txn(w('x', 1))], null)).toBe('failed');
+  });
+});
+
+describe('writes-resume', () => {
+  const refused = (key: string): Entry => ({ ...txn(w(key, 1)), type: 'fail' });
+  /** The final reads begin after the first operation. */
+  const verdictOf = (entries: readonly Entry[], settle = 0) =>
+    (writesResume as typeof kept)!.judge({ history: historyOf(entries), finalReadsUs: 0 } as never, {
+      settle,
+    }).verdict;
+
+  test('passes once each key has taken a write', () => {
+    expect(verdictOf([refused('y'), refused('x'), txn(w('x', 2))])).toBe('passed');
+  });
+
+  test('fails if one key refuses writes for longer than settle', () => {
+    const history = [txn(w('x', 2)), refused('x'), txn(w('y', 3))];
+    expect([verdictOf(history), verdictOf(history, 5000)]).toEqual(['failed', 'inconclusive']);
   });
 });

@@ -151,7 +151,7 @@ function createSessionWorkload(
 ): Workload {
   const callerOn = (context: WorkloadContext, host: Host<never>) =>
     new FunctionCaller(context, host, startClient);
-  /** A workload that insists on no function can do with any one. */
+  /** If a workload requires no particular function, the module must export at least one of those that it may call. */
   const neededIn = ({ options }: WorkloadContext) => {
     const used = uses!(options);
     return used.length === 0 ? [workload.calls!] : used.map((name) => [name]);

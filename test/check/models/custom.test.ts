@@ -24,6 +24,7 @@ test('a model whose steps return new states judges a history', () => {
 test.each<[string, Model['step'], RegExp]>([
   ['asynchronous', async () => [], /"sum".*async/],
   ['returning true', () => true, /"sum".*true.*illegal/],
+  ['returning nothing', () => undefined, /"sum".*returned nothing/],
   ['returning a Set', () => new Set(), /"sum".*Set/],
   ['changing the state', (state) => (state as number[]).push(1), /extensible/],
 ])('a step is refused: %s', (_, step, problem) => expect(() => judge(step)).toThrow(problem));

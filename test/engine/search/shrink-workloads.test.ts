@@ -84,6 +84,7 @@ async function runnerOf(workload: Workload, { isViolated, ...traits } = failingA
   const { scenario } = parsed;
   const outcome = await trial(scenario, '1', 'full');
   return {
+    scenario,
     outcome,
     difference: async () => firstDifference(outcome, await trial(planOf(scenario, outcome), '1', 'full')),
     shrunk: async (through = trial) =>
@@ -171,11 +172,11 @@ test('if the plan of a run lacks its violation, the operations are kept, and the
   expect(shrinkingCaveats(shrunk).join()).toMatch(/write returns 1 at .*write returns 0 at/);
 });
 
-test('a difference is also named if the plan still shows the violation', async () => {
+test('the operations are also kept if the plan violates the check with another history', async () => {
   const shrunk = await shrunkBy(leaky, { isViolated: ({ length }) => length > 0 });
   expect([operationsOf(shrunk), shrunk.keptOperations, shrunk.planDifference?.type]).toEqual([
-    ['write'],
     undefined,
+    'plan-differs',
     'history',
   ]);
 });
@@ -250,6 +251,36 @@ test('a close that passes on a reply is only replayed after that reply', async (
   expect(outcome.record!.history.filter(({ f }) => f === 'close')).toHaveLength(1);
 });
 
+test('a replay passes on the id that the system returns then, also to another group', async () => {
+  const named = defineWorkload({
+    ...visits,
+    handlers({ client, operate, run }) {
+      const tickets = run.shared!(createNote);
+      return {
+        open: (command) =>
+          operate(command, async () => ({ value: { id: `t${await client(++tickets.value)}` } })),
+        write: (command) => operate(command, async () => ({})),
+        close: (command) =>
+          operate(command, async () => ({
+            value: Number(command.key!.slice(1)) <= tickets.value && command.value,
+          })),
+      };
+    },
+    async generate(ask, { think, fresh }) {
+      for (;;) {
+        const reply = await think().then(() => ask({ f: 'open' }));
+        await think();
+        if (reply) await ask({ f: 'close', key: (reply.value as { id: string }).id, value: fresh() });
+      }
+    },
+  });
+  const { outcome } = await shrunkBy(named, failingAt('close'));
+  expect(outcome.record!.history.map(({ f, key }) => [f, key])).toEqual([
+    ['open', undefined],
+    ['close', 't1'],
+  ]);
+});
+
 test('a script only expects the fields of a reply that the generator has read', async () => {
   const expectations = async (workload: Workload) =>
     (await runnerOf(workload)).outcome.record!.script![0]!.expects;
@@ -263,6 +294,16 @@ test('a stall is not shrunk to a run in which a client has got an unexpected rep
   });
   expect(outcome.unexpectedReplies).toBeUndefined();
   expect(outcome.record!.history.filter(({ f }) => f === 'close')).toHaveLength(7);
+});
+
+test('a missed deadline after an unexpected reply is inconclusive, whereas any other violation counts', async () => {
+  const verdictOf = async (more: Parameters<typeof failingAt>[1]) => {
+    const { scenario, outcome, trial } = await runnerOf(visits, failingAt('open', more));
+    const plan = planOf(scenario, outcome);
+    const script = plan.workload.script!.map((entry) => ({ ...entry, expects: 'failure' as const }));
+    return (await trial({ ...plan, workload: { ...plan.workload, script } }, '1', 'lean')).verdict;
+  };
+  expect([await verdictOf({ kind: 'eventually' }), await verdictOf({})]).toEqual(['inconclusive', 'failed']);
 });
 
 test('the report says so if a generator that never thinks has made one group of all its operations', async () => {
@@ -305,12 +346,53 @@ test('the final reads cope with a handler that waits first, and with one that do
   expect(outcome.record!.history.map(({ f }) => f)).toEqual(['open', 'write', 'close']);
 });
 
+test('a generator that wakes up while a handler of the final reads waits performs nothing', async () => {
+  const { outcome, difference } = await runnerOf(
+    defineWorkload({
+      ...visits,
+      handlers:
+        ({ operate, host }) =>
+        async (command) => {
+          if (command.f === 'open') await host.clock.sleep(3000);
+          return operate(command, async () => ({}));
+        },
+      async generate(ask, { sleep }) {
+        for (;;) await sleep(500).then(() => ask({ f: 'write', value: 1 }));
+      },
+      readBack: ({ ask }) => ask({ f: 'open' }),
+    }),
+  );
+  const { history, readBack } = outcome.record!;
+  expect(history.slice(readBack!.operationsBefore).map(({ f }) => f)).toEqual(['open']);
+  expect(await difference()).toBeUndefined();
+});
+
+test('a generator may copy a reply', async () => {
+  const copies: unknown[] = [];
+  await runnerOf(
+    defineWorkload({
+      ...visits,
+      async generate(ask, { think }) {
+        await think();
+        copies.push(structuredClone(await ask({ f: 'write', value: 1 })));
+      },
+    }),
+  );
+  expect(copies[0]).toEqual({ value: 1 });
+});
+
 test.each<[string, Workload['generate']]>([
   ['ask takes a command such as', (ask) => ask('write' as never).then()],
   ['the key of "write" must be a string, not 1', (ask) => ask({ f: 'write', key: 1 as never }).then()],
   ['the value of "write" must be JSON', (ask) => ask({ f: 'write', value: [1n] }).then()],
   ['the value of "write" must be JSON', (ask) => ask({ f: 'write', value: { at: new Map() } }).then()],
   ['has the field "amount"', (ask) => ask({ f: 'write', amount: 1 } as never).then()],
+  [
+    'again and again while no time passes',
+    async (ask) => {
+      for (;;) void ask({ f: 'write', value: 1 });
+    },
+  ],
   ['choose takes whole numbers', (ask, { choose }) => ask({ f: choose({ open: 0.5, close: 0.5 }) }).then()],
 ])('a mistake in a generator is named: %s', async (message, generate) => {
   expect((await runnerOf({ ...visits, generate } as Workload)).outcome.violations[0]?.message).toContain(
@@ -320,6 +402,12 @@ test.each<[string, Workload['generate']]>([
 
 test.each<[string, Workload['handlers']]>([
   ['again and again while no time passes', () => async () => undefined],
+  [
+    'has returned a promise as its ok or value',
+    ({ operate }) =>
+      (command) =>
+        operate(command, async () => ({ value: Promise.resolve(1) })),
+  ],
   [
     'has returned 7 to operate',
     ({ operate }) =>
@@ -347,4 +435,11 @@ test('a workload that has a program is told what replaces it', () => {
   expect(validateModule({ workloads: [{ name: 'old', program: () => () => {} }] })).toMatch(
     /"old".*defineWorkload.*handlers.*generate/,
   );
+});
+
+test('a workload that lacks a model, or a model that lacks a function, is rejected before any run', () => {
+  expect(validateModule({ workloads: [{ ...visits, checks: ['linearizable'] }] })).toContain(
+    'but no model for it',
+  );
+  expect(validateModule({ models: [{ name: 'm', about: '', step() {} }] })).toContain('has no "isReadOnly"');
 });

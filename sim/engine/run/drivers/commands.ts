@@ -1,23 +1,7 @@
 /** What may pass between a generator and the handlers: the commands that a file can hold, and the replies that a script expects. */
-import { same, show } from '../../../check/plain.ts';
+import { isJson, same, show } from '../../../check/plain.ts';
 import { type ClientCommand, commandOf, type Reply } from '../../scenario/catalogue/session.ts';
 import type { ExpectedReply } from '../../scenario/scenario.ts';
-
-/** Deeper values are taken for cycles. */
-const depthMax = 100;
-
-/** Whether a value is the same after it has been written as JSON. It may come from another realm. */
-export function isJson(value: unknown, depth = 0): boolean {
-  if (typeof value === 'number') return Number.isFinite(value);
-  if (typeof value !== 'object') return typeof value === 'string' || typeof value === 'boolean';
-  if (value === null) return true;
-  if (depth === depthMax) return false;
-  if (Array.isArray(value)) return value.every((item) => isJson(item, depth + 1));
-  const isPlain =
-    Object.getPrototypeOf(Object.getPrototypeOf(value) ?? {}) === null ||
-    Object.getPrototypeOf(value) === null;
-  return isPlain && Object.values(value).every((field) => field === undefined || isJson(field, depth + 1));
-}
 
 /** @throws TypeError if a script could not hold what a generator has passed to `ask` */
 export function checkedCommand(asked: ClientCommand): ClientCommand {

@@ -121,7 +121,14 @@ export class ReadBack {
     const ask = async (invocation: Invocation, retryUs = retryUsMin): Promise<Reply> =>
       (await attempt(invocation)) ??
       sleep(retryUs).then(() => ask(invocation, Math.min(retryUsMax, 2 * retryUs)));
-    const reads: FinalReads = { history: this.#recorder.history(), attempt, ask };
+    const recorder = this.#recorder;
+    const reads: FinalReads = {
+      get history() {
+        return recorder.history();
+      },
+      attempt,
+      ask,
+    };
     // From here on, this runs in turns of the client.
     await sleep(1);
     const read = async () => this.#clients.generators.readBack(reader, reads);
@@ -138,16 +145,16 @@ export class ReadBack {
         await rest(pauseUs);
       }
     };
-    if (this.#hasFailovers()) {
-      await this.#readWithFailovers(client, readUntilAtRest, read);
-      return this.#end();
-    }
-    await readUntilAtRest();
-    if (this.#restartServers()) {
+    if (this.#hasFailovers()) await this.#readWithFailovers(client, readUntilAtRest, read);
+    else {
+      await readUntilAtRest();
+      if (!this.#restartServers()) return this.#end();
       this.#extendDeadline();
       await sleep(downUs + 1);
       await read();
     }
+    // What is missing after the final faults may still return.
+    for (let pauseUs = restUsMin; this.#isUndecided(); pauseUs *= 3) await rest(pauseUs).then(read);
     this.#end();
   }
 

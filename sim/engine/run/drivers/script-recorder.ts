@@ -6,12 +6,13 @@
  */
 import type { HostId } from '../../../../protocols/host.ts';
 import { groupBy } from '../../../check/collections.ts';
+import { isJson } from '../../../check/plain.ts';
 import type { ClientCommand, Reply } from '../../scenario/catalogue/session.ts';
 import { type ExpectedReply, idle, type ScriptedOperation } from '../../scenario/scenario.ts';
 import { loggedFieldsOf } from '../../world/machines/copy.ts';
 import type { ClientTimer } from '../../world/machines/timers.ts';
 import type { World } from '../../world/world.ts';
-import { isJson } from './commands.ts';
+import { returnedIdsIn } from './returned-ids.ts';
 
 interface Entry {
   readonly operation: ScriptedOperation;
@@ -35,14 +36,18 @@ export class ScriptRecorder {
     const grouped = this.#entries.filter(({ group }) => group !== undefined);
     const groups = [...groupBy(grouped, ({ group }) => group).values()].filter(({ length }) => length > 1);
     const numbers = new Map(groups.map(([first], at) => [first!.group, at + 1]));
-    // If one acquire is followed by a release, then another one that stands alone would have been, too, after a different reply.
+    // The kinds of operations whose reply may decide what comes next. An acquire that has failed has no release, so it must fail again.
     const followed = new Set(
       groups.flatMap((group) => group.slice(0, -1).map(({ operation }) => operation.f)),
     );
-    const operations = this.#entries.map(({ operation, group, seen = 'failure' }) => ({
+    const replies = this.#entries.map(({ operation, seen = 'failure' }) => ({ ...operation, expects: seen }));
+    const returningIds = new Set(returnedIdsIn(replies).values());
+    const operations = this.#entries.map(({ operation, group, seen = 'failure' }, at) => ({
       ...operation,
       ...(numbers.has(group) && { group: numbers.get(group)! }),
-      ...(group !== undefined && followed.has(operation.f) && { expects: seen }),
+      // A release ends its group, but the generator might have repeated it after a failure.
+      ...(numbers.has(group) && seen !== 'failure' && { expects: 'success' as const }),
+      ...(((group !== undefined && followed.has(operation.f)) || returningIds.has(at)) && { expects: seen }),
     }));
     // A timer that was still waiting when its client or the run ended has held up other events.
     const waiting = [...this.#timers].flatMap(([{ deferredUs: atUs }, client]) =>
@@ -90,17 +95,27 @@ export class ScriptRecorder {
   }
 }
 
-/** A reply that notes which of its fields are read. A script must not expect the others, such as a token that only the handlers use. */
+/** A copy of a reply that notes which of its fields are read. A script must not expect the others, such as a token that only the handlers use. */
 function watched(reply: Reply, entry: Entry): Reply {
-  const fields: Record<string, unknown> = {};
   entry.seen = 'success';
   if (typeof reply !== 'object') return reply;
-  return new Proxy(reply, {
-    get(target, field) {
-      const value: unknown = Reflect.get(target, field);
-      if ((field === 'ok' || field === 'value') && !(field in fields) && isJson(value ?? null))
-        entry.seen = Object.assign(fields, loggedFieldsOf({ [field]: value ?? null }));
-      return value;
-    },
-  });
+  const copy = { ...reply };
+  const read: Record<string, unknown> = {};
+  for (const field of ['ok', 'value'] as const) {
+    let value = reply[field];
+    // The client library may change the value before the generator reads it.
+    const original = isJson(value ?? null) ? loggedFieldsOf({ [field]: value ?? null }) : undefined;
+    Object.defineProperty(copy, field, {
+      enumerable: field in reply,
+      configurable: true,
+      get() {
+        if (original !== undefined) entry.seen = Object.assign(read, original);
+        return value;
+      },
+      set(next) {
+        value = next;
+      },
+    });
+  }
+  return copy;
 }

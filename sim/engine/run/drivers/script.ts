@@ -8,6 +8,7 @@ import { alarm } from '../../world/machines/timers.ts';
 import type { Driver } from '../driver.ts';
 import { Clients } from './clients.ts';
 import { isExpected } from './commands.ts';
+import { ReturnedIds } from './returned-ids.ts';
 import { driveClients } from './workload.ts';
 
 const regressionUsMax = 120_000_000;
@@ -21,6 +22,7 @@ export const scriptDriver = (script: readonly ScriptedOperation[], isScripted: b
     const clients = new Clients(run);
     const { interruptions } = clients;
 
+    const ids = new ReturnedIds(script);
     let finished = 0;
     let unexpectedReplies = 0;
     /** The groups in which an operation has got another reply than their rest depends on. */
@@ -51,11 +53,14 @@ export const scriptDriver = (script: readonly ScriptedOperation[], isScripted: b
         if (overlaps !== true) await open.atMost(Number(overlaps ?? 0));
         await (alarms[at] ?? alarmAt(atUs));
         if (f === idle || abandoned.has(group)) continue;
+        if (run.recorder.admits(host.id)) return;
         if (interruptions.awaited !== undefined)
           await interruptions.awaited.then(() => alarm(incarnation!, 0));
         const gate: Gate = (id, send) => interruptions.during(id, interrupt, send);
-        open.add(perform(commandOf({ f, key, value: copyOf(value) }), gate), (reply) => {
-          if (expects === undefined || isExpected(reply, expects)) return;
+        const command = commandOf({ f, key: ids.translated(key), value: ids.translated(copyOf(value)) });
+        open.add(perform(command, gate), (reply) => {
+          ids.learn(expects, reply);
+          if (expects === undefined || isExpected(reply, ids.translated(expects))) return;
           unexpectedReplies += 1;
           if (group !== undefined) abandoned.add(group);
         });

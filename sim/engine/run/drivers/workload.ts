@@ -1,6 +1,8 @@
 /** The driver that has each client perform the operations which the scenario's workload generates. */
 import type { AnyProgram, Host, HostId } from '../../../../protocols/host.ts';
 import { getOrCreate } from '../../../check/collections.ts';
+import type { ClientCommand, Reply } from '../../scenario/catalogue/session.ts';
+import { neverSettles } from '../../world/machines/incarnation.ts';
 import { SimulatedRandom } from '../../world/machines/random.ts';
 import { ClientTimer } from '../../world/machines/timers.ts';
 import type { ActiveDriver, Driver } from '../driver.ts';
@@ -27,19 +29,22 @@ export const workloadDriver: Driver = {
       const incarnation = world.machine(host.id).incarnation!;
       const client = await clients.start(host);
       const recording = recorder?.follow(host.id);
+      const perform = async (command: ClientCommand, ended = (reply?: Reply) => reply) =>
+        ended(await client.perform(command));
       await clients.generators.generate(client, {
         random: getOrCreate(randoms, host.id, () => new SimulatedRandom(streams, `${host.id} `)),
         sleep: (ms) => new Promise((resolve) => new ClientTimer(incarnation, resolve, recording).start(ms)),
-        async ask(command, group) {
+        // This is not async, so that its error also ends a loop that awaits nothing.
+        ask(command, group) {
+          if (run.recorder.admits(host.id)) return neverSettles();
           if (world.loop.event !== burst.event) Object.assign(burst, { event: world.loop.event, count: 0 });
           burst.count += 1;
           if (burst.count > burstMax)
             throw new Error(
-              `the workload "${workload.name}" asks for "${command.f}" again and again while no time passes; await think() in its loop`,
+              `the workload "${workload.name}" asks for "${command.f}" again and again while no time passes; await think() and ask() in its loop`,
             );
           const ended = recording?.asked(command, group);
-          const reply = await client.perform(command);
-          return ended === undefined ? reply : ended(reply);
+          return perform(command, ended);
         },
       });
     });

@@ -2,6 +2,7 @@
 
 import type { Violation } from '../../../check/index.ts';
 import type { Stop } from '../../kernel/loop.ts';
+import { hasDeadline } from '../../scenario/catalogue/grace.ts';
 import { soleProtocol } from '../../scenario/machines/spec.ts';
 import { finishedRun, type Run } from '../build.ts';
 import { testCheck } from '../driver.ts';
@@ -39,7 +40,7 @@ export function judge(run: Run, stop: Stop, { unsupported, nondeterminismSource 
   }
   const lacking = lacksVariable(run);
   if (lacking !== undefined) return passedUnless([lacking]);
-  if (checks.violations.length > 0) return failed(checks.violations);
+  if (checks.violations.length > 0) return violated(run);
   if (stop.reason === 'limit') {
     const { limit, value } = stop;
     const commonest = limit === 'events' ? world.network.commonestMessage() : undefined;
@@ -58,7 +59,7 @@ export function judge(run: Run, stop: Stop, { unsupported, nondeterminismSource 
   const data = run.invariants.finish();
   checks.violations.push(...data.violations);
   const undecided = [...data.undecided, ...checks.finish(finishedRun(run))];
-  if (checks.violations.length > 0) return failed(checks.violations);
+  if (checks.violations.length > 0) return violated(run);
   // A regression test only asks whether its failure still happens. It is only inconclusive if a checker ran out of budget.
   if (run.scenario.regression !== undefined) {
     return passedUnless(undecided.filter((reason) => reason.type === 'check' && reason.budget !== undefined));
@@ -68,6 +69,21 @@ export function judge(run: Run, stop: Stop, { unsupported, nondeterminismSource 
   if (first?.type === 'idle-fault' && isRecording(run))
     return { idleFault: first.fault, ...passedUnless([]) };
   return passedUnless(reasons);
+}
+
+/**
+ * The judgement of a run with violations. If a client of a script has got a lock that it did not get originally, the script has no release
+ * for it, and even a correct system may then stall. So a missed deadline proves nothing after an unexpected reply.
+ */
+function violated({ checks: { violations }, driving, catalogue, scenario }: Run): Judgement {
+  if (!driving.report().unexpectedReplies) return failed(violations);
+  const certain = violations.filter(({ check }) => !hasDeadline(catalogue.checks.get(check)));
+  if (certain.length > 0) return failed(certain);
+  const text =
+    'an operation of the script got another reply than it expects, so its client may have left the others waiting';
+  return passedUnless(
+    scenario.regression === undefined ? [{ type: 'check', check: violations[0]!.check, text }] : [],
+  );
 }
 
 /**

@@ -3,7 +3,7 @@
 import { type Host, type HostId, isRefused } from '../../../../protocols/host.ts';
 import { getOrCreate } from '../../../check/collections.ts';
 import { type History, type HistoryEvent, historyOf } from '../../../check/index.ts';
-import { show } from '../../../check/plain.ts';
+import { isJson, isMap, show } from '../../../check/plain.ts';
 import type { Invocation, Reply, Session } from '../../scenario/catalogue/session.ts';
 import { neverSettles } from '../../world/machines/incarnation.ts';
 import { programmingErrorIn } from '../judging/programming-errors.ts';
@@ -23,14 +23,20 @@ interface RecorderListener {
   bug?(host: HostId, error: Error): void;
 }
 
-/** @throws TypeError if the function that was given to `operate` has returned its result as it is */
+/** It may come from another realm. */
+const isPromise = (value: unknown): boolean => isMap(value) && typeof value.then === 'function';
+
+/** @throws TypeError if the function that was given to `operate` has returned a bare result, such as `7` in place of `{ value: 7 }` */
 function checkedReply(reply: Reply | undefined, { f }: Invocation): Reply {
   if (reply === undefined) return {};
   const isReply =
-    typeof reply === 'object' &&
-    reply !== null &&
-    !Array.isArray(reply) &&
-    ('value' in reply || 'ok' in reply || 'answer' in reply || Object.keys(reply).length === 0);
+    isMap(reply) &&
+    ('value' in reply ||
+      'ok' in reply ||
+      'answer' in reply ||
+      (Object.keys(reply).length === 0 && isJson(reply)));
+  if (isReply && (isPromise(reply.value) || isPromise(reply.ok)))
+    throw new TypeError(`the operation "${f}" has returned a promise as its ok or value; await it`);
   if (isReply) return reply;
   throw new TypeError(
     `the operation "${f}" has returned ${show(reply)} to operate; return { value: … }, { ok: … } or nothing`,
@@ -52,7 +58,8 @@ export class Recorder {
   /** The history of the first `#historyEvents` events. */
   #history: History | undefined;
   #historyEvents = 0;
-  #admitted: HostId | undefined;
+  /** The client whose task `admitting` runs, and whether that task has begun with an operation. */
+  #admitted: { readonly host: HostId; readonly hasOperated: boolean } | undefined;
   #processes = 0;
   #sessions = 0;
   /** By client: a function for each of its open operations, which records that the outcome is unknown. */
@@ -79,7 +86,7 @@ export class Recorder {
    * any that its client starts while it has no other one open.
    */
   async admitting<T>(host: HostId, task: () => Promise<T>): Promise<T> {
-    const { isClosed } = this;
+    const { isClosed, length } = this;
     this.isClosed = false;
     let result: Promise<T>;
     try {
@@ -87,12 +94,17 @@ export class Recorder {
     } finally {
       this.isClosed = isClosed;
     }
-    this.#admitted = host;
+    this.#admitted = { host, hasOperated: this.length > length };
     try {
       return await result;
     } finally {
       this.#admitted = undefined;
     }
+  }
+
+  /** Whether an operation that a client is asked for now could be mistaken for one of the task that `admitting` runs. */
+  admits(host: HostId): boolean {
+    return this.#admitted?.host === host && !(this.#admitted.hasOperated && this.isWaiting(host));
   }
 
   /** Whether a client has an open operation. */
@@ -105,7 +117,7 @@ export class Recorder {
     const idle = [this.#sequence(host)];
     return {
       operate: (invocation, run) =>
-        this.isClosed && (this.#admitted !== host.id || this.isWaiting(host.id))
+        this.isClosed && (this.#admitted?.host !== host.id || this.isWaiting(host.id))
           ? neverSettles()
           : (idle.pop() ?? this.#sequence(host))(invocation, run, idle),
     };

@@ -84,7 +84,7 @@ function mismatchIn(catalogue: Catalogue): string | undefined {
     const clash = taken.find((key) => Object.hasOwn(options, key));
     if (clash !== undefined) return `workload "${name}" cannot have an option called "${clash}"`;
     if (model !== undefined && !models.has(model))
-      return `workload "${name}" refers to an unknown model, ${withSuggestion(model, models.keys())}`;
+      return `workload "${name}" refers to an unknown model, ${withSuggestion(model, models.keys())}; a model of your own must be in export const models = […]`;
     const unknown = named.find((check) => !checks.has(check));
     if (unknown !== undefined)
       return `workload "${name}" refers to an unknown check, ${withSuggestion(unknown, checks.keys())}`;

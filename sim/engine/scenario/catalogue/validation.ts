@@ -16,7 +16,12 @@ export function validateModule(module: object): string | undefined {
     validateList('workloads', workloads, validateWorkload) ??
     validateList('checks', checks, validateCheck) ??
     validateList('models', models, (model) =>
-      validateShape('model', model, { about: 'string', step: 'function' }),
+      validateShape('model', model, {
+        about: 'string',
+        step: 'function',
+        isReadOnly: 'function',
+        why: 'function',
+      }),
     )
   );
 }
@@ -72,10 +77,12 @@ function validateFactory(role: string, { program }: Role): string | undefined {
 }
 
 function validateWorkload(workload: unknown): string | undefined {
-  const { name, options, program } = (workload ?? {}) as {
+  const { name, options, program, model, checks } = (workload ?? {}) as {
     name: string;
     options: Properties;
     program?: unknown;
+    model?: unknown;
+    checks?: unknown;
   };
   if (program !== undefined)
     return `workload "${name}" has a "program", which defineWorkload has replaced; move what performs operations to "handlers", and the loop that chooses them to "generate" (see docs/guides/checks.md)`;
@@ -87,6 +94,8 @@ function validateWorkload(workload: unknown): string | undefined {
     handlers: 'function',
     generate: 'function',
   });
+  if (error === undefined && model === undefined && Array.isArray(checks) && checks.includes('linearizable'))
+    return `workload "${name}" has the check linearizable, but no model for it; write model: 'register', or the name of a model of your own`;
   return error ?? validateOptions(`workload "${name}"`, options);
 }
 
@@ -142,6 +151,8 @@ const examples: Properties = {
     "needs: clientKind('…') with a name from the protocol's `clients`, and clientKind imported from skerry",
   start: 'start: (options) => ({ observe(observation) { … } })',
   judge: 'judge: ({ history }, options) => passed',
+  isReadOnly: "isReadOnly: ({ f }) => f === 'get'",
+  why: "why: (state) => 'is impossible in the state ' + JSON.stringify(state)",
   options: 'a table of options, or options: {}',
   roles: "roles: { server: { prefix: 'n', count: 3, program: () => server } }",
   clients: 'clients: storeContract.clients(client), with a contract from skerry/contracts, or clients: {}',

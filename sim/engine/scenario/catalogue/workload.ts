@@ -150,7 +150,7 @@ export interface HandlerContext<Client = unknown, Table extends OptionTable = Op
  * The operations between two calls of `think` form a group, such as an acquire and its release. Shrinking removes a group as a whole. It
  * may also cut off the end of one, as a crash of the client would, unless the failure is a lack of progress. If an
  * operation gets another reply than `generate` saw, the rest of its group is skipped. Pass `isOptional` for an
- * operation that makes sense without the others and that they do not need, so that shrinking can remove it by itself.
+ * operation that makes sense without the others and that they do not need, so that shrinking can remove it by itself. It is never skipped.
  */
 export type Ask<Name extends string = string> = (
   command: ClientCommand<Name>,
@@ -193,7 +193,7 @@ export interface GeneratorContext<Table extends OptionTable = OptionTable, View 
 
 /** The first argument of `readBack`. Operations performed through it become part of the history. */
 export interface FinalReads<Name extends string = string> {
-  /** The operations of all clients before the final reads. */
+  /** The operations of all clients so far, including the final reads. */
   readonly history: History;
   /** Retries an operation until it succeeds. The run ends if no operation succeeds for five seconds. */
   ask(command: ClientCommand<Name>): Promise<Reply>;

@@ -338,7 +338,9 @@ class Resolver {
     if (type === undefined) {
       if (system === undefined || served[0] !== undefined) return served[0];
       const message = `no workload supports the clients of "${system.name}"`;
-      return this.#reject(['protocol'], { code: 'unsupported', message });
+      const hint =
+        "a workload of your own must be in export const workloads = […], and the name in its needs: clientKind('…') must be a key of the protocol's clients";
+      return this.#reject(['protocol'], { code: 'unsupported', message, hint });
     }
     const path = ['workload', 'type'];
     const { found } = lookUp(workloads, type);

@@ -71,7 +71,8 @@ export async function shrink(
   }
   const [violation] = outcome.violations;
   const planDifference = firstDifference(outcome, focusedOn(planned, violation));
-  const shrunk = await search(script);
+  // If the plan performs other operations, what it shrinks to may have nothing to do with the failure.
+  const shrunk = planDifference?.type === 'history' ? undefined : await search(script);
   if (shrunk !== undefined) {
     const hasLargeGroup = groupsOf(shrunk.scenario.workload.script!).some(({ length }) => length > groupMax);
     return {

@@ -110,12 +110,15 @@ export class References {
     const referring = this.#templateWith(outgoing, (text, place) => {
       const source = this.#sourceOf(text, place, `${f} ${place.name}`, { url: outgoing.url, turn, used });
       if (source === undefined) return undefined;
+      const reference = this.#memory.referenceTo(source.from, source.at);
+      // A reference may lead to other text, for example once a later login has replaced its response.
+      if (String(this.#memory.valuesOf({ reference })?.reference) !== source.text) return undefined;
       used.add(source);
       this.#observations.everUsed.add(source);
-      return this.#memory.referenceTo(source.from, source.at);
+      return reference;
     });
     if (used.size === 0) return referring;
-    // The request is sent from its template. A reference may lead to other text, for example once a later login has replaced its response.
+    // The request is sent from its template, so that must give the very same text, down to its encoding.
     const literal = this.#templateWith(outgoing, () => undefined);
     const values = this.#memory.valuesOf(referring.bindings);
     const isFaithful =
