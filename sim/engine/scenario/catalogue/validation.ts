@@ -95,7 +95,7 @@ function validateWorkload(workload: unknown): string | undefined {
     generate: 'function',
   });
   if (error === undefined && model === undefined && Array.isArray(checks) && checks.includes('linearizable'))
-    return `workload "${name}" has the check linearizable, but no model for it; write model: 'register', or the name of a model of your own`;
+    return `workload "${name}" has the check linearizable, but no model for it; name a built-in one or your own, as in model: 'counter'`;
   return error ?? validateOptions(`workload "${name}"`, options);
 }
 

@@ -37,7 +37,11 @@ const database =
     const cursors = new Map<string, number>();
     for (const record of wal.records) {
       if ('cursor' in record) cursors.set(record.cache, record.cursor);
-      else rows.set(record.key, record.value), ids.add(record.id), outbox.push(record.key);
+      else {
+        rows.set(record.key, record.value);
+        ids.add(record.id);
+        outbox.push(record.key);
+      }
     }
     let committed = outbox.length;
     const visible = () => (bug === 'invalidate-early' ? outbox.length : committed);

@@ -79,7 +79,10 @@ const server =
       return snapshot.config;
     }
     function redo(record: Saved) {
-      if ('votedFor' in record) return void ({ term, votedFor } = record);
+      if ('votedFor' in record) {
+        ({ term, votedFor } = record);
+        return;
+      }
       if ('snapshot' in record) {
         entries = record.keep ? entries.slice(record.snapshot.index - snapshot.index) : [];
         snapshot = record.snapshot;
@@ -91,7 +94,10 @@ const server =
       }
       config = configAt(lastIndex());
     }
-    const save = (record: Saved) => (redo(record), wal.append(record));
+    const save = (record: Saved) => {
+      redo(record);
+      return wal.append(record);
+    };
     wal.records.forEach(redo);
 
     let role: 'follower' | 'candidate' | 'leader' = 'follower';
@@ -297,7 +303,10 @@ const server =
       if (request.pre) return { term, granted: !hasLeader && isCurrent && request.term > term };
       observe(request.term);
       const granted = request.term === term && isCurrent && (votedFor ?? from) === from;
-      if (granted) save({ term, votedFor: from }), resetTimer();
+      if (granted) {
+        save({ term, votedFor: from });
+        resetTimer();
+      }
       await wal.flush();
       if (granted) host.report(logContract, { type: 'voted', term: request.term, candidate: from });
       return { term, granted };
