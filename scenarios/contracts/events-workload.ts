@@ -16,6 +16,7 @@ import {
   polledIn,
   receivedIn,
 } from './event-log.ts';
+import { tryToWrite } from './writes-resume.ts';
 
 type Reads = FinalReads<'send' | 'assign' | 'poll'>;
 type Sending = [[f: 'send', partition: string, event: number]];
@@ -123,14 +124,16 @@ export const events = defineWorkload({
       return options.polls > 0 ? places.filter((place) => !received.has(place)) : [];
     };
     await drain(reads, partitions, awaited([...acknowledged, ...stored]), sleep);
-    // One more event could push along one that is stuck, so the first waits until all have arrived. If the final faults then lose the last
-    // events, the next one gets the offset of one of them, or leaves a gap where they were.
+    // Each partition gets one more event. That could push along one that is stuck, so it waits for a round in which all have arrived. Later
+    // rounds always send: if the final faults have lost the last events, a new one gets the offset of one of them, or leaves a gap.
     const haveArrived =
       acknowledged.every((place) => stored.has(place)) && awaited(acknowledged).length === 0;
     const start = reads.history.find(({ key }) => key === beginning)!;
     if (!haveArrived && !sends.some(({ call }) => call > start.call)) return;
-    for (const partition of partitions)
-      await reads.attempt({ f: 'send', value: [['send', partition, fresh()]] });
+    for (const partition of partitions) {
+      const send = () => reads.attempt({ f: 'send', value: [['send', partition, fresh()]] });
+      if (!(await tryToWrite(send, sleep))) return;
+    }
   },
 });
 

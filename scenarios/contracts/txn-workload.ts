@@ -14,7 +14,7 @@ import { writtenValue } from '../../sim/engine/scenario/catalogue/key-writes.ts'
 import { defineWorkload } from '../../sim/engine/scenario/catalogue/workload.ts';
 import { changingKeys, writesMax } from './changing-keys.ts';
 import { allowsLostUpdates, isolationOption, lostCommitIn } from './transactions.ts';
-import { lastWrites } from './writes-resume.ts';
+import { lastWrites, tryToWrite } from './writes-resume.ts';
 
 type Client = Extract<TransactionalClient, { begin: unknown }> &
   Extract<TransactionalClient, { execute: unknown }>;
@@ -83,7 +83,7 @@ export const txn = defineWorkload({
       await ask({ f: 'txn', value: Array.from({ length }, next) });
     }
   },
-  async readBack(reads, { options, fresh }) {
+  async readBack(reads, { options, fresh, sleep }) {
     const steps = reads.history.flatMap(({ value }) => value as readonly TransactionStep[]);
     const keys = new Set(steps.map(([, key]) => key));
     for (const key of keys) await reads.ask({ f: 'txn', key, value: [['r', key, null]] });
@@ -96,8 +96,9 @@ export const txn = defineWorkload({
     const lastCall = Math.max(...[...writes.values()].map(({ call }) => call));
     for (const [key, { type, call }] of writes) {
       if (type === 'ok' && call < lastCall) continue;
-      const value = [[hasLists(options) ? 'append' : 'w', key, fresh()]];
-      if ((await reads.attempt({ f: 'txn', value })) === undefined) return;
+      const write = () =>
+        reads.attempt({ f: 'txn', value: [[hasLists(options) ? 'append' : 'w', key, fresh()]] });
+      if (!(await tryToWrite(write, sleep))) return;
     }
   },
 });
@@ -123,7 +124,7 @@ async function stepByStep(
     } catch (second) {
       if (programmingErrorIn(second) !== undefined) throw second;
     }
-    // Nobody has asked for a commit, so the checks must know that these writes may never show.
+    // Nobody has asked for a commit, so the checks must know that these writes must never show.
     if (!hasWritten || programmingErrorIn(error) !== undefined) throw error;
     throw Object.assign(new Refused('aborted'), { cause: error });
   }

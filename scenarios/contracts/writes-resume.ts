@@ -9,7 +9,7 @@ import {
   shownByOperations,
 } from '../../sim/check/index.ts';
 import { show } from '../../sim/check/plain.ts';
-import type { Check, FinishedRun } from '../../sim/engine/index.ts';
+import type { Check, FinishedRun, ReaderContext } from '../../sim/engine/index.ts';
 
 /** By key or partition: the last transaction or send that has tried to write it. Both have a list of `[f, key, value]` as their value. */
 export function lastWrites(history: History): Map<string, Operation> {
@@ -19,9 +19,24 @@ export function lastWrites(history: History): Map<string, Operation> {
   return writes;
 }
 
+/** The pauses before a write is tried again. A correct system may refuse one that has found an expired lock or a stale connection. */
+const retryPausesMs = [50, 500, 2000];
+
+/** Tries a write of the final reads a few times, and resolves with whether it has succeeded. */
+export async function tryToWrite(
+  write: () => Promise<unknown>,
+  sleep: ReaderContext['sleep'],
+): Promise<boolean> {
+  for (const pauseMs of retryPausesMs) {
+    if ((await write()) !== undefined) return true;
+    await sleep(pauseMs);
+  }
+  return (await write()) !== undefined;
+}
+
 /** The writes of the final reads, before any server was restarted or cut off for them. No other client is in their way. */
 const finalWrites = ({ history, finalReadsUs = Infinity, finalFaultsUs = Infinity }: FinishedRun) =>
-  lastWrites(history.filter(({ callUs = 0 }) => callUs > finalReadsUs && callUs < finalFaultsUs));
+  lastWrites(history.filter(({ callUs = 0 }) => callUs > finalReadsUs && callUs <= finalFaultsUs));
 
 export const writesResume: Check = {
   name: 'writes-resume',
@@ -39,7 +54,8 @@ export const writesResume: Check = {
   judge(run, { settle }) {
     const [key, write] = [...finalWrites(run)].find(([, { type }]) => type !== 'ok') ?? [];
     if (write === undefined) return passed;
-    const waitedUs = write.callUs! - run.finalReadsUs!;
+    const lastUs = write.return === null ? (run.faultTimeline.endUs ?? write.callUs!) : write.callUs!;
+    const waitedUs = lastUs - run.finalReadsUs!;
     if (waitedUs < Number(settle) * 1000)
       return inconclusive('the final reads ended before a write had succeeded');
     const message = `${write.client} still could not write to ${show(key)} ${Math.floor(waitedUs / 1_000_000)} s after the recovery phase, although no other client was active; if that may take longer, raise the option settle of this check`;

@@ -95,6 +95,13 @@ test.each([
     check: 'events-delivered',
   },
   {
+    bug: 'lets all sends hang in the end',
+    contract: 'event-log',
+    edit: ['async send(partition, event) {', '$& if (event > 1_000_000) await new Promise(() => {});'],
+    scenario: 'faults: []',
+    check: 'writes-resume',
+  },
+  {
     bug: 'reports a conflict with false',
     contract: 'transactional-store',
     edit: ['if (!isCommitted) throw', 'if (!isCommitted) return false; $&'],
@@ -102,7 +109,7 @@ test.each([
     check: 'no-uncaught-error',
   },
 ])('a system that $bug fails $check', async ({ contract, edit: [correct, wrong], scenario, check }) => {
-  const name = `against-${check}`;
+  const name = `${contract}-against-${check}`;
   await skerry('init', name, '--from', contract);
   write(`${name}.ts`, read(`${name}.ts`).replace(correct!, wrong!));
   write(`${name}.yaml`, `protocol: ./${name}.ts\nduration: 2s\n${scenario}\n`);

@@ -1,7 +1,7 @@
 /** The checks of transactional stores, with histories that they accept and reject. */
 import { describe, expect, test } from 'vitest';
 import { transactionChecks } from '../../scenarios/contracts/transactions.ts';
-import { writesResume } from '../../scenarios/contracts/writes-resume.ts';
+import { tryToWrite, writesResume } from '../../scenarios/contracts/writes-resume.ts';
 import { HistoryError } from '../../sim/check/index.ts';
 import type { Check } from '../../sim/engine/index.ts';
 import { type Entry, historyOf } from './sequential-history.ts';
@@ -117,6 +117,22 @@ describe('writes-resume', () => {
 
   test('passes once each key has taken a write', () => {
     expect(verdictOf([refused('y'), refused('x'), txn(w('x', 2))])).toBe('passed');
+  });
+
+  test('fails if a write is still open after settle', () => {
+    const history = historyOf([txn(w('x', 1)), { ...txn(w('x', 2)), type: 'info', return: null }]);
+    const run = { history, finalReadsUs: 0, faultTimeline: { endUs: 6_000_000 } };
+    expect((writesResume as typeof kept)!.judge(run as never, { settle: 5000 }).verdict).toBe('failed');
+  });
+
+  test('a write that is refused once is tried again', async () => {
+    const replies = [undefined, {}];
+    expect(
+      await tryToWrite(
+        async () => replies.shift(),
+        async () => {},
+      ),
+    ).toBe(true);
   });
 
   test('fails if one key refuses writes for longer than settle', () => {

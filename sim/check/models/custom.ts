@@ -7,9 +7,8 @@ import { illegal, type Model, defineModel as withDefaults } from './model.ts';
  *
  * States are frozen, so `step` must return a new state to make a change. Mutating the current state throws a `TypeError`.
  *
- * Checking a history throws a `RangeError` if `step` returns something other than plain JSON data, such as a `Promise`, `Set` or
- * `Map`. It also throws if `step` returns a boolean when the initial state is neither a boolean nor `null`, or
- * nothing when it is not `null`.
+ * Checking a history throws a `RangeError` if `step` returns something other than plain JSON data, such as `undefined`, a `Promise`,
+ * a `Set` or a `Map`. It also throws if `step` returns a boolean when the initial state is neither a boolean nor `null`.
  */
 export function defineModel(specification: Parameters<typeof withDefaults>[0]): Model {
   const { name, initial } = specification;
@@ -19,8 +18,8 @@ export function defineModel(specification: Parameters<typeof withDefaults>[0]): 
     if (typeof state === 'boolean' && typeof initial !== 'boolean' && initial !== null) {
       return `returned ${state}: return the next state, or \`illegal\` if the operation is impossible`;
     }
-    if (state === undefined && initial !== undefined && initial !== null)
-      return 'returned nothing: return the next state, which is the same one after a read';
+    if (state === undefined && initial !== undefined)
+      return 'returned nothing: return the next state, which is the same one after a read, or null for an empty one';
     if (typeof state !== 'object' || state === null || Array.isArray(state)) return undefined;
     // By name, because modules may have globals of their own.
     const type = state.constructor?.name ?? 'Object';

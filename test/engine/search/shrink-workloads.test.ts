@@ -296,7 +296,7 @@ test('a stall is not shrunk to a run in which a client has got an unexpected rep
   expect(outcome.record!.history.filter(({ f }) => f === 'close')).toHaveLength(7);
 });
 
-test('a missed deadline after an unexpected reply is inconclusive, whereas any other violation counts', async () => {
+test('a lack of progress after an unexpected reply is inconclusive, whereas any other violation counts', async () => {
   const verdictOf = async (more: Parameters<typeof failingAt>[1]) => {
     const { scenario, outcome, trial } = await runnerOf(visits, failingAt('open', more));
     const plan = planOf(scenario, outcome);
@@ -367,18 +367,19 @@ test('a generator that wakes up while a handler of the final reads waits perform
   expect(await difference()).toBeUndefined();
 });
 
-test('a generator may copy a reply', async () => {
+test('a generator may copy a reply, and finds no further fields in it', async () => {
   const copies: unknown[] = [];
   await runnerOf(
     defineWorkload({
       ...visits,
       async generate(ask, { think }) {
         await think();
-        copies.push(structuredClone(await ask({ f: 'write', value: 1 })));
+        const reply = await ask({ f: 'write', value: 1 });
+        copies.push([structuredClone(reply), 'ok' in reply!]);
       },
     }),
   );
-  expect(copies[0]).toEqual({ value: 1 });
+  expect(copies[0]).toEqual([{ value: 1 }, false]);
 });
 
 test.each<[string, Workload['generate']]>([

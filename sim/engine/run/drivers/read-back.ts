@@ -12,6 +12,7 @@ import type { ReadBackKind } from '../../scenario/scenario.ts';
 import type { Machine } from '../../world/machines/machine.ts';
 import { alarm } from '../../world/machines/timers.ts';
 import type { DriverContext } from '../driver.ts';
+import { settleMsDefault } from '../judging/after-reads.ts';
 import type { Recorder } from '../observing/recorder.ts';
 import type { ReadBackRecord } from '../outcome.ts';
 import type { Clients } from './clients.ts';
@@ -41,6 +42,9 @@ const [retryUsMin, retryUsMax] = [25_000, 4_000_000];
 const restUsMin = 100_000;
 /** A read may only start a repair, which may also do damage. It gets this long before the state is judged. */
 const repairUs = 1_000_000;
+
+/** When a check has had its chance. Since the pauses triple, the first reads after its `settle` may come three times as late. */
+const overtimeUs = (settleUs: number): number => 4 * settleUs + 60_000_000;
 
 /** The largest minorities. Seven replicas would have 35, so from that size on only neighbours are cut off together. */
 function minoritiesOf(replicas: readonly string[]): string[][] {
@@ -165,12 +169,15 @@ export class ReadBack {
     return this.#run.judgeAfterReads({ haveFinished: this.#finishedUs !== undefined, waitedUs });
   }
 
-  /** Whether a check of the history waits for the system to come to rest. */
+  /** Whether a check of the history waits for the system to come to rest, and the reads have not gone on for much longer than it asks. */
   #isUndecided(): boolean {
-    const { scenario, catalogue, verdictOf } = this.#run;
-    return scenario.checks.some(({ name }) => {
+    const { scenario, catalogue, verdictOf, world } = this.#run;
+    const waitedUs = world.nowUs - (this.finalFaultsUs ?? this.finalReadsUs!);
+    return scenario.checks.some(({ name, options: { settle = settleMsDefault } }) => {
       const check = catalogue.checks.get(name)!;
-      return 'judge' in check && check.readsAgain && verdictOf(name)?.verdict === 'inconclusive';
+      if (!('judge' in check && check.readsAgain) || waitedUs > overtimeUs(1000 * Number(settle)))
+        return false;
+      return verdictOf(name)?.verdict === 'inconclusive';
     });
   }
 
@@ -262,7 +269,8 @@ export class ReadBack {
 
   #watchDeadline(): void {
     const { world } = this.#run;
-    if (world.nowUs >= this.#deadlineUs && !this.#judgeState()) this.#extendDeadline();
+    if (world.nowUs >= this.#deadlineUs && (!this.#judgeState() || this.#isUndecided()))
+      this.#extendDeadline();
     if (world.nowUs >= this.#deadlineUs) this.#end();
     else world.at(this.#deadlineUs, () => this.#watchDeadline());
   }

@@ -101,13 +101,11 @@ function watched(reply: Reply, entry: Entry): Reply {
   if (typeof reply !== 'object') return reply;
   const copy = { ...reply };
   const read: Record<string, unknown> = {};
-  for (const field of ['ok', 'value'] as const) {
+  for (const field of (['ok', 'value'] as const).filter((name) => name in reply)) {
     let value = reply[field];
     // The client library may change the value before the generator reads it.
     const original = isJson(value ?? null) ? loggedFieldsOf({ [field]: value ?? null }) : undefined;
     Object.defineProperty(copy, field, {
-      enumerable: field in reply,
-      configurable: true,
       get() {
         if (original !== undefined) entry.seen = Object.assign(read, original);
         return value;

@@ -11,7 +11,7 @@ import { ReadBack } from './read-back.ts';
 import { ScriptRecorder } from './script-recorder.ts';
 
 /** A generator that asks for more operations than this in one event would never stop. */
-const burstMax = 100_000;
+const burstMax = 10_000;
 
 export const workloadDriver: Driver = {
   controlsRun: false,

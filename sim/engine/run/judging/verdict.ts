@@ -2,7 +2,6 @@
 
 import type { Violation } from '../../../check/index.ts';
 import type { Stop } from '../../kernel/loop.ts';
-import { hasDeadline } from '../../scenario/catalogue/grace.ts';
 import { soleProtocol } from '../../scenario/machines/spec.ts';
 import { finishedRun, type Run } from '../build.ts';
 import { testCheck } from '../driver.ts';
@@ -73,11 +72,14 @@ export function judge(run: Run, stop: Stop, { unsupported, nondeterminismSource 
 
 /**
  * The judgement of a run with violations. If a client of a script has got a lock that it did not get originally, the script has no release
- * for it, and even a correct system may then stall. So a missed deadline proves nothing after an unexpected reply.
+ * for it, and even a correct system may then stall. So a lack of progress proves nothing after an unexpected reply.
  */
 function violated({ checks: { violations }, driving, catalogue, scenario }: Run): Judgement {
   if (!driving.report().unexpectedReplies) return failed(violations);
-  const certain = violations.filter(({ check }) => !hasDeadline(catalogue.checks.get(check)));
+  const certain = violations.filter(({ check }) => {
+    const { kind, options = {} } = catalogue.checks.get(check) ?? {};
+    return kind !== 'eventually' && kind !== 'finally' && !('grace' in options);
+  });
   if (certain.length > 0) return failed(certain);
   const text =
     'an operation of the script got another reply than it expects, so its client may have left the others waiting';

@@ -1,5 +1,4 @@
 import { duration } from '../../../../protocols/options.ts';
-import type { Check } from './content.ts';
 
 /** The option of a liveness check that lets the simulator extend a run. */
 export const grace = duration(
@@ -10,7 +9,3 @@ export const grace = duration(
 
 /** For programs: long enough for the usual circuit breakers and reconnection delays, which last up to half a minute. */
 export const patientProgress = { progress: { grace: 60_000 } };
-
-/** Whether a check requires something to happen in time, which a client that stops halfway might prevent. */
-export const hasDeadline = ({ kind, options = {} }: Partial<Pick<Check, 'kind' | 'options'>> = {}): boolean =>
-  kind === 'eventually' || kind === 'finally' || 'within' in options || 'grace' in options;

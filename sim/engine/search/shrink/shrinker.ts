@@ -5,7 +5,6 @@ import { invariant } from '../../kernel/invariant.ts';
 import { focusedOn } from '../../run/judging/causes.ts';
 import type { Outcome } from '../../run/outcome.ts';
 import type { Catalogue } from '../../scenario/catalogue/catalogue.ts';
-import { hasDeadline } from '../../scenario/catalogue/grace.ts';
 import { hasShortRuns, isClusterOfPrograms } from '../../scenario/cluster.ts';
 import type { Scenario } from '../../scenario/index.ts';
 import { systemOf } from '../../scenario/machines/system.ts';
@@ -61,12 +60,13 @@ export interface FailureTraits {
 }
 
 function traitsOf(scenario: Scenario, violation: Violation, catalogue: Catalogue): FailureTraits {
-  const check = catalogue.checks.get(violation.check);
+  const { kind, needsLoad = false, options = {} } = catalogue.checks.get(violation.check) ?? {};
+  const isLiveness = kind === 'eventually' || kind === 'finally';
   const plugins: readonly SearchPlugin[] = catalogue.plugins;
   return {
-    needsLoad: check?.needsLoad === true,
-    isLiveness: check?.kind === 'eventually' || check?.kind === 'finally',
-    hasDeadline: hasDeadline(check),
+    needsLoad,
+    isLiveness,
+    hasDeadline: isLiveness || 'within' in options || 'grace' in options,
     isCostly: plugins.some((plugin) => plugin.isSlowToShow?.(violation)),
     isClusterOfPrograms: isClusterOfPrograms(scenario),
     hasShortRuns: hasShortRuns(scenario),
@@ -213,7 +213,10 @@ export class Shrinker {
     this.#note(seed, outcome);
   }
 
-  /** Whether a run says anything about the check. A missed deadline does not count after an unexpected reply. */
+  /**
+   * Whether a run says anything about the check. If a client has got a lock that it did not get originally, the plan has no release
+   * for it, and even a correct system may then stall.
+   */
   isTelling(outcome: Outcome | undefined): boolean {
     const isExcused =
       this.traits.hasDeadline && outcome?.unexpectedReplies !== undefined && outcome.verdict !== 'passed';
@@ -223,7 +226,11 @@ export class Shrinker {
   /** Whether a run has the violation of the original: the same check, and the same kind of evidence. */
   isSame(outcome: Outcome | undefined): outcome is Outcome {
     const violation = outcome?.violations[0];
-    return violation?.check === this.#original.check && kindOf(violation) === kindOf(this.#original);
+    return (
+      this.isTelling(outcome) &&
+      violation?.check === this.#original.check &&
+      kindOf(violation) === kindOf(this.#original)
+    );
   }
 
   /** The run of the smallest failure, with its record. */
