@@ -306,7 +306,7 @@ describe('a workload without a model', () => {
   function dryRunWith(check: string) {
     const file = bank(`own-${check}`, '', { scenario: `workload: { type: own }\nchecks: [${check}]` });
     const workload = `{ name: 'own', about: 'Idles.', needs: { name: 'any', of: () => () => ({}) }, options: {},
-      checks: ['${check}'], handlers: () => ({}), async generate() {} }`;
+      checks: [], handlers: () => ({}), async generate() {} }`;
     write(`own-${check}.ts`, `${read(`own-${check}.ts`)}\nexport const workloads = [${workload}];`);
     return skerry('run', file, '--dry-run');
   }
