@@ -189,6 +189,8 @@ export interface ScriptedOperation {
   readonly group?: number;
   /** The reply on which the rest of its group depends. After any other, that rest is skipped. */
   readonly expects?: ExpectedReply;
+  /** The strings in its key and value that stand for what an earlier operation returns in their place. It is skipped if none has. */
+  readonly ids?: readonly string[];
   readonly interrupt?: Interruption;
 }
 

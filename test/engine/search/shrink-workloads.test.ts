@@ -251,7 +251,7 @@ test('a close that passes on a reply is only replayed after that reply', async (
   expect(outcome.record!.history.filter(({ f }) => f === 'close')).toHaveLength(1);
 });
 
-test('a replay passes on the id that the system returns then, also to another group', async () => {
+test('an operation keeps the one that returns its id, and gets the id of the replay', async () => {
   const named = defineWorkload({
     ...visits,
     handlers({ client, operate, run }) {
@@ -260,10 +260,7 @@ test('a replay passes on the id that the system returns then, also to another gr
         open: (command) =>
           operate(command, async () => ({ value: { id: `t${await client(++tickets.value)}` } })),
         write: (command) => operate(command, async () => ({})),
-        close: (command) =>
-          operate(command, async () => ({
-            value: Number(command.key!.slice(1)) <= tickets.value && command.value,
-          })),
+        close: (command) => operate(command, async () => ({ value: command.value })),
       };
     },
     async generate(ask, { think, fresh }) {

@@ -1,41 +1,52 @@
 /**
- * The ids that a system returns, and that later operations of a script pass back to it. They may be different in each replay, because
- * they are random, or because shrinking has removed the operations before them.
+ * The ids that a system returns, and that later operations pass back to it. They may be different in each replay, because they are random,
+ * or because shrinking has removed the operations before them.
  */
 import { isMap, isObject } from '../../../check/plain.ts';
+import type { ClientCommand } from '../../scenario/catalogue/session.ts';
 import type { ScriptedOperation } from '../../scenario/scenario.ts';
 
 const stringsIn = (value: unknown): string[] =>
   isObject(value) ? Object.values(value).flatMap(stringsIn) : typeof value === 'string' ? [value] : [];
 
 /**
- * Maps each id to the position of the operation that returns it. An id is a string that first appears in an expected reply, and then in a
- * command. A number could be anything, so it never counts.
+ * Recognises ids while a run is recorded. An id is a string that a generator first reads in a reply, and then puts into a command. A
+ * number could be anything, so it never counts.
+ * @typeParam Source the operation that has got a reply
  */
-export function returnedIdsIn(script: readonly ScriptedOperation[]): Map<string, number> {
-  const ids = new Map<string, number>();
-  if (!script.some(({ expects }) => isObject(expects))) return ids;
-  /** Undefined for a string that a client has come up with. */
-  const origins = new Map<string, number | undefined>();
-  for (const [at, { key, value, expects }] of script.entries()) {
-    for (const text of stringsIn([key, value])) {
-      const origin = origins.get(text);
-      if (origin === undefined) origins.set(text, undefined);
-      else ids.set(text, origin);
-    }
-    for (const text of isObject(expects) ? stringsIn(expects) : [])
-      if (!origins.has(text)) origins.set(text, at);
+export class IdFinder<Source> {
+  /** The operations that have returned an id. */
+  readonly sources = new Set<Source>();
+  /** Where each string has first appeared; undefined if that was a command. */
+  readonly #origins = new Map<string, Source | undefined>();
+
+  /** Notes a part of a reply that a generator has read. */
+  read(value: unknown, source: Source): void {
+    for (const text of stringsIn(value)) if (!this.#origins.has(text)) this.#origins.set(text, source);
   }
-  return ids;
+
+  /** Notes a command, and returns the ids in it. */
+  asked({ key, value }: ClientCommand): string[] {
+    const ids: string[] = [];
+    for (const text of new Set(stringsIn([key, value]))) {
+      const source = this.#origins.get(text);
+      this.#origins.set(text, source);
+      if (source === undefined) continue;
+      this.sources.add(source);
+      ids.push(text);
+    }
+    return ids;
+  }
 }
 
 /** Translates the ids of a script into those of one replay. */
-export class ReturnedIds {
+export class IdTranslator {
+  /** The ids that no reply has stood in for yet. */
   readonly #awaited: Set<string>;
   readonly #actual = new Map<string, string>();
 
   constructor(script: readonly ScriptedOperation[]) {
-    this.#awaited = new Set(returnedIdsIn(script).keys());
+    this.#awaited = new Set(script.flatMap(({ ids = [] }) => ids));
   }
 
   /** Notes the strings that a reply has in place of the expected ids. */
@@ -45,6 +56,11 @@ export class ReturnedIds {
       for (const [field, inner] of Object.entries(expected)) this.learn(inner, reply[field]);
     else if (typeof expected === 'string' && typeof reply === 'string' && this.#awaited.delete(expected))
       this.#actual.set(expected, reply);
+  }
+
+  /** Whether the system has returned all of these ids, or others in their place. */
+  knows(ids: readonly string[] = []): boolean {
+    return ids.every((id) => this.#actual.has(id));
   }
 
   /** The same JSON value, with the ids that are known so far translated. */

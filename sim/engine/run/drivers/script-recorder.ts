@@ -12,7 +12,7 @@ import { type ExpectedReply, idle, type ScriptedOperation } from '../../scenario
 import { loggedFieldsOf } from '../../world/machines/copy.ts';
 import type { ClientTimer } from '../../world/machines/timers.ts';
 import type { World } from '../../world/world.ts';
-import { returnedIdsIn } from './returned-ids.ts';
+import { IdFinder } from './returned-ids.ts';
 
 interface Entry {
   readonly operation: ScriptedOperation;
@@ -24,6 +24,7 @@ interface Entry {
 export class ScriptRecorder {
   readonly #world: World;
   readonly #entries: Entry[] = [];
+  readonly #ids = new IdFinder<Entry>();
   /** The timers that have not fired, with their clients. */
   readonly #timers = new Map<ClientTimer, HostId>();
 
@@ -40,15 +41,18 @@ export class ScriptRecorder {
     const followed = new Set(
       groups.flatMap((group) => group.slice(0, -1).map(({ operation }) => operation.f)),
     );
-    const replies = this.#entries.map(({ operation, seen = 'failure' }) => ({ ...operation, expects: seen }));
-    const returningIds = new Set(returnedIdsIn(replies).values());
-    const operations = this.#entries.map(({ operation, group, seen = 'failure' }, at) => ({
-      ...operation,
-      ...(numbers.has(group) && { group: numbers.get(group)! }),
-      // A release ends its group, but the generator might have repeated it after a failure.
-      ...(numbers.has(group) && seen !== 'failure' && { expects: 'success' as const }),
-      ...(((group !== undefined && followed.has(operation.f)) || returningIds.has(at)) && { expects: seen }),
-    }));
+    const matters = (entry: Entry) =>
+      this.#ids.sources.has(entry) || (entry.group !== undefined && followed.has(entry.operation.f));
+    const operations = this.#entries.map((entry) => {
+      const { operation, group, seen = 'failure' } = entry;
+      return {
+        ...operation,
+        ...(numbers.has(group) && { group: numbers.get(group)! }),
+        // A release ends its group, but the generator might have repeated it after a failure.
+        ...(numbers.has(group) && seen !== 'failure' && { expects: 'success' as const }),
+        ...(matters(entry) && { expects: seen }),
+      };
+    });
     // A timer that was still waiting when its client or the run ended has held up other events.
     const waiting = [...this.#timers].flatMap(([{ deferredUs: atUs }, client]) =>
       atUs === undefined ? [] : [{ client, atUs, f: idle, overlaps: true }],
@@ -58,7 +62,7 @@ export class ScriptRecorder {
 
   /** Returns the functions that record one boot of a client. */
   follow(client: HostId) {
-    const [world, entries] = [this.#world, this.#entries];
+    const [world, entries, finder] = [this.#world, this.#entries, this.#ids];
     let open = 0;
     /** When an operation or a timer of this client last began or ended. */
     let busyUs = -1;
@@ -80,15 +84,22 @@ export class ScriptRecorder {
           wakingEvent === world.loop.event
             ? entries.pop()!.operation
             : { client, atUs: world.nowUs, ...(open > 0 && { overlaps: open }) };
+        const ids = finder.asked(command);
         // The value may be changed later, by the generator or by the client library.
-        const entry: Entry = { operation: { ...start, f: command.f, ...loggedFieldsOf(command) }, group };
+        const operation = {
+          ...start,
+          f: command.f,
+          ...loggedFieldsOf(command),
+          ...(ids.length > 0 && { ids }),
+        };
+        const entry: Entry = { operation, group };
         entries.push(entry);
         wakingEvent = undefined;
         open += 1;
         return (reply: Reply | undefined): Reply | undefined => {
           open -= 1;
           busyUs = world.nowUs;
-          return reply && watched(reply, entry);
+          return reply && watched(reply, entry, finder);
         };
       },
     };
@@ -96,7 +107,7 @@ export class ScriptRecorder {
 }
 
 /** A copy of a reply that notes which of its fields are read. A script must not expect the others, such as a token that only the handlers use. */
-function watched(reply: Reply, entry: Entry): Reply {
+function watched(reply: Reply, entry: Entry, finder: IdFinder<Entry>): Reply {
   entry.seen = 'success';
   if (typeof reply !== 'object') return reply;
   const copy = { ...reply };
@@ -108,6 +119,7 @@ function watched(reply: Reply, entry: Entry): Reply {
     Object.defineProperty(copy, field, {
       get() {
         if (original !== undefined) entry.seen = Object.assign(read, original);
+        finder.read(original, entry);
         return value;
       },
       set(next) {

@@ -8,7 +8,7 @@ import { alarm } from '../../world/machines/timers.ts';
 import type { Driver } from '../driver.ts';
 import { Clients } from './clients.ts';
 import { isExpected } from './commands.ts';
-import { ReturnedIds } from './returned-ids.ts';
+import { IdTranslator } from './returned-ids.ts';
 import { driveClients } from './workload.ts';
 
 const regressionUsMax = 120_000_000;
@@ -22,11 +22,15 @@ export const scriptDriver = (script: readonly ScriptedOperation[], isScripted: b
     const clients = new Clients(run);
     const { interruptions } = clients;
 
-    const ids = new ReturnedIds(script);
+    const translator = new IdTranslator(script);
     let finished = 0;
     let unexpectedReplies = 0;
-    /** The groups in which an operation has got another reply than their rest depends on. */
+    /** The groups whose rest depends on a reply that has not come. */
     const abandoned = new Set<number | undefined>();
+    const abandon = (group: number | undefined) => {
+      unexpectedReplies += 1;
+      if (group !== undefined) abandoned.add(group);
+    };
     // A program may have become slower since its regression test was kept.
     if (
       scenario.regression !== undefined &&
@@ -49,20 +53,29 @@ export const scriptDriver = (script: readonly ScriptedOperation[], isScripted: b
         overlaps === true && atUs !== entries[at - 1]?.atUs ? alarmAt(atUs) : undefined,
       );
       const open = new OpenOperations();
-      for (const [at, { atUs, overlaps, interrupt, group, expects, f, key, value }] of entries.entries()) {
+      for (const [
+        at,
+        { atUs, overlaps, interrupt, group, expects, ids, f, key, value },
+      ] of entries.entries()) {
         if (overlaps !== true) await open.atMost(Number(overlaps ?? 0));
         await (alarms[at] ?? alarmAt(atUs));
         if (f === idle || abandoned.has(group)) continue;
         if (run.recorder.admits(host.id)) return;
+        if (!translator.knows(ids)) {
+          abandon(group);
+          continue;
+        }
         if (interruptions.awaited !== undefined)
           await interruptions.awaited.then(() => alarm(incarnation!, 0));
         const gate: Gate = (id, send) => interruptions.during(id, interrupt, send);
-        const command = commandOf({ f, key: ids.translated(key), value: ids.translated(copyOf(value)) });
+        const command = commandOf({
+          f,
+          key: translator.translated(key),
+          value: translator.translated(copyOf(value)),
+        });
         open.add(perform(command, gate), (reply) => {
-          ids.learn(expects, reply);
-          if (expects === undefined || isExpected(reply, ids.translated(expects))) return;
-          unexpectedReplies += 1;
-          if (group !== undefined) abandoned.add(group);
+          translator.learn(expects, reply);
+          if (expects !== undefined && !isExpected(reply, translator.translated(expects))) abandon(group);
         });
       }
       await open.atMost(0);

@@ -151,6 +151,12 @@ const scriptedOperation = map({
     .union([z.enum(['success', 'failure']), map({ ok: z.json().optional(), value: z.json().optional() })])
     .optional()
     .describe('The reply that the rest of its group depends on. After any other, that rest is skipped.'),
+  ids: z
+    .array(z.string())
+    .optional()
+    .describe(
+      'The strings in `key` and `value` that an earlier operation `expects`. They are replaced with what it has really returned. If it has not, this operation is skipped.',
+    ),
   interrupt: interruption
     .optional()
     .describe(

@@ -153,12 +153,13 @@ function writeWorkload(
   } as Written<'workload'>;
 }
 
-function writeOperation({ atUs, value, expects, ...operation }: ScriptedOperation) {
+function writeOperation({ atUs, value, expects, ids, ...operation }: ScriptedOperation) {
   return {
     ...operation,
     at: formatDuration(atUs),
     ...(value !== undefined && { value: value as Json }),
     ...(expects !== undefined && { expects: expects as 'success' | Record<string, Json> }),
+    ...(ids !== undefined && { ids: [...ids] }),
   };
 }
 
