@@ -40,6 +40,10 @@ export function restrictedTo(fault: Fault, isKept: (id: HostId) => boolean): Fau
   if ('targets' in fault && Array.isArray(fault.targets)) {
     const targets = fault.targets.filter(isKept);
     if (targets.length === 0) return undefined;
+    if (fault.kind === 'byzantine' && fault.deceived !== undefined) {
+      const deceived = fault.deceived.filter(isKept);
+      return deceived.length === 0 ? undefined : { ...fault, targets, deceived };
+    }
     if (fault.kind !== 'kill') return { ...fault, targets } as Fault;
     const { afterEffects, interrupts, ...rest } = fault;
     const kept = afterEffects?.filter((_, index) => isKept(fault.targets[index] as HostId));

@@ -72,3 +72,8 @@ test('such a fault is removed together with the sender that it names', async () 
   expect(restrictedTo(fault, (host) => host !== 'n2')).toEqual(fault);
   expect(restrictedTo(fault, (host) => host !== 'n3')).toBeUndefined();
 });
+
+test('a lie is only told to the machines that remain', () => {
+  const fault = { kind: 'byzantine', targets: ['n1'], deceived: ['n2', 'c5'] } as const;
+  expect(restrictedTo(fault, (host) => host !== 'c5')).toEqual({ ...fault, deceived: ['n2'] });
+});
