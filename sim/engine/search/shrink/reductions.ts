@@ -193,7 +193,7 @@ function* milderThan(line: TimedFault): Iterable<TimedFault> {
 
 function* withOneHostLess(fault: Fault): Iterable<Fault> {
   if ('targets' in fault && Array.isArray(fault.targets) && fault.targets.length > 1) {
-    for (const removed of fault.targets) yield restrictedTo(fault, (id) => id !== removed)!;
+    yield* fault.targets.flatMap((removed) => restrictedTo(fault, (id) => id !== removed) ?? []);
   }
   if (fault.kind === 'partition' && fault.shape === 'groups') {
     for (const [number, group] of fault.groups.entries()) {
