@@ -27,6 +27,8 @@ export interface FactKind {
   readonly isCritical?: boolean;
   /** Whether it says how things are now, and so is best reported as a function. */
   readonly isState?: boolean;
+  /** Whether an item of its lists is replaced instead of changed, so that the same object means the same item. */
+  readonly keepsItems?: boolean;
   /** What a trace shows of a fact whose fields are long, or change all the time. */
   summaryOf?(fact: Fact): object;
 }
@@ -82,6 +84,7 @@ interface Description<F extends Fact> {
   readonly example: string;
   readonly isCritical?: boolean;
   readonly isState?: boolean;
+  readonly keepsItems?: boolean;
   summaryOf?(fact: F): object;
 }
 

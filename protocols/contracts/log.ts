@@ -60,6 +60,7 @@ export const logContract: Contract<StoreClient, LogFact> = {
     state: {
       isState: true,
       isCritical: true,
+      keepsItems: true,
       about: 'A server reports it as a function, once it has read its disk.',
       fields: {
         term: count,

@@ -71,7 +71,10 @@ export function exposeView(server: Seen): void {
     statistics: server.statistics,
   });
   raftView.mark(view);
-  reportReplica(server.host, replica, () => ({ ...server.durableVote, isLeader: server.role === 'leader' }));
+  reportReplica(server.host, replica, () => {
+    const { term, votedFor } = server.durableVote;
+    return { term, votedFor, isLeader: server.role === 'leader' };
+  });
   server.host.expose(() => {
     updateReplicaView(view, replica);
     view.role = server.role;

@@ -22,9 +22,9 @@ import {
   shownByStates,
 } from '../../sim/check/index.ts';
 import type { Check } from '../../sim/engine/index.ts';
-import { byMount, fromFacts, ofType, onEachMount, onSomeMount } from './reading.ts';
+import { byMount, fromFacts, lastOfType, ofType, onEachMount, onSomeMount, skippingRepeats } from './reading.ts';
 
-type Replica = LogState & { readonly log: LogView };
+type Replica = Pick<LogState, 'term' | 'isLeader' | 'commitIndex' | 'votedFor'> & { readonly log: LogView };
 
 /** What a server has reported about one log in a turn. */
 interface Turn {
@@ -34,17 +34,18 @@ interface Turn {
 
 const { state, voted, applied } = logContract.facts;
 
-const logs = byMount<LogFact, Turn>([state, voted, applied], () => {
+const logs = skippingRepeats(byMount<LogFact, Turn>([state, voted, applied], () => {
   const prefixes = new Prefixes();
   const mirrorOf = perMachine(() => new LogMirror(prefixes));
   return (facts, host) => {
-    const last = facts.findLast((fact) => fact.type === 'state');
+    const last = lastOfType(facts, 'state');
     if (last === undefined) return { facts, replica: undefined };
     const log = mirrorOf(host);
     log.update(last.entries, last.snapshot);
-    return { facts, replica: { ...last, log } };
+    const { term, isLeader, commitIndex, votedFor } = last;
+    return { facts, replica: { term, isLeader, commitIndex, votedFor, log } };
   };
-});
+}));
 
 const turn: Selector<Turn> = (observed) => observed as Turn;
 

@@ -11,6 +11,7 @@ import {
   type Watcher,
 } from '../../sim/check/index.ts';
 import type { Check, FactReader } from '../../sim/engine/index.ts';
+import type { ReportedFact } from '../../sim/engine/world/machines/reports.ts';
 
 /** A reader with the selector for what it makes of a turn. */
 export interface Reading<State> extends FactReader<State> {
@@ -29,6 +30,12 @@ export const factsOf = <F extends Fact>({ facts }: FactTable<F>): Reading<readon
 
 type Mounts<State = unknown> = readonly (readonly [mount: string, state: State])[];
 
+/** Lets the checks of a reader skip the turns in which a machine has reported nothing new. */
+export const skippingRepeats = <State>(reader: Reading<State>): Reading<State> => ({
+  ...reader,
+  skipsRepeats: true,
+});
+
 /** Reads the facts of each mount separately, since each has an instance of the protocol of its own. */
 export const byMount = <F extends Fact, State>(
   kinds: readonly FactKind[],
@@ -38,11 +45,17 @@ export const byMount = <F extends Fact, State>(
     kinds,
     start() {
       const readers = new Map<string, ReturnType<typeof start>>();
-      return (reports, { host }) =>
-        [...groupBy(reports, ({ mount }) => mount)].map(([mount, some]) => {
-          const facts = some.map(({ fact }) => fact as F);
-          return [mount, getOrCreate(readers, mount, start)(facts, host)] as const;
-        });
+      const read = (mount: string, reports: readonly ReportedFact[], host: string) => {
+        const facts = reports.map(({ fact }) => fact as F);
+        return [mount, getOrCreate(readers, mount, start)(facts, host)] as const;
+      };
+      return (reports, { host }) => {
+        const first = reports[0]?.mount;
+        if (first === undefined) return [];
+        // Nearly all machines have only one mount, and grouping takes longer than most checks.
+        if (reports.every(({ mount }) => mount === first)) return [read(first, reports, host)];
+        return [...groupBy(reports, ({ mount }) => mount)].map(([mount, some]) => read(mount, some, host));
+      };
     },
   });
 
@@ -85,9 +98,9 @@ export function onEachMount(...rules: readonly [Invariant, ...Invariant[]]): Inv
       const create = () => rules.map((rule) => rule.start());
       return {
         observe(observation) {
-          for (const [mount, state] of (observation.state ?? []) as Mounts) {
-            const part = withState(observation, state);
-            for (const watcher of getOrCreate(watchers, mount, create)) {
+          for (const mounted of (observation.state ?? []) as Mounts) {
+            const part = withState(observation, mounted[1]);
+            for (const watcher of getOrCreate(watchers, mounted[0], create)) {
               const violation = watcher.observe(part);
               if (violation !== undefined) return violation;
             }
@@ -118,6 +131,12 @@ export const onSomeMount = (point: CoveragePoint): CoveragePoint => ({
 /** The facts of one type. */
 export const ofType = <F extends Fact, Type extends F['type']>(facts: readonly F[], type: Type) =>
   facts.filter((fact): fact is Extract<F, { readonly type: Type }> => fact.type === type);
+
+export function lastOfType<F extends Fact, Type extends F['type']>(facts: readonly F[], type: Type) {
+  for (let at = facts.length - 1; at >= 0; at--)
+    if (facts[at]!.type === type) return facts[at] as Extract<F, { readonly type: Type }>;
+  return undefined;
+}
 
 const optional = flag(
   false,

@@ -9,7 +9,7 @@ import {
 } from '../../sim/check/index.ts';
 import type { Check } from '../../sim/engine/index.ts';
 import { configurationsOverlap } from './configurations.ts';
-import { byMount, fromFacts, ofType, onEachMount } from './reading.ts';
+import { byMount, fromFacts, lastOfType, ofType, onEachMount } from './reading.ts';
 
 type Facts = readonly (StoreFact | LogFact)[];
 
@@ -22,7 +22,7 @@ const quorums = byMount<Facts[number], Facts>(
 );
 const turn: Selector<Facts> = (facts) => facts as Facts;
 const last = <Type extends Facts[number]['type']>(type: Type) =>
-  select(turn, (facts) => ofType(facts, type).at(-1));
+  select(turn, (facts) => lastOfType(facts, type));
 
 const named = [
   'quorums-intersect',
@@ -30,8 +30,11 @@ const named = [
 ] as const;
 
 const member = select(turn, (facts) => {
-  const [server, configuration] = [ofType(facts, 'state').at(-1), ofType(facts, 'members').at(-1)];
-  return server && configuration && { ...server, configuration };
+  const configuration = lastOfType(facts, 'members');
+  const server = configuration && lastOfType(facts, 'state');
+  if (server === undefined) return undefined;
+  const { term, isLeader, commitIndex } = server;
+  return { term, isLeader, commitIndex, configuration: configuration! };
 });
 
 const rules = onEachMount(

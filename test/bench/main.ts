@@ -2,6 +2,8 @@
  * `npm run bench`: simulated work per second of processor time, side by side with a minimal event loop and with other libraries.
  * `npm run bench -- messages "call 5"` selects benchmarks whose names contain one of the words. `ROUNDS` and
  * `ROUND_MS` in the environment make it longer: Raft takes seconds to warm up.
+ * `npm run bench -- compare COMMIT` measures whole runs side by side with those of another commit. Further words select scenarios.
+ * `npm run bench -- depth` counts the seeds that find each known bug in a fixed amount of work; see `protocols/README.md`.
  * `npm run bench -- check` checks histories of `OPERATIONS_MIN` to `OPERATIONS_MAX` operations, once each.
  * `npm run bench -- histories` writes histories of up to `OPERATIONS_MAX` operations to `.skerry/histories`, for other checkers.
  * `npm run bench -- processors` runs sweeps of short, dense runs and of `SEEDS` long ones in 1, 2, 4 … workers.
@@ -16,6 +18,8 @@
 
 import { baseline } from './baseline.ts';
 import { judging } from './check.ts';
+import { compare } from './compare.ts';
+import { depth } from './depth.ts';
 import { firstFinding } from './first-finding.ts';
 import { firstRequest } from './first-request.ts';
 import { spreading } from './gossip.ts';
@@ -35,7 +39,10 @@ import { timers } from './timers.ts';
 import { transactionJudging } from './transactions.ts';
 
 const words = process.argv.slice(2);
-if (words.includes('check')) {
+const measuring = { rounds: Number(process.env.ROUNDS ?? 7), roundMs: Number(process.env.ROUND_MS ?? 1000) };
+if (words[0] === 'compare') await compare(words[1] ?? 'HEAD', words.slice(2), measuring);
+else if (words[0] === 'depth') await depth(words.slice(1));
+else if (words.includes('check')) {
   judging(Number(process.env.OPERATIONS_MIN ?? 0), Number(process.env.OPERATIONS_MAX ?? 1_000_000));
 } else if (words.includes('histories')) {
   console.log(
@@ -68,10 +75,7 @@ async function others(): Promise<void> {
   ].filter(
     ({ section, name }) => words.length === 0 || words.some((word) => `${section} ${name}`.includes(word)),
   );
-  const results = await measure([baseline, ...subjects], {
-    rounds: Number(process.env.ROUNDS ?? 7),
-    roundMs: Number(process.env.ROUND_MS ?? 1000),
-  });
+  const results = await measure([baseline, ...subjects], measuring);
   console.log(table(results));
   for (const line of flatness(results)) console.log(line);
   if (words.length === 0) console.log(startLines(9).join('\n'));

@@ -11,7 +11,8 @@ export function reportReplica(
   host.report(logContract, () => {
     const { commitIndex, log } = replica;
     const snapshot = { index: log.firstIndex - 1, term: log.termAt(log.firstIndex - 1) };
-    return { type: 'state', ...standing(), commitIndex, entries: log.entries, snapshot };
+    const { term, isLeader, votedFor } = standing();
+    return { type: 'state', term, isLeader, votedFor, commitIndex, entries: log.entries, snapshot };
   });
   host.report(logContract, () => ({
     type: 'applied',

@@ -196,12 +196,12 @@ export interface Applied {
 /** Replicas that have applied the same entries have the same value (§5.4.3). */
 export function appliedAgree(name: string, about: string, applied: Selector<readonly Applied[]>): Invariant {
   const start = () => {
-    const first = new Map<number, Omit<Sighting, 'hash'> & { readonly text: string }>();
+    const first = new Map<number, Omit<Sighting, 'hash'> & { readonly text: string | number }>();
     return ({ host, state, atUs }: Observation<readonly Applied[]>) => {
       for (const { index, value } of state) {
-        const text = canonical(value);
+        const text = typeof value === 'number' ? value : canonical(value);
         const other = getOrCreate(first, index, () => ({ text, host, sinceUs: atUs }));
-        if (other.text === text) continue;
+        if (other.text === text || Object.is(other.text, text)) continue;
         const message =
           `${other.host} and ${host} have different states after applying the entries up to ${index}: ` +
           `${other.host} at ${showUs(other.sinceUs)}, ${host} at ${showUs(atUs)}`;

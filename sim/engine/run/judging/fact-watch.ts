@@ -1,20 +1,44 @@
 /** Passes the facts that machines report to the readers of the checks that need them. */
 import type { Observation } from '../../../check/index.ts';
 import type { FactReader } from '../../scenario/catalogue/facts.ts';
-import type { Reports } from '../../world/machines/reports.ts';
+import type { ReportedFact, Reports } from '../../world/machines/reports.ts';
 
 /** What one reader has made of the last turn. */
 export class FactSource {
-  /** Undefined until the reader has had a fact, so that a check costs nothing if nobody reports to it. Reused for all turns. */
-  observation: { -readonly [Field in keyof Observation]: Observation[Field] } | undefined;
+  /** What its checks observe of the last turn. Undefined if they skip it, as they do until the reader has had a fact. */
+  observation: Observation | undefined;
   /** What the reader has last returned. Unlike the state of the observation, it stays when a machine goes down. */
   latest: unknown;
-  readonly ids: ReadonlySet<string>;
-  readonly read: ReturnType<FactReader['start']>;
+  readonly #ids: ReadonlySet<string>;
+  readonly #read: ReturnType<FactReader['start']>;
+  readonly #skipsRepeats: boolean;
+  /** Reused for all turns. */
+  #reused: { -readonly [Field in keyof Observation]: Observation[Field] } | undefined;
 
   constructor(reader: FactReader) {
-    this.ids = new Set(reader.kinds.map(({ id }) => id));
-    this.read = reader.start();
+    this.#ids = new Set(reader.kinds.map(({ id }) => id));
+    this.#read = reader.start();
+    this.#skipsRepeats = reader.skipsRepeats === true;
+  }
+
+  /** @param hasNews whether any of the reports is not a repeat */
+  take(reports: readonly ReportedFact[], hasNews: boolean, exposed: Observation): void {
+    this.observation = undefined;
+    if (!hasNews && exposed.up && (this.#skipsRepeats || this.#reused === undefined)) return;
+    const wanted = reports.filter(({ kind }) => this.#ids.has(kind.id));
+    if (this.#reused === undefined && wanted.length === 0) return;
+    this.#reused ??= { ...exposed };
+    const reused = this.#reused;
+    if (exposed.up) this.latest = this.#read(wanted, exposed);
+    reused.seq = exposed.seq;
+    reused.atUs = exposed.atUs;
+    reused.host = exposed.host;
+    reused.incarnation = exposed.incarnation;
+    reused.up = exposed.up;
+    reused.stalled = exposed.stalled;
+    reused.activity = exposed.activity;
+    reused.state = exposed.up ? this.latest : undefined;
+    this.observation = reused;
   }
 }
 
@@ -42,14 +66,12 @@ export class FactWatch {
   read(reporter: Pick<Reports, 'take'> | undefined, exposed: Observation): void {
     if (!this.hasReaders) return;
     const reports = reporter?.take() ?? [];
-    for (const { kind } of reports) this.reported.add(kind.id);
-    if (this.reported.size === 0) return;
-    for (const source of this.#sources.values()) {
-      const wanted = reports.filter(({ kind }) => source.ids.has(kind.id));
-      if (source.observation === undefined && wanted.length === 0) continue;
-      source.observation = Object.assign(source.observation ?? {}, exposed);
-      if (exposed.up) source.latest = source.read(wanted, exposed);
-      source.observation.state = exposed.up ? source.latest : undefined;
+    let hasNews = false;
+    for (const { kind, isRepeat } of reports) {
+      if (isRepeat) continue;
+      hasNews = true;
+      this.reported.add(kind.id);
     }
+    for (const source of this.#sources.values()) source.take(reports, hasNews, exposed);
   }
 }

@@ -6,6 +6,8 @@ import type { ReportedFact } from '../../world/machines/reports.ts';
 /** Turns the facts of each turn into the state that checks observe. Checks that have the same reader share its work. */
 export interface FactReader<State = unknown> {
   readonly kinds: readonly FactKind[];
+  /** Whether it and its checks may skip a turn in which a machine has reported nothing new. Those that depend on the time may not. */
+  readonly skipsRepeats?: boolean;
   /**
    * Returns a function for one run. From the first fact on, that is called after every turn of every machine that is up, with the
    * machine's exposed state.

@@ -4,6 +4,7 @@ import { withSuggestion } from '../../../check/names/nearest.ts';
 import { actingAs } from './actor.ts';
 import type { MachineContext } from './context.ts';
 import { deepCopyOf, HiddenFieldsError } from './copy.ts';
+import { imageOf, isRepeated } from './repeats.ts';
 
 /** A valid fact. It may be live data, so a check must copy what it keeps. */
 export interface ReportedFact<F extends Fact = Fact> {
@@ -11,6 +12,8 @@ export interface ReportedFact<F extends Fact = Fact> {
   readonly fact: F;
   /** The names of the mounts of the host that has reported it: '' or `outer/inner/`. */
   readonly mount: string;
+  /** Whether it was reported as a function, and has not changed since the previous turn. */
+  readonly isRepeat: boolean;
 }
 
 /** A fact that was reported as a function. */
@@ -20,7 +23,9 @@ interface StandingFact {
   readonly caller: Caller;
   read(): Fact | undefined;
   /** Its last value in short, if anybody wants to know when that changes. */
-  summary?: string;
+  summary: string | undefined;
+  /** The kind of its last value, and an `imageOf` that value. */
+  last: { readonly kind: FactKind; readonly image: unknown } | undefined;
 }
 
 /** Where a program has called `report`: a stack, and how many of its first frames are skerry's. */
@@ -57,10 +62,10 @@ export class Reports {
       if (problem !== undefined) throw mistake(problem, { trace: new Error(), ownFrames: depth + 1 });
       if (typeof fact === 'function') {
         const caller = { trace: new Error(), ownFrames: depth + 1 };
-        if (isChecked) this.#standing.push({ contract, mount, caller, read: fact });
+        if (isChecked) this.#standing.push({ contract, mount, caller, read: fact, summary: undefined, last: undefined });
         return;
       }
-      const report = { kind: contract.facts[fact.type]!, fact, mount };
+      const report = { kind: contract.facts[fact.type]!, fact, mount, isRepeat: false };
       if (observers.isTraced) this.#trace(report, summaryOf(report));
       if (!isChecked) return;
       this.#queued.push(report);
@@ -92,11 +97,16 @@ export class Reports {
     const { world, index } = this.#incarnation.machine;
     try {
       const fact = standing.read();
+      const { contract, mount, caller, last } = standing;
+      if (last !== undefined && isRepeated(fact, last.image))
+        return { kind: last.kind, fact: fact!, mount, isRepeat: true };
+      standing.last = undefined;
       if (fact === undefined) return undefined;
-      const { contract, mount, caller } = standing;
       const problem = problemOfFact(contract, fact);
       if (problem !== undefined) throw mistake(problem, caller);
-      const report = { kind: contract.facts[fact.type]!, fact, mount };
+      const kind = contract.facts[fact.type]!;
+      standing.last = { kind, image: imageOf(fact, kind.keepsItems === true) };
+      const report = { kind, fact, mount, isRepeat: false };
       const summary = world.observers.isTraced || world.observers.awaitsFacts ? summaryOf(report) : undefined;
       if (summary === undefined || summary === standing.summary) return report;
       standing.summary = summary;

@@ -1,6 +1,6 @@
 schema: 1
 name: raft
-protocol: ./raft.ts
+protocol: ../../protocols/deep/raft.ts
 nodes:
   node: 3
 options:

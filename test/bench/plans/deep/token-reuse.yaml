@@ -1,6 +1,6 @@
 schema: 1
 name: memcache
-protocol: ./memcache.ts
+protocol: ../../protocols/deep/memcache.ts
 nodes:
   cache: 2
   database: 1

@@ -1,0 +1,46 @@
+/** Measures whole runs in this checkout and at another commit, side by side in one process. */
+import { execFileSync } from 'node:child_process';
+import { mkdtempSync, rmSync, symlinkSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join, resolve } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { build } from 'esbuild';
+import { type Measuring, measure, type Subject } from './measure.ts';
+
+/**
+ * Prints how long an event takes now, as a multiple of what it took at `commit`. That commit gets today's dependencies.
+ * @param words select the scenarios whose names contain one of them
+ */
+export async function compare(commit: string, words: readonly string[], measuring: Measuring): Promise<void> {
+  const [here, other] = [process.cwd(), mkdtempSync(join(tmpdir(), 'skerry-compare-'))];
+  try {
+    execFileSync('git', ['archive', '--output', join(other, 'sources.tar'), commit], { stdio: 'inherit' });
+    execFileSync('tar', ['-xf', 'sources.tar'], { cwd: other });
+    symlinkSync(resolve('node_modules'), join(other, 'node_modules'), 'junction');
+    const current = await subjectsIn(here, join(other, 'current.mjs'));
+    for (const earlier of await subjectsIn(other, join(other, 'earlier.mjs'))) {
+      const now = current.find(({ name }) => name === earlier.name);
+      if (now === undefined || (words.length > 0 && !words.some((word) => now.name.includes(word)))) continue;
+      const [before, after] = await measure([earlier, now], measuring);
+      const rates = `${Math.round(after!.rate / 1000)}k ${now.unit} a second, against ${Math.round(before!.rate / 1000)}k`;
+      console.log(`${now.name}: ${(1 / after!.ratio).toFixed(2)}× the time of ${commit} (${rates})`);
+    }
+  } finally {
+    process.chdir(here);
+    rmSync(other, { recursive: true });
+  }
+}
+
+/** Bundles the benchmarks of a checkout. They read its own scenario files. */
+async function subjectsIn(checkout: string, outfile: string): Promise<Subject[]> {
+  const entryPoints = [join(checkout, 'test/bench/scenarios.ts')];
+  await build({ entryPoints, outfile, bundle: true, packages: 'external', platform: 'node', format: 'esm' });
+  const { scenarios }: { scenarios: Subject[] } = await import(pathToFileURL(outfile).href);
+  return scenarios.map((subject) => ({
+    ...subject,
+    round(ms) {
+      process.chdir(checkout);
+      return subject.round(ms);
+    },
+  }));
+}
