@@ -8,14 +8,16 @@ import {
   select,
 } from '../../sim/check/index.ts';
 import type { Check } from '../../sim/engine/index.ts';
+import { cacheDangers } from './dangers/cache.ts';
 import { fromFacts, latestFacts, mayBeIdle, ofType, reading } from './reading.ts';
 import { atRest } from './settling.ts';
 
 type Promised = Extract<CacheFact, { readonly type: 'promises' }>;
 
 const { stores, caches, promises } = cacheContract.facts;
-const contents = reading({
+const contents = reading<readonly CacheFact[]>({
   kinds: [stores, caches],
+  dangers: cacheDangers,
   start: () => latestFacts((fact: CacheFact) => ({ ...fact })),
 });
 

@@ -14,12 +14,13 @@ import {
 } from '../../sim/check/index.ts';
 import type { Check } from '../../sim/engine/index.ts';
 import { withOptions } from '../../sim/engine/scenario/catalogue/with-options.ts';
+import { commitDangers } from './dangers/commit.ts';
 import { books, moneyConserved } from './money.ts';
 import { factsOf, fromFacts, reading } from './reading.ts';
 import { atRest, pendingWork } from './settling.ts';
 
 const { begun, voted, decided, gained } = commitContract.facts;
-const commits = factsOf(commitContract);
+const commits = factsOf(commitContract, commitDangers);
 
 const commitment = atomicCommitment(
   'atomic-commitment',

@@ -96,12 +96,12 @@ export const events = defineWorkload({
     };
   },
   async generate(ask, context) {
-    const { view: fixed, random, options, think, fresh } = context;
+    const { view: fixed, random, options, think, choose, fresh } = context;
     const changing = changingKeys(context, options.writesMax);
     let hasJoined = false;
     for (;;) {
       await think();
-      if (random.below(100, 'operation') >= options.polls) {
+      if (choose({ poll: options.polls, send: 100 - options.polls }) === 'send') {
         const place = random.below((fixed ?? context.keys).length, 'partition');
         await ask({ f: 'send', value: [['send', fixed?.[place] ?? changing.toWrite(place), fresh()]] });
       } else {

@@ -9,7 +9,6 @@ import {
   commitsAgree,
   electionSafety,
   LogMirror,
-  type LogView,
   leaderAppendOnly,
   leaderCompleteness,
   leaderReplaced,
@@ -22,9 +21,18 @@ import {
   shownByStates,
 } from '../../sim/check/index.ts';
 import type { Check } from '../../sim/engine/index.ts';
-import { byMount, fromFacts, lastOfType, ofType, onEachMount, onSomeMount, skippingRepeats } from './reading.ts';
+import { type LogServer, logDangers } from './dangers/log.ts';
+import {
+  byMount,
+  fromFacts,
+  lastOfType,
+  ofType,
+  onEachMount,
+  onSomeMount,
+  skippingRepeats,
+} from './reading.ts';
 
-type Replica = Pick<LogState, 'term' | 'isLeader' | 'commitIndex' | 'votedFor'> & { readonly log: LogView };
+type Replica = LogServer & Pick<LogState, 'votedFor'>;
 
 /** What a server has reported about one log in a turn. */
 interface Turn {
@@ -32,20 +40,25 @@ interface Turn {
   readonly replica: Replica | undefined;
 }
 
-const { state, voted, applied } = logContract.facts;
+const { state, voted, applied, members } = logContract.facts;
 
-const logs = skippingRepeats(byMount<LogFact, Turn>([state, voted, applied], () => {
-  const prefixes = new Prefixes();
-  const mirrorOf = perMachine(() => new LogMirror(prefixes));
-  return (facts, host) => {
-    const last = lastOfType(facts, 'state');
-    if (last === undefined) return { facts, replica: undefined };
-    const log = mirrorOf(host);
-    log.update(last.entries, last.snapshot);
-    const { term, isLeader, commitIndex, votedFor } = last;
-    return { facts, replica: { term, isLeader, commitIndex, votedFor, log } };
-  };
-}));
+const logs = skippingRepeats(
+  byMount<LogFact, Turn>([state, voted, applied, members], logDangers, () => {
+    const prefixes = new Prefixes();
+    const mirrorOf = perMachine(() => new LogMirror(prefixes));
+    return (facts, host) => {
+      const last = lastOfType(facts, 'state');
+      if (last === undefined) return { facts, replica: undefined };
+      const log = mirrorOf(host);
+      log.update(last.entries, last.snapshot);
+      const { term, isLeader, commitIndex, votedFor } = last;
+      return {
+        facts,
+        replica: { term, isLeader, commitIndex, votedFor, log, configuration: lastOfType(facts, 'members') },
+      };
+    };
+  }),
+);
 
 const turn: Selector<Turn> = (observed) => observed as Turn;
 

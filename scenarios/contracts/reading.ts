@@ -10,7 +10,7 @@ import {
   type Selector,
   type Watcher,
 } from '../../sim/check/index.ts';
-import type { Check, FactReader } from '../../sim/engine/index.ts';
+import type { Check, Danger, FactReader } from '../../sim/engine/index.ts';
 import type { ReportedFact } from '../../sim/engine/world/machines/reports.ts';
 
 /** A reader with the selector for what it makes of a turn. */
@@ -25,8 +25,15 @@ export const reading = <State>(reader: FactReader<State>): Reading<State> => ({
 });
 
 /** Reads the facts of a turn as they are. */
-export const factsOf = <F extends Fact>({ facts }: FactTable<F>): Reading<readonly F[]> =>
-  reading({ kinds: Object.values(facts), start: () => (reports) => reports.map(({ fact }) => fact as F) });
+export const factsOf = <F extends Fact>(
+  { facts }: FactTable<F>,
+  dangers: readonly Danger<readonly F[]>[] = [],
+): Reading<readonly F[]> =>
+  reading({
+    kinds: Object.values(facts),
+    dangers,
+    start: () => (reports) => reports.map(({ fact }) => fact as F),
+  });
 
 type Mounts<State = unknown> = readonly (readonly [mount: string, state: State])[];
 
@@ -39,10 +46,12 @@ export const skippingRepeats = <State>(reader: Reading<State>): Reading<State> =
 /** Reads the facts of each mount separately, since each has an instance of the protocol of its own. */
 export const byMount = <F extends Fact, State>(
   kinds: readonly FactKind[],
+  dangers: readonly Danger<State>[],
   start: () => (facts: readonly F[], host: string) => State,
 ): Reading<Mounts<State>> =>
   reading({
     kinds,
+    dangers: dangers.map(inSomeMount),
     start() {
       const readers = new Map<string, ReturnType<typeof start>>();
       const read = (mount: string, reports: readonly ReportedFact[], host: string) => {
@@ -58,6 +67,25 @@ export const byMount = <F extends Fact, State>(
       };
     },
   });
+
+/** Watches each mount for a danger. All of them see that their machine is down. */
+const inSomeMount = <State>(danger: Danger<State>): Danger<Mounts<State>> => ({
+  ...danger,
+  start() {
+    const watchers = new Map<string, ReturnType<Danger<State>['start']>>();
+    return {
+      enters(observation) {
+        let hasEntered = false;
+        if (!observation.up)
+          for (const watcher of watchers.values()) watcher.enters(withState(observation, undefined));
+        for (const mounted of observation.state ?? [])
+          if (getOrCreate(watchers, mounted[0], danger.start).enters(withState(observation, mounted[1])))
+            hasEntered = true;
+        return hasEntered;
+      },
+    };
+  },
+});
 
 /**
  * For facts that say how things are now. Returns a function for one run, which gives what each mount of a machine has last reported of
@@ -78,14 +106,19 @@ export function latestFacts<F extends Fact, Kept>(
 }
 
 /** The fields of an observation may be inherited, so spreading it would lose them. */
-const withState = ({ seq, atUs, host, incarnation, up }: Observation, state: unknown): Observation => ({
-  seq,
-  atUs,
-  host,
-  incarnation,
-  up,
-  state,
-});
+function withState<State>(
+  { seq, atUs, host, incarnation, up }: Observation,
+  state: State,
+): Observation<State> {
+  return {
+    seq,
+    atUs,
+    host,
+    incarnation,
+    up,
+    state,
+  };
+}
 
 /** Watches each mount of a `byMount` reader with all of these invariants, which have the same name. */
 export function onEachMount(...rules: readonly [Invariant, ...Invariant[]]): Invariant {

@@ -9,6 +9,7 @@ import {
 } from '../../sim/check/index.ts';
 import type { Check } from '../../sim/engine/index.ts';
 import { configurationsOverlap } from './configurations.ts';
+import { storeDangers } from './dangers/store.ts';
 import { byMount, fromFacts, lastOfType, ofType, onEachMount } from './reading.ts';
 
 type Facts = readonly (StoreFact | LogFact)[];
@@ -18,6 +19,7 @@ const { members, state } = logContract.facts;
 
 const quorums = byMount<Facts[number], Facts>(
   [quorum, sizes, configuration, members, state],
+  storeDangers,
   () => (facts) => facts,
 );
 const turn: Selector<Facts> = (facts) => facts as Facts;

@@ -59,9 +59,10 @@ export const book = withLedger(
       booked: ({ f, key = '' }) => operate({ f, key }, async () => ({ value: await client.booked(key) })),
       book: ({ f, value }) => operate({ f, value }, () => client.book(value as Step[]).then(nothing)),
     }),
-    generate: repeatedly(({ view: { services, items }, random, options }) => {
+    generate: repeatedly(({ view: { services, items }, random, options, choose }) => {
       const first = random.below(services.length, 'first service');
-      if (random.below(100, 'read') < options.reads) return { f: 'booked', key: services[first]! };
+      if (choose({ read: options.reads, write: 100 - options.reads }, 'read') === 'read')
+        return { f: 'booked', key: services[first]! };
       const value = services.map((_, at) => [
         services[(first + at) % services.length]!,
         random.below(items, 'item'),

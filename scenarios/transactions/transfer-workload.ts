@@ -62,9 +62,10 @@ export const transfer = withLedger(
         return operate({ f, value }, () => client.transfer(from, to, amount).then(nothing));
       },
     }),
-    generate: repeatedly(({ view: { accounts }, random, options }) => {
+    generate: repeatedly(({ view: { accounts }, random, options, choose }) => {
       const from = random.below(accounts.length, 'from');
-      if (random.below(100, 'read') < options.reads) return { f: 'gained', key: accounts[from]! };
+      if (choose({ read: options.reads, write: 100 - options.reads }, 'read') === 'read')
+        return { f: 'gained', key: accounts[from]! };
       const to = (from + 1 + random.below(Math.max(1, accounts.length - 1), 'to')) % accounts.length;
       const amount = 1 + random.below(options.amountMax, 'amount');
       return { f: 'transfer', value: [accounts[from], accounts[to], amount] };

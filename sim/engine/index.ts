@@ -18,7 +18,7 @@ export * from './run/outcome.ts';
 export type { HistoryStep, PlanDifference } from './run/plan.ts';
 export * from './scenario/catalogue/catalogue.ts';
 export * from './scenario/catalogue/content.ts';
-export type { FactReader } from './scenario/catalogue/facts.ts';
+export type { Danger, FactReader } from './scenario/catalogue/facts.ts';
 export type { Module } from './scenario/catalogue/module.ts';
 export type { ClientCommand, Invocation, Reply, Session } from './scenario/catalogue/session.ts';
 export type { SetUpFailure } from './scenario/catalogue/workload.ts';

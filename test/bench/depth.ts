@@ -61,8 +61,14 @@ export async function depth(args: string[]): Promise<void> {
       correct: { type: 'boolean', default: false },
     },
   });
-  const limits = { work: Number(values.work), failures: Number(values.failures), strategies: values.strategy };
-  const known = values.programs ? tuningBugs('programs.yaml') : [...tuningBugs('scenario.yaml'), ...deepBugs()];
+  const limits = {
+    work: Number(values.work),
+    failures: Number(values.failures),
+    strategies: values.strategy,
+  };
+  const known = values.programs
+    ? tuningBugs('programs.yaml')
+    : [...tuningBugs('scenario.yaml'), ...deepBugs()];
   const bugs = (values.correct ? withoutBugs(known) : known).filter(
     ({ name }) => words.length === 0 || words.some((word) => name.includes(word)),
   );
@@ -92,7 +98,11 @@ function tuningBugs(scenario: string): Bug[] {
       : ['options.bug'];
     return readdirSync(join(folder, 'tuning', protocol, 'proofs'))
       .map((proof) => basename(proof, '.yaml'))
-      .map((bug) => ({ name: `tuning/${protocol}:${bug}`, file, set: paths.map((path) => `${path}=${bug}`) }));
+      .map((bug) => ({
+        name: `tuning/${protocol}:${bug}`,
+        file,
+        set: paths.map((path) => `${path}=${bug}`),
+      }));
   });
 }
 
@@ -129,7 +139,8 @@ async function search(loaded: Loaded, from: number, limits: Limits): Promise<Sea
       outcomes.push(outcome);
       branches.add(outcome);
       result.work += workOf(scenario, outcome);
-      if (outcome.verdict !== 'failed' || result.failing.some((other) => rootOf(other) === rootOf(seed))) continue;
+      if (outcome.verdict !== 'failed' || result.failing.some((other) => rootOf(other) === rootOf(seed)))
+        continue;
       result.failing.push(seed);
       result.firstWork ??= result.work;
     }

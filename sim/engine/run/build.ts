@@ -23,6 +23,7 @@ import { HandlerSites } from '../world/machines/handler-sites.ts';
 import { Membership } from '../world/machines/membership.ts';
 import { World, type WorldMachine, type WorldObserver, type WorldSpec } from '../world/world.ts';
 import type { ActiveDriver, Driver, DriverContext } from './driver.ts';
+import { Pacing } from './drivers/pacing.ts';
 import { scriptDriver } from './drivers/script.ts';
 import { workloadDriver } from './drivers/workload.ts';
 import type { ReadsSoFar } from './judging/after-reads.ts';
@@ -31,6 +32,7 @@ import { CheckRunner } from './judging/check-runner.ts';
 import { DataInvariants } from './judging/data-invariants.ts';
 import { createFaultTimeline } from './observing/availability.ts';
 import { LockRecorder } from './observing/locks.ts';
+import { NearMisses } from './observing/near-misses.ts';
 import { Recorder } from './observing/recorder.ts';
 import { Recording } from './observing/recording.ts';
 import { StormWatch } from './observing/storm.ts';
@@ -135,6 +137,7 @@ export function buildRun(given: Scenario, seed: Seed, catalogue: Catalogue, opti
   const awaitsReads = () => checks.awaitsReads();
   const judgeAfterReads = (reads: ReadsSoFar) => checks.judgeAfterReads(finishedRun(run), reads);
   const context: DriverContext = {
+    given,
     scenario,
     settings,
     seed,
@@ -145,6 +148,8 @@ export function buildRun(given: Scenario, seed: Seed, catalogue: Catalogue, opti
     faults,
     nemesis,
     phases: new Phases(world, nemesis, scenario),
+    pacing: new Pacing(),
+    nearMisses: new NearMisses(world, checks.facts),
     recovery: new Recovery(world, faults, scenario, given.recoveryUs),
     recorder,
     isRecorded: recording !== undefined,
@@ -189,7 +194,7 @@ export function settingsOf(
   options: BuildOptions,
   choices = createChoices(seed),
 ): ChosenSetting[] {
-  const { contention = [1, 3], allowsIncidents } = seed.strategy;
+  const { contention = [1, 3], allowsIncidents, keeps = [] } = seed.strategy;
   const varying = drawsSettings(seed, options) ? scenario : withoutOpenSettings(scenario);
   const { timescales, driver } = options;
   const settings = drawSettings(varying, choices, { catalogue, timescales, contention });
@@ -197,7 +202,12 @@ export function settingsOf(
     const wanted = seed.strategy
       .settings({ given: scenario, scenario: withSettings(scenario, settings), choices, timescales })
       .filter(({ path }) => isOpen(scenario, path));
-    return replacing(settings, wanted);
+    const isKept = ({ path }: ChosenSetting) =>
+      wanted.length > 0 && keeps.includes(path) && isOpen(scenario, path);
+    return replacing(
+      settings.filter((setting) => !isKept(setting)),
+      wanted,
+    );
   }
   if (scenario.nemesis?.incidents === undefined || !allowsIncidents || !drawsSettings(seed, options))
     return settings;

@@ -107,11 +107,11 @@ export async function runOnce(
 /** Schedules the faults and the ends of the phases, so that they precede what programs schedule for the same instants. */
 function schedule(run: Run, untilUs: number | undefined): void {
   const { seed, world, nemesis, phases, recovery } = run;
+  for (const redraw of seed.redraws) world.at(redraw.atUs, () => world.choices.reseed(redraw.seed));
   run.script.start();
   seed.strategy.install(run);
   if (nemesis?.isStarted && !run.driver.controlsRun)
     phases.atLastMoment(() => recovery.isolateCore(nemesis.permissions, run.scenario.killsOutsideCore));
   phases.schedule();
-  for (const redraw of seed.redraws) world.at(redraw.atUs, () => world.choices.reseed(redraw.seed));
   if (untilUs !== undefined) world.at(untilUs, () => world.loop.stop({ reason: 'interrupted' }));
 }

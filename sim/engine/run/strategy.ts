@@ -5,6 +5,8 @@ import type { Scenario } from '../scenario/index.ts';
 import type { Faults } from '../world/faults/faults.ts';
 import type { Nemesis } from '../world/faults/nemesis.ts';
 import type { World } from '../world/world.ts';
+import type { Pacing } from './drivers/pacing.ts';
+import type { NearMisses } from './observing/near-misses.ts';
 import type { Phases } from './phases/phases.ts';
 import type { ChosenSetting } from './settings/chosen.ts';
 import type { Timescales } from './settings/timescales.ts';
@@ -21,6 +23,8 @@ export interface Strategy {
   readonly keepsDefaults?: boolean;
   /** The values that it wants. They take the place of drawn ones, and are ignored for settings that the scenario does not leave open. */
   settings?(drawn: DrawnSeed): ChosenSetting[];
+  /** The open settings that keep their defaults, although the others are drawn. */
+  readonly keeps?: readonly string[];
   /** Whether it leaves faults to chance, so that its seeds may have an incident instead; see `settings/incidents.ts`. */
   readonly allowsIncidents?: boolean;
   /** The odds that its seeds draw a contended run: a few clients that keep using one key. Default: one in three. */
@@ -53,6 +57,8 @@ export interface SearchSubject
 
 /** A run before its first event. */
 export interface Stage {
+  /** As it was parsed, so it tells which settings were open. */
+  readonly given: Scenario;
   /** With the settings that the seed has chosen. */
   readonly scenario: Scenario;
   readonly seed: Seed;
@@ -61,6 +67,8 @@ export interface Stage {
   /** Does nothing until the strategy starts it. Undefined if the scenario has no random faults. */
   readonly nemesis: Nemesis | undefined;
   readonly phases: Phases;
+  readonly pacing: Pacing;
+  readonly nearMisses: NearMisses;
   /** What the seed has drawn. `scenario` has these values. */
   readonly settings: readonly ChosenSetting[];
   /** Undefined unless the workload is `mutex`. */

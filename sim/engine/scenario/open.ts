@@ -48,6 +48,7 @@ export function variedSettings(
     // A list of kinds says what is allowed. Only together with `every` does it describe each run.
     'nemesis.faults': swarm === true || (isGiven('nemesis.faults') && isGiven('nemesis.every')),
     ...(swarm === false && Object.fromEntries(swarmPaths.map((path) => [path, true]))),
+    spares: isGiven('spares') || isGiven('nemesis.faults'),
     recovery: isGiven('recovery') || isBoundGiven,
     duration: isLengthFixed,
     core: isGiven('core') || isLengthFixed || scenario.faults.length > 0,
@@ -87,7 +88,7 @@ export function drawableSettings(scenario: Scenario, catalogue: Catalogue): stri
   // Other scenarios describe one system, one course of events or one measurement, so what they leave out has its default.
   if (!isRandom(scenario, catalogue) || !hasShortRuns(scenario)) return [];
   const { network, workload, assumes } = scenario;
-  const { roles, options } = systemOf(scenario, catalogue);
+  const { roles, options, clients } = systemOf(scenario, catalogue);
   // A program knows its peers from its own configuration.
   const isCounted = isClusterOfPrograms(scenario) || soleProtocol(scenario.machines)?.count !== undefined;
   const sizes = Object.keys(roles).filter((name) => !isCounted && countsOf(roles[name]!).length > 0);
@@ -125,6 +126,7 @@ export function drawableSettings(scenario: Scenario, catalogue: Catalogue): stri
     ...swarmPaths,
     // Only strategies give values to the rest.
     'nemesis.targets',
+    ...(clients.members !== undefined && mayBeSlow && !namesMachines(scenario) ? ['spares'] : []),
     ...(allowsClocks('offset') ? ['clocks.skew'] : []),
     ...(allowsClocks('drift') ? ['clocks.drift'] : []),
     ...('concurrency' in workloadOptions && mayOverlap ? ['workload.concurrency'] : []),

@@ -144,6 +144,7 @@ export const variedSections = [
 
 /** Other values for some parts of a `Scenario`. */
 export interface Changes {
+  readonly spares?: number;
   readonly nodes?: Readonly<Partial<Record<string, number>>>;
   readonly options?: Partial<OptionValues>;
   readonly network?: Partial<NetworkSpec>;

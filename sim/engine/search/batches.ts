@@ -3,7 +3,7 @@
 import { hasLostDatabase, lacksPart } from '../run/judging/reason.ts';
 import type { Outcome } from '../run/outcome.ts';
 import type { Scenario } from '../scenario/index.ts';
-import type { Branches } from './branching.ts';
+import type { Branches } from './branches.ts';
 import { seedsForEffort } from './effort.ts';
 import type { AskedSeeds, Searchable, SeedBatch } from './method.ts';
 import { methodOf } from './method.ts';
@@ -39,10 +39,15 @@ export interface SeedPlan {
 const evidenceSeeds = 4;
 /** A batch is at most this many times the runs so far, because the lengths of runs vary widely. */
 const effortGrowth = 4;
-const seedsPerBranch = 8;
-/** The size of the first batch. Later ones are larger, because workers are idle at the end of each. */
-const batchSeedsMin = 64;
-const batchSeedsMax = 4096;
+/** At most one run in so many is a branch. */
+const runsPerBranch = 3;
+/**
+ * Branches can only follow the near misses of earlier batches, so those are small at first. Later ones are larger, because workers are idle
+ * at the end of each. A sweep of few seeds is not divided, and so gets no branches.
+ */
+const batchSeeds = { min: 32, max: 4096, undivided: 100 };
+/** A batch has one seed for so many runs before it. */
+const runsPerBatchSeed = 8;
 
 /** Whether a sweep with this plan stops at an outcome. */
 export function endsSweep(scenario: Scenario, plan: Omit<SeedPlan, 'seeds'>, outcome: Outcome): boolean {
@@ -75,16 +80,26 @@ export function* batchesOf(
       mayBail: plan.bail === true,
       takesAnyFailure: plan.untilFailure === true,
     });
-  const batch = (given: readonly string[], rules = plan): SeedBatch => {
-    const seeds = [...(branches?.take(Math.floor(given.length / seedsPerBranch)) ?? []), ...given];
-    return {
-      seeds,
-      isLast: (outcome) => endsSweep(scenario, rules, outcome),
-    };
-  };
+  const batch = (seeds: readonly string[], rules = plan): SeedBatch => ({
+    seeds,
+    isLast: (outcome) => endsSweep(scenario, rules, outcome),
+  });
+  const batchSize = () =>
+    Math.min(batchSeeds.max, Math.max(batchSeeds.min, Math.floor(outcomes.length / runsPerBatchSeed)));
+  /** Runs all of these seeds, and branches in addition. */
+  function* withBranches(seeds: readonly string[], rules = plan): Generator<SeedBatch> {
+    if (branches === undefined || seeds.length <= batchSeeds.undivided) {
+      if (seeds.length > 0) yield batch(seeds, rules);
+      return;
+    }
+    for (let from = 0; from < seeds.length; ) {
+      const some = seeds.slice(from, from + batchSize());
+      from += some.length;
+      yield batch([...branches.take(Math.floor(some.length / (runsPerBranch - 1))), ...some], rules);
+    }
+  }
 
-  const due = dueSeeds(searched, plan, outcomes);
-  for (const seeds of branches ? growing(due) : [due]) if (seeds.length > 0) yield batch(seeds);
+  yield* withBranches(dueSeeds(searched, plan, outcomes));
   const forEvidence = [...(plan.forEvidence ?? [])];
   const areTolerated = () =>
     outcomes.every((outcome) => outcome.verdict !== 'failed' || isTolerated(scenario, plan, outcome));
@@ -95,13 +110,17 @@ export function* batchesOf(
   // With `bail: false`, the caller has learnt that a failure which looks new is an accepted one.
   const further = plan.bail === false ? plan : bailing;
   while (plan.effort !== undefined) {
-    const isPassing =
-      (plan.bail === false || !hasEnded()) &&
-      judgeSweep(searched, outcomes, { areTolerated: true }).verdict === 'passed';
-    const seeds = isPassing ? seedsForEffort(scenario, plan.effort, outcomes) : [];
+    const isSearching = (plan.bail === false || !hasEnded()) && maySearchOn(searched, outcomes);
+    const seeds = isSearching ? seedsForEffort(scenario, plan.effort, outcomes) : [];
     plan.onEstimate?.(outcomes.length + seeds.length);
     if (seeds.length === 0) break;
-    yield batch(seeds.slice(0, effortGrowth * outcomes.length), further);
+    // Branches count towards the effort, so they take the place of seeds.
+    const size = Math.min(
+      seeds.length,
+      branches ? Math.ceil(1.5 * batchSize()) : effortGrowth * outcomes.length,
+    );
+    const taken = branches?.take(Math.floor(size / runsPerBranch)) ?? [];
+    yield batch([...taken, ...seeds.slice(0, size - taken.length)], further);
   }
 
   const tried = new Set<string>();
@@ -110,16 +129,16 @@ export function* batchesOf(
     const reserve = [...new Set([...timings, ...(plan.reserve ?? [])])].filter((seed) => !tried.has(seed));
     if (reserve.length === 0) return;
     for (const seed of reserve) tried.add(seed);
-    yield batch(reserve, bailing);
+    yield* withBranches(reserve, bailing);
   }
 }
 
-function* growing(seeds: readonly string[]): Generator<readonly string[]> {
-  for (let from = 0; from < seeds.length; ) {
-    const to = from + Math.min(batchSeedsMax, Math.max(batchSeedsMin, Math.floor(from / 4)));
-    yield seeds.slice(from, to);
-    from = to;
-  }
+/** Whether a sweep has passed so far. A coverage point that has not been reached is a reason to search on, not to stop. */
+function maySearchOn(searched: Searchable, outcomes: readonly Outcome[]): boolean {
+  const { verdict, reasons } = judgeSweep(searched, outcomes, { areTolerated: true });
+  return (
+    verdict === 'passed' || (verdict === 'inconclusive' && reasons.every(({ type }) => type === 'never-true'))
+  );
 }
 
 /** The seeds that a sweep must run to be complete, as far as its outcomes tell. */

@@ -24,6 +24,10 @@ export const gainsFromEffort = (scenario: Scenario): boolean =>
   scenario.workload.script === undefined &&
   scenario.regression === undefined;
 
+/** What a run has cost, in events of a protocol. */
+export const workOf = ({ machines }: Scenario, { events }: Pick<Outcome, 'events'>): number =>
+  (events + runEvents) * (runsProcesses(machines) ? programWeight : 1);
+
 /**
  * The seeds that would use up the rest of an effort, if they took as much work as those so far.
  * @param effort in events; see `effortDefault`
@@ -34,8 +38,7 @@ export function seedsForEffort(
   outcomes: readonly Pick<Outcome, 'seed' | 'events'>[],
 ): string[] {
   if (outcomes.length === 0) return [];
-  const weight = runsProcesses(scenario.machines) ? programWeight : 1;
-  const work = outcomes.reduce((sum, { events }) => sum + (events + runEvents) * weight, 0);
+  const work = outcomes.reduce((sum, outcome) => sum + workOf(scenario, outcome), 0);
   const affordable = ((effort - work) / work) * outcomes.length;
   const count = Math.max(0, Math.floor(affordable / seedsStep)) * seedsStep;
   const tried = new Set(outcomes.map(({ seed }) => seed));

@@ -3,14 +3,15 @@
  *
  * - `17+events`: with the strategy of this name.
  * - `17+fault-free~label~3~9`: the draw with this label and ordinal is 9.
- * - `17+events~5000000.3`: the run of `17+events` until 5 s, given in microseconds. All later choices are drawn anew, and 3 is the
- *   number of this attempt. It can have branches in turn: `17~5000000.3~7500000.1`.
+ * - `17+events~5000000.3`: the run of `17+events` until 5 s, given in microseconds. There the search strikes at the last near
+ *   miss, and draws all later choices anew. 3 is the number of this attempt. It can have branches in turn: `17~5000000.3~7500000.1`.
  *
  * So a seed identifies one run, and a plain seed never changes its meaning because of these.
  */
 import type { Seed, Strategy } from '../run/strategy.ts';
 import { strategies } from './strategies/index.ts';
 import { random } from './strategies/random.ts';
+import { strikeAtBranches } from './strategies/steps/steps.ts';
 
 const notation = /^(.*?)(?:\+([a-z-]+)((?:~[^~]+~\d+~\d+)*))?((?:~\d+\.\d+)*)$/s;
 
@@ -34,8 +35,17 @@ export function parseSeed(text: string): Seed {
     }))
     // A branch also replaces what an earlier one has drawn after that time.
     .filter(({ atUs }, place, all) => all.slice(place + 1).every((next) => next.atUs > atUs));
-  return { text, base, strategy: strategy ?? random, changes, redraws };
+  const named = strategy ?? random;
+  return { text, base, strategy: redraws.length > 0 ? withBranches(named) : named, changes, redraws };
 }
+
+const withBranches = (strategy: Strategy): Strategy => ({
+  ...strategy,
+  install(stage) {
+    strategy.install(stage);
+    strikeAtBranches(stage);
+  },
+});
 
 /** What a seed ends with to name a strategy: `+events`, or nothing for the default one. */
 export const formatSuffix = ({ name }: Strategy): string => (name === random.name ? '' : `+${name}`);
@@ -50,3 +60,11 @@ export function describeUnknownStrategy(text: string): string | undefined {
 
 /** The seed of a run that is equal to that of `seed` before this time. */
 export const branchSeed = (seed: string, atUs: number, number: number): string => `${seed}~${atUs}.${number}`;
+
+/** The seed without its branches. */
+export const rootOf = (seed: string): string => seed.slice(0, seed.length - notation.exec(seed)![4]!.length);
+
+export const isBranch = (seed: string): boolean => rootOf(seed) !== seed;
+
+/** The same text for all branches that begin at one near miss. */
+export const nearMissOf = (branch: string): string => branch.slice(0, branch.lastIndexOf('.'));

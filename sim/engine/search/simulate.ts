@@ -6,14 +6,14 @@ import type { Outcome } from '../run/outcome.ts';
 import { runScenario } from '../run/run.ts';
 import type { Catalogue } from '../scenario/catalogue/catalogue.ts';
 import type { Scenario } from '../scenario/index.ts';
-import { observeCoveragePoints } from './branching.ts';
+import { observeNearMisses } from './branches.ts';
 import { methodOf } from './method.ts';
 import { parseSeed } from './seed.ts';
 import { observeAlternatives } from './strategies/fault-free.ts';
 import { retimed, timing } from './timings.ts';
 
 /** The observers by name. Settings refer to them by name, because a function cannot be sent to a worker. */
-const observers = { alternatives: observeAlternatives, 'coverage-points': observeCoveragePoints };
+const observers = { alternatives: observeAlternatives, 'near-misses': observeNearMisses };
 
 /** The options of a run that are plain data, and can be sent to a worker. */
 export interface RunSettings extends RunControls {

@@ -33,6 +33,8 @@ export interface Subscriber<M> {
    * the machine, or -1 for events of the whole world.
    */
   event?(name: string, index: number): void;
+  /** Called only with the events that a program logs. */
+  log?(name: string, index: number): void;
   /** Like `RunObserver.turn`. */
   turn?(machine: M): void;
   /** Called with every datagram that a machine sends to another one. Between replicas, also with the data of TCP. */
@@ -53,7 +55,12 @@ export interface Subscriber<M> {
   /** Called when a machine has reported a fact that a check reads, or when one that it reports as a function has changed. */
   fact?(index: number, kind: FactKind): void;
   /** Called when a client calls an operation or learns its outcome. `hasValue`: whether there is an argument, or a result. */
-  operation?(client: number, stage: HostEventFields<'operation'>['stage'], hasValue: boolean): void;
+  operation?(
+    client: number,
+    stage: HostEventFields<'operation'>['stage'],
+    hasValue: boolean,
+    value: unknown,
+  ): void;
   /** Called with every packet that a machine receives, before the program handles it. */
   arrival?(packet: Packet): void;
   /**
@@ -64,7 +71,7 @@ export interface Subscriber<M> {
   /** Called when a program is certain to send a message, a call or a successful reply. */
   send?(machine: M, request: Packet | undefined): void;
   /** Called when a `sometimes` condition is true, or a `buggify` site fires. */
-  coveragePoint?(name: string): void;
+  coveragePoint?(name: string, index: number): void;
 }
 
 export type TransitStage = 'sent' | 'received' | 'settled' | 'broken';
@@ -119,7 +126,8 @@ export class Observers<M extends ObservedMachine = ObservedMachine> {
   /** Tells the subscribers and the trace about an operation of a client. */
   operates(client: number, operation: HostEventFields<'operation'>): void {
     const { stage, value } = operation;
-    for (const subscriber of this.#subscribers) subscriber.operation?.(client, stage, value !== undefined);
+    for (const subscriber of this.#subscribers)
+      subscriber.operation?.(client, stage, value !== undefined, value);
     this.trace('operation', client, () => operation);
   }
 
@@ -189,9 +197,9 @@ export class Observers<M extends ObservedMachine = ObservedMachine> {
     });
   }
 
-  /** Tells the subscribers that a coverage point was reached. */
-  reach(name: string): void {
-    for (const subscriber of this.#subscribers) subscriber.coveragePoint?.(name);
+  /** Tells the subscribers that a machine has reached a coverage point. */
+  reach(name: string, index: number): void {
+    for (const subscriber of this.#subscribers) subscriber.coveragePoint?.(name, index);
   }
 
   /** Shows a machine right before its program ends. Never throws. */
@@ -220,6 +228,7 @@ export class Observers<M extends ObservedMachine = ObservedMachine> {
     if (this.#subscribers.length > 0) {
       const name = type === 'log' ? (fields() as HostEventFields<'log'>).name : type;
       for (const subscriber of this.#subscribers) subscriber.event?.(name, index);
+      if (type === 'log') for (const subscriber of this.#subscribers) subscriber.log?.(name, index);
     }
     this.record(type, index, fields);
   }

@@ -316,14 +316,21 @@ export type Fault =
     }
   /**
    * Adds servers to the cluster or removes them. An operator requests one change at a time through the protocol's own
-   * client library. Changes are permanent. `replace` adds a spare server before it removes the target.
+   * client library. Changes are permanent. `replace` adds a spare server before it removes the target. With `abandon`, the
+   * operator does not wait for earlier changes, and gives up when the fault ends.
    */
   | {
       readonly kind: 'members';
       readonly change: 'add' | 'addLearner';
       readonly servers: 'one-spare' | readonly HostId[];
+      readonly abandon?: true;
     }
-  | { readonly kind: 'members'; readonly change: 'remove' | 'replace'; readonly targets: Targets };
+  | {
+      readonly kind: 'members';
+      readonly change: 'remove' | 'replace';
+      readonly targets: Targets;
+      readonly abandon?: true;
+    };
 
 export type FaultKind = Fault['kind'];
 export type FaultOf<K extends FaultKind> = Extract<Fault, { readonly kind: K }>;

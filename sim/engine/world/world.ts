@@ -138,7 +138,9 @@ export class World implements WorldContext, NetworkContext {
     this.buggify =
       spec.buggify === undefined
         ? undefined
-        : new Buggify(spec.buggify, choices, (site) => this.observers.reach(site));
+        : new Buggify(spec.buggify, choices, (site) =>
+            this.observers.reach(site, this.actor?.machine.index ?? -1),
+          );
     this.hasTimeService = spec.clocks.service !== undefined;
     this.disks = new Disks(spec.disk, this.servers, choices);
     this.network = new Network(spec.network, this);

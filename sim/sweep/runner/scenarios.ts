@@ -9,6 +9,7 @@ import {
   type Violation,
 } from '../../engine/index.ts';
 import { dueSeeds, endsSweep, finishedAmong } from '../../engine/search/batches.ts';
+import { gainsFromBranches } from '../../engine/search/branches.ts';
 import { methodOf } from '../../engine/search/method.ts';
 import { seedsForEvidence, seedsOf, seedsToFailure } from '../../engine/search/seeds.ts';
 import { hasTimings, timingSeeds } from '../../engine/search/timings.ts';
@@ -245,8 +246,9 @@ async function sweepScenario(
         deadline?.reserveFor(loaded);
     },
   };
-  // Without a budget, a sweep must run the same seeds however it is divided between machines.
-  const branches = budgetMs !== undefined && scenario.nemesis !== undefined && !loaded.isRealTime;
+  // A shard does not know the near misses of the others, so it would follow other ones than the whole sweep does.
+  const branches =
+    gainsFromBranches(scenario) && !loaded.isRealTime && (!options.isPart || budgetMs !== undefined);
   const maySearch = hasDefaultSeeds && expectsFailure(loaded) && !options.isPart;
   const reserve = maySearch ? seedsToFailure(scenario).filter((seed) => !seeds.includes(seed)) : [];
   const forEvidence = options.isPart || loaded.isRealTime ? [] : seedsForEvidence(scenario, seeds);

@@ -9,7 +9,7 @@ import {
   type Sweep,
 } from '../../engine/index.ts';
 import { batchesOf, type SeedPlan } from '../../engine/search/batches.ts';
-import { Branches } from '../../engine/search/branching.ts';
+import { Branches } from '../../engine/search/branches.ts';
 import { combinedCoverage } from '../../engine/search/coverage.ts';
 import { methodOf } from '../../engine/search/method.ts';
 import { seedsToFailure } from '../../engine/search/seeds.ts';
@@ -38,8 +38,8 @@ interface JobOptions {
   /** The settings of every run. */
   readonly settings?: RunSettings;
   /**
-   * Also run branches of the runs that have reached rare coverage points: up to one for every eight seeds, after the first 64. Which ones
-   * depends on all of `seeds`, but not on the workers.
+   * Also return to the near misses of earlier runs, if there are more than 100 seeds or an `effort`. That adds up to one run for every two
+   * seeds. Which ones depends on all of `seeds`, but not on the workers.
    */
   readonly branches?: boolean;
   /** Whether jobs report the functions that were called for the first time, for the use of `around`. */
@@ -187,7 +187,7 @@ const isOverlongRun = (wallMs: number, finished: readonly Outcome[]): boolean =>
 
 function jobOf(seed: string, isFirst: boolean, options: JobOptions): Job {
   const settings: RunSettings | undefined = options.branches
-    ? { ...options.settings, observe: 'coverage-points' }
+    ? { ...options.settings, observe: 'near-misses' }
     : options.settings;
   return {
     seed,

@@ -13,6 +13,7 @@ import type {
   WorkloadContext,
 } from '../../scenario/catalogue/workload.ts';
 import { checkedCommand } from './commands.ts';
+import type { PacedGenerator } from './pacing.ts';
 
 /** A client whose handlers are ready. */
 export interface StartedClient {
@@ -64,7 +65,13 @@ export interface GeneratorControls {
   readonly random: Random;
   sleep(ms: number): Promise<void>;
   /** @param group the same number for operations that belong together; undefined for an optional one */
-  ask(command: ClientCommand, group: number | undefined): Promise<Reply | undefined>;
+  ask(
+    command: ClientCommand,
+    group: number | undefined,
+    onEnd?: (reply: Reply | undefined) => void,
+  ): Promise<Reply | undefined>;
+  /** Is called when a generator starts, if a search may decide when it acts. */
+  pace?(): PacedGenerator;
 }
 
 /** Generators and the final reads take their fresh values from alternating blocks of this size, so that neither affects the other. */
@@ -107,12 +114,17 @@ export class Generators {
     return this.#workload.readBack?.(reads, { view, options, keys, elapsedMs, sleep, fresh });
   }
 
-  #generate({ host, view }: StartedClient, { random, sleep, ask }: GeneratorControls, concurrency: number) {
+  #generate({ host, view }: StartedClient, controls: GeneratorControls, concurrency: number) {
+    const { random, sleep, ask } = controls;
     const run = this.#run;
     const { options, keys, servers, elapsedMs } = run;
+    const paced = controls.pace?.();
     let group = this.#nextGroup();
     return this.#workload.generate(
-      (command, how) => ask(checkedCommand(command), how?.isOptional ? undefined : group),
+      (given, how) => {
+        const [command, number] = [checkedCommand(given), how?.isOptional ? undefined : group];
+        return paced ? paced.ask(command, (onEnd) => ask(command, number, onEnd)) : ask(command, number);
+      },
       {
         id: host.id,
         view,
@@ -122,13 +134,21 @@ export class Generators {
         random,
         sleep,
         elapsedMs,
-        fresh: this.#fresh,
+        fresh: () => {
+          paced?.drewFreshValue();
+          return this.#fresh();
+        },
         think: () => {
           group = this.#nextGroup();
-          return sleep(random.below(drawable(2 * run.thinkUs * concurrency + 1), 'think') / 1000);
+          const ms = random.below(drawable(2 * run.thinkUs * concurrency + 1), 'think') / 1000;
+          return paced ? paced.think(ms) : sleep(ms);
         },
         anyKey: () => keys[random.below(keys.length, 'key')]!,
-        choose: (weights) => choose(weights, random),
+        choose: (weights, label = 'operation') => {
+          checkWeights(weights);
+          const draw = (some: typeof weights) => choose(some, random, label);
+          return paced ? paced.choose(weights, draw) : draw(weights);
+        },
         isRecovering: () => run.isRecovering === true,
         shared: <T>(create: () => T) => getOrCreate(this.#shared, create, create) as T,
       },
@@ -141,14 +161,21 @@ export class Generators {
   }
 }
 
-function choose<Name extends string>(weights: Readonly<Record<Name, number>>, random: Random): Name {
-  const names = Object.keys(weights) as Name[];
-  const total = names.reduce((sum, name) => sum + weights[name], 0);
-  if (names.some((name) => !Number.isInteger(weights[name]) || weights[name] < 0))
+function checkWeights(weights: Readonly<Record<string, number>>): void {
+  if (Object.values(weights).some((weight) => !Number.isInteger(weight) || weight < 0))
     throw new RangeError(
       `choose takes whole numbers from 0 as weights, such as { get: 9, put: 1 }, not ${show(weights)}`,
     );
-  let drawn = random.below(Math.max(1, total), 'operation');
+}
+
+function choose<Name extends string>(
+  weights: Readonly<Record<Name, number>>,
+  random: Random,
+  label: string,
+): Name {
+  const names = Object.keys(weights) as Name[];
+  const total = names.reduce((sum, name) => sum + weights[name], 0);
+  let drawn = random.below(Math.max(1, total), label);
   for (const name of names) {
     if (drawn < weights[name]) return name;
     drawn -= weights[name];

@@ -26,16 +26,26 @@ export const workloadDriver: Driver = {
     /** How many operations were asked for in the latest event that had any. */
     const burst = { event: -1, count: 0 };
     const driving = driveClients(clients, async (host: Host<never>) => {
-      const incarnation = world.machine(host.id).incarnation!;
+      const machine = world.machine(host.id);
+      const incarnation = machine.incarnation!;
       const client = await clients.start(host);
       const recording = recorder?.follow(host.id);
-      const perform = async (command: ClientCommand, ended = (reply?: Reply) => reply) =>
-        ended(await client.perform(command));
+      const after = (ms: number, task: () => void) => new ClientTimer(incarnation, task, recording).start(ms);
+      const perform = async (
+        command: ClientCommand,
+        onEnd?: (reply: Reply | undefined) => void,
+        ended = (reply?: Reply) => reply,
+      ) => {
+        const reply = await client.perform(command);
+        onEnd?.(reply);
+        return ended(reply);
+      };
       await clients.generators.generate(client, {
         random: getOrCreate(randoms, host.id, () => new SimulatedRandom(streams, `${host.id} `)),
-        sleep: (ms) => new Promise((resolve) => new ClientTimer(incarnation, resolve, recording).start(ms)),
+        sleep: (ms) => new Promise((resolve) => after(ms, resolve)),
+        pace: () => run.pacing.add(machine, incarnation, after),
         // This is not async, so that its error also ends a loop that awaits nothing.
-        ask(command, group) {
+        ask(command, group, onEnd) {
           if (run.recorder.admits(host.id)) return neverSettles();
           if (world.loop.event !== burst.event) Object.assign(burst, { event: world.loop.event, count: 0 });
           burst.count += 1;
@@ -44,7 +54,7 @@ export const workloadDriver: Driver = {
               `the workload "${workload.name}" asks for "${command.f}" again and again while no time passes; await think() and ask() in its loop`,
             );
           const ended = recording?.asked(command, group);
-          return perform(command, ended);
+          return perform(command, onEnd, ended);
         },
       });
     });

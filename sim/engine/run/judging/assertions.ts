@@ -50,7 +50,7 @@ export class Assertions {
     this.hasAsserted = true;
     if (kind === 'sometimes') {
       this.sometimes[name] = isTrue || this.sometimes[name] === true;
-      if (isTrue) this.#world.observers.reach(name);
+      if (isTrue) this.#world.observers.reach(name, this.#world.indexOf(host));
     } else if (!isTrue) {
       const message = `${host} found "${name}" to be false`;
       // Include the machines that share this one's disk, since they may be the cause.

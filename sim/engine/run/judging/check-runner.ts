@@ -66,7 +66,7 @@ export class CheckRunner implements FactReaders {
   #always: WatchedInvariant[] = [];
   readonly #sometimes: (Watched<ReturnType<CoveragePoint['start']>> & { isTrue: boolean })[] = [];
   readonly #finally = new Map<string, Watched<ReturnType<FinalInvariant['start']>>>();
-  readonly #facts = new FactWatch();
+  readonly facts = new FactWatch();
   /** The optional checks that have found nothing to judge. */
   readonly #idle = new Set<string>();
   #world: World | undefined;
@@ -111,7 +111,7 @@ export class CheckRunner implements FactReaders {
     const { name, options } = spec;
     this.applied.push(spec);
     const check = this.#check(name);
-    const source = check.facts && this.#facts.sourceOf(check.facts.reader);
+    const source = check.facts && this.facts.sourceOf(check.facts.reader);
     if (check.kind === 'always') {
       const { reads } = check;
       this.#always.push({
@@ -134,7 +134,7 @@ export class CheckRunner implements FactReaders {
     if (!this.#contracts.has(contract)) {
       for (const spec of standbyChecksOf(contract, this.#scenario, this.#catalogue))
         if (!this.applied.some(({ name }) => name === spec.name)) this.#apply(spec);
-      this.#contracts.set(contract, this.#facts.contracts.includes(contract));
+      this.#contracts.set(contract, this.facts.contracts.includes(contract));
     }
     return this.#contracts.get(contract)!;
   }
@@ -142,9 +142,9 @@ export class CheckRunner implements FactReaders {
   /** Shows a machine to the invariants after its turn. Returns whether one was violated. */
   observe(machine: Machine, world: World): boolean {
     const watchers = this.#always.length + this.#sometimes.length + this.#finally.size;
-    if (watchers === 0 && !this.#facts.hasReaders) return false;
+    if (watchers === 0 && !this.facts.hasReaders) return false;
     const exposed = this.#observationOf(machine, world);
-    this.#facts.read(machine.incarnation?.reports, exposed);
+    this.facts.read(machine.incarnation?.reports, exposed);
     const before = this.violations.length;
     for (const invariant of this.#always) {
       const observation = seenBy(invariant, exposed);
@@ -164,7 +164,7 @@ export class CheckRunner implements FactReaders {
       const observation = seenBy(point, exposed);
       if (point.isTrue || observation === undefined || !point.fold.observe(observation)) continue;
       point.isTrue = true;
-      world.observers.reach(point.name);
+      world.observers.reach(point.name, machine.index);
     }
     for (const final of this.#finally.values()) {
       const observation = seenBy(final, exposed);
@@ -353,7 +353,7 @@ export class CheckRunner implements FactReaders {
     if (!('judge' in check))
       return check.kind === 'finally' ? this.#final(name, run) : this.#unviolated(name);
     if (check.facts === undefined) return judged(check, run, options);
-    const { latest } = this.#facts.sourceOf(check.facts.reader);
+    const { latest } = this.facts.sourceOf(check.facts.reader);
     return this.#excusingIdleness(name, judged(check, run, options, latest));
   }
 
@@ -415,12 +415,12 @@ export class CheckRunner implements FactReaders {
 
   /** The ids of the kinds of facts that were reported to the checks. */
   get reported(): string[] {
-    return [...this.#facts.reported];
+    return [...this.facts.reported];
   }
 
   #lackOf(name: string): Lack | undefined {
     const { facts } = this.#check(name);
-    return facts && lackOf(facts, this.#facts.reported);
+    return facts && lackOf(facts, this.facts.reported);
   }
 
   /** Nobody has asked for an optional check, so it cannot keep a run from passing just because it has seen too little. */
@@ -499,7 +499,7 @@ export class CheckRunner implements FactReaders {
   #readStandingFacts(): void {
     const world = this.#world!;
     for (const machine of world.machines.filter(({ up }) => up)) {
-      this.#facts.read(
+      this.facts.read(
         machine.incarnation?.reports,
         actingAs(world, undefined, () => this.#observationOf(machine, world)),
       );

@@ -1,7 +1,9 @@
 /** Passes the facts that machines report to the readers of the checks that need them. */
 import type { Observation } from '../../../check/index.ts';
-import type { FactReader } from '../../scenario/catalogue/facts.ts';
+import type { Danger, FactReader } from '../../scenario/catalogue/facts.ts';
 import type { ReportedFact, Reports } from '../../world/machines/reports.ts';
+
+type DangerListener = (name: string, host: string) => void;
 
 /** What one reader has made of the last turn. */
 export class FactSource {
@@ -12,6 +14,8 @@ export class FactSource {
   readonly #ids: ReadonlySet<string>;
   readonly #read: ReturnType<FactReader['start']>;
   readonly #skipsRepeats: boolean;
+  readonly #dangers: readonly Danger[];
+  #watchers: ReturnType<Danger['start']>[] | undefined;
   /** Reused for all turns. */
   #reused: { -readonly [Field in keyof Observation]: Observation[Field] } | undefined;
 
@@ -19,6 +23,7 @@ export class FactSource {
     this.#ids = new Set(reader.kinds.map(({ id }) => id));
     this.#read = reader.start();
     this.#skipsRepeats = reader.skipsRepeats === true;
+    this.#dangers = reader.dangers ?? [];
   }
 
   /** @param hasNews whether any of the reports is not a repeat */
@@ -40,11 +45,22 @@ export class FactSource {
     reused.state = exposed.up ? this.latest : undefined;
     this.observation = reused;
   }
+
+  /** Tells the listener of each dangerous state that the last turn has led to. */
+  findDangers(listener: DangerListener): void {
+    const { observation } = this;
+    if (observation === undefined) return;
+    this.#watchers ??= this.#dangers.map((danger) => danger.start());
+    for (let at = 0; at < this.#watchers.length; at++)
+      if (this.#watchers[at]!.enters(observation)) listener(this.#dangers[at]!.name, observation.host);
+  }
 }
 
 export class FactWatch {
   /** The ids of the kinds of facts that have been reported. */
   readonly reported = new Set<string>();
+  /** Without it, nobody looks for dangerous states. */
+  onDanger: DangerListener | undefined;
   readonly #sources = new Map<FactReader, FactSource>();
 
   /** Whether any check reads facts. */
@@ -72,6 +88,9 @@ export class FactWatch {
       hasNews = true;
       this.reported.add(kind.id);
     }
-    for (const source of this.#sources.values()) source.take(reports, hasNews, exposed);
+    for (const source of this.#sources.values()) {
+      source.take(reports, hasNews, exposed);
+      if (this.onDanger !== undefined) source.findDangers(this.onDanger);
+    }
   }
 }

@@ -65,15 +65,15 @@ export class Phases {
     const atUs = Math.max(wantedUs, this.safetyEndUsMin);
     if (atUs >= this.safetyEndUs - 1) return;
     this.safetyEndUs = atUs;
-    if (this.#nemesis !== undefined) this.#nemesis.untilUs = atUs;
+    this.#nemesis?.endAt(atUs);
     this.#scheduleSafetyEnd();
   }
 
   /** Moves both ends, and that of the random faults, to make up for a time in which nothing can be tested. */
   delay(us: number): void {
     this.delayUs += us;
-    if (this.#nemesis !== undefined) this.#nemesis.untilUs += us;
     this.#postpone(us);
+    this.#nemesis?.endAt(this.safetyEndUs);
   }
 
   endRecoveryNow(): void {

@@ -8,11 +8,26 @@ export interface FactReader<State = unknown> {
   readonly kinds: readonly FactKind[];
   /** Whether it and its checks may skip a turn in which a machine has reported nothing new. Those that depend on the time may not. */
   readonly skipsRepeats?: boolean;
+  /** The near misses that can be told from these facts. */
+  readonly dangers?: readonly Danger<State>[];
   /**
    * Returns a function for one run. From the first fact on, that is called after every turn of every machine that is up, with the
    * machine's exposed state.
    */
   start(): (reports: readonly ReportedFact[], observation: Observation) => State;
+}
+
+/**
+ * A state from which one more fault could break the guarantee of a contract. It follows from the invariant that makes the guarantee hold,
+ * and describes no particular bug. The search returns to such moments, and strikes there.
+ */
+export interface Danger<State = unknown> {
+  /** Lower-case words with hyphens. */
+  readonly name: string;
+  /** One sentence that describes the state. */
+  readonly about: string;
+  /** Returns a watcher for one run, which tells whether a turn has just led to the state. It sees no state while a machine is down. */
+  start(): { enters(observation: Observation<State | undefined>): boolean };
 }
 
 export interface FactUse {

@@ -180,12 +180,19 @@ export interface GeneratorContext<Table extends OptionTable = OptionTable, View 
   readonly id: HostId;
   readonly servers: readonly HostId[];
   readonly random: Random;
-  /** Waits for a random time, so that all clients together keep the rate of the scenario. The next operation begins a new group. */
+  /**
+   * Waits for a random time, so that all clients together keep the rate of the scenario, or until the search wants this client to act. The
+   * next operation begins a new group.
+   */
   think(): Promise<void>;
   /** Returns one of `keys`. */
   anyKey(): string;
-  /** Draws a name with a probability proportional to its weight, which is a whole number, or the last one if all weights are 0. */
-  choose<Name extends string>(weights: Readonly<Record<Name, number>>): Name;
+  /**
+   * Draws a name with a probability proportional to its weight, which is a whole number, or the last one if all weights are 0. Use it to
+   * choose between reads and writes: the search learns which names lead to which, and can then ask for one of them.
+   * @param label names the draw, as for `random.below`
+   */
+  choose<Name extends string>(weights: Readonly<Record<Name, number>>, label?: string): Name;
   /** Whether the faults are over. */
   isRecovering(): boolean;
   /** Calls `create` once per run, and shares the result between the generators of all clients that pass the same function. */

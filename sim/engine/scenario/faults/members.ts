@@ -21,6 +21,7 @@ export const members = notation({
     '{ at: 2s, members: { add: [n4, n5] } }',
     '{ at: 2s, members: { addLearner: [n4] } }',
     '{ at: 2s, members: { remove: leader } }',
+    '{ at: 2s, for: 50ms, members: { add: [n4], abandon: true } }',
     '{ at: 2s, members: { replace: [n1] } }',
   ],
   schema: map({
@@ -38,21 +39,29 @@ export const members = notation({
     replace: targets
       .optional()
       .describe('The members to replace. Each one leaves after a spare server has joined.'),
+    abandon: z
+      .boolean()
+      .optional()
+      .describe(
+        'The operator does not wait for earlier changes, and gives this one up when the fault ends. It may still take effect.',
+      ),
   })
     .meta({ oneOf: oneOf(changes) })
     .transform(
       whenValid((value, context): FaultOf<'members'> => {
         const change = exactlyOne(value, changes, 'change', context);
         if (change === undefined) return z.NEVER;
+        const abandon = value.abandon ? ({ abandon: true } as const) : {};
         if (change === 'add' || change === 'addLearner')
-          return { kind: 'members', change, servers: value[change]! };
-        return { kind: 'members', change, targets: value[change]! };
+          return { kind: 'members', change, servers: value[change]!, ...abandon };
+        return { kind: 'members', change, targets: value[change]!, ...abandon };
       }),
     )
     .describe('Changes the members of the cluster permanently.'),
   write(fault) {
-    if ('targets' in fault) return { [fault.change]: writeTargets(fault.targets) };
-    return { [fault.change]: fault.servers === 'one-spare' ? fault.servers : [...fault.servers] };
+    const abandon = fault.abandon && { abandon: true };
+    if ('targets' in fault) return { [fault.change]: writeTargets(fault.targets), ...abandon };
+    return { [fault.change]: fault.servers === 'one-spare' ? fault.servers : [...fault.servers], ...abandon };
   },
   mentions: (fault, path) =>
     'servers' in fault

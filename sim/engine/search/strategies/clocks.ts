@@ -46,10 +46,10 @@ export const clocks: Strategy = {
       .filter(({ length }) => length > 0);
     startFavouring(nemesis, world, 'clock', (planned, random) => {
       const { fault, kind, lastsUs } = planned;
-      if (fault.kind !== 'clock' || groups.length === 0) return nemesis.begin(planned);
+      if (fault.kind !== 'clock' || groups.length === 0) return void nemesis.begin(planned);
       const targets = [random.pick(random.pick(groups)).id];
       if (!nemesis.permissions.allows('clock', 'offset') || random.below(3) === 0)
-        return nemesis.begin({ ...planned, fault: { ...fault, targets } });
+        return void nemesis.begin({ ...planned, fault: { ...fault, targets } });
       // The largest jump is the likeliest to end a lease, and a clock that has jumped may stay wrong for long.
       const sizesUs = upTo(kind.offsetUsMax, skewUsChoices);
       const offsetUs = random.pick([1, -1]) * random.pick([...sizesUs, sizesUs.at(-1)!, sizesUs.at(-1)!]);

@@ -15,6 +15,7 @@ import { priorities } from './priorities.ts';
 import { quorums } from './quorums.ts';
 import { random } from './random.ts';
 import { resets } from './resets.ts';
+import { members, steps } from './steps/steps.ts';
 
 /** The order in which the seeds of a sweep use the strategies that apply. Those that find more bugs get more turns. */
 export const rotations: Readonly<Record<'longRuns' | 'shortRuns', readonly Strategy[]>> = {
@@ -42,7 +43,7 @@ export const rotations: Readonly<Record<'longRuns' | 'shortRuns', readonly Strat
     ...[clients, outages, clocks, crashes, resets],
     ...[majorities, leases, messages, overlaps, leases, quorums, majorities, majorities, majorities],
     ...[clients, outages, resets, facts, facts],
-  ],
+  ].flatMap((strategy, at) => (at % 2 === 0 ? [strategy, at % 8 === 6 ? members : steps] : [strategy])),
 };
 
 /** Everything that a seed can name. */

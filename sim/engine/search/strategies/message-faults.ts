@@ -63,6 +63,7 @@ export class MessageFaults {
   readonly #nemesis: Nemesis;
   readonly #timeouts: Timeouts;
   readonly #style: Style;
+  readonly #prefix: string;
   /** The tasks that wait for a packet to arrive. A task returns true when it is done. */
   #onArrival: ((packet: Packet) => boolean)[] = [];
   /** The tasks that wait for a write to be acknowledged. They also return true when they are done. */
@@ -71,7 +72,9 @@ export class MessageFaults {
   readonly #unassigned: (() => void)[] = [];
   #count = 0;
 
-  constructor(stage: Stage, nemesis: Nemesis, style: Style) {
+  /** @param owner begins the labels of its faults, if a run may have another instance */
+  constructor(stage: Stage, nemesis: Nemesis, style: Style, owner?: string) {
+    this.#prefix = owner === undefined ? '' : `${owner} `;
     this.#stage = stage;
     this.#nemesis = nemesis;
     this.#style = style;
@@ -109,7 +112,7 @@ export class MessageFaults {
     const isSpent = this.#count >= hitsAtFirst + world.loop.event / eventsPerHit;
     if (fates.length === 0 || isSpent || world.nowUs >= nemesis.untilUs) return;
     this.#count += 1;
-    const label = `message ${this.#count}`;
+    const label = `${this.#prefix}message ${this.#count}`;
     const random = world.choices.stream(`${label} fate`);
     const fate = random.pick(fates);
     const [sender, receiver] = [world.machines[packet.from]!, world.machines[packet.to]!];

@@ -13,12 +13,14 @@ export const members: FaultInjector<'members'> = {
     if (membership === undefined) return undefined;
     const changes = changesOf(fault, context, membership);
     if (changes.length === 0) return undefined;
-    const requested = changes.map(({ change, server }) => membership.request(change, server));
+    const requested = changes.map(({ change, server }) =>
+      fault.abandon ? membership.venture(change, server) : membership.request(change, server),
+    );
     return {
       fault: concrete(fault, changes),
       hosts: changes.map(({ server }) => server),
-      // Membership changes are permanent.
-      undo: () => {},
+      // A change that has taken effect is permanent.
+      undo: () => fault.abandon && abandon(requested, membership, context),
       tookEffect: () => requested.some(({ isDone }) => isDone),
     };
   },
@@ -30,6 +32,18 @@ export const members: FaultInjector<'members'> = {
       : { kind: 'members', change, targets };
   },
 };
+
+/** The operator restarts, because its client library might go on retrying. */
+function abandon(
+  changes: readonly MembershipChange[],
+  membership: Membership,
+  { world }: FaultContext,
+): void {
+  const operator = membership.abandon(changes);
+  if (operator === undefined) return;
+  world.machine(operator).kill('keep');
+  world.restart(world.machine(operator));
+}
 
 /**
  * The fault with its servers named. Only the spare servers of a replacement stay unnamed: they are chosen again under

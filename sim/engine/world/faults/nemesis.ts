@@ -4,7 +4,7 @@ import type { Fault, FaultKind, Incident, NemesisKind, NemesisSpec } from '../sp
 import type { World } from '../world.ts';
 import type { TurnPoint } from './context.ts';
 import { isLatent } from './disk.ts';
-import type { Faults } from './faults.ts';
+import type { Faults, StartedFault } from './faults.ts';
 import { injectorOf } from './injectors.ts';
 import { Permissions } from './permissions.ts';
 
@@ -23,15 +23,15 @@ export interface PlannedFault extends FaultDraft {
 
 export class Nemesis {
   isStarted = false;
-  /** When the safety phase ends: by then every fault has ended. */
-  untilUs: number;
   readonly spec: NemesisSpec;
   readonly permissions: Permissions;
   readonly #world: World;
   readonly #faults: Faults;
   readonly #every: Sampler;
   readonly #lasts: Sampler;
-  #count = 0;
+  /** What it has in common with its successors; see `handOver`. */
+  #shared: { endUs: number; count: number };
+  #handedOverUs = Number.POSITIVE_INFINITY;
 
   constructor(world: World, faults: Faults, spec: NemesisSpec, untilUs: number) {
     this.#world = world;
@@ -39,12 +39,30 @@ export class Nemesis {
     this.spec = spec;
     this.#every = createSampler(spec.every);
     this.#lasts = createSampler(spec.lasts);
-    this.untilUs = untilUs;
+    this.#shared = { endUs: untilUs, count: 0 };
     this.permissions = new Permissions(spec, world);
   }
 
+  /** Until when it starts faults. Usually that is the end of the safety phase, by which each of them has ended. */
+  get untilUs(): number {
+    return Math.min(this.#shared.endUs, this.#handedOverUs);
+  }
+
+  /** To be called when the end of the safety phase moves. */
+  endAt(atUs: number): void {
+    this.#shared.endUs = atUs;
+  }
+
+  /** Starts no more faults, and returns a nemesis that takes its place. That stops whatever strategy has been using this one. */
+  handOver(): Nemesis {
+    const successor = new Nemesis(this.#world, this.#faults, this.spec, 0);
+    successor.#shared = this.#shared;
+    this.#handedOverUs = this.#world.nowUs;
+    return successor;
+  }
+
   /** Calls `strike` at random times. By default, each fault begins at once. An incident may take their place. */
-  start(strike = (draft: FaultDraft): void => this.begin(this.plan(draft))): void {
+  start(strike = (draft: FaultDraft): unknown => this.begin(this.plan(draft))): void {
     this.isStarted = true;
     const { incident } = this.spec;
     if (incident !== undefined) this.#startIncident(incident, incident.atUs);
@@ -116,8 +134,8 @@ export class Nemesis {
   }
 
   #nextLabel(): string {
-    this.#count += 1;
-    return `nemesis ${this.#count}`;
+    this.#shared.count += 1;
+    return `nemesis ${this.#shared.count}`;
   }
 
   /** Draws what a fault does, and how long it lasts. */
@@ -131,16 +149,16 @@ export class Nemesis {
     return injectorOf(kind.kind).draw(random, random.pick(this.spec.targets), this.spec, kind);
   }
 
-  /** Starts a fault within the limits of the scenario. Does nothing after the safety phase. */
-  begin({ label, kind, fault, lastsUs }: PlannedFault, interrupts?: TurnPoint): void {
+  /** Starts a fault within the limits of the scenario. Does nothing after the safety phase. Returns the fault if it has started at once. */
+  begin({ label, kind, fault, lastsUs }: PlannedFault, interrupts?: TurnPoint): StartedFault | undefined {
     const { nowUs } = this.#world;
     const { permissions } = this;
     const { downMax } = permissions;
-    if (nowUs >= this.untilUs) return;
+    if (nowUs >= this.untilUs) return undefined;
     if (interrupts?.isBooting) {
       // A script could not repeat this: at the same instant, its fault would come before the boot.
       this.#world.at(nowUs + 1, () => this.begin({ label, kind, fault, lastsUs }));
-      return;
+      return undefined;
     }
     const forUs = Math.min(lastsUs, this.lastsUsMax, this.untilUs - nowUs);
     const options = {
@@ -155,12 +173,13 @@ export class Nemesis {
       ...options,
       ...(interrupts && { interrupts }),
     });
-    if (started === undefined || !isLatent(fault) || !permissions.allows('kill')) return;
+    if (started === undefined || !isLatent(fault) || !permissions.allows('kill')) return started;
     // The program reads its files while the fault lasts.
     const crash: Fault = { kind: 'kill', targets: started.hosts, storage: permissions.storage('keep') };
     this.#world.at(nowUs + Math.floor(forUs / 2), () => {
       if (this.#world.nowUs < this.untilUs)
         this.#faults.start(crash, { label: `${label} kill`, forUs: Math.floor(forUs / 4), ...options });
     });
+    return started;
   }
 }

@@ -27,14 +27,16 @@ const retryMs = 50;
 export class Membership {
   /** The members at the start of the run. */
   readonly initial: readonly HostId[];
-  /** The members once all requested changes are done, except for learners. */
+  /** The members once all requested changes are done, except for learners, and for servers whose change may be abandoned. */
   planned: readonly HostId[];
   /** The learners once all requested changes are done. */
   learners: readonly HostId[] = [];
   #confirmed: readonly HostId[];
   /** The changes that are not confirmed yet. */
   #pending: readonly MembershipChange[] = [];
-  /** The pending changes that were attempted, and so may or may not have taken effect. */
+  /** The changes that are tried beside the pending ones, until they are confirmed or abandoned. */
+  readonly #ventured = new Set<MembershipChange>();
+  /** The unconfirmed changes that were attempted, and so may or may not have taken effect. */
   readonly #attempted = new Set<MembershipChange>();
   #host: Host<never> | undefined;
   #client: MembersClient | undefined;
@@ -54,6 +56,11 @@ export class Membership {
     return all;
   }
 
+  /** The servers for which a change was attempted, and has not been confirmed. */
+  get undecided(): HostId[] {
+    return [...this.#attempted].map(({ server }) => server);
+  }
+
   /** The program of the operator. */
   program(connect: (host: Host<never>) => MembersClient): AnyProgram {
     return (host: Host<never>) => {
@@ -63,6 +70,7 @@ export class Membership {
       this.#isBusy = false;
       host.expose(() => operatorView.mark({ unconfirmed: this.#unconfirmed }));
       void this.#work();
+      for (const change of this.#ventured) void this.#insist(change);
     };
   }
 
@@ -78,12 +86,28 @@ export class Membership {
     return requested;
   }
 
+  /** Makes the operator try a change at once, beside any others, until it is confirmed or abandoned. */
+  venture(change: MembershipChange['change'], server: HostId): MembershipChange {
+    const ventured: MembershipChange = { change, server, isDone: false };
+    this.#ventured.add(ventured);
+    this.#attempted.add(ventured);
+    if (change === 'remove') this.planned = changed(this.planned, ventured);
+    this.#host?.clock.after(0, () => void this.#insist(ventured));
+    return ventured;
+  }
+
+  /** Returns the machine of the operator if it was still trying any of these changes. */
+  abandon(changes: readonly MembershipChange[]): HostId | undefined {
+    return changes.filter((change) => this.#ventured.delete(change)).length > 0 ? this.#host?.id : undefined;
+  }
+
   /**
    * Starts no further changes. If everything is healed, the operator keeps retrying the changes that it has attempted. Otherwise it
    * gives up, because the leader may have bad links. An attempted change may still take effect.
    */
   end(isAllHealed: boolean): void {
     this.#hasGivenUp = !isAllHealed;
+    if (!isAllHealed) this.#ventured.clear();
     this.#pending = this.#pending.filter((change) => isAllHealed && this.#attempted.has(change));
   }
 
@@ -101,13 +125,27 @@ export class Membership {
       const next = candidates[attempt % candidates.length]!;
       this.#attempted.add(next);
       if (await this.#attempt(next)) {
-        next.isDone = true;
-        this.#confirmed = changed(this.#confirmed, next);
-        this.#attempted.delete(next);
+        this.#confirm(next);
         this.#pending = this.#pending.filter((change) => change !== next);
       } else await this.#host!.clock.sleep(retryMs);
     }
     this.#isBusy = false;
+  }
+
+  async #insist(change: MembershipChange): Promise<void> {
+    while (this.#ventured.has(change)) {
+      if (await this.#attempt(change)) {
+        this.#confirm(change);
+        this.#ventured.delete(change);
+        this.planned = changed(this.planned, change);
+      } else await this.#host!.clock.sleep(retryMs);
+    }
+  }
+
+  #confirm(change: MembershipChange): void {
+    change.isDone = true;
+    this.#confirmed = changed(this.#confirmed, change);
+    this.#attempted.delete(change);
   }
 
   /**

@@ -38,7 +38,8 @@ export function isRepeated(value: unknown, image: unknown): boolean {
   if (Array.isArray(image)) {
     if (!Array.isArray(value) || value.length !== image.length) return false;
     for (let at = 0; at < image.length; at++)
-      if (value[at] !== image[at] && !(image[at] instanceof Fields && isRepeated(value[at], image[at]))) return false;
+      if (value[at] !== image[at] && !(image[at] instanceof Fields && isRepeated(value[at], image[at])))
+        return false;
     return true;
   }
   if (!(image instanceof Fields) || Symbol.iterator in value) return false;

@@ -13,7 +13,7 @@ export interface ReportedFact<F extends Fact = Fact> {
   /** The names of the mounts of the host that has reported it: '' or `outer/inner/`. */
   readonly mount: string;
   /** Whether it was reported as a function, and has not changed since the previous turn. */
-  readonly isRepeat: boolean;
+  readonly isRepeat?: boolean;
 }
 
 /** A fact that was reported as a function. */
@@ -62,7 +62,8 @@ export class Reports {
       if (problem !== undefined) throw mistake(problem, { trace: new Error(), ownFrames: depth + 1 });
       if (typeof fact === 'function') {
         const caller = { trace: new Error(), ownFrames: depth + 1 };
-        if (isChecked) this.#standing.push({ contract, mount, caller, read: fact, summary: undefined, last: undefined });
+        if (isChecked)
+          this.#standing.push({ contract, mount, caller, read: fact, summary: undefined, last: undefined });
         return;
       }
       const report = { kind: contract.facts[fact.type]!, fact, mount, isRepeat: false };

@@ -1,0 +1,181 @@
+/**
+ * Lets a search strategy decide when clients act, in any workload. It only uses the freedom that a generator has anyway: `think` may
+ * take any time, and `choose` may return any name whose weight is not 0. So no operation is invented, changed or left out.
+ */
+import type { ClientCommand, Reply } from '../../scenario/catalogue/session.ts';
+import type { Incarnation } from '../../world/machines/incarnation.ts';
+import type { Machine } from '../../world/machines/machine.ts';
+
+/** Which operations are reads is a guess, so it may direct the search, but must not decide a verdict. */
+export type Access = 'read' | 'write';
+
+/** Runs a task on a client, after so many milliseconds by its clock. */
+type After = (ms: number, task: () => void) => void;
+
+/** A client goes on a little after it was released, so that the faults of that instant come first. */
+const releaseMs = 0.005;
+
+/** What all generators of a run have shown about their operations. */
+class Accesses {
+  /** By the name that `choose` has returned. */
+  readonly ofChoice = new Map<string, Access>();
+  usesFreshValues = false;
+  /** The functions that have succeeded with neither an argument nor a result, such as `delete`. */
+  readonly #silent = new Set<string>();
+
+  /** @param isFresh whether a fresh value was drawn for the command */
+  of({ f, value }: ClientCommand, isFresh: boolean): Access {
+    const hasData = this.usesFreshValues ? isFresh : value !== undefined;
+    return hasData || this.#silent.has(f) ? 'write' : 'read';
+  }
+
+  learn({ f, value }: ClientCommand, reply: Reply): void {
+    if (value === undefined && reply.value === undefined) this.#silent.add(f);
+  }
+}
+
+export class Pacing {
+  /** Whether clients wait at each `think` until they are released. */
+  isDirected = false;
+  /** Whether a client also waits between the operations of a group, for example while it has a lock. Returns for how long at most. */
+  holdUsMax: ((client: Machine) => number) | undefined;
+  /** What clients that are not directed choose, if they can. */
+  preferred: Access | undefined;
+  /** Is called when an operation has ended. */
+  onEnd: ((generator: PacedGenerator, isOk: boolean) => void) | undefined;
+  readonly accesses = new Accesses();
+  #generators: PacedGenerator[] = [];
+
+  /** The generators that wait to be released. */
+  get waiting(): PacedGenerator[] {
+    return this.#generators.filter(({ isWaiting, isAlive }) => isWaiting && isAlive);
+  }
+
+  /** The generators that have an operation under way. */
+  get busy(): PacedGenerator[] {
+    return this.#generators.filter(({ access, isAlive }) => access !== undefined && isAlive);
+  }
+
+  /** To be called when a generator starts. */
+  add(client: Machine, incarnation: Incarnation, after: After): PacedGenerator {
+    const generator = new PacedGenerator(this, client, incarnation, after);
+    this.#generators = [...this.#generators.filter(({ isAlive }) => isAlive), generator];
+    return generator;
+  }
+
+  /** Leaves the clients to themselves again. */
+  free(): void {
+    this.isDirected = false;
+    for (const generator of this.waiting) generator.release();
+  }
+}
+
+/** One call of a workload's `generate`. */
+export class PacedGenerator {
+  readonly client: Machine;
+  /** That of its latest operation, while that is under way. */
+  access: Access | undefined;
+  readonly #pacing: Pacing;
+  readonly #incarnation: Incarnation;
+  readonly #after: After;
+  #resume: (() => void) | undefined;
+  #wanted: Access | undefined;
+  /** What has happened since the last `think`. */
+  #choice: string | undefined;
+  #isFresh = false;
+  #hasAsked = false;
+
+  constructor(pacing: Pacing, client: Machine, incarnation: Incarnation, after: After) {
+    this.#pacing = pacing;
+    this.client = client;
+    this.#incarnation = incarnation;
+    this.#after = after;
+  }
+
+  get isAlive(): boolean {
+    return this.#incarnation.alive;
+  }
+
+  get isWaiting(): boolean {
+    return this.#resume !== undefined;
+  }
+
+  /** Lets it go on. It performs an operation of the wanted kind if its workload chooses operations with `choose`. */
+  release(wanted?: Access): void {
+    const resume = this.#resume;
+    this.#resume = undefined;
+    this.#wanted = wanted;
+    if (resume !== undefined) this.#after(releaseMs, resume);
+  }
+
+  think(ms: number): Promise<void> {
+    this.#choice = this.#wanted = undefined;
+    this.#isFresh = this.#hasAsked = false;
+    return new Promise((resolve) => {
+      if (this.#pacing.isDirected) this.#resume = resolve;
+      else
+        this.#after(ms, () => {
+          if (this.#pacing.isDirected) this.#resume = resolve;
+          else resolve();
+        });
+    });
+  }
+
+  /** Draws one of the names that may lead to the wanted kind of operation, or any if there are none. */
+  choose<Name extends string>(
+    weights: Readonly<Record<Name, number>>,
+    draw: (weights: Readonly<Record<Name, number>>) => Name,
+  ): Name {
+    const wanted = this.#wanted ?? this.#pacing.preferred;
+    if (this.#hasAsked || this.#choice !== undefined) return draw(weights);
+    const fitting = wanted && this.#fitting(weights, wanted);
+    const choice = draw(fitting ?? weights);
+    this.#choice = choice;
+    return choice;
+  }
+
+  #fitting<Name extends string>(weights: Readonly<Record<Name, number>>, wanted: Access) {
+    const { ofChoice } = this.#pacing.accesses;
+    const fitting = Object.entries<number>(weights).filter(
+      ([name, weight]) => weight !== 0 && (ofChoice.get(name) ?? wanted) === wanted,
+    );
+    return fitting.length === 0 ? undefined : (Object.fromEntries(fitting) as Record<Name, number>);
+  }
+
+  drewFreshValue(): void {
+    this.#isFresh = this.#pacing.accesses.usesFreshValues = true;
+  }
+
+  /** @param perform must call its argument when the operation has ended */
+  ask(
+    command: ClientCommand,
+    perform: (onEnd: (reply: Reply | undefined) => void) => Promise<Reply | undefined>,
+  ): Promise<Reply | undefined> {
+    const pacing = this.#pacing;
+    const holdUs = this.#hasAsked && pacing.isDirected ? (pacing.holdUsMax?.(this.client) ?? 0) : 0;
+    // A generator that does not await its operations is not held, since it would not wait for this one either.
+    if (holdUs === 0 || this.access !== undefined || this.isWaiting) return this.#begin(command, perform);
+    return new Promise<void>((resolve) => {
+      this.#resume = resolve;
+      const { world } = this.client;
+      if (Number.isFinite(holdUs))
+        world.at(world.nowUs + holdUs, () => this.#resume === resolve && this.release());
+    }).then(() => this.#begin(command, perform));
+  }
+
+  #begin(command: ClientCommand, perform: Parameters<PacedGenerator['ask']>[1]): Promise<Reply | undefined> {
+    const pacing = this.#pacing;
+    const { accesses } = pacing;
+    const choice = this.#hasAsked ? undefined : this.#choice;
+    const isFresh = this.#isFresh;
+    this.#hasAsked = true;
+    this.access = accesses.of(command, isFresh);
+    if (choice !== undefined) accesses.ofChoice.set(choice, this.access);
+    return perform((reply) => {
+      this.access = undefined;
+      if (reply !== undefined) accesses.learn(command, reply);
+      if (choice !== undefined) accesses.ofChoice.set(choice, accesses.of(command, isFresh));
+      pacing.onEnd?.(this, reply !== undefined);
+    });
+  }
+}

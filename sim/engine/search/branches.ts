@@ -1,0 +1,131 @@
+/**
+ * Returns to the near misses of earlier runs. A deep bug needs several rare things in a row. A *branch* repeats a run up to one of them,
+ * and strikes there, so that only the rest is left to chance. Its own near misses get branches in turn. This is known as importance
+ * splitting (Kahn & Harris, *Estimation of Particle Transmission by Random Sampling*, 1951).
+ */
+import { getOrCreate, maxBy } from '../../check/collections.ts';
+import { hashText } from '../kernel/choices.ts';
+import type { NearMiss } from '../run/observing/near-misses.ts';
+import type { Outcome } from '../run/outcome.ts';
+import type { Observer } from '../run/strategy.ts';
+import { hasShortRuns } from '../scenario/cluster.ts';
+import type { Scenario } from '../scenario/index.ts';
+import { branchSeed, isBranch, rootOf } from './seed.ts';
+
+/** Whether a scenario has faults to strike with, and runs that are cheap enough to repeat. */
+export const gainsFromBranches = (scenario: Scenario): boolean =>
+  scenario.nemesis !== undefined && hasShortRuns(scenario);
+
+/** A near miss of a run, as plain data. */
+export interface Sighting extends Pick<NearMiss, 'name' | 'source'> {
+  readonly atUs: number;
+}
+
+/** A program may log ever new names. */
+const kindsMax = { run: 200, sweep: 10_000 };
+
+/** Notes one near miss of each kind in the safety phase; in a branch, only from where that begins. */
+export const observeNearMisses: Observer = ({ world, phases, seed, nemesis, nearMisses }) => {
+  const sightings = new Map<string, Sighting>();
+  const fromUs = seed.redraws.at(-1)?.atUs ?? 0;
+  // The first one is the cheapest to return to, and the last has the most history.
+  const keepsFirst = hashText(seed.text) % 2 === 0;
+  if (nemesis !== undefined)
+    nearMisses.subscribe(({ name, source }) => {
+      const atUs = world.nowUs;
+      if (atUs < fromUs || atUs >= phases.safetyEndUs) return;
+      const key = `${source} ${name}`;
+      if (sightings.has(key) ? !keepsFirst : sightings.size < kindsMax.run)
+        sightings.set(key, { name, source, atUs });
+    });
+  return () => [...sightings.values()];
+};
+
+/** A moment of a run at which branches can begin. */
+interface Lead {
+  readonly seed: string;
+  readonly atUs: number;
+  branches: number;
+}
+
+/** What a sweep knows about the near misses that have one name. */
+interface Kind {
+  readonly source: NearMiss['source'];
+  /** The number of seeds that have had one, in their own runs or in branches. */
+  seeds: number;
+  branches: number;
+  /** Those that have branches left, by the seed that has led to them. */
+  readonly leads: Map<string, Lead>;
+}
+
+/** A kind is rare if less than one in so many seeds has it. */
+const rareSeeds = 10;
+/** The most branches of one near miss, if its kind is rare and if it is not. */
+const branchesMax = { rare: 16, common: 2 };
+/** A danger that is not rare gets one branch for so many seeds. A hint that is not rare gets none. */
+const seedsPerCommonBranch = 24;
+const leadsMax = 32;
+
+/** The same outcomes in the same order lead to the same branches. */
+export class Branches {
+  readonly #kinds = new Map<string, Kind>();
+  /** The kinds that each seed has had, so that its branches do not count for them again. */
+  readonly #seen = new Set<string>();
+  #seeds = 0;
+  #made = 0;
+
+  /** Ignores runs that have failed or were aborted, because their branches would mostly repeat that. */
+  add({
+    seed,
+    verdict,
+    isAborted,
+    observed = [],
+  }: Pick<Outcome, 'seed' | 'verdict' | 'isAborted' | 'observed'>): void {
+    if (!isBranch(seed)) this.#seeds += 1;
+    if (verdict === 'failed' || isAborted) return;
+    const root = rootOf(seed);
+    for (const { name, source, atUs } of observed as Sighting[]) {
+      const key = `${source} ${name}`;
+      if (!this.#kinds.has(key) && this.#kinds.size >= kindsMax.sweep) continue;
+      const kind = getOrCreate(this.#kinds, key, () => ({ source, seeds: 0, branches: 0, leads: new Map() }));
+      if (this.#seen.has(`${root} ${key}`)) continue;
+      kind.seeds += 1;
+      if (kind.leads.size >= leadsMax && !isBranch(seed)) continue;
+      this.#seen.add(`${root} ${key}`);
+      kind.leads.set(root, { seed, atUs, branches: 0 });
+    }
+  }
+
+  /** The seeds of up to `count` branches. The rarer a kind of near miss is, the more of them it gets. */
+  take(count: number): string[] {
+    const seeds: string[] = [];
+    while (seeds.length < count) {
+      const kind = leastOf(
+        [...this.#kinds.values()].filter((known) => this.#isDue(known)),
+        (known) => (known.branches + 1) * Math.sqrt(known.seeds) * (known.source === 'hint' ? 4 : 1),
+      );
+      if (kind === undefined) break;
+      const [root, lead] = leastOf([...kind.leads], ([, { branches }]) => branches)!;
+      kind.branches += 1;
+      lead.branches += 1;
+      if (lead.branches >= branchesMax[this.#isRare(kind) ? 'rare' : 'common']) kind.leads.delete(root);
+      this.#made += 1;
+      seeds.push(branchSeed(lead.seed, lead.atUs + 1, this.#made));
+    }
+    return seeds;
+  }
+
+  #isRare({ seeds }: Kind): boolean {
+    return seeds * rareSeeds < this.#seeds;
+  }
+
+  #isDue(kind: Kind): boolean {
+    if (kind.leads.size === 0) return false;
+    return (
+      this.#isRare(kind) || (kind.source === 'danger' && kind.branches * seedsPerCommonBranch < this.#seeds)
+    );
+  }
+}
+
+const leastOf = <T>(items: readonly T[], measure: (item: T) => number): T | undefined =>
+  maxBy(items, (item) => -measure(item));

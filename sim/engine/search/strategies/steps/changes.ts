@@ -1,0 +1,64 @@
+/**
+ * Changes the members one server at a time, and abandons a change when a strike interrupts it. The next change then competes with one that
+ * a server may still be holding on to. An operator who insists would make all servers agree on the first.
+ */
+import type { RandomStream } from '../../../kernel/choices.ts';
+import type { Stage } from '../../../run/strategy.ts';
+import type { Faults, StartedFault } from '../../../world/faults/faults.ts';
+import type { Nemesis } from '../../../world/faults/nemesis.ts';
+import type { Membership } from '../../../world/machines/membership.ts';
+import type { FaultOf } from '../../../world/spec.ts';
+import type { World } from '../../../world/world.ts';
+
+export class Changes {
+  readonly #world: World;
+  readonly #faults: Faults;
+  readonly #nemesis: Nemesis;
+  readonly #membership: Membership;
+  #current: StartedFault | undefined;
+
+  /** Undefined unless the nemesis may change the members. */
+  static of({ world, faults }: Stage, nemesis: Nemesis): Changes | undefined {
+    const { membership } = world;
+    return membership && nemesis.permissions.allows('members')
+      ? new Changes(world, faults, nemesis, membership)
+      : undefined;
+  }
+
+  private constructor(world: World, faults: Faults, nemesis: Nemesis, membership: Membership) {
+    this.#world = world;
+    this.#faults = faults;
+    this.#nemesis = nemesis;
+    this.#membership = membership;
+  }
+
+  /** Returns a function that tells whether the cluster has confirmed the change, or undefined if no change is possible. */
+  begin(random: RandomStream): (() => boolean) | undefined {
+    const world = this.#world;
+    const nemesis = this.#nemesis;
+    const { planned, undecided } = this.#membership;
+    // An abandoned change may still take effect, and would undo a later one for the same server.
+    const servers = world.serverMachines.filter(({ id }) => !undecided.includes(id));
+    for (const server of random.shuffled(servers)) {
+      const isMember = planned.includes(server.id);
+      if (isMember && !nemesis.permissions.mayStrike(server)) continue;
+      const fault: FaultOf<'members'> = isMember
+        ? { kind: 'members', change: 'remove', targets: [server.id], abandon: true }
+        : { kind: 'members', change: 'add', servers: [server.id], abandon: true };
+      const started = nemesis.begin({
+        ...nemesis.draftOf('members')!,
+        fault,
+        lastsUs: Number.POSITIVE_INFINITY,
+      });
+      if (started === undefined) continue;
+      this.#current = started;
+      return () => started.tookEffect();
+    }
+    return undefined;
+  }
+
+  abandon(): void {
+    if (this.#current !== undefined) this.#faults.endNow(this.#current);
+    this.#current = undefined;
+  }
+}

@@ -1,0 +1,325 @@
+/**
+ * Decides when clients act, together with the faults. Busy clients repair what a fault has left behind: a new write makes logs agree, and
+ * a retry delivers a stranded write to the next leader. Here a client only acts when a step asks it to. A step waits until the system
+ * answers, lets one write go, and strikes at some moment of that write; or it strikes the recovery from the step before.
+ *
+ * The steps are generators that yield what they wait for.
+ */
+import type { RandomStream } from '../../../kernel/choices.ts';
+import type { Access, PacedGenerator } from '../../../run/drivers/pacing.ts';
+import type { Stage } from '../../../run/strategy.ts';
+import type { Nemesis } from '../../../world/faults/nemesis.ts';
+import type { Machine } from '../../../world/machines/machine.ts';
+import type { Timeouts } from '../../../world/machines/timeouts.ts';
+import { allowedFates, MessageFaults } from '../message-faults.ts';
+import { Changes } from './changes.ts';
+import { type Moment, Moments } from './moments.ts';
+import { Strikes } from './strikes.ts';
+
+/** A wait ends with the first of these, or when the director loses patience. */
+interface Wait {
+  /** A moment, whose odds are one in so many. */
+  readonly oneIn?: number;
+  /** The end of an operation. */
+  endsWith?(generator: PacedGenerator, isOk: boolean): boolean;
+  /** A condition that is tested after each turn of any machine. */
+  until?(): boolean;
+}
+
+/** A wait results in the moment that has ended it, if any. */
+type Steps<Result = void> = Generator<Wait, Result, Moment | undefined>;
+
+/**
+ * What a step strikes:
+ * - `recovery`: the recovery from the step before.
+ * - `write`: a write that is under way.
+ * - `overlap`: the same, after another operation has begun at an earlier moment of it.
+ * - `acknowledgment`: the moment after a write has ended.
+ * - `change`: a change of the members.
+ */
+type Aim = 'recovery' | 'write' | 'overlap' | 'acknowledgment' | 'change';
+
+/** A run draws one of these lists, and each of its steps an entry. */
+const aimMixes: readonly (readonly Aim[])[] = [
+  ['recovery', 'write', 'acknowledgment'],
+  ['recovery', 'write', 'write', 'overlap', 'acknowledgment'],
+  ['recovery', 'recovery', 'recovery', 'write', 'acknowledgment'],
+  ['recovery', 'overlap', 'overlap', 'overlap', 'write'],
+];
+
+/** A wait ends after so many of the longest timeouts, or once it has cost so many events. */
+const [patience, waitEventsMax] = [2, 1000];
+/** For a system that has shown no timeout yet. */
+const timeoutUsDefault = 300_000;
+
+export class Director {
+  readonly #stage: Stage;
+  readonly #nemesis: Nemesis;
+  readonly #timeouts: Timeouts;
+  readonly #moments: Moments;
+  readonly #strikes: Strikes;
+  readonly #changes: Changes | undefined;
+  readonly #lateMessages: MessageFaults;
+  readonly #random: RandomStream;
+  readonly #aims: readonly Aim[];
+  /** How often the client of an interrupted write is kept from finishing it. */
+  readonly #abandonQuarters: number;
+  /** How often the messages of a chosen moment are held back until a later step. */
+  readonly #lateQuarters: number;
+  readonly #strikesClients: boolean;
+  /** Whether nothing is written after the last strike, not even in the recovery phase. */
+  readonly #endsInSilence: boolean;
+  #stepsLeft = 0;
+  #steps: Steps | undefined;
+  #wait: Wait | undefined;
+
+  /** @param label names its random choices */
+  constructor(stage: Stage, nemesis: Nemesis, timeouts: Timeouts, label: string) {
+    const { world, pacing } = stage;
+    const random = world.choices.stream(label);
+    this.#stage = stage;
+    this.#nemesis = nemesis;
+    this.#timeouts = timeouts;
+    this.#random = random;
+    this.#moments = new Moments(world);
+    this.#strikes = new Strikes(stage, nemesis, timeouts, random);
+    this.#changes = Changes.of(stage, nemesis);
+    const aims = random.pick(aimMixes);
+    this.#aims = this.#changes ? ['change', 'change', 'change', 'recovery', ...aims.slice(0, 2)] : aims;
+    this.#abandonQuarters = random.pick([0, 2, 4, 4]);
+    this.#lateQuarters = random.pick([0, 0, 1, 2]);
+    this.#strikesClients = random.below(2) === 0;
+    this.#endsInSilence = random.below(2) === 0;
+    const fates = allowedFates(nemesis).filter((fate) => fate === 'held' || fate === 'copied');
+    this.#lateMessages = new MessageFaults(stage, nemesis, { fates, spans: [], isolates: false }, label);
+    if (random.below(4) === 0) this.#lateMessages.hitRareKinds();
+    pacing.isDirected = true;
+    // To wait between two operations is no worse for a client than to be paused.
+    const { permissions } = nemesis;
+    pacing.holdUsMax =
+      permissions.allows('pause') && random.below(2) === 0
+        ? (client) => (permissions.mayStrike(client) ? nemesis.lastsUsMax : 0)
+        : undefined;
+    pacing.onEnd = (generator, isOk) => {
+      this.#strikes.reconnect(generator.client);
+      if (this.#wait?.endsWith?.(generator, isOk)) this.#endWait();
+    };
+    world.observers.subscribe({ turn: () => void (this.#wait?.until?.() && this.#endWait()) });
+    this.#heedNearMisses();
+  }
+
+  /** Drops the current step at some near misses. Those of one kind get less likely, so that frequent ones do not use up the run. */
+  #heedNearMisses(): void {
+    const { world, nearMisses } = this.#stage;
+    const counts = new Map<string, number>();
+    const isDirecting = () => this.#steps !== undefined && this.#stepsLeft >= 0;
+    nearMisses.subscribe(({ name, source, machine }) => {
+      if (source !== 'danger' || !isDirecting()) return;
+      const count = (counts.get(name) ?? 0) + 1;
+      counts.set(name, count);
+      if (this.#random.below(4 * count) === 0)
+        world.at(world.nowUs + 1, () => isDirecting() && this.pressOn(machine));
+    });
+  }
+
+  /** Directs a run from its beginning. */
+  start(): void {
+    this.#stepsLeft = this.#random.pick([4, 8, 12]);
+    this.#play(this.#fromStart());
+  }
+
+  /**
+   * Drops the current step, and goes on from a near miss.
+   * @param steps how many are to follow; default: as many as were left
+   */
+  pressOn(actor: Machine, steps = this.#stepsLeft): void {
+    this.#stepsLeft = steps;
+    this.#play(this.#fromNearMiss(actor));
+  }
+
+  *#fromStart(): Steps {
+    const { pacing, faults } = this.#stage;
+    const isReady = () => pacing.waiting.length > 0 && !faults.areHeld;
+    while (!isReady()) yield { until: isReady };
+    yield* this.#remainingSteps();
+  }
+
+  *#fromNearMiss(actor: Machine): Steps {
+    const random = this.#random;
+    const move = random.pick(['strike', 'strike', 'strike', 'operation', 'moment'] as const);
+    if (move === 'operation') this.#release(random.pick(['read', 'read', 'write']));
+    const moment = move === 'strike' ? undefined : yield { oneIn: random.pick([2, 4]), endsWith: () => true };
+    this.#strike(moment?.actor ?? actor);
+    yield* this.#remainingSteps();
+  }
+
+  *#remainingSteps(): Steps {
+    while (this.#stepsLeft-- > 0) this.#strike((yield* this.#step(this.#random.pick(this.#aims)))?.actor);
+    yield* this.#finish();
+  }
+
+  /** Returns the moment to strike at. */
+  *#step(aim: Aim): Steps<Moment | undefined> {
+    const random = this.#random;
+    if (aim === 'recovery') {
+      if (random.below(4) === 0) this.#release('write');
+      else this.#reader();
+      return yield { oneIn: random.pick([4, 8, 16]), endsWith: (_, isOk) => isOk };
+    }
+    // To wait for an answer is to wait for the end of an election, and so to miss the time with two leaders.
+    if (random.below(3) > 0) yield* this.#untilAnswered();
+    if (aim === 'change') return yield* this.#change();
+    const writer = this.#release('write');
+    const endsWith = (generator: PacedGenerator) => generator === writer || writer === undefined;
+    if (aim === 'acknowledgment') {
+      yield { endsWith };
+      if (random.below(2) === 0) yield* this.#readEverywhere();
+      return undefined;
+    }
+    if (aim === 'overlap') {
+      const moment = yield { oneIn: random.pick([1, 2, 4]), endsWith };
+      this.#release(random.pick(['read', 'read', 'write']));
+      if (moment === undefined) return undefined;
+    }
+    return yield { oneIn: random.pick(aim === 'overlap' ? [2, 4, 8] : [1, 2, 4, 8]), endsWith };
+  }
+
+  *#change(): Steps<Moment | undefined> {
+    const random = this.#random;
+    const until = this.#changes!.begin(random);
+    if (until === undefined) return undefined;
+    return yield random.below(2) === 0 ? { until } : { until, oneIn: random.pick([1, 2, 4]) };
+  }
+
+  /** Reads until the system answers. */
+  *#untilAnswered(): Steps {
+    const { world } = this.#stage;
+    this.#reader();
+    yield {
+      endsWith: (_, isOk) => {
+        const wait = this.#wait;
+        // A system that refuses at once would otherwise be asked thousands of times.
+        if (!isOk)
+          world.at(world.nowUs + Math.ceil(this.#shortUs / 4), () => wait === this.#wait && this.#reader());
+        return isOk;
+      },
+    };
+  }
+
+  /** Every client reads, each from the server that it trusts. */
+  *#readEverywhere(): Steps {
+    for (const generator of this.#stage.pacing.waiting) generator.release('read');
+    yield { endsWith: () => true };
+  }
+
+  *#finish(): Steps {
+    const { world, phases, pacing, scenario } = this.#stage;
+    yield* this.#untilAnswered();
+    if (this.#random.below(2) === 0) this.#lateMessages.releaseAll();
+    if (this.#endsInSilence) yield* this.#readEverywhere();
+    this.#strikes.endAll();
+    this.#lateMessages.releaseAll();
+    phases.safetyEndUsMin = 0;
+    phases.endSafetyAt(world.nowUs + 3);
+    if (!this.#endsInSilence) return;
+    pacing.preferred = 'read';
+    // What looks like a read may need a write in order to succeed, so a system that is slow to recover gets both.
+    world.at(world.nowUs + Math.floor(scenario.recoveryUs / 8), () => {
+      pacing.preferred = undefined;
+    });
+  }
+
+  /** @param actor default: the server that has last answered a client */
+  #strike(actor = this.#moments.answerer): void {
+    const { world, pacing } = this.#stage;
+    const random = this.#random;
+    if (
+      actor !== undefined &&
+      world.clientMachines.includes(actor) &&
+      this.#nemesis.permissions.mayStrike(actor)
+    ) {
+      this.#strikes.strikeClient(actor, random);
+      return;
+    }
+    const server =
+      [actor, this.#moments.answerer].find((machine) => machine && world.serverMachines.includes(machine)) ??
+      random.pick(world.serverMachines);
+    const victim = this.#strikes.strikeServer(server, this.#moments.informantOf(server), random);
+    for (const { client, access } of pacing.busy)
+      if (access === 'write' && random.below(4) < this.#abandonQuarters)
+        this.#strikes.abandon(client, victim, random);
+    this.#changes?.abandon();
+    if (random.below(2) === 0) this.#lateMessages.releaseAll();
+  }
+
+  /** Lets a random client go on, if any is waiting. */
+  #release(wanted: Access): PacedGenerator | undefined {
+    const { waiting } = this.#stage.pacing;
+    const generator = waiting.length > 0 ? this.#random.pick(waiting) : undefined;
+    generator?.release(wanted);
+    return generator;
+  }
+
+  /** Sees to it that some client is reading. */
+  #reader(): void {
+    if (this.#stage.pacing.busy.every(({ access }) => access !== 'read')) this.#release('read');
+  }
+
+  /** The shortest timeout, apart from that of heartbeats. */
+  get #shortUs(): number {
+    const { all } = this.#timeouts;
+    return all[1] ?? all[0] ?? timeoutUsDefault;
+  }
+
+  #stop(): void {
+    this.#steps = this.#wait = undefined;
+    this.#moments.stop();
+  }
+
+  #play(steps: Steps): void {
+    this.#stop();
+    this.#steps = steps;
+    this.#advance(steps, undefined);
+  }
+
+  #advance(steps: Steps, moment: Moment | undefined): void {
+    const { world } = this.#stage;
+    if (steps !== this.#steps || world.nowUs >= this.#nemesis.untilUs - 1) return;
+    const { done, value: wait } = steps.next(moment);
+    if (done) return this.#stop();
+    this.#wait = wait;
+    if (wait.oneIn !== undefined) {
+      const isActor = (machine: Machine) =>
+        world.serverMachines.includes(machine) ||
+        (this.#strikesClients && this.#nemesis.permissions.mayStrike(machine));
+      this.#moments.choose(wait.oneIn, this.#random, isActor, (chosen) => this.#endWait(chosen));
+    }
+    this.#losePatience(wait, { fromUs: world.nowUs, fromEvent: world.loop.event }, this.#shortUs);
+  }
+
+  #losePatience(
+    wait: Wait,
+    start: { readonly fromUs: number; readonly fromEvent: number },
+    afterUs: number,
+  ): void {
+    const { world } = this.#stage;
+    world.at(world.nowUs + afterUs, () => {
+      if (wait !== this.#wait) return;
+      const waitedUs = world.nowUs - start.fromUs;
+      const leftUs = patience * (this.#timeouts.all.at(-1) ?? timeoutUsDefault) - waitedUs;
+      if (leftUs <= 0 || world.loop.event - start.fromEvent > waitEventsMax) this.#endWait();
+      else this.#losePatience(wait, start, Math.min(leftUs, waitedUs));
+    });
+  }
+
+  /** The next step begins a microsecond later, because a script could not repeat a fault in the middle of an instant. */
+  #endWait(moment?: Moment): void {
+    const { world } = this.#stage;
+    const steps = this.#steps!;
+    this.#wait = undefined;
+    this.#moments.stop();
+    if (moment !== undefined && this.#random.below(4) < this.#lateQuarters)
+      for (const packet of moment.packets) this.#lateMessages.hit(packet);
+    world.at(world.nowUs + 1, () => this.#advance(steps, moment));
+  }
+}

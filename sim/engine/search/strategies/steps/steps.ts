@@ -1,0 +1,131 @@
+/** The strategies in which a `Director` decides when clients act, and the branches in which one takes over at a near miss. */
+import { createSetting } from '../../../run/settings/chosen.ts';
+import { stopAfter } from '../../../run/settings/slow.ts';
+import { weightedTimeouts } from '../../../run/settings/timescales.ts';
+import type { Stage, Strategy } from '../../../run/strategy.ts';
+import { isCluster, isClusterOfPrograms } from '../../../scenario/cluster.ts';
+import { formatDuration, rounded } from '../../../scenario/notation/units.ts';
+import { writeDistribution } from '../../../scenario/notation/write-values.ts';
+import { isOpen } from '../../../scenario/open.ts';
+import type { Machine } from '../../../world/machines/machine.ts';
+import { watchTimeouts } from '../aim.ts';
+import { includingClients, overstaying } from '../client-faults.ts';
+import { planStop } from '../stops.ts';
+import { Director } from './director.ts';
+
+/** The steps of a run end it long before it has lasted so many timeouts, or has had so many events. */
+const [timeoutsMax, eventsMax] = [400, { protocols: 20_000, programs: 6000 }];
+
+export const steps: Strategy = {
+  name: 'steps',
+  about: 'Clients act one at a time, and a write or a recovery is interrupted at one of its steps.',
+  appliesTo: (subject) =>
+    isCluster(subject) &&
+    subject.nemesis !== undefined &&
+    ['duration', 'workload.rate', 'nemesis.every'].every((path) => isOpen(subject, path)) &&
+    // The strategy `leases` directs the clients of that workload.
+    subject.workload?.type !== 'mutex',
+  contention: [1, 1],
+  settings({ given, scenario, choices, timescales }) {
+    if (timescales === undefined || !steps.appliesTo(given)) return [];
+    const random = choices.stream('draw steps');
+    const timeoutUs = weightedTimeouts(timescales, given)[0]!;
+    const patienceUs = Math.min(timeoutUs, timescales.callTimeoutsUs[0] ?? timeoutUs);
+    const meanUs = rounded(patienceUs / random.pick([100, 40, 20]));
+    const latency = { dist: 'exponential', meanUs } as const;
+    const sync = {
+      dist: 'exponential',
+      meanUs: rounded(Math.min(patienceUs / 8, meanUs * random.pick([0.05, 0.05, 1, 6]))),
+    } as const;
+    const mayLast = !('stopAfter' in given.workload.options) || isOpen(given, 'workload.stopAfter');
+    const durationUs = Math.max(given.durationUs, mayLast ? timeoutsMax * timeoutUs : 0);
+    const shortRunEvents =
+      timescales.startEvents + eventsMax[isClusterOfPrograms(given) ? 'programs' : 'protocols'];
+    const [clients, keys] = [random.pick([3, 3, 4]), random.pick([1, 1, 2])];
+    const writes = random.pick(['chain', 'chain', 'overwrite']);
+    const rate = Math.max(1, rounded(8_000_000 / timeoutUs));
+    const temporarily = (path: 'network.latency' | 'disk.sync' | 'workload.rate') => ({
+      temporary: { [path]: true },
+    });
+    return [
+      createSetting('duration', `up to ${formatDuration(durationUs)}`, { durationUs, shortRunEvents }),
+      stopAfter(given, durationUs),
+      createSetting('network.latency', writeDistribution(latency), {
+        network: { latency },
+        ...temporarily('network.latency'),
+      }),
+      createSetting('disk.sync', writeDistribution(sync), { disk: { sync }, ...temporarily('disk.sync') }),
+      createSetting('workload.rate', rate, { workload: { rate }, ...temporarily('workload.rate') }),
+      createSetting('workload.clients', clients, { workload: { clients } }),
+      createSetting('workload.keys', keys, { workload: { keys } }),
+      createSetting('workload.writes', writes, { workload: { options: { writes } } }),
+      ...includingClients(scenario),
+      ...overstaying(choices),
+    ];
+  },
+  // Other faults would blur the steps, and a client that only reads could not be asked to write.
+  keeps: [
+    'network.loss',
+    'network.duplicate',
+    'network.reorder',
+    'network.partitions',
+    'nemesis.faults',
+    'nemesis.every',
+    'nemesis.lasts',
+    'workload.readers',
+  ],
+  install(stage) {
+    const { nemesis, phases, pacing } = stage;
+    if (nemesis === undefined) return;
+    if (!mayDirect(stage)) return nemesis.start();
+    nemesis.isStarted = true;
+    phases.atLastMoment(() => pacing.free());
+    new Director(stage, nemesis, watchTimeouts(stage), 'steps').start();
+  },
+};
+
+export const members: Strategy = {
+  ...steps,
+  name: 'members',
+  about:
+    'Servers are added and removed. A change that a fault interrupts is abandoned, and competes with the next one.',
+  appliesTo: (subject) => steps.appliesTo(subject) && isOpen(subject, 'spares'),
+  settings(drawn) {
+    const { given } = drawn;
+    const usual = steps.settings!(drawn);
+    if (usual.length === 0 || !isOpen(given, 'spares')) return usual;
+    const faults = [...given.nemesis!.faults, { kind: 'members', weight: 1 } as const];
+    return [...usual, createSetting('spares', 2, { spares: 2, nemesis: { faults } })];
+  },
+};
+
+/** Whether the scenario has left it to the seed how long the run is, and how busy its clients are. */
+const mayDirect = ({ given, scenario }: Stage): boolean =>
+  steps.appliesTo(given) && scenario.shortRunEvents !== undefined;
+
+/** Strikes where each branch of a seed begins, at the machine that has just had a near miss. */
+export function strikeAtBranches(stage: Stage): void {
+  const { world, seed, nearMisses, phases, pacing } = stage;
+  let { nemesis } = stage;
+  if (nemesis === undefined) return;
+  const timeouts = watchTimeouts(stage);
+  let actor: Machine | undefined;
+  nearMisses.subscribe(({ machine }) => {
+    actor = machine;
+  });
+  phases.atLastMoment(() => pacing.free());
+  const branch = (label: string) => {
+    if (actor === undefined || world.nowUs >= nemesis!.untilUs - 1) return;
+    const random = world.choices.stream(label);
+    if (!mayDirect(stage)) {
+      const planned = planStop(actor, random.pick(['kill', 'pause', 'partition']), nemesis!, world);
+      if (planned !== undefined) nemesis!.begin(planned);
+      return;
+    }
+    nemesis = nemesis!.handOver();
+    // From now on, the steps decide when the safety phase ends.
+    phases.safetyEndUsMin = phases.safetyEndUs;
+    new Director(stage, nemesis, timeouts, `${label} steps`).pressOn(actor, random.pick([0, 0, 1, 2, 4]));
+  };
+  for (const [place, { atUs }] of seed.redraws.entries()) world.at(atUs, () => branch(`branch ${place + 1}`));
+}

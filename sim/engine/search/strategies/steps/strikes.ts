@@ -1,0 +1,210 @@
+/**
+ * What happens to a machine that is struck at a chosen moment. A replica stays cut off until a later strike takes its place, so the others
+ * must go on with whatever the interrupted step has left them.
+ */
+import type { HostId } from '../../../../../protocols/host.ts';
+import type { RandomStream } from '../../../kernel/choices.ts';
+import type { Stage } from '../../../run/strategy.ts';
+import { replicasAmong } from '../../../scenario/hosts.ts';
+import type { StartedFault } from '../../../world/faults/faults.ts';
+import type { Nemesis } from '../../../world/faults/nemesis.ts';
+import type { Machine } from '../../../world/machines/machine.ts';
+import type { Timeouts } from '../../../world/machines/timeouts.ts';
+import type { Fault } from '../../../world/spec.ts';
+import { isWornOut, restartInstantly, someOf } from '../aim.ts';
+import { hasStandingErrors } from '../clocks.ts';
+import { planStop } from '../stops.ts';
+
+/**
+ * - `isolate`, `crash`, `pause`: the machine that has just acted stops taking part.
+ * - `links`: it reaches only some servers, so that only those hear of what it has just done.
+ * - `forget`: it restarts, and the server whose message has made it act is cut off, so that it cannot be reminded.
+ * - `restart`: it restarts at once, and nothing else changes.
+ * - `other`: another server is cut off.
+ * - `heal`: the oldest cut ends.
+ */
+type Blow = 'isolate' | 'crash' | 'pause' | 'links' | 'forget' | 'restart' | 'other' | 'heal';
+
+/** A run draws one of these lists, and each of its strikes an entry. */
+const blowMixes: readonly (readonly Blow[])[] = [
+  ['isolate'],
+  ['isolate', 'isolate', 'forget', 'other'],
+  ['isolate', 'crash', 'forget', 'forget', 'other', 'restart'],
+  ['isolate', 'isolate', 'other', 'links', 'links', 'pause', 'heal', 'restart', 'restart'],
+  ['isolate', 'isolate', 'links'],
+];
+
+const untilEnded = Number.POSITIVE_INFINITY;
+
+export class Strikes {
+  readonly #stage: Stage;
+  readonly #nemesis: Nemesis;
+  readonly #timeouts: Timeouts;
+  readonly #blows: readonly Blow[];
+  /** How often a server that is cut off is restarted, too. */
+  readonly #restartQuarters: number;
+  /** Whether a server that is cut off also loses track of time, so that it may not notice that it has been replaced. */
+  readonly #distortsTime: boolean;
+  /** The faults of the strikes that are in force, the oldest first. */
+  readonly #inForce: (readonly StartedFault[])[];
+  /** The faults that keep clients from finishing their operations. */
+  readonly #clientCuts = new Map<Machine, StartedFault>();
+  #count = 0;
+
+  /** The faults that are in force already count as one strike. */
+  constructor(stage: Stage, nemesis: Nemesis, timeouts: Timeouts, random: RandomStream) {
+    this.#stage = stage;
+    this.#nemesis = nemesis;
+    this.#timeouts = timeouts;
+    this.#blows = random.pick(blowMixes);
+    this.#restartQuarters = random.pick([0, 0, 1, 2]);
+    this.#distortsTime = random.below(3) === 0;
+    const earlier = stage.faults.started.filter(
+      ({ endedUs, line }) => endedUs === undefined && line.fault.kind !== 'members',
+    );
+    this.#inForce = earlier.length > 0 ? [earlier] : [];
+  }
+
+  /** Returns the server that it has aimed at. */
+  strikeServer(actor: Machine, informant: Machine | undefined, random: RandomStream): Machine {
+    const { world } = this.#stage;
+    const members = world.membership?.planned ?? world.servers;
+    const others = world.serverMachines.filter(
+      (machine) => machine !== actor && members.includes(machine.id),
+    );
+    const other = others.length > 0 ? random.pick(others) : actor;
+    const blow = random.pick(this.#blows);
+    const victim = blow === 'other' ? other : blow === 'forget' ? (informant ?? other) : actor;
+    if (blow === 'restart' || blow === 'forget' || random.below(4) < this.#restartQuarters)
+      this.#restart(blow !== 'forget' && random.below(4) === 0 ? other : actor);
+    if (blow === 'restart') return victim;
+    const replicas = world.membership?.planned ?? replicasAmong(world);
+    const spared = Math.max(1, (replicas.length - 1) >> 1);
+    // A server that has lost some links still counts for a majority, so the oldest cut may stay.
+    const isAdded = blow === 'links' && random.below(2) === 0;
+    while (this.#inForce.length >= spared + Number(isAdded)) this.#end(this.#inForce.shift()!);
+    // Nobody can take the place of a server without replicas, so it must come back by itself.
+    const isReplaceable = replicas.length > 2 && replicas.includes(victim.id);
+    const lastsUs = isReplaceable ? untilEnded : this.#outageUs(random);
+    const far = blow === 'links' ? this.#some(others, random) : undefined;
+    const started = blow === 'heal' ? undefined : this.#stop(victim, blow, far, lastsUs);
+    const clock = started && this.#distortsTime ? this.#distortClock(victim, lastsUs) : undefined;
+    this.#inForce.push([started ?? [], clock ?? []].flat());
+    return victim;
+  }
+
+  /** The client crashes, or goes on after a while as if nothing had happened, or reaches only some servers. */
+  strikeClient(client: Machine, random: RandomStream): void {
+    const blow = random.pick(['crash', 'pause', 'pause', 'links'] as const);
+    if (blow === 'crash') this.#restart(client);
+    else if (blow === 'pause') this.#stop(client, blow, undefined, this.#outageUs(random));
+    else this.#cutClient(client, this.#some(this.#stage.world.serverMachines, random));
+  }
+
+  /**
+   * Keeps a client from finishing its operation. Its retries would repair what the interrupted one has left behind.
+   * @param victim the only server that it may still reach
+   */
+  abandon(client: Machine, victim: Machine, random: RandomStream): void {
+    const { world } = this.#stage;
+    if (this.#nemesis.permissions.mayKill(client) && !isWornOut(client, world) && random.below(2) === 0)
+      this.#restart(client);
+    else
+      this.#cutClient(
+        client,
+        world.servers.filter((id) => id !== victim.id),
+      );
+  }
+
+  /** To be called when an operation of a client has ended. */
+  reconnect(client: Machine): void {
+    const { world, faults } = this.#stage;
+    const cut = this.#clientCuts.get(client);
+    this.#clientCuts.delete(client);
+    if (cut !== undefined) world.at(world.nowUs + 1, () => faults.endNow(cut));
+  }
+
+  endAll(): void {
+    this.#end([...this.#inForce.splice(0).flat(), ...this.#clientCuts.values()]);
+  }
+
+  #end(started: readonly StartedFault[]): void {
+    for (const fault of started) this.#stage.faults.endNow(fault);
+  }
+
+  #some(machines: readonly Machine[], random: RandomStream): HostId[] {
+    const some =
+      machines.length === 0 || random.below(2) === 0
+        ? random.shuffled(machines).slice(0, 1)
+        : someOf(machines, random);
+    return some.map(({ id }) => id);
+  }
+
+  /** Just shorter or longer than a timeout. */
+  #outageUs(random: RandomStream): number {
+    const { all } = this.#timeouts;
+    const timeoutUs = all.length > 0 ? random.pick(all) : this.#nemesis.typicalGapUs;
+    return Math.ceil(timeoutUs * random.pick([0.1, 0.9, 1.1, 1.1, 2.2]));
+  }
+
+  #restart(machine: Machine): void {
+    restartInstantly(machine, this.#label(), this.#nemesis, this.#stage.world);
+  }
+
+  #cutClient(client: Machine, far: readonly HostId[]): void {
+    if (this.#clientCuts.has(client) || !this.#nemesis.permissions.allows('partition', 'halves')) return;
+    const started = this.#separate(client, far, untilEnded);
+    if (started !== undefined) this.#clientCuts.set(client, started);
+  }
+
+  /**
+   * Does the nearest thing that the nemesis may do, if any.
+   * @param far the servers that the victim cannot reach; default: all
+   */
+  #stop(
+    victim: Machine,
+    blow: Blow,
+    far: readonly HostId[] | undefined,
+    lastsUs: number,
+  ): StartedFault | undefined {
+    const { world } = this.#stage;
+    const nemesis = this.#nemesis;
+    const { permissions } = nemesis;
+    if (!permissions.mayStrike(victim)) return undefined;
+    const stop = (kind: 'kill' | 'pause' | 'partition') => {
+      const planned =
+        kind === 'kill' && isWornOut(victim, world) ? undefined : planStop(victim, kind, nemesis, world);
+      return planned && nemesis.begin({ ...planned, lastsUs });
+    };
+    const started = blow === 'crash' ? stop('kill') : blow === 'pause' ? stop('pause') : undefined;
+    if (started !== undefined || !world.serverMachines.includes(victim)) return started;
+    if (far !== undefined && permissions.allows('partition', 'bridge'))
+      return this.#separate(victim, far, lastsUs);
+    if (permissions.allows('partition', 'halves')) return this.#separate(victim, world.servers, lastsUs);
+    return stop('partition') ?? stop('kill') ?? stop('pause');
+  }
+
+  #separate({ id }: Machine, far: readonly HostId[], lastsUs: number): StartedFault | undefined {
+    const others = far.filter((other) => other !== id);
+    const fault: Fault = { kind: 'partition', shape: 'groups', groups: [[id], others] };
+    const kind = { kind: 'partition', weight: 1 } as const;
+    return others.length === 0
+      ? undefined
+      : this.#nemesis.begin({ label: this.#label(), kind, fault, lastsUs });
+  }
+
+  #distortClock({ id }: Machine, lastsUs: number): StartedFault | undefined {
+    const nemesis = this.#nemesis;
+    // Faults of clocks could add up with standing errors, and exceed what the system assumes.
+    const draft = hasStandingErrors(this.#stage.settings) ? undefined : nemesis.draftOf('clock');
+    return (
+      draft &&
+      nemesis.begin({ ...draft, lastsUs, fault: Object.assign(nemesis.drawFault(draft), { targets: [id] }) })
+    );
+  }
+
+  #label(): string {
+    this.#count += 1;
+    return `strike ${this.#count} at ${this.#stage.world.nowUs}`;
+  }
+}
