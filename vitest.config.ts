@@ -34,7 +34,7 @@ const programs = [
   'test/testing/',
   ...testsIn('web/http', 'load caches races serial-equivalence cases findings sign-in functions logins'),
   ...testsIn('web/http', 'models clusters cluster-nodes hung-requests'),
-  ...testsIn('web/races', 'benches preview-workers'),
+  ...testsIn('web/races', 'benches preview-workers recovery/drafts'),
   ...testsIn(
     'programs/process',
     'maelstrom conformance net network child-processes unsupported machines tls',

@@ -34,6 +34,8 @@ export type SerialDifference = AnswerDifference | DataDifference;
 export interface OtherRequests {
   /** The tables and keys that they read. */
   readonly read: readonly string[];
+  /** The places that reads look at after a write, and so may show to clients. */
+  readonly shown?: readonly string[];
   readonly routine: Routine;
 }
 

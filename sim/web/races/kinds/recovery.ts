@@ -225,6 +225,13 @@ function itemsLike(experiment: RecoveryExperiment): AgendaItem[] {
 const isFound = (ending: WorkEnding, { found }: RecoveryExperiment): boolean =>
   ending.verdict === 'open' ? hasDetailsOf(found, ending) : ending.verdict === found?.verdict;
 
+/** A single experiment has no survey, and so cannot tell whether a read shows a file. The same state keeps the verdict that its sweep gave it. */
+const asFound = (
+  ending: WorkEnding | undefined,
+  found: RecoveryExperiment['found'],
+): WorkEnding | undefined =>
+  ending?.hasDrafts && hasDetailsOf(found, ending) ? { ...ending, verdict: found!.verdict } : ending;
+
 /** @param shown has only been followed for a fixed time. Unless its state is known to last, another run follows the work until it is at rest */
 async function judge(
   experiment: RecoveryExperiment,
@@ -242,7 +249,7 @@ async function judge(
       ? study.followPatiently(experiment, lab)
       : study.follow(experiment, lab, true);
   const work = isAtRest ? shown : await follow();
-  const ending = study.endingOf(work);
+  const ending = asFound(study.endingOf(work), found);
   const { omissions } = study.lens;
   if (ending === undefined || passes(ending.verdict)) return { suspects: [], omissions };
   // A fix may lead to a state that only the owner can judge, or give up on endless work. A sweep of the whole scenario judges those.

@@ -25,6 +25,8 @@ export interface WorkEnding extends JudgedState {
   readonly variant?: string | undefined;
   readonly state: WorkState;
   readonly usual: WorkState;
+  /** Set if it is `open` because it would pass without its drafts; see `drafts.ts`. */
+  readonly hasDrafts?: true;
   /** As in `WorkSoFar`. */
   readonly recurring: readonly WorkStep[];
 }

@@ -3,7 +3,7 @@
 import { distinctBy, getOrCreate } from '../../../check/collections.ts';
 import { answerOf } from '../../../check/index.ts';
 import type { Change } from '../../../engine/world/programs/changes.ts';
-import { noSuccess } from '../../end-states.ts';
+import { noSuccess, passes } from '../../end-states.ts';
 import type { ClientMove } from '../experiment.ts';
 import { unscheduled } from '../experiment.ts';
 import type { OtherRequests } from '../judge/difference.ts';
@@ -15,6 +15,7 @@ import { valuesOf } from '../moves.ts';
 import { hasSucceeded, isUnserved, routeOf } from '../observation.ts';
 import { courseOf } from '../survey/profiles.ts';
 import type { TestedSystem } from '../system.ts';
+import { withoutDrafts } from './drafts.ts';
 import type { WorkEffect } from './effects.ts';
 import { effectKeyOf, without } from './effects.ts';
 import type { WorkEnding } from './findings.ts';
@@ -98,6 +99,8 @@ export class Study {
   usual!: FollowedWork;
   lens!: Lens;
   #references!: ReferenceStates;
+  /** The places that reads show to clients. */
+  #shown: readonly string[] = [];
   readonly #ignore: readonly string[];
   readonly #idleSignatures: Set<string>;
   readonly #endless = new Set<string>();
@@ -143,6 +146,7 @@ export class Study {
     };
     const usual = await this.#play(plain, lab, silenceUsIn, { isCold: true, onStep, notesCallers: true });
     this.usual = usual;
+    this.#shown = others.shown ?? [];
     this.lens = new Lens({
       idle,
       usual,
@@ -305,10 +309,19 @@ export class Study {
     const judged = judgeState(state, references, this.#hasReacted(work));
     if (pair === undefined) this.#noteSingle(state);
     else if (judged.verdict === 'complete' || this.#isExplained(state, pair)) return undefined;
+    if (['partial', 'lost'].includes(judged.verdict) && this.#onlyLeavesDrafts(work, references))
+      return { ...common, ...judged, verdict: 'open', hasDrafts: true };
     const unqueued = judged.verdict === 'complete' ? this.lens.unqueuedIn(work) : [];
     if (unqueued.length === 0) return { ...common, ...judged };
     const usual = { ...common.usual, effects: [...common.usual.effects, ...unqueued] };
     return { ...common, usual, verdict: hasSucceeded(first) ? 'lost' : 'partial', telling: unqueued };
+  }
+
+  /** Whether the work would be done or undone without its drafts. Only the owner knows whether those are litter, or block something. */
+  #onlyLeavesDrafts(work: WorkSoFar, references: ReferenceStates): boolean {
+    const changes = withoutDrafts(work.changes, this.usual.changes, this.#shown);
+    const state = changes && this.lens.stateOf({ ...work, changes });
+    return state !== undefined && passes(judgeState(state, references, false).verdict);
   }
 
   #isExplained(state: WorkState, { masks, complete }: Pair): boolean {

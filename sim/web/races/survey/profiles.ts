@@ -73,6 +73,8 @@ export interface RequestProfile {
   isLate: boolean;
   /** The names of the reads whose answers it has changed. */
   readonly shownBy: readonly string[];
+  /** The places that reads have looked at after it, which may include the files that it has created. */
+  readonly readAfterwards?: readonly string[];
   /** Whether each repetition has moved some number on by the same step, although the stores were restored. */
   readonly countsInMemory: boolean;
   /** Set if it was sent only once, so that nothing is known about what it leaves in memory. */
@@ -476,6 +478,7 @@ export class Profiler {
       seemsCached: again.calls[0]!.footprint.length < Math.max(1, call.footprint.length),
       isLate,
       shownBy,
+      readAfterwards: readBy(probed.probes.flatMap(({ footprint }) => footprint)),
       countsInMemory: (bystanders.length > 0 || !call.isRead) && hasSteadyStep(results),
     };
     this.#observations.set(profile, first);

@@ -46,6 +46,7 @@ export function othersIn(profiler: Profiler): OtherRequests {
   const footprint = situationsIn(profiler).flatMap(({ call }) => call.footprint);
   return {
     read: readBy(footprint.filter((access) => access.writes.length === 0)),
+    shown: [...profiler.profiles.values()].flatMap(({ readAfterwards = [] }) => readAfterwards),
     routine: Routine.forLeftovers(profiler.reads),
   };
 }
