@@ -3,6 +3,7 @@
 import { dirname, resolve } from 'node:path';
 import { notShrunkLines, printable, type Result, violationText } from '../../../reports/index.ts';
 import type { SeedRequest } from '../../engine/index.ts';
+import { type Problem, problemLines } from '../../engine/scenario/problem.ts';
 import { effortDefault, gainsFromEffort } from '../../engine/search/effort.ts';
 import { seedsOf } from '../../engine/search/seeds.ts';
 import { shellWord } from '../../platform/shell.ts';
@@ -114,6 +115,7 @@ function requestFor(loaded: Loaded, { asked, hasSeeds, named }: CommandPlan): Se
 function createListener(terminal: Terminal): ScenarioListener {
   const warn = (text: string) => terminal.say(terminal.sayPalette.doubt(text));
   return {
+    doubted: (problem) => warnAbout(terminal, problem),
     sweeping({ seeds, ...facts }) {
       const tally = new Tally(seeds);
       let activity = '';
@@ -134,6 +136,11 @@ function createListener(terminal: Terminal): ScenarioListener {
     notRepeated: (seed, error) => warn(`seed ${seed} could not be repeated: ${error.message}`),
     notSaved: (seed, error) => warnNotSaved(terminal, seed, error),
   };
+}
+
+function warnAbout({ say, sayPalette }: Terminal, problem: Problem): void {
+  const [first, ...notes] = problemLines(problem);
+  for (const line of [sayPalette.doubt(`warning: ${first}`), ...notes]) say(line);
 }
 
 export function warnNotSaved(terminal: Terminal, seed: string, error: unknown): void {

@@ -11,20 +11,6 @@ type Response = Pick<Received, 'status' | 'headers' | 'text' | 'body'>;
 const partsOf = (body: unknown) =>
   select(body, '$..*').map(({ steps, value }) => ({ steps, value, path: formatJsonPath(steps) }));
 
-/**
- * Where a response has the value that was written: empty if it is the whole body, and undefined if it is not there. An element of a list
- * does not count, since that would be an entry of a log.
- */
-export function placeOf(value: number, key: string, { body }: Response): string | undefined {
-  if (String(body) === String(value) && !Array.isArray(body)) return '';
-  const found = partsOf(body).find(
-    (part) =>
-      [value, String(value)].includes(part.value as never) &&
-      part.steps.every((step) => typeof step === 'string'),
-  );
-  return found?.steps.map((step) => (step === key ? '{key}' : step)).join('.');
-}
-
 /** The longest run of plain words in a sentence. Names, keys and addresses differ from one response to the next. */
 const constantPartOf = (sentence: string): string =>
   (sentence.replace(/\S*[\d:/]\S*[^\s:]\S*|\S*\d\S*/g, '\n').match(/[a-z][a-z _-]*[a-z]/gi) ?? []).reduce(

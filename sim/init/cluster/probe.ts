@@ -16,10 +16,11 @@ import {
 import { fill } from '../../web/http/requests/fill.ts';
 import { type RouteName, titleOf } from '../../web/http/requests/routes.ts';
 import { meets } from '../../web/http/responses/conditions.ts';
+import { placeOf } from '../../web/http/responses/replies.ts';
 import { connectionOf } from '../../web/http/workload/user.ts';
 import { RouteFinder } from '../../web/routes/finder.ts';
 import { type Clues, getCandidates, putCandidates, type RequestGuess } from './candidates.ts';
-import { absenceIn, leaderIn, placeOf, refusalIn } from './meanings.ts';
+import { absenceIn, leaderIn, refusalIn } from './meanings.ts';
 import type { ExampleRequest } from './readme.ts';
 
 export interface ProbePlan extends Omit<Clues, 'routes'> {
@@ -54,6 +55,8 @@ export interface Findings {
   startUpCalls: (readonly [from: string, to: string])[];
   /** The machines whose programs exited before they got any request, and came up when they were started again. */
   restarted: string[];
+  /** The machines whose programs exit again and again, before they get any request. */
+  exiting: string[];
   operations?: Operations;
 }
 
@@ -93,6 +96,7 @@ export class ClusterProbe implements ProgramInspector {
     connected: [],
     startUpCalls: [],
     restarted: [],
+    exiting: [],
   };
   readonly #plan: ProbePlan;
   readonly #finder = new RouteFinder();
@@ -220,6 +224,7 @@ export class ClusterProbe implements ProgramInspector {
     const isRestarting = ({ up }: Machine) => !up;
     while (machines.some(isRestarting) && clock.elapsed() < listenMsMax) await clock.sleep(1_300);
     this.findings.restarted = machines.flatMap(({ id, up, boots }) => (up && boots > 1 ? id : []));
+    this.findings.exiting = machines.flatMap(({ id, up, boots }) => (!up && boots > 1 ? id : []));
     const all = machines.flatMap(({ id, group, listened }) =>
       listened
         .filter(({ port }) => this.#httpPorts.has(`${id} ${port}`) || !this.#inspected.has(id))

@@ -8,6 +8,7 @@ import {
   type SeedRequest,
   type Violation,
 } from '../../engine/index.ts';
+import type { Problem } from '../../engine/scenario/problem.ts';
 import { dueSeeds, endsSweep, finishedAmong } from '../../engine/search/batches.ts';
 import { methodOf } from '../../engine/search/method.ts';
 import { seedsForEvidence, seedsOf, seedsToFailure } from '../../engine/search/seeds.ts';
@@ -63,6 +64,8 @@ export interface Plan
 
 /** Is told what happens, and cannot change it. */
 export interface ScenarioListener extends ExamineListener {
+  /** Before any seed, something in a scenario has turned out to be probably a mistake. */
+  readonly doubted?: (problem: Problem) => void;
   /** A sweep of one scenario starts, or of several in turns. */
   sweeping?(sweep: SweepStart): SweepListener;
   /** A run has failed unexpectedly, by a violation that is neither accepted nor a warning. It is examined when its sweep is over. */
@@ -100,7 +103,8 @@ export async function* runScenarios(
     plan.coverage || (plan.countsLines && targets.some(({ loaded }) => hasRoutes(loaded.scenario)));
   const routes = new Map<Loaded, ListedRoutes | undefined>();
   for (const { loaded } of targets)
-    if (!plan.signal?.aborted) routes.set(loaded, await tryWorkload(loaded, plan, endOfSweeps(plan)));
+    if (!plan.signal?.aborted)
+      routes.set(loaded, await tryWorkload(loaded, plan, endOfSweeps(plan), plan.listener?.doubted));
   const budgetMs = deadline === undefined ? plan.budgetMs : Math.max(1, deadline.leftMs);
   const timed = { ...plan, budgetMs };
   const takesTurns = budgetMs !== undefined && targets.length > 1 && !countsLines && changesMax === undefined;

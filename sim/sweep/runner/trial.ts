@@ -1,10 +1,12 @@
 /** Tries the start of the programs, the set-up and the captures of a workload once, so that a mistake in them is reported before any seed runs. */
 
 import { startUpLines } from '../../../reports/terminal/unhealthy.ts';
-import { faultFreeSeed } from '../../engine/index.ts';
+import { faultFreeSeed, type Problem } from '../../engine/index.ts';
 import { isBuiltIn } from '../../engine/scenario/catalogue/catalogue.ts';
+import { misspeltPlaceholders } from '../../engine/scenario/machines/placeholders.ts';
 import { soleProtocol } from '../../engine/scenario/machines/spec.ts';
 import { workloadOf } from '../../engine/scenario/notation/workload-model.ts';
+import type { Issue } from '../../engine/scenario/problem.ts';
 import { ModuleError } from '../../sandbox/modules/module-error.ts';
 import { hasRoutes } from '../../web/routes/table.ts';
 import type { ListedRoutes } from '../../web/routes/tested-routes.ts';
@@ -16,6 +18,7 @@ import { type OneRunOptions, runOne, runUntil } from './one-run.ts';
 
 /**
  * Whatever else goes wrong in the trial, such as an error that a request causes, is left for the sweep to report.
+ * @param warn is told what is probably a mistake
  * @returns the routes of the programs, if a pass is to be measured against them
  * @throws ModuleError with the place of the mistake in the scenario
  */
@@ -23,9 +26,11 @@ export async function tryWorkload(
   loaded: Loaded,
   options: OneRunOptions,
   signal?: AbortSignal,
+  warn?: (problem: Problem) => void,
 ): Promise<ListedRoutes | undefined> {
   const { driver, scenario, catalogue } = loaded;
   if (driver !== undefined) return undefined;
+  for (const issue of misspeltPlaceholders(scenario.machines)) warn?.(problemOf(issue, loaded));
   const { tryOut, uses } = workloadOf(scenario.workload, catalogue);
   const isOwn = soleProtocol(scenario.machines) !== undefined && !isBuiltIn(scenario, catalogue);
   if (uses !== undefined && isOwn && !loaded.isRealTime) await tryClient(loaded, options);
@@ -45,16 +50,20 @@ export async function tryWorkload(
   if (outcome === undefined) return undefined;
   for (const reason of outcome.reasons) {
     if (reason.type !== 'set-up') continue;
-    const { path, message, hint } = reason.failure;
+    const { path, message, hint, isWarning } = reason.failure;
     const notes = startUpLines(outcome.unhealthy ?? [], reason.failure);
-    const issue = { path, message, ...(hint && { hint }), notes, code: 'no-effect' } as const;
-    const { path: _, ...details } = issue;
-    const located = loaded.locate?.(issue);
-    // The learnt file is not the user's to change.
-    const isOfUser = located !== undefined && !located.file.endsWith(learntFileOf(''));
-    throw new ModuleError([isOfUser ? located : { file: loaded.file, ...details }]);
+    const problem = problemOf({ path, message, ...(hint && { hint }), notes, code: 'no-effect' }, loaded);
+    if (!isWarning) throw new ModuleError([problem]);
+    warn?.(problem);
   }
   return routes;
+}
+
+function problemOf(issue: Issue, { file, locate }: Loaded): Problem {
+  const { path: _, ...details } = issue;
+  const located = locate?.(issue);
+  // The learnt file is not the user's to change.
+  return located !== undefined && !located.file.endsWith(learntFileOf('')) ? located : { file, ...details };
 }
 
 /** Clients are created when their machines boot, which is well before this time. */

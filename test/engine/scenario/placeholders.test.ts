@@ -1,6 +1,10 @@
 /** The settings that each machine of an entry gets. */
 import { expect, test } from 'vitest';
-import { copiesOf, withoutPlaceholders } from '../../../sim/engine/scenario/machines/placeholders.ts';
+import {
+  copiesOf,
+  misspeltPlaceholders,
+  withoutPlaceholders,
+} from '../../../sim/engine/scenario/machines/placeholders.ts';
 import { programSchema } from '../../../sim/engine/scenario/machines/program.ts';
 
 const copiesIn = (entry: string, written: Readonly<Record<string, object>>) => {
@@ -44,3 +48,24 @@ test('the command and the variables are filled in, too', () => {
     env: { ID: 'node1' },
   });
 });
+
+const doubtsAbout = (text: string) =>
+  misspeltPlaceholders({ node: programSchema.parse({ run: './a.js', count: 3, env: { A: text } }) });
+
+test.each([
+  ['{peer}', '{peers}'],
+  ['{Peers localhost:{n+3000}}', '{peers}'],
+  ['{all http://{machines}}', '{machine}'],
+  ['{3} {n*2}', '{n}'],
+])('%s is taken for a misspelt %s', (text, meant) => {
+  expect(doubtsAbout(text)).toMatchObject([
+    { path: ['machines', 'node', 'env', 'A'], hint: expect.stringContaining(meant) },
+  ]);
+});
+
+test.each(['{peers {n + 3000};...} {machine}', '{"peer": 1} {n: 1} {name} {level}', '\\{peer}'])(
+  '%s is no mistake',
+  (text) => {
+    expect(doubtsAbout(text)).toEqual([]);
+  },
+);

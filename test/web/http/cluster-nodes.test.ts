@@ -2,6 +2,9 @@
 import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
 import { check, type ScenarioValue } from '../../../sim/main.ts';
+import { callingThread } from '../../../sim/sweep/runner/perform.ts';
+import { tryWorkload } from '../../../sim/sweep/runner/trial.ts';
+import { loadInput } from '../../../sim/testing/input.ts';
 
 const fixture = (name: string) => fileURLToPath(new URL(`fixtures/${name}`, import.meta.url));
 const run = fixture('node.js');
@@ -68,6 +71,23 @@ describe('nodes', () => {
     expect(down.info).toBeGreaterThan(2 * cut.info);
   });
 
+  test('exchange datagrams on localhost, but not across a partition', async () => {
+    const answered = async (faults: object[]) => {
+      const { operations } = await outcomeOf({
+        machines: {
+          node: { run: fixture('pinger.js'), count: 2, env: { PORT: '{n+7000}', PEERS: '{peers {n+7000}}' } },
+        },
+        workload: { clients: 1, rate: 40, requests: { ready: 'GET http://node1/' } },
+        duration: '1s',
+        recovery: '0s',
+        faults,
+      });
+      return operations.ok;
+    };
+    expect(await answered([])).toBeGreaterThan(0);
+    expect(await answered([{ at: '0s', partition: { groups: [['node1', 'c1'], ['node2']] } }])).toBe(0);
+  });
+
   test('may be named by a variable that includes the port', async () => {
     const scenario = onLocalhost({});
     const requests = { put: { ...put, request: 'PUT http://{node}/{key}' }, get: 'GET http://{node}/{key}' };
@@ -131,6 +151,48 @@ describe('before any seed', () => {
     await expect(outcomeOf(onLocalhost({ STYLE: 'unfound' }))).rejects.toThrow('as in missing:');
     const explained = { put, get: { ...get, missing: { '$.error': 'no such key' } } };
     expect((await outcomeOf(onLocalhost({ STYLE: 'unfound' }, explained))).verdict).toBe('passed');
+  });
+});
+
+describe('the place of the value in a response', () => {
+  const readBy = (request: string, env: object = {}) => outcomeOf(onLocalhost(env, { put, get: request }));
+
+  test('is a mistake in the scenario if the written value is in another field', async () => {
+    await expect(readBy('GET /{key} -> vlaue')).rejects.toThrow('-> value');
+    await expect(readBy('GET /{key}', { STYLE: 'nested' })).rejects.toThrow('-> data.value');
+  });
+
+  test('is not blamed if the store has lost the value', async () => {
+    expect((await readBy('GET /{key} -> value', { STYLE: 'forgetful' })).verdict).toBe('failed');
+  });
+});
+
+describe('the trial warns', () => {
+  async function warningsAbout(env: object, ofPut: object, ofGet: object = {}) {
+    const scenario = onLocalhost(
+      { STYLE: 'refuse', ...env },
+      { put: { ...put, ...ofPut }, get: { ...get, ...ofGet } },
+    );
+    const { loaded } = await loadInput(scenario as ScenarioValue, {});
+    const paths: unknown[] = [];
+    await tryWorkload(loaded, { pool: callingThread }, undefined, ({ path }) => paths.push(path));
+    return paths;
+  }
+  const refused = { status: 503, text: 'not the leader' };
+
+  test.each([
+    ['workload.requests.put.leader', {}, { refused, leader: '$.leder' }, {}],
+    ['workload.requests.put.leader', {}, { leader: '$.leader' }, {}],
+    ['workload.requests.put.refused', {}, { refused: { text: 'not teh leader' } }, {}],
+    ['workload.requests.get.missing', { STYLE: 'forward' }, {}, { missing: { text: 'no such key' } }],
+    ['machines.node.env.PEERS', { PEERS: '{peer}' }, {}, {}],
+  ])('about %s if that has no effect', async (path, env, ofPut, ofGet) => {
+    expect(await warningsAbout(env, ofPut, ofGet)).toEqual([path]);
+  });
+
+  test('about nothing if all conditions fit', async () => {
+    const meanings = { refused, leader: '$.leader' };
+    expect(await warningsAbout({}, meanings, { ...meanings, missing: { status: 404 } })).toEqual([]);
   });
 });
 

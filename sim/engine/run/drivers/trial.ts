@@ -51,7 +51,10 @@ export const trialDriver = (scenario: Scenario, inspection?: TrialInspection): D
           : await clients.on('c1', (host) => workload.tryOut?.(clients.context, host));
       if (clients.setUpFailure === undefined && needsWrite(scenario))
         clients.setUpFailure = await tryToWrite(clients);
-      if (inspection !== undefined && clients.setUpFailure === undefined) {
+      if (
+        inspection !== undefined &&
+        (clients.setUpFailure === undefined || clients.setUpFailure.isWarning)
+      ) {
         run.phases.isBusy = () => true;
         await clients.on('c1', (host) => inspection.inspect(clients, host));
       }

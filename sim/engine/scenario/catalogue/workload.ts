@@ -263,6 +263,8 @@ export interface SetUpFailure {
   readonly unreached?: string;
   /** Lines that show what was tried. */
   readonly notes?: readonly string[];
+  /** Set if the trial has only found something that is probably a mistake. The sweep goes ahead then. */
+  readonly isWarning?: true;
   /** Set if the programs have started, and nothing has worked. */
   readonly refusedConnections?: readonly RefusedConnection[];
 }

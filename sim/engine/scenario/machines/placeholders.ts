@@ -2,7 +2,9 @@
  * The placeholders with which one entry gives each of its machines other settings: `{machine}`, `{n}`, `{n+3000}`, `{peers}` and `{all}`.
  * They work in `run`, `args` and `env`. Other braces are ordinary text, and so is a placeholder after a backslash or a dollar sign.
  */
+import { editDistance } from '../../../check/names/nearest.ts';
 import { numbered, sharedNameOf, splitNumber } from '../hosts.ts';
+import type { Issue } from '../problem.ts';
 import { entriesOf, type Machines, type ProgramSpec } from './spec.ts';
 import { writeVariables } from './variables.ts';
 
@@ -68,5 +70,35 @@ export function copiesOf(entry: string, spec: ProgramSpec, machines: Machines): 
       const settings = { run: filled(spec.run), args: spec.args.map(filled), env: variables(spec.env) };
       return [name, { ...spec, ...settings, ...(spec.upgrade && { upgrade }) }];
     }),
+  );
+}
+
+/** What a name in braces was probably meant to be. Undefined if it resembles no placeholder. */
+function placeholderLike(name: string, rest: string): string | undefined {
+  if (name === 'n' || name === 'N') return /^ ?([-+*/].*)?$/.test(rest) ? '{n} or {n+3000}' : undefined;
+  const meant = ['machine', 'peers', 'all'].find((known) => editDistance(name.toLowerCase(), known) <= 1);
+  return meant && `{${meant}}`;
+}
+
+/** Braces may be meant for the program, as in a format for its log, so these only deserve a warning. */
+export function misspeltPlaceholders(machines: Machines): Issue[] {
+  return entriesOf(machines, 'program').flatMap(([entry, { run, args, env }]) =>
+    [
+      { at: ['run'], text: run },
+      ...args.map((text, index) => ({ at: ['args', index], text })),
+      ...Object.entries(env).map(([variable, text]) => ({ at: ['env', variable], text })),
+    ].flatMap(({ at, text }) =>
+      [...text.matchAll(/(?<![\\$])\{(?= ?([a-z]+)([^{}]*)([{}]?))/gi)].flatMap((found): Issue[] => {
+        const [, name = '', rest = '', end] = found;
+        const meant =
+          text.slice(found.index).search(placeholder) === 0 ? undefined : placeholderLike(name, rest);
+        if (meant === undefined || /^:/.test(rest)) return [];
+        const written = `{${name}${rest}${end === '{' ? '…}' : end}`;
+        const message = `${written} is no placeholder, so the program gets it as it is`;
+        return [
+          { path: ['machines', entry, ...at], code: 'no-effect', message, hint: `did you mean ${meant}?` },
+        ];
+      }),
+    ),
   );
 }

@@ -32,18 +32,21 @@ interface Asked {
   readonly keysAt?: string | undefined;
   /** An earlier attempt may have taken effect. */
   readonly wasRepeated: boolean;
+  /** In the trial, a response without `resultAt` must not end the run, since further requests are to show whose mistake that is. */
+  readonly isTrial: boolean;
 }
 
 /**
  * For the operations of a model, such as `get` and `put`. A request without a value reads, so its reply is in the body of the response.
  * Client errors say that a request had no effect; after other errors, that is unknown.
  */
-export function modelReply(response: Received, { value, resultAt, keysAt, wasRepeated }: Asked): Reply {
+export function modelReply(response: Received, asked: Asked): Reply {
+  const { value, resultAt, wasRepeated } = asked;
   const { answer, body } = response;
   const isCompareAndSet = Array.isArray(value);
   if (answer.kind === 'success') {
     if (value === undefined)
-      return { value: resultAt === undefined ? valueIn(body) : valueAt(resultAt, body, keysAt), answer };
+      return { value: resultAt === undefined ? valueIn(body) : valueAt(resultAt, response, asked), answer };
     if (!isCompareAndSet) return { answer };
     const ok = resultAt === undefined ? true : select(body, resultAt)[0]?.value;
     // A repeated compare-and-set may have failed on the value that its first attempt wrote.
@@ -58,14 +61,17 @@ export function modelReply(response: Received, { value, resultAt, keysAt, wasRep
 }
 
 /** The value at a path, or the list of values if the path can select several. */
-function valueAt(path: string, body: unknown, keysAt?: string): unknown {
+function valueAt(path: string, response: Received, { keysAt, isTrial }: Asked): unknown {
+  const { body, answer } = response;
   const mayBeAbsent = keysAt !== undefined && select(body, keysAt).length > 0;
   // Text that is no number was there before the clients, and counts as nothing.
   const values = select(body, path)
     .map(({ value }) => writtenValue(value))
     .map((value) => (typeof value === 'string' ? null : value));
   // JSON leaves out what is undefined, so an empty object is no mistake in the path.
-  always(values.length > 0 || mayBeAbsent || endsAtEmptyData(body, path), `the response contains ${path}`);
+  const fits = values.length > 0 || mayBeAbsent || endsAtEmptyData(body, path);
+  if (isTrial && !fits) throw unknownOutcome({ ...response, answer: { ...answer, kind: 'failed' } });
+  always(fits, `the response contains ${path}`);
   return isSingular(path) ? (values[0] ?? null) : values.filter((value) => value !== null);
 }
 
@@ -73,4 +79,18 @@ function valueAt(path: string, body: unknown, keysAt?: string): unknown {
 function valueIn(body: unknown): unknown {
   const result = withoutEnvelope(body);
   return writtenValue(isMap(result) && 'value' in result ? result.value : result);
+}
+
+/**
+ * Where a response has the value that was written: empty if it is the whole body, and undefined if it is not there. An element of a list
+ * does not count, since that would be an entry of a log.
+ */
+export function placeOf(value: number, key: string, { body }: Pick<Received, 'body'>): string | undefined {
+  if (String(body) === String(value) && !Array.isArray(body)) return '';
+  const found = select(body, '$..*').find(
+    (part) =>
+      [value, String(value)].includes(part.value as never) &&
+      part.steps.every((step) => typeof step === 'string'),
+  );
+  return found?.steps.map((step) => (step === key ? '{key}' : step)).join('.');
 }

@@ -62,6 +62,8 @@ export class Memory {
   readonly setup = new Identity();
   /** By the label of the operation. */
   readonly notes = new Map<string, Note>();
+  /** Whether this run is the trial before a sweep, which looks for mistakes in the scenario. */
+  isTrial = false;
   /** By variable: each capture with the bindings that belong to it, the latest last. */
   readonly #captures = new Map<string, Bindings[]>();
   readonly #identities = new Map<HostId, Identity>();

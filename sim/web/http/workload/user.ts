@@ -280,7 +280,7 @@ export class User {
         },
       };
       const operation = operationOf(recorded, request);
-      const replicas = this.#choice && { choice: this.#choice, all: this.#replicasFor(request, outgoing) };
+      const replicas = this.#choice && { choice: this.#choice, all: this.replicasFor(request, outgoing) };
       const { replica } = described;
       const machineFor = ({ host: name }: URL) => (name === new URL(outgoing.url).host ? replica : undefined);
       const usual = this.sender(jar);
@@ -307,6 +307,7 @@ export class User {
         resultAt: request.resultAt && fillText(request.resultAt, values),
         keysAt: request.resultAt?.match(/^(.*?)[.['"]*\{key\}/)?.[1],
         wasRepeated: note.wasRepeated === true,
+        isTrial: memory.isTrial,
       });
     };
     const sentMs = this.#context.elapsedMs();
@@ -333,7 +334,8 @@ export class User {
     return note.result;
   }
 
-  #replicasFor({ isRelative }: RequestTemplate, { url }: Outgoing): Replica[] {
+  /** The servers among which a client may choose for a request. */
+  replicasFor({ isRelative }: RequestTemplate, { url }: Outgoing): Replica[] {
     const { targets, target } = this.plan;
     if (!isRelative || targets.length < 2) return replicasNamedBy(url, this.#context.servers);
     const ownerOf = (port: number) => (this.host as ProcessHost).sockets.ownerOf(port);

@@ -26,7 +26,7 @@ import { createOldSessions } from './old-sessions.ts';
 import type { UserView } from './requester.ts';
 import { serialSupportOf } from './serial-support.ts';
 import { awaitPrograms, sendInOrder, tryCaptures } from './set-up.ts';
-import { tryUnwrittenKey } from './unwritten-key.ts';
+import { tryStore } from './store-trial.ts';
 import { User } from './user.ts';
 
 type Context = WorkloadContext<ProgramClient>;
@@ -107,6 +107,7 @@ function configure(
         new Logins(context, userOn(context, host), functionsOf(context)).catchUp(waitedMs),
     }),
     async tryOut(context, host) {
+      context.shared!(createMemory).isTrial = true;
       // Without a set-up, requests may be meant to go unanswered. The programs only get the time to start.
       if (!hasSetUp) await awaitPrograms(userOn(context, host));
       const failure = await tryCaptures(userOn(context, host));
@@ -118,7 +119,7 @@ function configure(
       isWrite: ({ f, value }) =>
         value !== undefined || (!hasModel && steps.some(({ name, isRead }) => name === f && !isRead)),
     }),
-    ...(isStore && { tryReads: (context, host, { key }) => tryUnwrittenKey(userOn(context, host), key!) }),
+    ...(isStore && { tryReads: (context, host, { key }) => tryStore(userOn(context, host), key!) }),
     handlers(context) {
       const user = clientOf(context);
       return async (command, gate) =>

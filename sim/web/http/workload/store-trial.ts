@@ -1,0 +1,153 @@
+/** Checks in the trial that the requests of a store fit its responses, once a write has succeeded. */
+import { isMap } from '../../../check/plain.ts';
+import { misreadAbsence, unwrittenKey } from '../../../engine/scenario/catalogue/unwritten-key.ts';
+import type { SetUpFailure } from '../../../engine/scenario/catalogue/workload.ts';
+import { select } from '../../../engine/scenario/json-path.ts';
+import { deliver } from '../client/exchange.ts';
+import { isLocalhost, replicaMeantBy } from '../client/replicas.ts';
+import { exchangeText, type Received } from '../messages.ts';
+import { fill } from '../requests/fill.ts';
+import type { RequestTemplate } from '../requests/plan.ts';
+import { find } from '../responses/captures.ts';
+import { meets } from '../responses/conditions.ts';
+import { placeOf } from '../responses/replies.ts';
+import { fillText } from '../template.ts';
+import { isSuccess, type User } from './user.ts';
+
+/** No term, version or count of a young cluster is this large, so a field with this value has got it from the write. */
+const tellingValue = 7351;
+const readsMax = 6;
+/** Followers need a moment to apply a write, and to learn who leads. */
+const pauseMs = 200;
+
+type Mistake = Promise<SetUpFailure | undefined>;
+
+/** @param key that of the write which has succeeded */
+export async function tryStore(user: User, key: string): Mistake {
+  const [put, get] = ['put', 'get'].map(
+    (name) => user.plan.flows.find(({ weight, steps }) => weight > 0 && steps[0]!.name === name)?.steps[0],
+  );
+  return (
+    (get && (await tryUnwrittenKey(user, get, key))) ??
+    (get && put && (await tryResultPath(user, put, get, key))) ??
+    (put && (await tryRefusals(user, put, key))) ??
+    (get && (await tryRefusals(user, get, key))) ??
+    (get && (await tryMissing(user, get)))
+  );
+}
+
+async function read(user: User, get: RequestTemplate, key: string) {
+  const sent = await user.perform(get, {}, { f: 'get', key, isUndisturbed: true });
+  return { value: sent?.reply?.value, response: sent?.response };
+}
+
+const exampleOf = (request: RequestTemplate, key: string, response: Pick<Received, 'status' | 'text'>) =>
+  `  ${exchangeText(fill(request, { key, value: tellingValue }, ''), response)}`;
+
+const unwrittenNotes = (get: RequestTemplate, response: Received) => [
+  'This is a read of a key that nobody has written:',
+  exampleOf(get, unwrittenKey, response),
+];
+
+async function tryUnwrittenKey(user: User, get: RequestTemplate, writtenKey: string): Mistake {
+  const misread = await misreadAbsence((key) => read(user, get, key), writtenKey, user.host.clock);
+  if (misread === undefined) return undefined;
+  const condition = misread.status >= 300 ? `status: ${misread.status}, text: …` : 'text: …';
+  const hasCondition = get.meanings?.missing !== undefined;
+  return {
+    path: hasCondition ? [...get.path, 'missing'] : get.path,
+    message: 'skerry cannot tell from the response that a key has no value',
+    hint: `${hasCondition ? 'this condition does not fit it; ' : ''}say which responses mean that, as in missing: { ${condition} }`,
+    notes: unwrittenNotes(get, misread),
+  };
+}
+
+/**
+ * A read that finds no value may be the fault of the store. So the scenario is only blamed if its path leads nowhere in any response, and
+ * the value that was just written is in another field.
+ */
+async function tryResultPath(user: User, put: RequestTemplate, get: RequestTemplate, key: string): Mistake {
+  if (typeof (await read(user, get, key)).value === 'number') return undefined;
+  await user.perform(put, {}, { f: 'put', key, value: tellingValue, isUndisturbed: true });
+  let failure: SetUpFailure | undefined;
+  for (let attempt = 0; attempt < readsMax; attempt += 1) {
+    await user.host.clock.sleep(pauseMs);
+    const { value, response } = await read(user, get, key);
+    if (response === undefined || !isSuccess(response)) continue;
+    const { resultAt } = get;
+    const leadsNowhere =
+      resultAt === undefined ? isMap(value) : select(response.body, fillText(resultAt, { key })).length === 0;
+    if (!leadsNowhere) return undefined;
+    const place = placeOf(tellingValue, key, response);
+    if (place === undefined) continue;
+    failure = {
+      path: get.path,
+      message: `the response to get has the value ${place === '' ? 'as its body' : `at ${place}`}, and not at ${resultAt ?? 'value'}`,
+      hint: place === '' ? `leave out -> ${resultAt}` : `end the request with -> ${place}`,
+      notes: [`This is a read after a write of ${tellingValue}:`, exampleOf(get, key, response)],
+    };
+  }
+  return failure;
+}
+
+/** Asks every server once. If some do not serve the request, `refused` and `leader` should fit at least one of their responses. */
+async function tryRefusals(user: User, request: RequestTemplate, key: string): Mistake {
+  const { meanings, name, path, variables } = request;
+  const { refused, leader } = meanings ?? {};
+  if ((refused ?? leader) === undefined) return undefined;
+  if (variables.some((variable) => !['key', 'value'].includes(variable))) return undefined;
+  const outgoing = fill(request, { key, value: tellingValue }, user.plan.target);
+  const model = { operation: name === 'get' ? 'read' : 'write', ...meanings } as const;
+  const replicas = user.replicasFor(request, outgoing);
+  await user.host.clock.sleep(pauseMs);
+  const unserved: Received[] = [];
+  for (const { url, machine } of replicas) {
+    const machineFor = ({ host, hostname }: URL) =>
+      host === new URL(url).host && !isLocalhost(hostname) ? machine : undefined;
+    const { response } = await deliver({ ...user.sender(), machineFor }, { ...outgoing, url, model });
+    if (response && !['success', 'missing'].includes(response.answer.kind)) unserved.push(response);
+  }
+  if (unserved.length === 0) return undefined;
+  const refusals = unserved.filter(({ answer }) => answer.kind === 'rejected');
+  const doubt = (about: string, message: string, hint: string): SetUpFailure => ({
+    path: [...path, about],
+    message,
+    hint,
+    notes: [
+      'Without any faults, a server has answered:',
+      exampleOf(request, key, refusals[0] ?? unserved[0]!),
+    ],
+    isWarning: true,
+  });
+  if (refusals.length === 0)
+    return doubt(
+      refused === undefined ? 'leader' : 'refused',
+      `no response to ${name} counts as a refusal`,
+      `if the response below means "no effect", describe it, as in refused: { status: ${unserved[0]!.status}, text: … }`,
+    );
+  if (
+    leader === undefined ||
+    refusals.some((each) => replicaMeantBy(find(leader, each)?.[0]?.value, replicas))
+  )
+    return undefined;
+  return doubt(
+    'leader',
+    `no refusal of ${name} names one of the servers at ${leader}`,
+    'write where the response below names the leader, or remove this line',
+  );
+}
+
+/** The store may have other ways to say that there is no value, such as one for deleted keys. So this is only a warning. */
+async function tryMissing(user: User, get: RequestTemplate): Mistake {
+  const missing = get.meanings?.missing;
+  if (missing === undefined) return undefined;
+  const { value, response } = await read(user, get, unwrittenKey);
+  if (response === undefined || value !== null || meets(response, missing)) return undefined;
+  return {
+    path: [...get.path, 'missing'],
+    message: 'this does not fit the response for a key without a value',
+    hint: 'skerry understands that response anyway, so remove this line unless it is meant for another one',
+    notes: unwrittenNotes(get, response),
+    isWarning: true,
+  };
+}
