@@ -83,3 +83,74 @@ test('nodes that are not found leave a gap, and init goes on once that is filled
     workload: { requests: { get: 'GET /kv/{key} -> value' } },
   });
 });
+
+const twoScripts =
+  '{ "type": "module", "scripts": { "a": "node server.js 4001", "b": "node server.js 4002" } }';
+
+test('a secret that a launcher passes on from its env file stays out of the scenario', async () => {
+  const secret = 'hunter2-Zq81xLp0Vw73';
+  const { skerry, read } = project('secretive', {
+    'package.json': '{ "type": "module", "scripts": { "start": "node launch.js" } }',
+    '.env': `CLUSTER_SECRET=${secret}`,
+    'launch.js': `import { fork } from 'node:child_process';
+      process.loadEnvFile();
+      for (const PORT of ['4001', '4002']) fork('./server.js', { env: { ...process.env, PORT } });`,
+    'server.js': `import { createServer } from 'node:net'; createServer().listen(process.env.PORT); process.env.PEERS;`,
+  });
+  expect((await skerry('init')).out).toContain('not talked to each other');
+  expect(parse(read()).machines.node2.env).toMatchObject({
+    PORT: '4002',
+    CLUSTER_SECRET: expect.any(String),
+  });
+  expect(read()).not.toContain(secret);
+});
+
+test('nodes whose packages are not installed are not taken for a service', async () => {
+  const { skerry } = project('uninstalled', {
+    'package.json': twoScripts,
+    'server.js': `import { replicate } from 'no-such-package';`,
+  });
+  const { code, error } = await skerry('init');
+  expect([code, error]).toEqual([64, expect.stringMatching(/no-such-package[\s\S]*npm install/)]);
+});
+
+test('a node that exits right after it listens has not started, and one that needs another one first is named', async () => {
+  const { skerry, read, write } = project('exiting', {
+    'package.json': twoScripts,
+    'README.md': '# A replicated key-value store',
+    'server.js': `import { connect, createServer } from 'node:net';
+      const [port, leader] = process.argv.slice(2);
+      createServer().listen(port, () => port === '4001' || connect(leader).on('error', () => {}));`,
+  });
+  const { out } = await skerry('init');
+  expect(out).toMatch(/✓ a listens.*\n\? b exits[\s\S]*Correct the machines/);
+  write('skerry.yaml', read().replace("'4002'", "'4002', '4001'"));
+  expect((await skerry('init')).out).toMatch(/b calls a[\s\S]*sleep 1[\s\S]*✓ b listens/);
+});
+
+test('a warning about the scenario names its line, and the sweep goes on', async () => {
+  const { skerry } = project('misspelt', {
+    'server.js': server!,
+    'skerry.yaml': `machines:
+  node: { run: ./server.js, env: { PORT: 80, NODES: 'node:80', OTHERS: '{peer}' } }
+workload: { model: kv, requests: { put: 'PUT http://node/kv/{key} {"value":{value}}', get: 'GET http://node/kv/{key}' } }
+duration: 1s`,
+  });
+  const { out, error } = await skerry('run', '--seed', '1');
+  expect([error, out]).toEqual([
+    expect.stringMatching(/warning: skerry.yaml:2:.*\{peer\}/),
+    expect.stringContaining('1 scenario'),
+  ]);
+});
+
+test('a part of the README is not enough if its nodes call one that it leaves out', async () => {
+  const { skerry, read } = project('parted', {
+    'README.md':
+      '# Raft\n`node server.js 4001`, `node server.js 4002`, `curl localhost:4001/`, `node server.js 4003`',
+    'server.js': `import { connect, createServer } from 'node:net';
+      createServer((socket) => socket.on('error', () => {})).listen(process.argv[2]);
+      setTimeout(() => [4001, 4002, 4003].map((port) => connect(port).on('error', () => {})), 1000);`,
+  });
+  await skerry('init');
+  expect(Object.keys(parse(read()).machines)).toEqual(['node1', 'node2', 'node3']);
+});

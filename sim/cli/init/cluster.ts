@@ -6,7 +6,17 @@ import { listed } from '../../../reports/words/faults.ts';
 import { unsupportedText } from '../../../reports/words/unsupported.ts';
 import { distinctBy } from '../../check/collections.ts';
 import { clientText } from '../../init/cluster/client-text.ts';
-import { ClusterSearch, hasStarted, keepsFiles, machinesOf, type Tried } from '../../init/cluster/cluster.ts';
+import {
+  absentPackageIn,
+  ClusterSearch,
+  hasStarted,
+  keepsFiles,
+  lastingRefusals,
+  machinesOf,
+  mayBeCluster,
+  type Tried,
+  waitsFor,
+} from '../../init/cluster/cluster.ts';
 import type { ClusterTrial } from '../../init/cluster/cluster-job.ts';
 import { GoPrograms, goSource, hasRpcOnly } from '../../init/cluster/go-programs.ts';
 import { describesCluster, onlyHasNodes, startsIn, usesDatabase } from '../../init/cluster/nodes.ts';
@@ -32,6 +42,7 @@ import { tryWorkload } from '../../sweep/runner/trial.ts';
 import { titleOf } from '../../web/http/requests/routes.ts';
 import type { CommandContext } from '../command.ts';
 import { type ExitCode, exitCodes } from '../exit.ts';
+import { whileShowing } from './activity.ts';
 
 export interface ClusterPlace {
   /** The working directory as the user would name it, and the scenario in it. */
@@ -78,21 +89,29 @@ class ClusterInit {
 
   async begin(): Promise<ExitCode | undefined> {
     const { say } = this.#context.terminal;
-    const found = await this.#search.find(this.#place.named, ({ source, nodes }) =>
-      say(`Trying ${listed(nodes.map(({ name }) => name))}, from ${source}`),
+    const found = await this.#searching(
+      this.#search.find(this.#place.named, ({ source, nodes }) =>
+        say(`Trying ${listed(nodes.map(({ name }) => name))}, from ${source}`),
+      ),
     );
     if (found === undefined) return this.#withoutNodes();
     const { start, setup, trial } = found;
     if (
       !describesCluster() &&
       !start.nodes.some(({ entry }) => entry?.endsWith('.go')) &&
-      ('problems' in trial || (trial.connected.length === 0 && !words.peers.test(trial.source)))
+      !mayBeCluster(trial)
     ) {
       this.#doubt(
         `the programs of ${start.source} never talk to each other, so they are taken for a service, not a cluster`,
       );
       return undefined;
     }
+    const absent = 'problems' in trial ? undefined : absentPackageIn(trial);
+    if (absent !== undefined)
+      throw new UsageError(
+        `the nodes of ${start.source} need the package ${absent}, which is not installed`,
+        "Install the project's packages, as with npm install, and run skerry init again.",
+      );
     for (const file of start.missingFiles)
       this.#doubt(`${start.source} takes variables from ${file}, which does not exist`);
     for (const { name, reason } of start.omitted) this.#doubt(`${name} is left out, because ${reason}`);
@@ -119,7 +138,22 @@ class ClusterInit {
     if (!loading.ok && loading.problems.some(({ code }) => code === 'syntax'))
       throw badScenarios(loading.problems);
     if (tail.length > 0 && !text.isAsWritten(tail)) this.#keptLines = tail;
-    return this.#finish([head.trimEnd()], await this.#search.probe(parse(head)?.machines ?? {}), []);
+    const trial = await this.#searching(this.#search.probe(parse(head)?.machines ?? {}));
+    const calls = 'problems' in trial || head.includes('sleep ') ? [] : trial.startUpCalls;
+    const [caller, callee] = calls.find(([from, to]) => waitsFor(from, to, calls)) ?? [];
+    if (caller !== undefined)
+      this.#doubt(
+        `${caller} calls ${callee} as soon as it starts, and machines boot in any order; unless it tries again, let it wait, as in run: sleep 1 && node server.js`,
+      );
+    return this.#finish([head.trimEnd()], trial, []);
+  }
+
+  #searching<Result>(work: Promise<Result>): Promise<Result> {
+    return whileShowing(
+      this.#context.terminal,
+      'waiting for a leader, and looking for a put and a get',
+      work,
+    );
   }
 
   /** A project that looks like a cluster must not be tested as a single node in silence. */
@@ -203,6 +237,10 @@ class ClusterInit {
         this.#context.terminal.print(`  ${route} answered ${answer}`);
       return this.#ask(`Fill in the two requests, which are marked ${text.gapMark}`, 'run');
     }
+    if (trial.connected.length === 0)
+      this.#doubt(
+        'the nodes have not talked to each other; unless they only do so for a request, check their settings',
+      );
     if (trial.source.includes('"net/rpc"'))
       this.#doubt('only Go speaks net/rpc; if clients use it, see "Clients" in docs/guides/go.md');
     const clientFile = file.replace(/\.ya?ml$/, '.client.mjs');
@@ -220,7 +258,7 @@ class ClusterInit {
   }
 
   #describe(trial: ClusterTrial): void {
-    const { programs, operations, peerRoutes, refusedConnections, unsupported } = trial;
+    const { programs, operations, peerRoutes, unsupported } = trial;
     const { print, palette } = this.#context.terminal;
     const good = (line: string) => print(`${palette.good('✓')} ${line}`);
     for (const { host, listened } of programs.filter(hasStarted)) {
@@ -231,15 +269,25 @@ class ClusterInit {
           : `${host} listens on ${ports.length === 1 ? 'port' : 'ports'} ${listed(ports)}`,
       );
     }
-    const failing = programs.filter((program) => !hasStarted(program));
-    const [first, ...more] = unsupported
-      ? [unsupportedText(unsupported), unsupported.instead]
-      : startUpLines(failing);
-    if (first !== undefined) this.#doubt(first);
-    for (const line of more) print(`  ${line}`);
-    const lasting = refusedConnections.filter(
-      ({ from, wasAccepted }) => !wasAccepted && programs.some(({ host }) => host === from),
+    // Copies of a program usually fail alike.
+    const failing = distinctBy(
+      programs.filter((program) => !hasStarted(program)),
+      ({ stderr }) => stderr.join(),
     );
+    const explanations = unsupported
+      ? [[unsupportedText(unsupported), unsupported.instead]]
+      : failing.map((program) =>
+          startUpLines([program]).map((line, at) =>
+            at === 0 && trial.exiting.includes(program.host)
+              ? `${program.host} exits whenever it is started.`
+              : line,
+          ),
+        );
+    for (const [first, ...more] of explanations.slice(0, 3)) {
+      if (first !== undefined) this.#doubt(first);
+      for (const line of more) print(`  ${line}`);
+    }
+    const lasting = lastingRefusals(trial);
     if (lasting.length > 0) this.#doubt('some connections never succeed:');
     for (const line of refusalLines(lasting)) print(line);
     if (operations === undefined) return;

@@ -22,11 +22,9 @@ import { defaultScenario } from '../../sweep/load/scenario-files.ts';
 import { isWrite } from '../../web/routes/route.ts';
 import { type ExitCode, exitCodes } from '../exit.ts';
 import type { Terminal } from '../terminal/terminal.ts';
+import { activityOn } from './activity.ts';
 import { hasFailedMigration, shellScriptAdvice } from './advice.ts';
 import { summaryOf } from './summary.ts';
-
-/** Where lines cannot be rewritten, progress is shown this often. */
-const progressMs = 20_000;
 
 /**
  * @param place `folder` is the working directory, as the user would name it, and `file` the scenario in it
@@ -128,18 +126,5 @@ function explainEngines(embedded: readonly Database[], { print, palette }: Termi
 
 const listenerOn = (terminal: Terminal): LearningListener => ({
   say: terminal.say,
-  trying() {
-    let latest = '';
-    const timer = setInterval(() => terminal.isLive || terminal.say(latest), progressMs);
-    return {
-      show(line) {
-        latest = line;
-        terminal.rewrite(line.slice(0, terminal.sayColumns - 1));
-      },
-      stop() {
-        clearInterval(timer);
-        terminal.rewrite('');
-      },
-    };
-  },
+  trying: () => activityOn(terminal),
 });

@@ -90,7 +90,12 @@ export async function work(
   return {
     ...probe.findings,
     commands: watch.commands,
-    programs: serverMachines.map((machine) => healthOf(machine, violations)),
+    // A program that listens for a moment and then exits has not started.
+    programs: serverMachines.map((machine) => {
+      const health = healthOf(machine, violations);
+      const { needsNoPort: _, ...rest } = health;
+      return probe.findings.exiting.includes(machine.id) ? { ...rest, listened: [] } : health;
+    }),
     refusedConnections: network.refusals.list(),
     source,
     unsupported,

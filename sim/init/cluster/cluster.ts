@@ -64,6 +64,21 @@ export const hasStarted = ({ listened, needsNoPort }: UnhealthyProgram): boolean
 export const keepsFiles = ({ source }: ClusterTrial): boolean =>
   words.storage.test(source) || (words.writesFiles.test(source) && words.readsFiles.test(source));
 
+/** A package without which no node could start. */
+export function absentPackageIn({ programs }: ClusterTrial): string | undefined {
+  const output = programs.flatMap(({ stderr, crash = [] }) => [...stderr, ...crash]).join('\n');
+  return programs.some(hasStarted)
+    ? undefined
+    : /Cannot find (?:module|package) '([@\w][^']*)'/.exec(output)?.[1];
+}
+
+/** Whether programs talk to each other, or are written to. If none could start, they have had no chance to show it. */
+export const mayBeCluster = (trial: Tried): boolean =>
+  !('problems' in trial) &&
+  (trial.connected.length > 0 ||
+    words.peers.test(trial.source) ||
+    (!trial.programs.some(hasStarted) && words.otherNodes.test(trial.source)));
+
 /** How far a trial has got. */
 function meritOf({ trial }: TriedCluster): number {
   if ('problems' in trial) return 0;
@@ -75,6 +90,16 @@ function meritOf({ trial }: TriedCluster): number {
   );
 }
 const meritMax = 5;
+
+/** The connections that nodes have tried without ever getting through. */
+export const lastingRefusals = ({ refusedConnections, programs }: ClusterTrial) =>
+  refusedConnections.filter(
+    ({ from, wasAccepted }) => !wasAccepted && programs.some(({ host }) => host === from),
+  );
+
+/** Nodes that call a peer in vain may only be a part of the cluster, so another start that gets as far is better. */
+const rankOf = (tried: TriedCluster): number =>
+  meritOf(tried) - ('problems' in tried.trial || lastingRefusals(tried.trial).length === 0 ? 0 : 0.5);
 
 export class ClusterSearch {
   readonly #worker = new WatchedWorker('cluster-job', import.meta.url);
@@ -118,8 +143,8 @@ export class ClusterSearch {
       seen.add(key);
       onTry(start);
       const tried = await this.#try(start);
-      if (best === undefined || meritOf(tried) > meritOf(best)) best = tried;
-      if (meritOf(best) === meritMax || seen.size === startsMax) break;
+      if (best === undefined || rankOf(tried) > rankOf(best)) best = tried;
+      if (rankOf(best) === meritMax || seen.size === startsMax) break;
     }
     return best;
   }
@@ -185,20 +210,26 @@ export class ClusterSearch {
   }
 }
 
+/** Whether one node calls another as soon as it starts, and not the other way round. */
+export function waitsFor(
+  caller: string,
+  callee: string,
+  startUpCalls: ClusterTrial['startUpCalls'],
+): boolean {
+  const calls = (...pair: string[]) => startUpCalls.some((call) => call.join() === pair.join());
+  return calls(caller, callee) && !calls(callee, caller);
+}
+
 /**
  * Lets a node wait for those that it calls as soon as it starts, unless they also call it. People start such nodes one after the other, whereas
  * machines boot in any order. Undefined if no node needs that.
  */
 function inOrder(start: ClusterStart, { startUpCalls }: ClusterTrial): { start: ClusterStart } | undefined {
-  const calls = (caller: string, callee: string) =>
-    startUpCalls.some(([from, to]) => from === caller && to === callee);
   const depthOf = (name: string, waiting: readonly string[]): number =>
     Math.max(
       0,
       ...start.nodes
-        .filter(
-          (other) => calls(name, other.name) && !calls(other.name, name) && !waiting.includes(other.name),
-        )
+        .filter((other) => waitsFor(name, other.name, startUpCalls) && !waiting.includes(other.name))
         .map((other) => 1 + depthOf(other.name, [...waiting, name])),
     );
   const nodes = start.nodes.map((node) => ({

@@ -4,20 +4,21 @@ import { distinctBy, groupBy } from '../../check/collections.ts';
 import { programIn } from '../../engine/scenario/cluster.ts';
 import { isCommand } from '../../engine/scenario/machines/command.ts';
 import { joinPath, relativePath } from '../../platform/paths.ts';
+import { shellWord } from '../../platform/shell.ts';
 import { UsageError } from '../../platform/usage-error.ts';
 import { filesNamed, foldersBelow, isFile, manifestIn, textIn } from '../../programs/commands/files.ts';
 import { Code } from '../reading/code.ts';
 import { filledIn } from '../reading/compose.ts';
 import { findDatabases, serviceOfImage } from '../reading/databases.ts';
 import type { OmittedService } from '../reading/omitted.ts';
-import { type NodeCommand, programOf, readManifest } from '../reading/scripts.ts';
+import { type NodeCommand, programOf, readManifest, startProgram } from '../reading/scripts.ts';
 import { unsupportedStoreOf } from '../reading/unsupported-stores.ts';
 import { type ComposeService, readComposeServices } from '../stack/compose-services.ts';
 import { containerPart } from '../stack/containers.ts';
 import { fromFolder, mentions, type StackPart, variablesWhere, within } from '../stack/member.ts';
 import { nodeCommand } from '../stack/signs.ts';
 import { asScript, GoPrograms } from './go-programs.ts';
-import { codeIn, documentIn, readmeIn, readmeText } from './readme.ts';
+import { codeIn, documentIn, readmeIn, readmeText, templateOf, walkthroughsIn } from './readme.ts';
 import { commandsOf, unquoted } from './shell-script.ts';
 import { words } from './words.ts';
 
@@ -61,7 +62,11 @@ const filesLike = (name: RegExp): string[] => filesNamed(name, foldersBelow('.',
 /** Whether the project in the working directory calls itself a cluster. */
 export function describesCluster(): boolean {
   const { name, description, keywords } = manifestIn('.') as Readonly<Record<string, unknown>>;
-  return words.cluster.test([name, description, keywords, readmeText().slice(0, 2_000)].join(' '));
+  const readme = readmeText();
+  return (
+    words.cluster.test([name, description, keywords, readme.slice(0, 2_000)].join(' ')) ||
+    words.peers.test(readme)
+  );
 }
 
 /** Whether a scenario that the user has begun by hand has the nodes of a cluster, and no operations yet. */
@@ -110,10 +115,22 @@ export async function* clusterStarts(watch: WatchLauncher, named?: string): Asyn
       const launched = (await watch(launcher)).flatMap((line) => startsIn(line, '.', go));
       yield* clusterOf(relativePath('.', launcher.entry!), distinctStarts(launched));
     }
-    yield* clusterOf(
-      source,
-      starts.filter((start) => !launchers.includes(start) || hasTwin(start, starts)),
-    );
+    const nodes = starts.filter((start) => !launchers.includes(start) || hasTwin(start, starts));
+    const walkthroughs = /\.md$/i.test(source) ? walkthroughsIn(documentIn(source)) : [];
+    const parts = walkthroughs.flatMap((part) => {
+      const keys = startsIn(part, folder, go).map(keyOf);
+      const isInPart = (node: Start) => keys.includes(keyOf(node));
+      const omitted = nodes
+        .filter((node) => !isInPart(node))
+        .map(({ run, args }) => ({
+          name: [run, ...args].join(' '),
+          reason: `${source} does not start it together with the others`,
+        }));
+      return omitted.length > 0
+        ? clusterOf(source, nodes.filter(isInPart), { omitted: distinctBy(omitted, ({ name }) => name) })
+        : [];
+    });
+    yield* [...parts.slice(0, 1), ...clusterOf(source, nodes)];
   }
 }
 
@@ -174,7 +191,9 @@ function containersIn(
   file: string,
   go: GoPrograms,
 ): Pick<ClusterStart, 'omitted' | 'missingFiles'> & { starts: Start[] } {
-  const services = readComposeServices(file);
+  const services = readComposeServices(file, (envFile) =>
+    isFile(envFile) ? envFile : (templateOf(envFile, basename(file), readmeText()) ?? envFile),
+  );
   if (services.some(({ base }) => serviceOfImage(base))) return { starts: [], omitted: [], missingFiles: [] };
   const parts = services.map(
     (service) => goPart(service, go) ?? containerPart({ ...service, hasProfile: false }),
@@ -265,6 +284,17 @@ export function startsIn(script: string, base: string, go: GoPrograms, depth = 0
 /** What a command runs that needs a real shell: a script of the package, a file, or the commands that it is given as arguments. */
 function innerScripts(line: readonly string[], scriptName: string | undefined, folder: string): string[] {
   const { scripts = {} } = manifestIn(folder);
+  // A README may say `npm start` although the script has another name, such as `dev`.
+  const usual =
+    scriptName === 'start' && scripts.start === undefined ? within(folder, startProgram) : undefined;
+  if (usual !== undefined && !(usual instanceof UsageError) && !isCommand(usual.run)) {
+    const [before, after] = [
+      line.filter((word) => /^\w+=/.test(word)),
+      line.slice(line.indexOf('start') + 1),
+    ];
+    const args = [...usual.args, ...after.filter((word) => word !== '--')];
+    return [[...before, ...['node', usual.run, ...args].map(shellWord)].join(' ')];
+  }
   if (
     scriptName !== undefined &&
     scripts[scriptName] !== undefined &&
@@ -297,8 +327,9 @@ const isLauncher = ({ entry }: Start): boolean =>
 const settingsOf = ({ run, args, env: { NODE_ENV: _, ...env } }: Start): string =>
   JSON.stringify([isCommand(run) ? run : '', args, Object.entries(env).sort()]);
 
-const distinctStarts = (starts: readonly Start[]): Start[] =>
-  distinctBy(starts, (start) => `${start.entry} ${settingsOf(start)}`);
+const keyOf = (start: Start): string => `${start.entry} ${settingsOf(start)}`;
+
+const distinctStarts = (starts: readonly Start[]): Start[] => distinctBy(starts, keyOf);
 
 const codeKeyOf = ({ entry, run }: Start): string =>
   programIn(entry === undefined ? run : relativePath('.', entry));

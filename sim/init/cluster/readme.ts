@@ -1,5 +1,6 @@
 /** What the documents of a project say about starting and using it. */
 import { readdirSync, readFileSync } from 'node:fs';
+import { joinPath } from '../../platform/paths.ts';
 import { isFile } from '../../programs/commands/files.ts';
 import { takeOption } from '../../programs/commands/shell.ts';
 import { parsed } from '../../web/http/messages.ts';
@@ -17,11 +18,37 @@ export function documentIn(file: string): string {
   return bytes.toString(bytes[0] === 0xff ? 'utf16le' : 'utf8').replaceAll('\r\n', '\n');
 }
 
-/** The blocks of code in Markdown, and the commands that it quotes within sentences. */
+/** The blocks of code in Markdown, of which the last need not be closed, and the commands that it quotes within sentences. */
 export const codeIn = (markdown: string): string[] =>
   [
-    ...markdown.matchAll(/```.*\n([\s\S]*?)```|`([^`\n]+ [^`\n]+)`|((?:^(?: {4}|\t)(?![ \t]*```).+\n)+)/gm),
+    ...markdown.matchAll(
+      /```.*\n([\s\S]*?)(?:```|(?![\s\S]))|`([^`\n]+ [^`\n]+)`|((?:^(?: {4}|\t)(?![ \t]*```).+\n)+)/gm,
+    ),
   ].map(([, fenced, inline, indented]) => fenced ?? inline ?? indented!);
+
+/**
+ * The parts of a README's commands that each end with a use of the cluster, such as a call of `curl`. A README often shows several ways to
+ * start the nodes, and adds further nodes later. The commands that come together before one use are meant to run together.
+ */
+export const walkthroughsIn = (markdown: string): string[] =>
+  codeIn(markdown)
+    .join('\n')
+    .split(/^[ \t$>]*(?:curl|\S+-cli|(?:node|npm run|go run) \S*client\S*)(?: .*)?$/m);
+
+/**
+ * The template that a README says to copy to a file. Of several, it is the last one before the mention of whatever needs the file.
+ * @param neededBy the name of a Compose file
+ */
+export function templateOf(file: string, neededBy: string, markdown: string): string | undefined {
+  const commands = commandsOf(codeIn(markdown).join('\n'), '.');
+  const use = commands.findIndex(({ words }) => words.some((word) => word.endsWith(neededBy)));
+  const templates = commands.slice(0, use < 0 ? undefined : use).flatMap(({ words, folder }) => {
+    const [from = '', to = ''] = words.slice(-2).map((word) => joinPath(folder, unquoted(word)));
+    const isCopy = /^(cp|copy|mv)$/.test(words[0] ?? '') && to === joinPath(file);
+    return isCopy && !/^(\.\.|\/)/.test(from) && isFile(from) ? from : [];
+  });
+  return templates.at(-1);
+}
 
 /** A request that a README shows. */
 export interface ExampleRequest {

@@ -133,6 +133,7 @@ export function workloadGapLines({
       ...(open.length > 0 ? [`# The nodes have ${open.join(', ')}.`] : []),
       'requests:',
       ...indented([...entryLines('put', requestEntry(put)), `get: GET /${gapMark}/{key} -> value`]),
+      '# If there are no keys to read, as in a two-phase commit, write model: self, with the requests and the target that clients use.',
     ]),
   ];
 }

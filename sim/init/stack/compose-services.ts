@@ -23,13 +23,20 @@ export interface ComposeService extends Addressee, ContainerImage {
   readonly hasProfile: boolean;
 }
 
-/** @throws UsageError the file is no YAML */
-export function readComposeServices(file = composeFileIn('.')): ComposeService[] {
+/**
+ * @param standIn the file that is read in place of an env file
+ * @throws UsageError the file is no YAML
+ */
+export function readComposeServices(
+  file = composeFileIn('.'),
+  standIn = (envFile: string) => envFile,
+): ComposeService[] {
   if (file === undefined) return [];
   const all = readComposeFile(file);
-  const known = variablesInFolder(posix.dirname(file));
+  const folder = posix.dirname(file);
+  const known = { ...variablesInFile(standIn(joinPath(folder, '.env'))), ...variablesInFolder(folder) };
   return Object.entries(all).map(([name, written]) => ({
-    ...serviceOf(name, written, known),
+    ...serviceOf(name, written, known, standIn),
     isAwaited: Object.values(all).some(
       (other) => other.depends_on[name]?.condition === 'service_completed_successfully',
     ),
@@ -40,6 +47,7 @@ function serviceOf(
   name: string,
   written: Untyped,
   known: EnvironmentVariables,
+  standIn: (envFile: string) => string,
 ): Omit<ComposeService, 'isAwaited'> {
   const filled = (value: unknown) => filledIn(String(value), { PWD: '.', ...known });
   const lineOf = (command: unknown) =>
@@ -56,7 +64,7 @@ function serviceOf(
     : publishedImage(filled(written.image ?? ''));
   // A mount hides what the mounts above it have at its target.
   const mounts = mountsOf(written, known).toReversed();
-  const envFiles = listOf(written.env_file).map((file) => joinPath(filled(file)));
+  const envFiles = listOf(written.env_file).map((file) => standIn(joinPath(filled(file))));
   const ofFiles = envFiles.flatMap((file) => [`${file}.example`, file]).map(variablesInFile);
   const { env, initScripts } = containerOf(name, written, known);
   const aliases = Object.values<Untyped>(written.networks ?? {}).flatMap((network) =>

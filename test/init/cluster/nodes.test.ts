@@ -1,6 +1,6 @@
 /** The ways in which projects start their nodes. */
 import { expect, test } from 'vitest';
-import { clusterStarts } from '../../../sim/init/cluster/nodes.ts';
+import { clusterStarts, describesCluster } from '../../../sim/init/cluster/nodes.ts';
 import { exampleRequests } from '../../../sim/init/cluster/readme.ts';
 import { inProject } from '../projects.ts';
 
@@ -10,11 +10,14 @@ const scripts = (all: object, more: object = {}) => ({
 
 /** Each node of the first start as its name, arguments and variables. */
 const nodesIn = (files: Readonly<Record<string, string>>, launched: string[] = []) =>
-  inProject({ 'server.js': 'require("http").createServer().listen(80)', ...files }, async () => {
-    for await (const { nodes } of clusterStarts(async () => launched))
-      return nodes.map(({ name, args, env }) => [name, ...args, ...Object.values(env)].join(' '));
-    return undefined;
-  });
+  inProject(
+    { ...(!('main.js' in files) && { 'server.js': 'require("http").createServer().listen(80)' }), ...files },
+    async () => {
+      for await (const { nodes } of clusterStarts(async () => launched))
+        return nodes.map(({ name, args, env }) => [name, ...args, ...Object.values(env)].join(' '));
+      return undefined;
+    },
+  );
 
 test.each<[string, Record<string, string>, string[]]>([
   [
@@ -54,6 +57,47 @@ test.each<[string, Record<string, string>, string[]]>([
     ['node1 7001', 'node2 7002'],
   ],
   [
+    'of the ways that a README shows, the first with several nodes',
+    {
+      'README.md': [
+        'node all.js',
+        'node client.js',
+        'node server.js 1',
+        'node server.js 2',
+        'curl localhost:1',
+        'node server.js 3',
+      ]
+        .map((line) => `\`${line}\``)
+        .join(', then '),
+      'all.js': '',
+      'client.js': '',
+    },
+    ['node1 1', 'node2 2'],
+  ],
+  [
+    'a README that says npm start for another script, in a block that it does not close',
+    {
+      ...scripts({ dev: 'node main.js' }),
+      'README.md': 'Run `npm run dev`, and a replica:\n```sh\nnpm start -- --replicaof localhost:80',
+      'main.js': '',
+    },
+    ['node1', 'node2 --replicaof localhost:80'],
+  ],
+  [
+    'a Compose file whose env file the README copies from a template',
+    {
+      Dockerfile: 'FROM node:22\nCOPY . .\nCMD ["node", "server.js"]',
+      'compose.yml': `services:
+        n1: { build: ., env_file: .env }
+        n2: { build: ., env_file: .env }`,
+      'README.md':
+        '`cp alone.txt .env`, or `cp docker.txt .env` and `docker compose -f compose.yml up`. To test: `cp alone.txt .env`',
+      'alone.txt': 'PEERS=',
+      'docker.txt': 'PEERS=http://n1,http://n2',
+    },
+    ['n1 http://n1,http://n2', 'n2 http://n1,http://n2'],
+  ],
+  [
     'a Compose file in a folder, with the names by which peers call each other',
     {
       Dockerfile: 'FROM node:22\nCOPY . .\nCMD ["node", "server.js"]',
@@ -76,6 +120,12 @@ test.each<[string, Record<string, string>, string[]]>([
   ],
 ])('%s', async (_, files, nodes) => {
   expect(await nodesIn(files)).toEqual(nodes);
+});
+
+test('a README that gives a node its peers describes a cluster', async () => {
+  const describes = (text: string) => inProject({ 'README.md': text }, describesCluster);
+  expect(await describes('`npm start -- --replicaof localhost:6379`')).toBe(true);
+  expect(await describes('`npm install --legacy-peer-deps`')).toBe(false);
 });
 
 test('a launcher stands for the commands that it starts', async () => {
