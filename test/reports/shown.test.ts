@@ -4,14 +4,21 @@ import type { Result } from '../../reports/result.ts';
 import { shownLines } from '../../reports/words/shown.ts';
 import { catalogue } from '../../scenarios/catalogue.ts';
 import { type Outcome, parseScenario } from '../../sim/engine/index.ts';
+import { programSchema } from '../../sim/engine/scenario/machines/program.ts';
 import { outcome } from '../engine/search/outcomes.ts';
 
-function lineOf(label: string, lines: string, changes: Partial<Outcome>[] = [{}], sometimes = {}) {
+function lineOf(
+  label: string,
+  lines: string,
+  changes: Partial<Outcome>[] = [{}],
+  sometimes = {},
+  system = {},
+) {
   const text = `schema: 1\nname: shown\nprotocol: locks/single-node\n${lines}`;
   const parsed = parseScenario(text, { file: 'shown.yaml', catalogue });
   if (!parsed.ok) throw new Error(JSON.stringify(parsed.problems));
   const sweep = { outcomes: changes.map((change) => ({ ...outcome(0), ...change })), sometimes };
-  const result = { scenario: parsed.scenario, sweep } as unknown as Result;
+  const result = { scenario: { ...parsed.scenario, ...system }, sweep } as unknown as Result;
   return shownLines(result)
     .find((line) => line.startsWith(label))
     ?.slice(label.length + 2);
@@ -66,4 +73,18 @@ test.each([
   'nemesis: { lasts: 1m, faults: [pause] }\nassumes: { maxOutage: 30s }',
 ])('an assumption that the scenario breaks is left out: %j', (lines) => {
   expect(lineOf('assumed', lines)).toBe('all servers recover from their faults');
+});
+
+test('programs that are not searched as a cluster are called a service, with the reason', () => {
+  const machines = {
+    api: programSchema.parse({ run: './api.js' }),
+    worker: programSchema.parse({ run: './worker.js' }),
+  };
+  const lineFor = (label: string, workload: object) =>
+    lineOf(label, '', [{ servers: 2 }], {}, { machines, workload: { type: 'http', ...workload } });
+  expect(lineFor('service', {})).toMatch(/^2 servers; not searched as a cluster, .* no model$/);
+  expect([lineFor('service', { model: 'kv' }), lineFor('cluster', { model: 'kv' })]).toEqual([
+    undefined,
+    '2 servers',
+  ]);
 });

@@ -65,6 +65,12 @@ describe('the functions of one process', () => {
     );
   });
 
+  test('so is a get that throws for a key without a value', async () => {
+    await expect(
+      sweep(local('kv', 'unfound', { clients: 1, run: fixture('local'), env: { BUG: 'unfound' } })),
+    ).rejects.toThrow(/return null[\s\S]*no such key: k0/);
+  });
+
   test('each client can run the program itself', async () => {
     const scenario = local('kv', undefined, { run: fixture('local'), env: { BUG: 'none' } });
     expect((await outcomeOf(scenario)).violations[0]?.check).toBe('linearizable');
