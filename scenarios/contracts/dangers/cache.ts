@@ -3,6 +3,7 @@
  * to get (Nishtala et al., *Scaling Memcache at Facebook*, NSDI 2013, §3.2.1). Facts do not show invalidations, but they show old values.
  */
 import type { CacheFact } from '../../../protocols/contracts/index.ts';
+import { perMachine } from '../../../sim/check/index.ts';
 import { canonical } from '../../../sim/check/plain.ts';
 import type { Danger } from '../../../sim/engine/index.ts';
 
@@ -50,7 +51,32 @@ const whenValueChanges = (
   },
 });
 
+const refill: Danger<readonly CacheFact[]> = {
+  name: 'refill',
+  about:
+    'A cache takes in again the value that it has last dropped, so an invalidation may have been used up.',
+  start() {
+    const held = new Map<string, Entries>();
+    /** By machine: the last value of each key, even if it has been dropped. */
+    const lastValues = perMachine(() => new Map<string, string>());
+    return {
+      enters({ host, up, state: facts = [] }) {
+        const last = lastValues(host);
+        if (!up) last.clear();
+        const fact = facts.find(({ type }) => type === 'caches');
+        if (fact?.type !== 'caches' || last.size > keysMax) return false;
+        const { entries, changed } = updated(held.get(host), fact);
+        held.set(host, entries);
+        const isRefill = changed.some((key) => last.get(key) === entries.get(key));
+        for (const key of changed) last.set(key, entries.get(key)!);
+        return isRefill;
+      },
+    };
+  },
+};
+
 export const cacheDangers = [
+  refill,
   whenValueChanges(
     'stores',
     'overwritten-while-cached',

@@ -60,9 +60,9 @@ interface Kind {
 
 /** A kind is rare if less than one in so many seeds has it. */
 const rareSeeds = 10;
-/** The most branches of one near miss, if its kind is rare and if it is not. */
-const branchesMax = { rare: 16, common: 2 };
-/** A danger that is not rare gets one branch for so many seeds. A hint that is not rare gets none. */
+/** The most branches of one near miss of a rare kind, by how much its source tells. */
+const branchesMax = { contract: 16, history: 4, hint: 8 };
+/** A contract's danger that is not rare gets one branch for so many seeds, each at another near miss. Other such kinds get none. */
 const seedsPerCommonBranch = 24;
 const leadsMax = 32;
 
@@ -102,13 +102,13 @@ export class Branches {
     while (seeds.length < count) {
       const kind = leastOf(
         [...this.#kinds.values()].filter((known) => this.#isDue(known)),
-        (known) => (known.branches + 1) * Math.sqrt(known.seeds) * (known.source === 'hint' ? 4 : 1),
+        (known) => (known.branches + 1) * Math.sqrt(known.seeds) * (known.source === 'contract' ? 1 : 4),
       );
       if (kind === undefined) break;
       const [root, lead] = leastOf([...kind.leads], ([, { branches }]) => branches)!;
       kind.branches += 1;
       lead.branches += 1;
-      if (lead.branches >= branchesMax[this.#isRare(kind) ? 'rare' : 'common']) kind.leads.delete(root);
+      if (!this.#isRare(kind) || lead.branches >= branchesMax[kind.source]) kind.leads.delete(root);
       this.#made += 1;
       seeds.push(branchSeed(lead.seed, lead.atUs + 1, this.#made));
     }
@@ -122,7 +122,7 @@ export class Branches {
   #isDue(kind: Kind): boolean {
     if (kind.leads.size === 0) return false;
     return (
-      this.#isRare(kind) || (kind.source === 'danger' && kind.branches * seedsPerCommonBranch < this.#seeds)
+      this.#isRare(kind) || (kind.source === 'contract' && kind.branches * seedsPerCommonBranch < this.#seeds)
     );
   }
 }

@@ -9,8 +9,12 @@ import type { FactWatch } from '../judging/fact-watch.ts';
 export interface NearMiss {
   /** Such as `commit-at-risk`, or what a program has logged. */
   readonly name: string;
-  /** `danger` follows from an invariant. A `hint` is a logged event or a coverage point, and only means something if it is rare. */
-  readonly source: 'danger' | 'hint';
+  /**
+   * - `contract`: the facts show one of its dangers.
+   * - `history`: clients have seen something that is dangerous in any system.
+   * - `hint`: a logged event or a coverage point, which only means something if it is rare.
+   */
+  readonly source: 'contract' | 'history' | 'hint';
   /** The machine whose turn has led to it. */
   readonly machine: Machine;
 }
@@ -34,7 +38,7 @@ export class NearMisses {
     const note = (source: NearMiss['source'], name: string, machine: Machine | undefined) => {
       if (machine !== undefined) for (const hear of this.#listeners) hear({ name, source, machine });
     };
-    this.#facts.onDanger = (name, host) => note('danger', name, world.machine(host));
+    this.#facts.onDanger = (name, host) => note('contract', name, world.machine(host));
     const unknownWrites = new UnknownWrites();
     world.observers.subscribe({
       log: (name, index) => note('hint', name, world.machines[index]),
@@ -43,7 +47,7 @@ export class NearMisses {
         if (stage === 'invoke') unknownWrites.begins(client, value);
         else if (stage === 'info') unknownWrites.givesUp(client);
         else if (stage === 'ok' && unknownWrites.areAmong(value))
-          note('danger', 'unknown-write-read', world.machines[client]);
+          note('history', 'unknown-write-read', world.machines[client]);
       },
     });
   }

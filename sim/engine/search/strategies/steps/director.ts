@@ -19,7 +19,7 @@ import { Strikes } from './strikes.ts';
 /** A wait ends with the first of these, or when the director loses patience. */
 interface Wait {
   /** A moment, whose odds are one in so many. */
-  readonly oneIn?: number;
+  readonly oneIn?: number | undefined;
   /** The end of an operation. */
   endsWith?(generator: PacedGenerator, isOk: boolean): boolean;
   /** A condition that is tested after each turn of any machine. */
@@ -32,19 +32,19 @@ type Steps<Result = void> = Generator<Wait, Result, Moment | undefined>;
 /**
  * What a step strikes:
  * - `recovery`: the recovery from the step before.
- * - `write`: a write that is under way.
- * - `overlap`: the same, after another operation has begun at an earlier moment of it.
+ * - `read`, `write`: such an operation while it is under way.
+ * - `overlap`: a write, after another operation has begun at an earlier moment of it.
  * - `acknowledgment`: the moment after a write has ended.
  * - `change`: a change of the members.
  */
-type Aim = 'recovery' | 'write' | 'overlap' | 'acknowledgment' | 'change';
+type Aim = 'recovery' | 'read' | 'write' | 'overlap' | 'acknowledgment' | 'change';
 
 /** A run draws one of these lists, and each of its steps an entry. */
 const aimMixes: readonly (readonly Aim[])[] = [
   ['recovery', 'write', 'acknowledgment'],
   ['recovery', 'write', 'write', 'overlap', 'acknowledgment'],
   ['recovery', 'recovery', 'recovery', 'write', 'acknowledgment'],
-  ['recovery', 'overlap', 'overlap', 'overlap', 'write'],
+  ['recovery', 'read', 'read', 'overlap', 'overlap', 'write'],
 ];
 
 /** A wait ends after so many of the longest timeouts, or once it has cost so many events. */
@@ -69,6 +69,8 @@ export class Director {
   readonly #strikesClients: boolean;
   /** Whether nothing is written after the last strike, not even in the recovery phase. */
   readonly #endsInSilence: boolean;
+  /** A client that only acts when all do, so that it keeps trusting a server that has been replaced. */
+  readonly #bystander: Machine | undefined;
   #stepsLeft = 0;
   #steps: Steps | undefined;
   #wait: Wait | undefined;
@@ -89,6 +91,7 @@ export class Director {
     this.#abandonQuarters = random.pick([0, 2, 4, 4]);
     this.#lateQuarters = random.pick([0, 0, 1, 2]);
     this.#strikesClients = random.below(2) === 0;
+    this.#bystander = random.below(2) === 0 ? world.clientMachines.at(-1) : undefined;
     this.#endsInSilence = random.below(2) === 0;
     const fates = allowedFates(nemesis).filter((fate) => fate === 'held' || fate === 'copied');
     this.#lateMessages = new MessageFaults(stage, nemesis, { fates, spans: [], isolates: false }, label);
@@ -114,7 +117,7 @@ export class Director {
     const counts = new Map<string, number>();
     const isDirecting = () => this.#steps !== undefined && this.#stepsLeft >= 0;
     nearMisses.subscribe(({ name, source, machine }) => {
-      if (source !== 'danger' || !isDirecting()) return;
+      if (source === 'hint' || !isDirecting()) return;
       const count = (counts.get(name) ?? 0) + 1;
       counts.set(name, count);
       if (this.#random.below(4 * count) === 0)
@@ -141,16 +144,30 @@ export class Director {
     const { pacing, faults } = this.#stage;
     const isReady = () => pacing.waiting.length > 0 && !faults.areHeld;
     while (!isReady()) yield { until: isReady };
+    if (this.#random.below(4) > 0) yield* this.#untilAnswered();
+    if (this.#bystander !== undefined) yield* this.#readEverywhere();
+    // The quorums of an even number of members overlap differently.
+    for (let left = this.#changes ? this.#random.pick([0, 1, 1]) : 0; left > 0; left--)
+      yield { until: this.#changes!.begin(this.#random) ?? (() => true) };
     yield* this.#remainingSteps();
   }
 
+  /** Strikes at once, or lets an operation meet the danger: before the strike, or right after it. */
   *#fromNearMiss(actor: Machine): Steps {
     const random = this.#random;
-    const move = random.pick(['strike', 'strike', 'strike', 'operation', 'moment'] as const);
-    if (move === 'operation') this.#release(random.pick(['read', 'read', 'write']));
-    const moment = move === 'strike' ? undefined : yield { oneIn: random.pick([2, 4]), endsWith: () => true };
-    this.#strike(moment?.actor ?? actor);
+    const operation = random.pick(['none', 'none', 'before', 'after'] as const);
+    const moment = operation === 'before' ? yield* this.#anyOperation(random.pick([2, 4])) : undefined;
+    this.#strike(moment?.actor ?? actor, 'any');
+    if (operation === 'after') yield* this.#anyOperation(undefined);
     yield* this.#remainingSteps();
+  }
+
+  *#anyOperation(oneIn: number | undefined): Steps<Moment | undefined> {
+    const random = this.#random;
+    const until = random.below(4) > 0 ? this.#changes?.begin(random) : undefined;
+    if (until !== undefined) return yield { until, oneIn };
+    const generator = this.#release(random.pick(['read', 'write']));
+    return yield { oneIn, endsWith: (ended) => ended === generator || generator === undefined };
   }
 
   *#remainingSteps(): Steps {
@@ -169,11 +186,11 @@ export class Director {
     // To wait for an answer is to wait for the end of an election, and so to miss the time with two leaders.
     if (random.below(3) > 0) yield* this.#untilAnswered();
     if (aim === 'change') return yield* this.#change();
-    const writer = this.#release('write');
-    const endsWith = (generator: PacedGenerator) => generator === writer || writer === undefined;
+    const first = this.#release(aim === 'read' ? 'read' : 'write');
+    const endsWith = (generator: PacedGenerator) => generator === first || first === undefined;
     if (aim === 'acknowledgment') {
       yield { endsWith };
-      if (random.below(2) === 0) yield* this.#readEverywhere();
+      if (random.below(4) > 0) yield* this.#readEverywhere();
       return undefined;
     }
     if (aim === 'overlap') {
@@ -230,7 +247,7 @@ export class Director {
   }
 
   /** @param actor default: the server that has last answered a client */
-  #strike(actor = this.#moments.answerer): void {
+  #strike(actor = this.#moments.answerer, blows: 'usual' | 'any' = 'usual'): void {
     const { world, pacing } = this.#stage;
     const random = this.#random;
     if (
@@ -244,7 +261,7 @@ export class Director {
     const server =
       [actor, this.#moments.answerer].find((machine) => machine && world.serverMachines.includes(machine)) ??
       random.pick(world.serverMachines);
-    const victim = this.#strikes.strikeServer(server, this.#moments.informantOf(server), random);
+    const victim = this.#strikes.strikeServer(server, this.#moments.informantOf(server), blows, random);
     for (const { client, access } of pacing.busy)
       if (access === 'write' && random.below(4) < this.#abandonQuarters)
         this.#strikes.abandon(client, victim, random);
@@ -254,7 +271,9 @@ export class Director {
 
   /** Lets a random client go on, if any is waiting. */
   #release(wanted: Access): PacedGenerator | undefined {
-    const { waiting } = this.#stage.pacing;
+    const all = this.#stage.pacing.waiting;
+    const others = all.filter(({ client }) => client !== this.#bystander);
+    const waiting = others.length > 0 ? others : all;
     const generator = waiting.length > 0 ? this.#random.pick(waiting) : undefined;
     generator?.release(wanted);
     return generator;

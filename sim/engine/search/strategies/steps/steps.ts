@@ -14,7 +14,7 @@ import { planStop } from '../stops.ts';
 import { Director } from './director.ts';
 
 /** The steps of a run end it long before it has lasted so many timeouts, or has had so many events. */
-const [timeoutsMax, eventsMax] = [400, { protocols: 20_000, programs: 6000 }];
+const [timeoutsMax, eventsMax] = [400, { protocols: 8000, programs: 4000 }];
 
 export const steps: Strategy = {
   name: 'steps',
@@ -37,6 +37,8 @@ export const steps: Strategy = {
       dist: 'exponential',
       meanUs: rounded(Math.min(patienceUs / 8, meanUs * random.pick([0.05, 0.05, 1, 6]))),
     } as const;
+    // The default has a bound, which would end a cut before a slow system has reacted to it.
+    const lasts = { dist: 'exponential', meanUs: timeoutUs } as const;
     const mayLast = !('stopAfter' in given.workload.options) || isOpen(given, 'workload.stopAfter');
     const durationUs = Math.max(given.durationUs, mayLast ? timeoutsMax * timeoutUs : 0);
     const shortRunEvents =
@@ -50,6 +52,7 @@ export const steps: Strategy = {
     return [
       createSetting('duration', `up to ${formatDuration(durationUs)}`, { durationUs, shortRunEvents }),
       stopAfter(given, durationUs),
+      createSetting('nemesis.lasts', writeDistribution(lasts), { nemesis: { lasts } }),
       createSetting('network.latency', writeDistribution(latency), {
         network: { latency },
         ...temporarily('network.latency'),
@@ -71,7 +74,6 @@ export const steps: Strategy = {
     'network.partitions',
     'nemesis.faults',
     'nemesis.every',
-    'nemesis.lasts',
     'workload.readers',
   ],
   install(stage) {

@@ -22,8 +22,9 @@ import { planStop } from '../stops.ts';
  * - `restart`: it restarts at once, and nothing else changes.
  * - `other`: another server is cut off.
  * - `heal`: the oldest cut ends.
+ * - `none`: only clients are affected.
  */
-type Blow = 'isolate' | 'crash' | 'pause' | 'links' | 'forget' | 'restart' | 'other' | 'heal';
+type Blow = 'isolate' | 'crash' | 'pause' | 'links' | 'forget' | 'restart' | 'other' | 'heal' | 'none';
 
 /** A run draws one of these lists, and each of its strikes an entry. */
 const blowMixes: readonly (readonly Blow[])[] = [
@@ -32,6 +33,20 @@ const blowMixes: readonly (readonly Blow[])[] = [
   ['isolate', 'crash', 'forget', 'forget', 'other', 'restart'],
   ['isolate', 'isolate', 'other', 'links', 'links', 'pause', 'heal', 'restart', 'restart'],
   ['isolate', 'isolate', 'links'],
+];
+
+/** At a near miss, nothing says yet which blow matters. */
+const anyBlow: readonly Blow[] = [
+  'isolate',
+  'isolate',
+  'isolate',
+  'crash',
+  'pause',
+  'links',
+  'links',
+  'forget',
+  'restart',
+  'none',
 ];
 
 const untilEnded = Number.POSITIVE_INFINITY;
@@ -45,6 +60,8 @@ export class Strikes {
   readonly #restartQuarters: number;
   /** Whether a server that is cut off also loses track of time, so that it may not notice that it has been replaced. */
   readonly #distortsTime: boolean;
+  /** How often a server that is cut off from the others cannot be reached by clients either. */
+  readonly #clientQuarters: number;
   /** The faults of the strikes that are in force, the oldest first. */
   readonly #inForce: (readonly StartedFault[])[];
   /** The faults that keep clients from finishing their operations. */
@@ -58,6 +75,7 @@ export class Strikes {
     this.#timeouts = timeouts;
     this.#blows = random.pick(blowMixes);
     this.#restartQuarters = random.pick([0, 0, 1, 2]);
+    this.#clientQuarters = random.pick([0, 0, 0, 2]);
     this.#distortsTime = random.below(3) === 0;
     const earlier = stage.faults.started.filter(
       ({ endedUs, line }) => endedUs === undefined && line.fault.kind !== 'members',
@@ -66,14 +84,20 @@ export class Strikes {
   }
 
   /** Returns the server that it has aimed at. */
-  strikeServer(actor: Machine, informant: Machine | undefined, random: RandomStream): Machine {
+  strikeServer(
+    actor: Machine,
+    informant: Machine | undefined,
+    blows: 'usual' | 'any',
+    random: RandomStream,
+  ): Machine {
     const { world } = this.#stage;
     const members = world.membership?.planned ?? world.servers;
     const others = world.serverMachines.filter(
       (machine) => machine !== actor && members.includes(machine.id),
     );
     const other = others.length > 0 ? random.pick(others) : actor;
-    const blow = random.pick(this.#blows);
+    const blow = random.pick(blows === 'any' ? anyBlow : this.#blows);
+    if (blow === 'none') return actor;
     const victim = blow === 'other' ? other : blow === 'forget' ? (informant ?? other) : actor;
     if (blow === 'restart' || blow === 'forget' || random.below(4) < this.#restartQuarters)
       this.#restart(blow !== 'forget' && random.below(4) === 0 ? other : actor);
@@ -81,13 +105,17 @@ export class Strikes {
     const replicas = world.membership?.planned ?? replicasAmong(world);
     const spared = Math.max(1, (replicas.length - 1) >> 1);
     // A server that has lost some links still counts for a majority, so the oldest cut may stay.
-    const isAdded = blow === 'links' && random.below(2) === 0;
+    const isAdded = blow === 'links' && random.below(4) > 0;
     while (this.#inForce.length >= spared + Number(isAdded)) this.#end(this.#inForce.shift()!);
     // Nobody can take the place of a server without replicas, so it must come back by itself.
     const isReplaceable = replicas.length > 2 && replicas.includes(victim.id);
     const lastsUs = isReplaceable ? untilEnded : this.#outageUs(random);
-    const far = blow === 'links' ? this.#some(others, random) : undefined;
-    const started = blow === 'heal' ? undefined : this.#stop(victim, blow, far, lastsUs);
+    // A server that hears from no other one only notices a cut that includes the clients.
+    const cutsClients = informant === undefined || random.below(4) < this.#clientQuarters;
+    const everyone = [...world.serverMachines, ...(cutsClients ? world.clientMachines : [])];
+    const peers = informant === undefined ? [...others, ...world.clientMachines] : others;
+    const far = blow === 'links' ? this.#some(peers, random) : everyone.map(({ id }) => id);
+    const started = blow === 'heal' ? undefined : this.#stop(victim, blow, far, lastsUs, random);
     const clock = started && this.#distortsTime ? this.#distortClock(victim, lastsUs) : undefined;
     this.#inForce.push([started ?? [], clock ?? []].flat());
     return victim;
@@ -97,23 +125,25 @@ export class Strikes {
   strikeClient(client: Machine, random: RandomStream): void {
     const blow = random.pick(['crash', 'pause', 'pause', 'links'] as const);
     if (blow === 'crash') this.#restart(client);
-    else if (blow === 'pause') this.#stop(client, blow, undefined, this.#outageUs(random));
+    else if (blow === 'pause') this.#stop(client, blow, [], this.#outageUs(random), random);
     else this.#cutClient(client, this.#some(this.#stage.world.serverMachines, random));
   }
 
   /**
    * Keeps a client from finishing its operation. Its retries would repair what the interrupted one has left behind.
-   * @param victim the only server that it may still reach
+   * @param victim the only server that it may still reach in half of the cases
    */
   abandon(client: Machine, victim: Machine, random: RandomStream): void {
     const { world } = this.#stage;
     if (this.#nemesis.permissions.mayKill(client) && !isWornOut(client, world) && random.below(2) === 0)
       this.#restart(client);
-    else
+    else {
+      const near = random.below(2) === 0 ? victim : undefined;
       this.#cutClient(
         client,
-        world.servers.filter((id) => id !== victim.id),
+        world.serverMachines.filter((machine) => machine !== near).map(({ id }) => id),
       );
+    }
   }
 
   /** To be called when an operation of a client has ended. */
@@ -159,13 +189,14 @@ export class Strikes {
 
   /**
    * Does the nearest thing that the nemesis may do, if any.
-   * @param far the servers that the victim cannot reach; default: all
+   * @param far the machines that a cut puts out of the victim's reach
    */
   #stop(
     victim: Machine,
     blow: Blow,
-    far: readonly HostId[] | undefined,
+    far: readonly HostId[],
     lastsUs: number,
+    random: RandomStream,
   ): StartedFault | undefined {
     const { world } = this.#stage;
     const nemesis = this.#nemesis;
@@ -178,19 +209,34 @@ export class Strikes {
     };
     const started = blow === 'crash' ? stop('kill') : blow === 'pause' ? stop('pause') : undefined;
     if (started !== undefined || !world.serverMachines.includes(victim)) return started;
-    if (far !== undefined && permissions.allows('partition', 'bridge'))
+    const others = far.filter((id) => id !== victim.id);
+    if (
+      blow === 'links' &&
+      others.length > 0 &&
+      permissions.allows('partition', 'one-way') &&
+      random.below(3) === 0
+    ) {
+      const [from, to] = random.shuffled([[victim.id], others]);
+      return this.#partition({ kind: 'partition', shape: 'one-way', from: from!, to: to! }, lastsUs);
+    }
+    if (permissions.allows('partition', blow === 'links' ? 'bridge' : 'halves'))
       return this.#separate(victim, far, lastsUs);
-    if (permissions.allows('partition', 'halves')) return this.#separate(victim, world.servers, lastsUs);
     return stop('partition') ?? stop('kill') ?? stop('pause');
   }
 
   #separate({ id }: Machine, far: readonly HostId[], lastsUs: number): StartedFault | undefined {
     const others = far.filter((other) => other !== id);
-    const fault: Fault = { kind: 'partition', shape: 'groups', groups: [[id], others] };
-    const kind = { kind: 'partition', weight: 1 } as const;
-    return others.length === 0
-      ? undefined
-      : this.#nemesis.begin({ label: this.#label(), kind, fault, lastsUs });
+    if (others.length === 0) return undefined;
+    return this.#partition({ kind: 'partition', shape: 'groups', groups: [[id], others] }, lastsUs);
+  }
+
+  #partition(fault: Fault, lastsUs: number): StartedFault | undefined {
+    return this.#nemesis.begin({
+      label: this.#label(),
+      kind: { kind: 'partition', weight: 1 },
+      fault,
+      lastsUs,
+    });
   }
 
   #distortClock({ id }: Machine, lastsUs: number): StartedFault | undefined {
