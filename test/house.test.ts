@@ -172,7 +172,6 @@ const layers: readonly Layer[] = [
       'sim/sandbox/guards',
       'sim/programs/commands',
       'sim/sandbox/modules/resolver.ts',
-      'sim/programs/databases/real/cache.ts',
       'sim/programs/process',
       'protocols/building-blocks/monitor.ts',
       'protocols/contracts/index.ts',

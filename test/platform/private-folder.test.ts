@@ -13,7 +13,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { isPrivateFile, privateFolder } from '../../sim/platform/private-folder.ts';
-import { cachedFile } from '../../sim/programs/databases/real/cache.ts';
+import { cachedFile } from '../../sim/platform/user-cache.ts';
 
 function scratch(): string {
   const folder = realpathSync(mkdtempSync(join(tmpdir(), 'skerry-private-')));

@@ -9,7 +9,7 @@ import type { Role } from '../../../protocols/protocol.ts';
 import { readScenario } from '../../engine/scenario/notation/parse.ts';
 import type { ProcessHost } from '../../engine/world/programs/process-host.ts';
 import { version } from '../../platform/installation.ts';
-import { cachedFile, digest } from '../../programs/databases/real/cache.ts';
+import { cachedFile, digest } from '../../platform/user-cache.ts';
 import { insteadKnownNode } from '../../programs/process/gaps.ts';
 import { type LoadedProgram, loadProgram } from '../../programs/process/process.ts';
 import { refuse } from '../../sandbox/guards/unsupported.ts';

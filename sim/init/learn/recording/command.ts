@@ -10,7 +10,7 @@ import { fileURLToPath } from 'node:url';
 import { entriesOf } from '../../../engine/scenario/machines/spec.ts';
 import { UsageError } from '../../../platform/usage-error.ts';
 import { foldersBelow, isFile, textIn } from '../../../programs/commands/files.ts';
-import { createTemporaryFolder } from '../../../sandbox/modules/temporary-folder.ts';
+import { createTemporaryFolder } from '../../../platform/temporary-folder.ts';
 import type { Loaded } from '../../../sweep/load/load.ts';
 import { parsed } from '../../../web/http/messages.ts';
 import { type Database, serviceAt, usualPorts } from '../../reading/environment.ts';

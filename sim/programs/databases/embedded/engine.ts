@@ -12,7 +12,7 @@ import {
 } from '../../../sandbox/modules/optional-packages.ts';
 import { installCommand, packageManagerOf } from '../../../sandbox/modules/package-manager.ts';
 import { type DatabaseEngine, DatabaseError, EmbeddedLimit, type Image } from '../engine.ts';
-import { cachedFile, digest } from '../real/cache.ts';
+import { cachedFile, digest } from '../../../platform/user-cache.ts';
 import { type Apply, instanceOf, type Remote, type ServerEffect } from '../remote.ts';
 import type { Creation } from './messages.ts';
 import { ServerThread } from './thread.ts';

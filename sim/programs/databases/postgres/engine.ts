@@ -5,7 +5,7 @@ import { constants } from 'node:os';
 import { dirname, join } from 'node:path';
 import type { DatabaseSpec } from '../../../engine/scenario/machines/spec.ts';
 import { type DatabaseEngine, DatabaseError, type Image } from '../engine.ts';
-import { cachedFile, digest } from '../real/cache.ts';
+import { cachedFile, digest } from '../../../platform/user-cache.ts';
 import { readImageFile, writeImageFile } from '../real/image-file.ts';
 import { findProgram, realInstance, versionText } from '../real/instance.ts';
 import { libraryPath, withLibrary } from '../real/library.ts';

@@ -5,7 +5,7 @@ import { fileURLToPath } from 'node:url';
 import { inherited } from '../../../platform/inherited.ts';
 import { packageRoot } from '../../../platform/installation.ts';
 import { DatabaseError } from '../engine.ts';
-import { cachedFile, digest } from './cache.ts';
+import { cachedFile, digest } from '../../../platform/user-cache.ts';
 import { serverAccount } from './temporary.ts';
 
 const pathOf = (name: string) => fileURLToPath(new URL(`sim/programs/databases/${name}`, packageRoot));

@@ -4,7 +4,7 @@ import { chmodSync, readdirSync, readFileSync, statfsSync, statSync } from 'node
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { inherited } from '../../../platform/inherited.ts';
-import { createTemporaryFolder } from '../../../sandbox/modules/temporary-folder.ts';
+import { createTemporaryFolder } from '../../../platform/temporary-folder.ts';
 import { DatabaseError } from '../engine.ts';
 
 /** The process id that the first process of every server sees. */

@@ -8,7 +8,7 @@ import { ownProgramHash, sha256 } from '../../../platform/program-hash.ts';
 import { foldersFrom } from '../../../sandbox/modules/resolver.ts';
 import { type GoTarget, goFilesIn } from '../../commands/go.ts';
 import { CommandError } from '../../commands/shell.ts';
-import { cacheFolder, digest, writeAtomically } from '../../databases/real/cache.ts';
+import { cacheFolder, digest, writeAtomically } from '../../../platform/user-cache.ts';
 import { errorsByPackage, explainFailure, unknownVersion } from './failures.ts';
 import { allOwnFiles, Overlay } from './overlay.ts';
 import { Shims } from './shims.ts';

@@ -9,7 +9,7 @@ import { join, posix } from 'node:path';
 import type { SqliteDatabase } from '../../../engine/world/programs/sqlite-databases.ts';
 import { unguarded } from '../../../sandbox/guards/guards.ts';
 import { foldersFrom } from '../../../sandbox/modules/resolver.ts';
-import { createTemporaryFolder } from '../../../sandbox/modules/temporary-folder.ts';
+import { createTemporaryFolder } from '../../../platform/temporary-folder.ts';
 import { sourcesOf } from '../crypto/randomness.ts';
 import type { SocketProcess } from '../net/system.ts';
 import { SqliteStore, type TrackedDatabase } from './changes.ts';

@@ -1,10 +1,10 @@
-/** Files that are expensive to make and the same for every project: the compiled library, and the result of `initdb`. */
+/** Files that are expensive to make and that outlast a command, such as the result of `initdb` and the binaries of Go programs. */
 import { createHash, randomUUID } from 'node:crypto';
 import { accessSync, chmodSync, constants, renameSync, rmSync } from 'node:fs';
-import { homedir } from 'node:os';
+import { homedir, tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { isPrivateFile, privateFolder } from '../../../platform/private-folder.ts';
-import { temporaryFolder } from './temporary.ts';
+import { isPrivateFile, privateFolder } from './private-folder.ts';
+import { createTemporaryFolder } from './temporary-folder.ts';
 
 export const digest = (...parts: readonly (string | Uint8Array)[]): string =>
   parts
@@ -21,7 +21,7 @@ export function cachedFile(name: string, write: (path: string) => void): string 
   if (isPrivateFile(path)) return path;
   writeAtomically(path, (unfinished) => {
     write(unfinished);
-    // The account of the servers must be able to load the library.
+    // Database servers run under another account, and load a library from here.
     chmodSync(unfinished, 0o755);
   });
   return path;
@@ -41,11 +41,22 @@ export function writeAtomically(path: string, write: (path: string) => void): vo
 export function cacheFolder(): string {
   try {
     const folder = privateFolder(join(process.env.XDG_CACHE_HOME || join(homedir(), '.cache'), 'skerry'));
-    if (folder === undefined) return temporaryFolder();
+    if (folder === undefined) return substituteFolder();
     accessSync(folder, constants.W_OK);
     return folder;
   } catch {
     // A user without a home makes the files each time.
-    return temporaryFolder();
+    return substituteFolder();
   }
+}
+
+let substitute: string | undefined;
+
+/** Stands in for the cache until this thread ends. */
+function substituteFolder(): string {
+  if (substitute !== undefined) return substitute;
+  substitute = createTemporaryFolder(join(tmpdir(), 'skerry-files-'));
+  // The account of database servers must be able to pass through it.
+  chmodSync(substitute, 0o711);
+  return substitute;
 }

@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { createTemporaryFolder } from '../../../sim/sandbox/modules/temporary-folder.ts';
+import { createTemporaryFolder } from '../../sim/platform/temporary-folder.ts';
 
 test.runIf(process.platform === 'linux')(
   'no janitor waits for a folder that could not be created',
