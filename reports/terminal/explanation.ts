@@ -5,7 +5,7 @@ import type { Replay } from '../result.ts';
 import { indented, type Style, spoken, wrapped } from '../style.ts';
 import { decisionTexts } from '../words/decisions.ts';
 import { drawnCounterexample, settingLines, violationsOf } from './counterexample.ts';
-import { neededFaultLines, sizes } from './shrunk.ts';
+import { givenUpNote, neededFaultLines, sizes } from './shrunk.ts';
 
 /** What follows the violation: the guarantee, the diagram, and what the failure needs. Empty if the run was not recorded. */
 export function explanationText(finding: Finding, style: Style): string {
@@ -36,7 +36,7 @@ function formatHeading({ shrunk }: Finding): string {
   if (shrunk === undefined) return 'Counterexample:';
   const { isCutShort, ranOutOfTime } = shrunk;
   const stop = shrunk.hasGivenUp
-    ? '; stopped early, since it got nowhere'
+    ? givenUpNote
     : ranOutOfTime
       ? '; the time ran out'
       : isCutShort

@@ -1,10 +1,14 @@
 /** How the size of a shrunk failure is reported. */
 import { expect, test } from 'vitest';
+import { plainStyle } from '../../reports/style.ts';
+import { explanationText } from '../../reports/terminal/explanation.ts';
+import { shrunkLine } from '../../reports/terminal/shrunk.ts';
+import type { Shrunk } from '../../sim/engine/index.ts';
 import { check } from '../../sim/main.ts';
 import { forgetfulPair } from '../testing/forgetful.ts';
 
-test('the number of remaining faults mentions the final restart, which the counterexample shows too', async () => {
-  const { text } = await check(
+const lostWrite = () =>
+  check(
     {
       protocol: forgetfulPair,
       duration: '1s',
@@ -15,5 +19,17 @@ test('the number of remaining faults mentions the final restart, which the count
     },
     { seed: '1' },
   );
-  expect(text).toMatch(/was killed.*1 fault → 0 plus the final restart/s);
+
+test('the number of remaining faults mentions the final restart, which the counterexample shows too', async () => {
+  expect((await lostWrite()).text).toMatch(/was killed.*1 fault → 0 plus the final restart/s);
+});
+
+test('shrinking that has got nowhere says that it has stopped early, and does not blame the budget', async () => {
+  const finding = (await lostWrite()).failure!;
+  const textsOf = (shrunk: Shrunk) => [shrunkLine(shrunk), explanationText({ ...finding, shrunk }, plainStyle)];
+  expect(textsOf(finding.shrunk!).join()).not.toContain('stopped early');
+  for (const text of textsOf({ ...finding.shrunk!, isCutShort: true, hasGivenUp: true })) {
+    expect(text).toContain('stopped early');
+    expect(text).not.toContain('budget');
+  }
 });

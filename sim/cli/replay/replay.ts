@@ -265,10 +265,16 @@ const pageOf = async (loaded: Loaded, finding: ReportedFinding): Promise<string>
 
 /** Prints the logs, and writes the files, that the options ask for. */
 async function lookInside(
-  finding: Pick<ReportedFinding, 'run'>,
+  finding: Pick<ReportedFinding, 'outcome' | 'run'>,
   given: ParsedArgs,
   { terminal }: CommandContext,
 ): Promise<void> {
+  if (finding.outcome.isAborted) {
+    const asked = ['log', 'trace', 'history'].find((name) => given.flag(name));
+    const warning = `warning: --${asked} has nothing to show, because the run had to be stopped in the middle of an event; end it earlier with --until`;
+    if (asked !== undefined) terminal.say(terminal.sayPalette.doubt(warning));
+    return;
+  }
   const { history = [], trace = [], hosts = [] } = masked(finding.run?.outcome.record) ?? {};
   const machines = hosts.map(({ host }) => host);
   const missing = given.list('log').find((name) => !machines.includes(name));

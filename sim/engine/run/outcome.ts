@@ -84,7 +84,7 @@ export interface Measurements {
   readonly skewUs?: number;
   /** The bound on the standing drift of the clocks, in parts per million. Absent if it is 0. */
   readonly driftPpm?: number;
-  /** The number of servers, without spare ones. */
+  /** The number of servers, without spare ones and those that skerry provides. */
   readonly servers?: number;
   /**
    * The random choices that apply to the whole run, by name. They include the settings that vary, the recovery core and the

@@ -1,10 +1,10 @@
 /** Building Go programs: modules, shims for dependencies, the cache, and what is said when a build fails. */
 import { execFileSync } from 'node:child_process';
-import { cpSync, readdirSync, readFileSync, statSync } from 'node:fs';
+import { cpSync, readdirSync, readFileSync, statSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { strToU8, zipSync } from 'fflate';
-import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
+import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest';
 import { goLaunchAt } from '../../../sim/programs/commands/go.ts';
 import { buildGo } from '../../../sim/programs/go/build/build.ts';
 import { workplace } from '../../cli/skerry.ts';
@@ -82,6 +82,16 @@ describe.skipIf(!hasGo)(`a build (${withoutGo})`, () => {
     go('workspace', 'work', 'init', './app');
     for (const name of ['vendored', 'workspace/app'])
       expect((await build(name)).ownFiles).toEqual([join(folder, name, 'main.go')]);
+  });
+
+  test('works with a toolchain that Go has downloaded into its module cache, where it refuses overlays', async () => {
+    const { hash } = await build('module');
+    const root = join(folder, 'modules/golang.org/toolchain@v0.0.1');
+    symlinkSync(String(go('.', 'env', 'GOROOT')).trim(), root);
+    const usual = process.env.GOROOT;
+    vi.stubEnv('GOROOT', root);
+    onTestFinished(() => void vi.stubEnv('GOROOT', usual));
+    expect((await build('module')).hash).toBe(hash);
   });
 
   test('is reused until a source file changes or is added', async () => {

@@ -3,7 +3,9 @@ import { cpSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { parse } from 'yaml';
+import { exitCodes } from '../../../sim/cli/exit.ts';
 import { failureIn, workplace } from '../../cli/skerry.ts';
+import { fencesOf } from '../../reports/fences.ts';
 import { goFixture, hasGo, running, withoutGo } from './installed.ts';
 
 const { folder, write, skerry, start, reported } = workplace('built');
@@ -33,6 +35,30 @@ describe.skipIf(!hasGo)(`Go (${withoutGo})`, () => {
     const { out, error } = await skerry('run', habit('spins'), '--seed', '1', '--budget', 'event=100ms');
     expect(out + error).toContain('a needs the pre-emption of a goroutine that spins in main.spinBlindly');
     expect(out).not.toContain('✗');
+  });
+
+  test('the log of a run that has ended in such a loop says how to see its beginning', async () => {
+    const { code, out, error } = await skerry('replay', habit('spins'), '--seed', '1', '--budget', 'event=100ms', '--log', 'a');
+    expect(code).not.toBe(exitCodes.usage);
+    expect(error).toContain('--until');
+    expect(out + error).toContain('main.spinBlindly');
+  });
+
+  /** Until package syscall/js has been initialised, a timer that fires makes Go's runtime panic. These programs do not import it. */
+  async function checksFailedBy(name: string, code: string): Promise<string[]> {
+    write(`bare/${name}/main.go`, `package main\n${code}\n`);
+    const { report } = await reported('run', write(`${name}.yaml`, running(`./bare/${name}`)), '--seed', '1', '--no-shrink');
+    return report.findings.map(({ check }) => check);
+  }
+
+  test('a busy goroutine is not put to sleep before a timer can wake it', async () => {
+    const code = 'import "sync"\nfunc main() { var m sync.Mutex; for range 50_000 { m.Lock(); m.Unlock() } }';
+    expect(await checksFailedBy('busy', code)).toEqual([]);
+  });
+
+  test('a program that ends before it has cleared its timer is not resumed forever', async () => {
+    const code = 'import _ "unsafe"\n//go:linkname sleep time.Sleep\nfunc sleep(ns int64)\nfunc main() { sleep(1e6) }';
+    expect(await checksFailedBy('sleepy', code)).toEqual(['no-crash']);
   });
 
   test('a missing system call is named with its line, and is no finding', async () => {
@@ -114,5 +140,35 @@ describe.skipIf(!hasGo)(`Go (${withoutGo})`, () => {
       'maelstrom test -w echo --bin . --node-count 2 --time-limit 2 --seeds 5 --check-determinism';
     const { code, out } = await start(words.split(' '), {}, 'echo').ended;
     expect([code, out]).toEqual([0, expect.stringContaining('no pre-emption')]);
+    // The machine of Maelstrom's services is none of them.
+    expect(out).toContain('2 servers');
+  });
+
+  test("the guide's gateway to net/rpc may crash, and lets clients see a bug behind it", async () => {
+    const { body } = fencesOf(readFileSync('docs/guides/go.md', 'utf8')).find((fence) => fence.body.includes('gateway:'))!;
+    const scenario = write(
+      'gateway.yaml',
+      `${body}
+workload: { model: kv, target: 'http://gateway:8080', requests: { put: 'PUT /{key} {value}', get: 'GET /{key}' } }
+duration: 2s
+faults: [{ at: 500ms, for: 200ms, kill: { targets: [gateway] } }, { at: 1s, for: 200ms, partition: { isolate: [node1] } }]`,
+    );
+    const { code, out } = await skerry('run', scenario, '--seeds', '2');
+    expect(code, out).toBe(0);
+    const { report } = await reported('run', scenario, '--bail', '--no-shrink', '--set', 'machines.gateway.args=[random]');
+    expect(report.findings[0]?.check).toBe('linearizable');
+  });
+
+  test('TLS between a client file and a Go server is a limit of skerry', async () => {
+    write(
+      'secure.mjs',
+      `import { once } from 'node:events';
+      import { connect } from 'node:tls';
+      export const get = () => once(connect({ host: 'node1', port: 443, rejectUnauthorized: false }), 'secureConnect').then(() => null);
+      export const put = get;`,
+    );
+    const scenario = 'machines: { node: { run: ./cmd/server, count: 2 } }\nworkload: { type: kv, run: ./secure.mjs }\n';
+    const { code, out, error } = await skerry('run', write('secure.yaml', scenario), '--seed', '1');
+    expect([code, out + error]).toEqual([exitCodes.unsupported, expect.stringContaining('TLS between Go and JavaScript')]);
   });
 });

@@ -1,7 +1,7 @@
 /** Counts what has happened in a run. */
 
 import { type History, overlap } from '../../../check/index.ts';
-import { isClient, serverCount } from '../../scenario/hosts.ts';
+import { isClient } from '../../scenario/hosts.ts';
 import { runsProcesses } from '../../scenario/machines/spec.ts';
 import type { FaultKind } from '../../world/spec.ts';
 import type { World } from '../../world/world.ts';
@@ -79,7 +79,7 @@ export function measure(run: Run, operation: string | undefined): Measurements {
     ...(callsInFlight > 1 && { callsInFlight }),
     ...(skewUs > 0 && { skewUs }),
     ...(driftPpm > 0 && { driftPpm }),
-    servers: serverCount(run.scenario),
+    servers: world.servers.length,
     drawn: Object.assign(
       Object.fromEntries(run.settings.map(({ path, value }) => [path, value])),
       run.recovery.drawn,

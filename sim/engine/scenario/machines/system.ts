@@ -3,8 +3,9 @@
 import { combine, type Part } from '../../../../protocols/building-blocks/system.ts';
 import type { Protocol, Role } from '../../../../protocols/protocol.ts';
 import { type Catalogue, entryOf } from '../catalogue/catalogue.ts';
+import { numbered } from '../hosts.ts';
 import { readOptions } from '../notation/options.ts';
-import { entriesOf, type Machines, systemName, unnamed } from './spec.ts';
+import { entriesOf, type MachineSpec, type Machines, systemName, unnamed } from './spec.ts';
 
 /** A role is called like its entry. The roles of a protocol in the short form keep their names, and the system has its options. */
 export type System = Omit<Protocol, 'guarantee' | 'assumes'>;
@@ -20,12 +21,15 @@ export function systemOf({ machines }: { readonly machines: Machines }, catalogu
   );
   return {
     name: systemName(machines),
-    about: `Machines: ${Object.keys(machines).join(', ')}.`,
+    about: `Machines: ${Object.entries(machines).map(namesText).join(', ')}.`,
     options: {},
     roles: { ...Object.fromEntries(others), ...protocols.roles },
     clients: { ...protocols.clients, ...catalogue.clients },
   };
 }
+
+const namesText = ([name, spec]: [string, MachineSpec]): string =>
+  spec.kind === 'program' && spec.count > 1 ? numbered(name, spec.count).join(', ') : name;
 
 /** The entries that run protocols. Unknown protocols and invalid options are left out: parsing reports them. */
 export const partsOf = (machines: Machines, { protocols }: Catalogue): Part[] =>
