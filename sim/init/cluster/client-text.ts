@@ -25,14 +25,17 @@ function grpc(): Transport | undefined {
     service && {
       lines: [
         '// It needs: npm install --save-dev @grpc/grpc-js @grpc/proto-loader',
+        "import { promisify } from 'node:util';",
         "import grpc from '@grpc/grpc-js';",
         "import loader from '@grpc/proto-loader';",
         '',
         `const Service = grpc.loadPackageDefinition(loader.loadSync('${service.file}', { keepCase: true })).${service.name};`,
-        'const stubs = nodes.map((node) => new Service(node, grpc.credentials.createInsecure()));',
         `// The methods are ${service.methods.join(', ')}.`,
-        'const ask = (method, request) =>',
-        '  new Promise((resolve, reject) => anyOf(stubs)[method](request, (error, reply) => (error ? reject(error) : resolve(reply))));',
+        'function ask(method, request) {',
+        '  // Each call has its own connection. If a node loses power while one is being opened, grpc-js waits for it forever.',
+        "  const stub = new Service(anyOf(nodes), grpc.credentials.createInsecure(), { 'grpc.use_local_subchannel_pool': 1 });",
+        '  return promisify(stub[method]).call(stub, request).finally(() => stub.close());',
+        '}',
       ],
       example: `ask('${service.methods[0]}', { key })`,
     }

@@ -7,7 +7,7 @@ import type { RequestGuess } from './candidates.ts';
 import { entryOf } from './cluster.ts';
 import type { ClusterTrial, MachineEntries } from './cluster-job.ts';
 import type { Operations } from './probe.ts';
-import type { ExampleRequest } from './readme.ts';
+import { type ExampleRequest, readmeText } from './readme.ts';
 
 /** Tells such a scenario from that of a service, when `skerry init` finds it again. */
 export const clusterHeading = '# A cluster, as skerry init has found it';
@@ -44,15 +44,17 @@ export function machineGapLines(program: NodeCommand | undefined, source: string
   const variables = namesIn(/\b(?:env\.|env\[["']|(?:Getenv|LookupEnv)\(")([A-Z]\w+)/g);
   const flags = namesIn(/\bflag\.\w+\((?:&[\w.]+, *)?"([\w.-]+)"/g).map((name) => `-${name}`);
   const { run = './server.js', args = [], env = {} } = program === undefined ? {} : entryOf(program);
+  const ports = variables.filter((name) => name.endsWith('PORT'));
+  const portAt = (index: number) => `{n+${3000 + 100 * Math.max(0, index)}}`;
+  const peerPort = portAt(ports.findIndex((name) => /RAFT|PEER|CLUSTER|GOSSIP|INTERNAL/.test(name)));
   const guessFor = (name: string) => {
-    if (/PEER|NODES|OTHER|SEED|CLUSTER|MEMBERS/.test(name))
-      return /PORT/.test(name) ? '{peers {n+3000}}' : '{peers localhost:{n+3000}}';
-    const ports = variables.filter((other) => other.endsWith('PORT'));
-    return ports.includes(name)
-      ? `{n+${3000 + 100 * ports.indexOf(name)}}`
-      : /(^|_)(ID|NAME)$/.test(name)
-        ? '{machine}'
-        : undefined;
+    if (ports.includes(name) && !/OTHER|SEED/.test(name)) return portAt(ports.indexOf(name));
+    if (!/PEER|NODES|OTHER|SEED|CLUSTER|MEMBERS/.test(name))
+      return /(^|_)(ID|NAME)$/.test(name) ? '{machine}' : undefined;
+    if (/(IDS|NAMES)$/.test(name)) return '{peers}';
+    if (/PORT/.test(name)) return `{peers ${peerPort}}`;
+    const hasUrls = /URL/.test(name) || new RegExp(`\\b${name}\\b.*(\\bURL|=\\W?http://)`).test(readmeText());
+    return `{peers ${hasUrls ? 'http://' : ''}localhost:${peerPort}}`;
   };
   const guessed = variables.flatMap((name) => (guessFor(name) === undefined ? [] : [[name, guessFor(name)]]));
   const others = variables.filter((name) => guessFor(name) === undefined);

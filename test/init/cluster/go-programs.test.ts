@@ -1,6 +1,8 @@
 /** The ways in which projects in Go start their nodes. Nothing is built. */
 import { expect, test } from 'vitest';
+import { parse } from 'yaml';
 import { clusterStarts } from '../../../sim/init/cluster/nodes.ts';
+import { machineGapLines } from '../../../sim/init/cluster/scenario-text.ts';
 import { inProject } from '../projects.ts';
 
 const main = 'package main\nfunc main() {}\n';
@@ -43,4 +45,20 @@ second: build
     'node1 ./cmd/node -port 7001 -peers 7001,7002',
     'node2 ./cmd/node -port 7002 -peers 7001,7002',
   ]);
+});
+
+test.each([
+  ['`PEERS`: the URLs of the other nodes', 'http://'],
+  ['PEERS="http://a:1" go run .', 'http://'],
+  ['`PEERS`: the addresses of the other nodes', ''],
+])('if nothing starts the nodes, their peers are guessed from the variables and a README with %s', async (readme, scheme) => {
+  const source = ['PORT', 'PEER_PORT', 'NODE_ID', 'PEERS', 'PEER_IDS'].map((name) => `os.Getenv("${name}")`).join();
+  const lines = await inProject({ 'README.md': readme }, () => machineGapLines(undefined, source));
+  expect(parse(lines.join('\n')).machines.node.env).toEqual({
+    PORT: '{n+3000}',
+    PEER_PORT: '{n+3100}',
+    NODE_ID: '{machine}',
+    PEERS: `{peers ${scheme}localhost:{n+3100}}`,
+    PEER_IDS: '{peers}',
+  });
 });

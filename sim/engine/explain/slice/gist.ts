@@ -25,7 +25,7 @@ const count = (counts: Map<string, number>, key: string) => counts.set(key, (cou
 
 export class Gists {
   readonly #topic: Topic;
-  /** By kind of message and field: its first value, or undefined once it has had another. */
+  /** By kind of message and field, and also by sender: its first value, or undefined once it has had another. */
   readonly #constants = new Map<string, string | undefined>();
   /** How often each machine has sent each kind of message, and each large number in a field of it. */
   readonly #counts = new Map<string, number>();
@@ -40,10 +40,11 @@ export class Gists {
       for (const [field, value] of isMap(end.body) ? Object.entries(end.body) : []) {
         if (typeof value === 'number' && value > readableMax)
           count(this.#counts, `${end.from} ${end.message} ${field} ${value}`);
-        const key = `${end.message} ${field}`;
-        if (!this.#constants.has(key)) this.#constants.set(key, textOf(value));
-        else if (this.#constants.get(key) !== undefined && this.#constants.get(key) !== textOf(value))
-          this.#constants.set(key, undefined);
+        for (const key of [`${end.message} ${field}`, `${end.from} ${end.message} ${field}`]) {
+          if (!this.#constants.has(key)) this.#constants.set(key, textOf(value));
+          else if (this.#constants.get(key) !== undefined && this.#constants.get(key) !== textOf(value))
+            this.#constants.set(key, undefined);
+        }
       }
     }
     for (const { host, differences } of turns.all) {
@@ -70,7 +71,12 @@ export class Gists {
     if (role === 'refusal' || role === 'reset') return body;
     const texts = new Set(known.map(textOf));
     if (!isMap(body)) return texts.has(textOf(body)) ? undefined : this.#shortened(body, room);
-    const isConstant = (field: string) => this.#constants.get(`${message} ${field}`) !== undefined;
+    // A text that a sender always repeats, such as its address, says no more than the arrow of the message.
+    const isHabit = (field: string) =>
+      typeof body[field] === 'string' &&
+      this.#counts.get(`${from} ${message}`)! > 2 &&
+      this.#constants.get(`${from} ${message} ${field}`) !== undefined;
+    const isConstant = (field: string) => this.#constants.get(`${message} ${field}`) !== undefined || isHabit(field);
     // Such a number only identifies the sender, and would keep equal votes from looking equal.
     const isSignature = (field: string, value: unknown) =>
       typeof value === 'number' &&

@@ -3,11 +3,20 @@ import grpc from '@grpc/grpc-js';
 import loader from '@grpc/proto-loader';
 
 const { KV } = grpc.loadPackageDefinition(loader.loadSync('kv.proto')).etcdserverpb;
-const stubs = ['n1', 'n2', 'n3'].map((node) => new KV(`${node}:2379`, grpc.credentials.createInsecure()));
+const stubs = {};
 
-function call(method, request) {
-  const stub = stubs[Math.floor(Math.random() * stubs.length)];
-  return promisify(stub[method]).call(stub, request, { deadline: Date.now() + 1000 });
+async function call(method, request) {
+  const node = `n${1 + Math.floor(Math.random() * 3)}:2379`;
+  stubs[node] ??= new KV(node, grpc.credentials.createInsecure(), { 'grpc.use_local_subchannel_pool': 1 });
+  const stub = stubs[node];
+  try {
+    return await promisify(stub[method]).call(stub, request, { deadline: Date.now() + 1000 });
+  } catch (error) {
+    // If a server loses power while a connection is being opened, grpc-js waits for it forever.
+    delete stubs[node];
+    stub.close();
+    throw error;
+  }
 }
 
 export const put = (key, value) => call('Put', { key, value: String(value) });
