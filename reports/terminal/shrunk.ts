@@ -9,7 +9,8 @@ import { faultName } from '../words/faults.ts';
 import { shrinkingCaveats } from '../words/plans.ts';
 
 /** `shrunk: 9 faults → 1, 150 operations → 3, 5 servers → 3`. */
-export const shrunkLine = (shrunk: Shrunk): string => `  shrunk: ${sizes(shrunk)}${shrunk.hasGivenUp ? givenUpNote : ''}`;
+export const shrunkLine = (shrunk: Shrunk): string =>
+  `  shrunk: ${sizes(shrunk)}${shrunk.hasGivenUp ? givenUpNote : ''}`;
 
 export const givenUpNote = '; stopped early, since it got nowhere';
 

@@ -26,7 +26,10 @@ test('the number of remaining faults mentions the final restart, which the count
 
 test('shrinking that has got nowhere says that it has stopped early, and does not blame the budget', async () => {
   const finding = (await lostWrite()).failure!;
-  const textsOf = (shrunk: Shrunk) => [shrunkLine(shrunk), explanationText({ ...finding, shrunk }, plainStyle)];
+  const textsOf = (shrunk: Shrunk) => [
+    shrunkLine(shrunk),
+    explanationText({ ...finding, shrunk }, plainStyle),
+  ];
   expect(textsOf(finding.shrunk!).join()).not.toContain('stopped early');
   for (const text of textsOf({ ...finding.shrunk!, isCutShort: true, hasGivenUp: true })) {
     expect(text).toContain('stopped early');

@@ -30,10 +30,12 @@ function grpc(): Transport | undefined {
         "import loader from '@grpc/proto-loader';",
         '',
         `const Service = grpc.loadPackageDefinition(loader.loadSync('${service.file}', { keepCase: true })).${service.name};`,
+        // A run waits for a recovery several times as long as the longest timeout, and this one is half an hour by default.
+        "const options = { 'grpc.use_local_subchannel_pool': 1, 'grpc.client_idle_timeout_ms': 1000 };",
         `// The methods are ${service.methods.join(', ')}.`,
         'function ask(method, request) {',
         '  // Each call has its own connection. If a node loses power while one is being opened, grpc-js waits for it forever.',
-        "  const stub = new Service(anyOf(nodes), grpc.credentials.createInsecure(), { 'grpc.use_local_subchannel_pool': 1 });",
+        '  const stub = new Service(anyOf(nodes), grpc.credentials.createInsecure(), options);',
         '  return promisify(stub[method]).call(stub, request).finally(() => stub.close());',
         '}',
       ],

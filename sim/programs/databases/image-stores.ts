@@ -2,8 +2,8 @@
 import { readdirSync, rmSync, statSync, utimesSync } from 'node:fs';
 import { join } from 'node:path';
 import { isPrivateFile } from '../../platform/private-folder.ts';
-import type { Image } from './engine.ts';
 import { cacheFolder, writeAtomically } from '../../platform/user-cache.ts';
+import type { Image } from './engine.ts';
 import { readImageFile, writeImageFile } from './real/image-file.ts';
 import { foldersOfProcess, temporaryFolder, writingFiles } from './real/temporary.ts';
 

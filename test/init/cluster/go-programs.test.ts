@@ -6,7 +6,11 @@ import { machineGapLines } from '../../../sim/init/cluster/scenario-text.ts';
 import { inProject } from '../projects.ts';
 
 const main = 'package main\nfunc main() {}\n';
-const project = { 'go.mod': 'module example.com/kv\n', 'cmd/node/main.go': main, 'cmd/dashboard/main.go': main };
+const project = {
+  'go.mod': 'module example.com/kv\n',
+  'cmd/node/main.go': main,
+  'cmd/dashboard/main.go': main,
+};
 
 /** Each node of the first start as its name, package, arguments and variables. */
 const nodesIn = (files: Readonly<Record<string, string>>) =>
@@ -51,14 +55,19 @@ test.each([
   ['`PEERS`: the URLs of the other nodes', 'http://'],
   ['PEERS="http://a:1" go run .', 'http://'],
   ['`PEERS`: the addresses of the other nodes', ''],
-])('if nothing starts the nodes, their peers are guessed from the variables and a README with %s', async (readme, scheme) => {
-  const source = ['PORT', 'PEER_PORT', 'NODE_ID', 'PEERS', 'PEER_IDS'].map((name) => `os.Getenv("${name}")`).join();
-  const lines = await inProject({ 'README.md': readme }, () => machineGapLines(undefined, source));
-  expect(parse(lines.join('\n')).machines.node.env).toEqual({
-    PORT: '{n+3000}',
-    PEER_PORT: '{n+3100}',
-    NODE_ID: '{machine}',
-    PEERS: `{peers ${scheme}localhost:{n+3100}}`,
-    PEER_IDS: '{peers}',
-  });
-});
+])(
+  'if nothing starts the nodes, their peers are guessed from the variables and a README with %s',
+  async (readme, scheme) => {
+    const source = ['PORT', 'PEER_PORT', 'NODE_ID', 'PEERS', 'PEER_IDS']
+      .map((name) => `os.Getenv("${name}")`)
+      .join();
+    const lines = await inProject({ 'README.md': readme }, () => machineGapLines(undefined, source));
+    expect(parse(lines.join('\n')).machines.node.env).toEqual({
+      PORT: '{n+3000}',
+      PEER_PORT: '{n+3100}',
+      NODE_ID: '{machine}',
+      PEERS: `{peers ${scheme}localhost:{n+3100}}`,
+      PEER_IDS: '{peers}',
+    });
+  },
+);

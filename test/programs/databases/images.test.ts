@@ -12,9 +12,9 @@ import {
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { beforeEach, describe, expect, test, vi } from 'vitest';
+import { cacheFolder } from '../../../sim/platform/user-cache.ts';
 import { cacheStore } from '../../../sim/programs/databases/image-stores.ts';
 import { readsOtherFiles } from '../../../sim/programs/databases/init.ts';
-import { cacheFolder } from '../../../sim/platform/user-cache.ts';
 import { deduplicated } from '../../../sim/programs/databases/real/image-file.ts';
 import { Workspace } from '../../../sim/programs/databases/real/workspace.ts';
 

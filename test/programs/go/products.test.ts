@@ -46,9 +46,16 @@ test('NATS loses an acknowledged write, unless it always syncs', { timeout }, as
     (await skerry('nats', 'run', '--seeds', '20', '--bail', '--no-shrink', '--set', 'checks=[linearizable]'))
       .out,
   ).toMatch(/^✗.*\n {2}linearizable: /m);
-  expect(
-    (await skerry('nats', 'run', '--seeds', '20', '--no-shrink', '--set', 'machines.n.env.SYNC=always')).out,
-  ).not.toContain('linearizable: ');
+  const { code, out } = await skerry(
+    'nats',
+    'run',
+    '--seeds',
+    '20',
+    '--no-shrink',
+    '--set',
+    'machines.n.env.SYNC=always',
+  );
+  expect(code, out).toBe(0);
 });
 
 test.each(['etcd', 'memberlist'])(
@@ -56,7 +63,7 @@ test.each(['etcd', 'memberlist'])(
   { timeout },
   async (name) => {
     install(name);
-    const { code, out } = await skerry(name, 'run', '--seeds', '10');
+    const { code, out } = await skerry(name, 'run', '--seeds', '10', '--no-shrink');
     expect(code, out).toBe(0);
     const fingerprintsIn = (report: object) => JSON.stringify(report).match(/"fingerprint":"\w+"/g);
     const first = fingerprintsIn(await sweep(name, '--seed', '1'));

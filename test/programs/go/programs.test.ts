@@ -38,7 +38,16 @@ describe.skipIf(!hasGo)(`Go (${withoutGo})`, () => {
   });
 
   test('the log of a run that has ended in such a loop says how to see its beginning', async () => {
-    const { code, out, error } = await skerry('replay', habit('spins'), '--seed', '1', '--budget', 'event=100ms', '--log', 'a');
+    const { code, out, error } = await skerry(
+      'replay',
+      habit('spins'),
+      '--seed',
+      '1',
+      '--budget',
+      'event=100ms',
+      '--log',
+      'a',
+    );
     expect(code).not.toBe(exitCodes.usage);
     expect(error).toContain('--until');
     expect(out + error).toContain('main.spinBlindly');
@@ -47,8 +56,14 @@ describe.skipIf(!hasGo)(`Go (${withoutGo})`, () => {
   /** Until package syscall/js has been initialised, a timer that fires makes Go's runtime panic. These programs do not import it. */
   async function checksFailedBy(name: string, code: string): Promise<string[]> {
     write(`bare/${name}/main.go`, `package main\n${code}\n`);
-    const { report } = await reported('run', write(`${name}.yaml`, running(`./bare/${name}`)), '--seed', '1', '--no-shrink');
-    return report.findings.map(({ check }) => check);
+    const { report } = await reported(
+      'run',
+      write(`${name}.yaml`, running(`./bare/${name}`)),
+      '--seed',
+      '1',
+      '--no-shrink',
+    );
+    return report.findings.map(({ violations }) => violations[0]!.check);
   }
 
   test('a busy goroutine is not put to sleep before a timer can wake it', async () => {
@@ -57,7 +72,8 @@ describe.skipIf(!hasGo)(`Go (${withoutGo})`, () => {
   });
 
   test('a program that ends before it has cleared its timer is not resumed forever', async () => {
-    const code = 'import _ "unsafe"\n//go:linkname sleep time.Sleep\nfunc sleep(ns int64)\nfunc main() { sleep(1e6) }';
+    const code =
+      'import _ "unsafe"\n//go:linkname sleep time.Sleep\nfunc sleep(ns int64)\nfunc main() { sleep(1e6) }';
     expect(await checksFailedBy('sleepy', code)).toEqual(['no-crash']);
   });
 
@@ -145,7 +161,9 @@ describe.skipIf(!hasGo)(`Go (${withoutGo})`, () => {
   });
 
   test("the guide's gateway to net/rpc may crash, and lets clients see a bug behind it", async () => {
-    const { body } = fencesOf(readFileSync('docs/guides/go.md', 'utf8')).find((fence) => fence.body.includes('gateway:'))!;
+    const { body } = fencesOf(readFileSync('docs/guides/go.md', 'utf8')).find((fence) =>
+      fence.body.includes('gateway:'),
+    )!;
     const scenario = write(
       'gateway.yaml',
       `${body}
@@ -155,8 +173,15 @@ faults: [{ at: 500ms, for: 200ms, kill: { targets: [gateway] } }, { at: 1s, for:
     );
     const { code, out } = await skerry('run', scenario, '--seeds', '2');
     expect(code, out).toBe(0);
-    const { report } = await reported('run', scenario, '--bail', '--no-shrink', '--set', 'machines.gateway.args=[random]');
-    expect(report.findings[0]?.check).toBe('linearizable');
+    const { report } = await reported(
+      'run',
+      scenario,
+      '--bail',
+      '--no-shrink',
+      '--set',
+      'machines.gateway.args=[random]',
+    );
+    expect(report.findings[0]?.violations[0]?.check).toBe('linearizable');
   });
 
   test('TLS between a client file and a Go server is a limit of skerry', async () => {
@@ -167,8 +192,12 @@ faults: [{ at: 500ms, for: 200ms, kill: { targets: [gateway] } }, { at: 1s, for:
       export const get = () => once(connect({ host: 'node1', port: 443, rejectUnauthorized: false }), 'secureConnect').then(() => null);
       export const put = get;`,
     );
-    const scenario = 'machines: { node: { run: ./cmd/server, count: 2 } }\nworkload: { type: kv, run: ./secure.mjs }\n';
+    const scenario =
+      'machines: { node: { run: ./cmd/server, count: 2 } }\nworkload: { type: kv, run: ./secure.mjs }\n';
     const { code, out, error } = await skerry('run', write('secure.yaml', scenario), '--seed', '1');
-    expect([code, out + error]).toEqual([exitCodes.unsupported, expect.stringContaining('TLS between Go and JavaScript')]);
+    expect([code, out + error]).toEqual([
+      exitCodes.unsupported,
+      expect.stringContaining('TLS between Go and JavaScript'),
+    ]);
   });
 });

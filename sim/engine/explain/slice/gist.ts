@@ -76,7 +76,8 @@ export class Gists {
       typeof body[field] === 'string' &&
       this.#counts.get(`${from} ${message}`)! > 2 &&
       this.#constants.get(`${from} ${message} ${field}`) !== undefined;
-    const isConstant = (field: string) => this.#constants.get(`${message} ${field}`) !== undefined || isHabit(field);
+    const isConstant = (field: string) =>
+      this.#constants.get(`${message} ${field}`) !== undefined || isHabit(field);
     // Such a number only identifies the sender, and would keep equal votes from looking equal.
     const isSignature = (field: string, value: unknown) =>
       typeof value === 'number' &&

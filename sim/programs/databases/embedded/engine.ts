@@ -5,6 +5,7 @@ import { fileURLToPath } from 'node:url';
 import { gunzipSync, gzipSync } from 'node:zlib';
 import type { DatabaseSpec } from '../../../engine/scenario/machines/spec.ts';
 import { version as ownVersion, runsFromSource } from '../../../platform/installation.ts';
+import { cachedFile, digest } from '../../../platform/user-cache.ts';
 import {
   findOptional,
   installedVersion,
@@ -12,7 +13,6 @@ import {
 } from '../../../sandbox/modules/optional-packages.ts';
 import { installCommand, packageManagerOf } from '../../../sandbox/modules/package-manager.ts';
 import { type DatabaseEngine, DatabaseError, EmbeddedLimit, type Image } from '../engine.ts';
-import { cachedFile, digest } from '../../../platform/user-cache.ts';
 import { type Apply, instanceOf, type Remote, type ServerEffect } from '../remote.ts';
 import type { Creation } from './messages.ts';
 import { ServerThread } from './thread.ts';

@@ -4,8 +4,8 @@ import { closeSync, openSync, readFileSync, readSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { inherited } from '../../../platform/inherited.ts';
 import { packageRoot } from '../../../platform/installation.ts';
-import { DatabaseError } from '../engine.ts';
 import { cachedFile, digest } from '../../../platform/user-cache.ts';
+import { DatabaseError } from '../engine.ts';
 import { serverAccount } from './temporary.ts';
 
 const pathOf = (name: string) => fileURLToPath(new URL(`sim/programs/databases/${name}`, packageRoot));

@@ -2,6 +2,8 @@
 import type Dgram from 'node:dgram';
 import type Dns from 'node:dns';
 import type Net from 'node:net';
+import { refuse } from '../../../sandbox/guards/unsupported.ts';
+import { isPlaceholder } from '../../process/web/tls-records.ts';
 
 /** An address and a port, or the path of a Unix socket and a negative number. An empty address stands for all of the machine. */
 type Place = readonly [address: string, port: number];
@@ -85,6 +87,15 @@ class Listener extends Waitable {
   }
 }
 
+/** A simulated Node sends placeholders instead of TLS records, which Go would take for a broken handshake. */
+function refuseTlsOfNode(opening: Buffer): void {
+  if (isPlaceholder(opening))
+    refuse({
+      capability: 'TLS between Go and JavaScript',
+      instead: 'turn TLS off for this connection, or write both of its ends in Go',
+    });
+}
+
 class Connection extends Waitable {
   readonly socket: Net.Socket;
   resetsOnClose = false;
@@ -99,6 +110,7 @@ class Connection extends Waitable {
     this.isOpen = !socket.connecting;
     if (socket.destroyed) this.error = 'ECONNRESET';
     socket.on('connect', this.opened).on('error', this.failed);
+    socket.once('data', refuseTlsOfNode);
     socket.on('data', (bytes: Uint8Array) => {
       this.#unread.push(bytes);
       this.changed();

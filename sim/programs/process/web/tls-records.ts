@@ -76,8 +76,7 @@ export class RecordExchange {
   }
 
   #withdraw(placeholder: Buffer): Buffer | undefined {
-    if (placeholder.length < numberAt + 4 || marker.compare(placeholder, headerBytes, numberAt) !== 0)
-      return undefined;
+    if (!isPlaceholder(placeholder)) return undefined;
     const number = placeholder.readUInt32BE(numberAt);
     const record = this.#depot.records.get(number);
     this.#depot.records.delete(number);
@@ -89,6 +88,10 @@ const numberAt = headerBytes + marker.length;
 
 const isRecord = ([type = 0, major = 3]: Buffer): boolean =>
   type >= changeCipherSpec && type <= applicationData && major === 3;
+
+/** Whether some bytes begin with the placeholder for a record. */
+export const isPlaceholder = (bytes: Buffer): boolean =>
+  bytes.length >= numberAt + 4 && isRecord(bytes) && marker.compare(bytes, headerBytes, numberAt) === 0;
 
 /** The first record in some bytes; undefined if it is not complete yet. */
 function firstRecord(bytes: Buffer): Buffer | undefined {

@@ -22,6 +22,20 @@ test('a broadcast that Node sends in several events is one step, with all of its
   ]);
 });
 
+test('the texts that a sender repeats in every message make way for those that change', () => {
+  const story = new Story();
+  const append = (from: string, Index: number) =>
+    story.write(story.timer(from), 'n3', {
+      Addr: `10.0.0.${from[1]}:7000`,
+      ID: `server-${from}`,
+      Leader: `10.0.0.${from[1]}:7000`,
+      Entries: [{ Index }],
+      Commit: Index - 1,
+    });
+  const appends = ['n1', 'n2'].flatMap((from) => [1, 2, 3].map((index) => append(from, index)));
+  expect(linesOf(story, appends.at(-1)!).at(-1)).toMatch(/Entries.*Index 3.*Commit 2/);
+});
+
 test('an answer that comes much later is found by the identifier that it shares with its request', () => {
   const story = new Story();
   story.write(story.timer('n1'), 'n2', { type: 'lock', id: 'r-17', body: { key: 'a' } });

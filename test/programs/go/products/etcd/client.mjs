@@ -3,11 +3,13 @@ import grpc from '@grpc/grpc-js';
 import loader from '@grpc/proto-loader';
 
 const { KV } = grpc.loadPackageDefinition(loader.loadSync('kv.proto')).etcdserverpb;
+// A run waits for a recovery several times as long as the longest timeout, and that for idleness is half an hour by default.
+const options = { 'grpc.use_local_subchannel_pool': 1, 'grpc.client_idle_timeout_ms': 10_000 };
 const stubs = {};
 
 async function call(method, request) {
   const node = `n${1 + Math.floor(Math.random() * 3)}:2379`;
-  stubs[node] ??= new KV(node, grpc.credentials.createInsecure(), { 'grpc.use_local_subchannel_pool': 1 });
+  stubs[node] ??= new KV(node, grpc.credentials.createInsecure(), options);
   const stub = stubs[node];
   try {
     return await promisify(stub[method]).call(stub, request, { deadline: Date.now() + 1000 });
