@@ -74,7 +74,7 @@ describe.skipIf(!hasGo)(`Go (${withoutGo})`, () => {
   test('a program that ends before it has cleared its timer is not resumed forever', async () => {
     const code =
       'import _ "unsafe"\n//go:linkname sleep time.Sleep\nfunc sleep(ns int64)\nfunc main() { sleep(1e6) }';
-    expect(await checksFailedBy('sleepy', code)).toEqual(['no-crash']);
+    expect(await checksFailedBy('sleepy', code)).toEqual(['no-uncaught-error']);
   });
 
   test('a missing system call is named with its line, and is no finding', async () => {
