@@ -4,7 +4,7 @@
 export const buildChannel = 'skerry:build';
 
 export interface BuildProgress {
-  /** The program, as the scenario names it. */
+  /** The name of the program. */
   readonly name: string;
   /** The number of packages so far. */
   readonly compiled: number;

@@ -144,3 +144,7 @@ export function binaryNameOf({ folder, packages: [first] }: Pick<GoTarget, 'fold
   const [, module = folder] = /^module\s+"?([^\s"]+)/m.exec(textIn(join(folder, 'go.mod'))) ?? [];
   return basename((first === '.' ? module : first!).replace(/\/v\d+$/, ''), '.go');
 }
+
+/** What messages call a program. A path such as `.` would name nothing. */
+export const shownNameOf = (target: GoTarget): string =>
+  /\w/.test(target.name) ? target.name : binaryNameOf(target);

@@ -5,7 +5,7 @@ import { compileFunction } from 'node:vm';
 import { relativePath } from '../../platform/paths.ts';
 import { sha256 } from '../../platform/program-hash.ts';
 import type { Untyped } from '../../sandbox/modules/node-internals.ts';
-import { binaryNameOf, type GoLaunch, type GoTarget } from '../commands/go.ts';
+import { type GoLaunch, shownNameOf } from '../commands/go.ts';
 import type { LoadedProgram } from '../process/process.ts';
 import { Project } from '../process/project.ts';
 import { buildGo, type GoBinary } from './build/build.ts';
@@ -36,8 +36,6 @@ function codeOf({ file, hash, glue }: GoBinary): Code {
   return prepared.get(file)!;
 }
 
-const nameOf = (target: GoTarget): string => (/\w/.test(target.name) ? target.name : binaryNameOf(target));
-
 /**
  * Builds and prepares a program, without running it.
  * @throws CommandError Go is missing, or the program does not compile
@@ -47,7 +45,7 @@ export async function loadGoProgram({ target, place, ...launch }: GoLaunch): Pro
   // A worker may load the program again by this path.
   const file = join(target.folder, target.packages.find((name) => name.endsWith('.go')) ?? '');
   const project = new Project(file, place.folder, place.root);
-  const program = { name: nameOf(target), binary, project, ...codeOf(binary) };
+  const program = { name: shownNameOf(target), binary, project, ...codeOf(binary) };
   const directory = project.pathOf(place.folder);
   // The name of the real folder must not affect a run.
   const executable = `/usr/local/bin/${basename(target.name, '.go').replace(/^\.*$/, 'main')}`;

@@ -4,6 +4,7 @@ import { catalogue } from '../../../scenarios/catalogue.ts';
 import { readScenario, writeScenario } from '../../../sim/engine/index.ts';
 import { isCluster } from '../../../sim/engine/scenario/cluster.ts';
 import { runsProcesses, shortForm } from '../../../sim/engine/scenario/machines/spec.ts';
+import { systemOf } from '../../../sim/engine/scenario/machines/system.ts';
 import { check, type ScenarioValue } from '../../../sim/main.ts';
 import { loadInput } from '../../../sim/testing/input.ts';
 import { projectOf } from '../../programs/process/projects.ts';
@@ -34,6 +35,12 @@ test('entries of all kinds are read with their kind, and survive being written',
   expect([isCluster(scenario), runsProcesses(scenario.machines)]).toEqual([false, true]);
   const written = writeScenario(scenario, loaded.catalogue);
   expect(readScenario(written, { file: '', catalogue: loaded.catalogue })).toEqual({ ok: true, scenario });
+});
+
+test('the description of a system names each copy of a program', async () => {
+  const run = `${projectOf({ 'node.js': '' })}/node.js`;
+  const { loaded } = await loadInput({ machines: { node: { run, count: 2 }, proxy: run } }, {});
+  expect(systemOf(loaded.scenario, loaded.catalogue).about).toContain('node1, node2, proxy');
 });
 
 test('a program for Maelstrom is a cluster, but runs processes', () => {

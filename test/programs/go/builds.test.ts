@@ -1,10 +1,12 @@
 /** Building Go programs: modules, shims for dependencies, the cache, and what is said when a build fails. */
 import { execFileSync } from 'node:child_process';
+import { subscribe, unsubscribe } from 'node:diagnostics_channel';
 import { cpSync, readdirSync, readFileSync, statSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { strToU8, zipSync } from 'fflate';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest';
+import { type BuildProgress, buildChannel } from '../../../sim/platform/build-progress.ts';
 import { goLaunchAt } from '../../../sim/programs/commands/go.ts';
 import { buildGo } from '../../../sim/programs/go/build/build.ts';
 import { workplace } from '../../cli/skerry.ts';
@@ -92,6 +94,16 @@ describe.skipIf(!hasGo)(`a build (${withoutGo})`, () => {
     vi.stubEnv('GOROOT', root);
     onTestFinished(() => void vi.stubEnv('GOROOT', usual));
     expect((await build('module')).hash).toBe(hash);
+  });
+
+  test('reports its progress under the name of the binary, if the path is only a dot', async () => {
+    const names = new Set<string>();
+    const note = (progress: unknown) => names.add((progress as BuildProgress).name);
+    subscribe(buildChannel, note);
+    onTestFinished(() => void unsubscribe(buildChannel, note));
+    const within = join(folder, project('dot', { 'main.go': 'package main\nfunc main() {}\n' }));
+    await buildGo(goLaunchAt('.', within).target);
+    expect([...names]).toEqual(['app']);
   });
 
   test('is reused until a source file changes or is added', async () => {

@@ -7,7 +7,7 @@ import { type BuildProgress, buildChannel } from '../../../platform/build-progre
 import { ownProgramHash, sha256 } from '../../../platform/program-hash.ts';
 import { cacheFolder, digest, writeAtomically } from '../../../platform/user-cache.ts';
 import { foldersFrom } from '../../../sandbox/modules/resolver.ts';
-import { type GoTarget, goFilesIn } from '../../commands/go.ts';
+import { type GoTarget, goFilesIn, shownNameOf } from '../../commands/go.ts';
 import { CommandError } from '../../commands/shell.ts';
 import { errorsByPackage, explainFailure, unknownVersion } from './failures.ts';
 import { allOwnFiles, Overlay } from './overlay.ts';
@@ -66,7 +66,7 @@ export async function buildGo(target: GoTarget): Promise<GoBinary> {
 
   const scratch = mkdtempSync(join(tmpdir(), 'skerry-go-'));
   const show = (progress: Omit<BuildProgress, 'name'>) =>
-    channel(buildChannel).publish({ name: target.name, ...progress });
+    channel(buildChannel).publish({ name: shownNameOf(target), ...progress });
   try {
     show({ compiled: 0, isOver: false });
     const binary = await build(target, scratch, `${stem}.wasm`, (compiled) =>

@@ -24,11 +24,10 @@ test('a broadcast that Node sends in several events is one step, with all of its
 
 test('the texts that a sender repeats in every message make way for those that change', () => {
   const story = new Story();
+  const labels = ['Address', 'Name', 'Leader', 'Process', 'Zone', 'Rack', 'Disk', 'Key'];
   const append = (from: string, Index: number) =>
     story.write(story.timer(from), 'n3', {
-      Addr: `10.0.0.${from[1]}:7000`,
-      ID: `server-${from}`,
-      Leader: `10.0.0.${from[1]}:7000`,
+      ...Object.fromEntries(labels.map((label) => [label, `${label}-of-${from}`])),
       Entries: [{ Index }],
       Commit: Index - 1,
     });
