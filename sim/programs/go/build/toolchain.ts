@@ -84,6 +84,8 @@ export class Toolchain {
         `skerry needs Go 1.${oldestMinor} or later, and this is ${GOVERSION}`,
         'install a newer one, from https://go.dev/dl',
       );
+    // Go's index of the module cache knows nothing of overlays.
+    if (go.overlaysModuleCache) go.#env = { ...go.#env, GODEBUG: 'goindex=0' };
     if (go.isInModuleCache(GOROOT)) {
       // A toolchain that Go has downloaded is in its module cache, where it refuses overlays. So it gets another name.
       const root = join(scratch, 'go');
@@ -97,6 +99,11 @@ export class Toolchain {
 
   get minor(): number {
     return Number(/go1\.(\d+)/.exec(this.settings.GOVERSION)?.[1] ?? 0);
+  }
+
+  /** Whether an overlay may change the files of the module cache. */
+  get overlaysModuleCache(): boolean {
+    return this.minor < 25;
   }
 
   /** The `go.work` or else the `go.mod` that decides which modules are used. Undefined outside a module. */
