@@ -158,6 +158,7 @@ function jsonResult(scenario: string, outcome: Outcome, expected: boolean): Json
       'serverFaults',
       'servers',
       'callsInFlight',
+      'isPaceGuessed',
       'skewUs',
       'driftPpm',
       'recoveredUs',

@@ -167,9 +167,11 @@ export function adviceFor(result: Result): string[] {
   }
   const never = Object.entries(sweep.sometimes).filter(([, count]) => count === 0);
   if (never.length > 0 && sentences.length === 0) {
-    const names = never.map(([name]) => name).join(', ');
+    const names = never.map(([name]) => name);
+    const listed = names.filter((name) => scenario.checks.some((check) => check.name === name));
+    const cure = listed.length === names.length ? `take ${listed.join(', ')} out of checks` : 'remove it';
     sentences.push(
-      `Try longer or more frequent faults, or other targets. If the condition is not relevant to this scenario, take ${names} out of checks.`,
+      `Try longer or more frequent faults, or other targets. If the condition is not relevant to this scenario, ${cure}.`,
     );
   }
   if (sweep.reasons.some(({ type }) => type === 'idle-nemesis')) {

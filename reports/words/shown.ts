@@ -4,6 +4,7 @@ import { distinctBy } from '../../sim/check/collections.ts';
 import type { FaultKind, Outcome, Scenario, Sweep } from '../../sim/engine/index.ts';
 import { whyService } from '../../sim/engine/scenario/cluster.ts';
 import { checksIn, hasJudged } from '../../sim/engine/scenario/standby-checks.ts';
+import { isBranch, nearMissOf } from '../../sim/engine/search/seed.ts';
 import { counted, duration, grouped } from '../numbers.ts';
 import type { Result } from '../result.ts';
 import { assumedText } from './assumptions.ts';
@@ -20,7 +21,10 @@ interface FaultTotals {
   readonly longestUs: number;
 }
 
-/** Up to five lines, each of which begins with a label, and then the checks that are on offer. */
+const guessedPace =
+  'a run without faults did not show them, so faults may have been too short or too rare for this system';
+
+/** A few lines, each of which begins with a label, and then the checks that are on offer. */
 export function shownLines({ scenario, sweep }: Result): string[] {
   const { outcomes } = sweep;
   const faults = faultsIn(outcomes);
@@ -29,6 +33,8 @@ export function shownLines({ scenario, sweep }: Result): string[] {
     checked: checkedText(scenario, sweep),
     faults: faultsText(faults, tried),
     ...treatmentOf(scenario, outcomes),
+    'near misses': nearMissesText(outcomes),
+    timeouts: outcomes.some(({ isPaceGuessed }) => isPaceGuessed) ? guessedPace : '',
     assumed: assumedText(scenario),
     'never injected': absentText(scenario, outcomes, tried),
   };
@@ -65,6 +71,14 @@ function checkedText(scenario: Scenario, { outcomes, sometimes, unusedChecks = [
   ]
     .filter(Boolean)
     .join('; ');
+}
+
+function nearMissesText(outcomes: readonly Outcome[]): string {
+  const branches = outcomes.map(({ seed }) => seed).filter(isBranch);
+  const followed = new Set(branches.map(nearMissOf)).size;
+  return followed === 0
+    ? ''
+    : `returned to ${grouped(followed)} and struck there, which accounts for ${counted(branches.length, 'seed')}`;
 }
 
 /** The faults that had an effect, the commonest kind first. */

@@ -34,7 +34,7 @@ interface Limits {
   readonly work: number;
   /** A search ends after so many failing seeds. */
   readonly failures: number;
-  /** If any are given, the seeds take turns with these instead of the usual ones. */
+  /** If any are given, the seeds take turns with these instead of the usual ones, and have no branches. */
   readonly strategies: readonly string[];
 }
 
@@ -132,7 +132,12 @@ async function search(loaded: Loaded, from: number, limits: Limits): Promise<Sea
   const [heartbeat, branches] = [new Heartbeat(), new Branches()];
   const outcomes: Outcome[] = [];
   const result: Search = { failing: [], work: 0 };
-  for (const batch of batchesOf(loaded, { seeds }, outcomes, branches)) {
+  for (const batch of batchesOf(
+    loaded,
+    { seeds },
+    outcomes,
+    strategies.length === 0 ? branches : undefined,
+  )) {
     for (const seed of batch.seeds) {
       if (result.work >= limits.work || result.failing.length >= limits.failures) return result;
       const outcome = await runGuarded(scenario, seed, catalogue, options, heartbeat);

@@ -70,6 +70,7 @@ export interface Run extends AnalysedRun {
   readonly invariants: DataInvariants;
   readonly recording: Recording | undefined;
   readonly storms: StormWatch | undefined;
+  readonly timescales: Timescales | undefined;
 }
 
 /** Every machine is about to boot, and no fault is scheduled yet. */
@@ -170,6 +171,7 @@ export function buildRun(given: Scenario, seed: Seed, catalogue: Catalogue, opti
     assertions: new Assertions(world, end),
     recording,
     storms: protocolsOf(scenario.machines).some(isMaelstromNode) ? new StormWatch(world) : undefined,
+    timescales: options.timescales,
     followsRequests,
     ...context,
   };

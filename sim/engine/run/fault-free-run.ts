@@ -25,6 +25,8 @@ export const measuredScenario = (scenario: Scenario): Scenario => ({
 export function observeTimescales({ world, recorder, system, scenario }: Run): () => Timescales {
   const [timers, calls, leases] = [new Timeouts(), new Timeouts(), new Timeouts()];
   let startEvents = 0;
+  /** Whether the workload has no operations. */
+  let isIdle = false;
   world.observers.subscribe({
     wait: (us, isCall) => (isCall ? calls : timers).note(us),
     lease: (_, us) => leases.note(us),
@@ -33,25 +35,28 @@ export function observeTimescales({ world, recorder, system, scenario }: Run): (
     },
   });
   const look = () => {
-    const hasClients = recorder.history().length > 0 || world.nowUs <= stepUs;
-    if (recorder.ok >= operationsMin || !hasClients) world.loop.stop({ reason: 'interrupted' });
+    isIdle = recorder.history().length === 0 && world.nowUs > stepUs;
+    if (recorder.ok >= operationsMin || isIdle) world.loop.stop({ reason: 'interrupted' });
     else world.at(world.nowUs + stepUs, look);
   };
   world.at(stepUs, look);
   return () => {
     const succeeded = recorder.history().filter(({ type }) => type === 'ok');
     const latencies = succeeded.map(({ callUs = 0, returnUs }) => (returnUs ?? callUs) - callUs);
+    const optionsUs = Object.keys(system.options)
+      .filter((name) => system.options[name]!.type === 'duration')
+      .map((name) => 1000 * Number(scenario.options[name]))
+      .sort((left, right) => left - right);
+    const hasTimeouts = [timers.all, calls.all, leases.all, optionsUs].some(({ length }) => length > 0);
     return {
       timersUs: timers.all,
       callTimeoutsUs: calls.all,
       leasesUs: leases.all,
-      optionsUs: Object.keys(system.options)
-        .filter((name) => system.options[name]!.type === 'duration')
-        .map((name) => 1000 * Number(scenario.options[name]))
-        .sort((left, right) => left - right),
+      optionsUs,
       operationUs: latencies.sort((left, right) => left - right)[latencies.length >> 1] ?? 0,
       startEvents,
       operationEvents: (world.loop.event - startEvents) / Math.max(succeeded.length, operationsMin),
+      isReliable: hasTimeouts && (succeeded.length > 0 || isIdle),
     };
   };
 }

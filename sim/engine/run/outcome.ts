@@ -80,6 +80,8 @@ export interface Measurements {
   readonly recoveredUs?: number;
   /** The most calls that one client had in flight. Absent if none had more than one. */
   readonly callsInFlight?: number;
+  /** Set if a run without faults has shown no timeouts, or no successful operation, so that the faults could not be scaled to the system. */
+  readonly isPaceGuessed?: true;
   /** The bound on the standing error of the wall clocks, in microseconds. Absent if it is 0. */
   readonly skewUs?: number;
   /** The bound on the standing drift of the clocks, in parts per million. Absent if it is 0. */

@@ -45,7 +45,8 @@ export async function runScenario(
   if (timescales === undefined && needsTimescales(scenario) && drawsSettings(seed, options)) {
     const { outcome } = await runAside(measuredScenario(scenario), '1', { observer: observeTimescales });
     timescales = outcome.observed as Timescales;
-    timescalesCache?.set(scenario, timescales);
+    // A run that must start again, because its modules were not ready, has shown nothing.
+    if (outcome.unsupported === undefined) timescalesCache?.set(scenario, timescales);
   }
 
   return (await runOnce(scenario, seed, catalogue, pump, { timescales, ...options })).outcome;

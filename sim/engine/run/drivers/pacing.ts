@@ -13,7 +13,7 @@ export type Access = 'read' | 'write';
 type After = (ms: number, task: () => void) => void;
 
 /** A client goes on a little after it was released, so that the faults of that instant come first. */
-const releaseMs = 0.005;
+const releaseUs = 5;
 
 /** What all generators of a run have shown about their operations. */
 class Accesses {
@@ -45,6 +45,7 @@ export class Pacing {
   onEnd: ((generator: PacedGenerator, isOk: boolean) => void) | undefined;
   readonly accesses = new Accesses();
   #generators: PacedGenerator[] = [];
+  #lastReleaseUs = 0;
 
   /** The generators that wait to be released. */
   get waiting(): PacedGenerator[] {
@@ -61,6 +62,12 @@ export class Pacing {
     const generator = new PacedGenerator(this, client, incarnation, after);
     this.#generators = [...this.#generators.filter(({ isAlive }) => isAlive), generator];
     return generator;
+  }
+
+  /** How long the next client takes to go on. No two do at the same instant, because a script could not repeat their order. */
+  nextDelayUs(nowUs: number): number {
+    this.#lastReleaseUs = Math.max(nowUs, this.#lastReleaseUs) + releaseUs;
+    return this.#lastReleaseUs - nowUs;
   }
 
   /** Leaves the clients to themselves again. */
@@ -105,7 +112,7 @@ export class PacedGenerator {
     const resume = this.#resume;
     this.#resume = undefined;
     this.#wanted = wanted;
-    if (resume !== undefined) this.#after(releaseMs, resume);
+    if (resume !== undefined) this.#after(this.#pacing.nextDelayUs(this.client.world.nowUs) / 1000, resume);
   }
 
   think(ms: number): Promise<void> {

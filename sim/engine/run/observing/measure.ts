@@ -77,6 +77,7 @@ export function measure(run: Run, operation: string | undefined): Measurements {
     ...extentOfFaults(run),
     ...(recoveredUs !== undefined && { recoveredUs }),
     ...(callsInFlight > 1 && { callsInFlight }),
+    ...(run.timescales?.isReliable === false && { isPaceGuessed: true }),
     ...(skewUs > 0 && { skewUs }),
     ...(driftPpm > 0 && { driftPpm }),
     servers: world.servers.length,

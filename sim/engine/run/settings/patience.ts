@@ -75,7 +75,8 @@ const longestUs = (timescales: Timescales, usMax: number): number =>
 /** @param isKnown whether all timeouts are known, so that the system can be held to a tighter bound */
 function patienceUs(drawn: Scenario, given: Scenario, timescales: Timescales, isKnown: boolean): number {
   const { callTimeoutsUs, leasesUs } = timescales;
-  const usualUs = 3 * Math.max(...callTimeoutsUs, ...leasesUs, ...weightedTimeouts(timescales, given));
+  const awaitedUs = callTimeoutsUs.filter((us) => us <= timeoutUsMax);
+  const usualUs = 3 * Math.max(...awaitedUs, ...leasesUs, ...weightedTimeouts(timescales, given));
   // A client that doubles its pauses may sleep for as long again as an outage has lasted.
   const { lasts } = drawn.nemesis!;
   const isDrawn = isOpen(given, 'nemesis.lasts') && lasts !== given.nemesis!.lasts;

@@ -19,6 +19,8 @@ export interface Timescales {
   /** The number of events until the first operation succeeded, and for each further one. */
   readonly startEvents: number;
   readonly operationEvents: number;
+  /** Whether the run has shown a timeout, and has gone on until an operation succeeded. If not, the pace of the seeds is a guess. */
+  readonly isReliable: boolean;
 }
 
 const timedSettings = [

@@ -44,17 +44,18 @@ export const isWornOut = ({ boots }: Machine, { hasReplicas, loop }: World): boo
 
 /**
  * Kills a machine after the current turn and boots it at once, if the nemesis may. No timeout expires and no message is lost, so the
- * others go on as if it still knew everything.
+ * others go on as if it still knew everything. Returns false if it does not try.
  */
-export function restartInstantly(machine: Machine, label: string, nemesis: Nemesis, world: World): void {
+export function restartInstantly(machine: Machine, label: string, nemesis: Nemesis, world: World): boolean {
   const { permissions } = nemesis;
-  if (isWornOut(machine, world) || !permissions.mayKill(machine)) return;
+  if (isWornOut(machine, world) || !permissions.mayKill(machine)) return false;
   const kind = { kind: 'kill', weight: 1 } as const;
   const kill = nemesis.drawFault({ label, kind }) as FaultOf<'kill'>;
   const storage = kill.storage === 'lose-unsynced' ? 'lose-all' : kill.storage;
   world.at(world.nowUs + 1, () => {
     if (machine.up) nemesis.begin({ label, kind, fault: killOf(kill, [machine], storage), lastsUs: 1 });
   });
+  return true;
 }
 
 /** Calls `task` whenever a client learns that an operation with an argument has succeeded; or any operation, if none has one. */

@@ -68,8 +68,8 @@ export class MessageFaults {
   #onArrival: ((packet: Packet) => boolean)[] = [];
   /** The tasks that wait for a write to be acknowledged. They also return true when they are done. */
   #onWrite: (() => boolean)[] = [];
-  /** For each message that waits for `releaseAll`, the function that releases it. */
-  readonly #unassigned: (() => void)[] = [];
+  /** The messages that wait for `releaseAll`. */
+  readonly #unassigned: Held[] = [];
   #count = 0;
 
   /** @param owner begins the labels of its faults, if a run may have another instance */
@@ -140,13 +140,19 @@ export class MessageFaults {
         : heldTimeoutsMax * this.#longestUs;
       release(Math.max(0, Math.floor((usefulUs * 15) / 16)));
       if (fate === 'lost') return;
-      if (spans.length === 0) this.#unassigned.push(release);
+      if (spans.length === 0) this.#unassigned.push({ packet, label, random, release });
       else this.#holdAcross(random.pick(spans), { packet, label, random, release });
     });
   }
 
+  /** The machines to which `releaseAll` would deliver a request. */
+  get receivers(): Machine[] {
+    const requests = this.#unassigned.filter(({ packet }) => !isReply(packet));
+    return requests.map(({ packet }) => this.#stage.world.machines[packet.to]!);
+  }
+
   releaseAll(): void {
-    for (const release of this.#unassigned.splice(0)) release();
+    for (const { release } of this.#unassigned.splice(0)) release();
   }
 
   get #longestUs(): number {

@@ -111,6 +111,14 @@ export class Faults implements SharedFaultState {
     this.end(started);
   }
 
+  /** Ends the faults whose time is up at this instant, so that one which follows them without a gap does not overlap them. */
+  endDue(): void {
+    for (const started of [...this.#inForce.keys()]) {
+      const { atUs, forUs = 0 } = started.line;
+      if (forUs > 0 && atUs + forUs === this.#world.nowUs) this.end(started);
+    }
+  }
+
   /** Ends all faults and boots every machine that is down. */
   endAll(): void {
     for (const started of [...this.#inForce.keys()]) this.end(started);

@@ -71,6 +71,7 @@ export class FaultScript {
     this.#world.at(atUs, () => {
       if (this.#world.nowUs >= this.#untilUs) return;
       const { forUs, damage, fault } = spec;
+      this.#faults.endDue();
       const label = spec.label ?? `fault ${number}`;
       line.started.push(
         this.#faults.start(fault, {

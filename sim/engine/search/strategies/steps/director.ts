@@ -11,6 +11,7 @@ import type { Stage } from '../../../run/strategy.ts';
 import type { Nemesis } from '../../../world/faults/nemesis.ts';
 import type { Machine } from '../../../world/machines/machine.ts';
 import type { Timeouts } from '../../../world/machines/timeouts.ts';
+import type { World } from '../../../world/world.ts';
 import { allowedFates, MessageFaults } from '../message-faults.ts';
 import { Changes } from './changes.ts';
 import { type Moment, Moments } from './moments.ts';
@@ -52,6 +53,10 @@ const [patience, waitEventsMax] = [2, 1000];
 /** For a system that has shown no timeout yet. */
 const timeoutUsDefault = 300_000;
 
+/** Whether a program has read its disk, and takes messages. */
+const listens = ({ incarnation, index }: Machine, { network }: World): boolean =>
+  incarnation !== undefined && (incarnation.handlers.length > 0 || network.stackOf(index).open.size > 0);
+
 export class Director {
   readonly #stage: Stage;
   readonly #nemesis: Nemesis;
@@ -71,6 +76,8 @@ export class Director {
   readonly #endsInSilence: boolean;
   /** A client that only acts when all do, so that it keeps trusting a server that has been replaced. */
   readonly #bystander: Machine | undefined;
+  /** Whether the messages of the last moment were held back. */
+  #hasHeldBack = false;
   #stepsLeft = 0;
   #steps: Steps | undefined;
   #wait: Wait | undefined;
@@ -89,8 +96,8 @@ export class Director {
     const aims = random.pick(aimMixes);
     this.#aims = this.#changes ? ['change', 'change', 'change', 'recovery', ...aims.slice(0, 2)] : aims;
     this.#abandonQuarters = random.pick([0, 2, 4, 4]);
-    this.#lateQuarters = random.pick([0, 0, 1, 2]);
-    this.#strikesClients = random.below(2) === 0;
+    this.#lateQuarters = random.pick([0, 0, 1, 3]);
+    this.#strikesClients = random.below(2) === 0 || this.#lateQuarters > 1;
     this.#bystander = random.below(2) === 0 ? world.clientMachines.at(-1) : undefined;
     this.#endsInSilence = random.below(2) === 0;
     const fates = allowedFates(nemesis).filter((fate) => fate === 'held' || fate === 'copied');
@@ -171,8 +178,26 @@ export class Director {
   }
 
   *#remainingSteps(): Steps {
-    while (this.#stepsLeft-- > 0) this.#strike((yield* this.#step(this.#random.pick(this.#aims)))?.actor);
+    const random = this.#random;
+    while (this.#stepsLeft-- > 0) {
+      const moment = yield* this.#step(random.pick(this.#aims));
+      // Messages that are held back go unnoticed, unless a strike gives them away.
+      if (this.#hasHeldBack && random.below(2) === 0) continue;
+      if (this.#lateMessages.receivers.length > 0 && random.below(3) === 0)
+        yield* this.#deliverAfterRestart();
+      else this.#strike(moment?.actor);
+    }
     yield* this.#finish();
+  }
+
+  /** Lets old messages meet a machine that has only just restarted, and knows no more than it has stored. */
+  *#deliverAfterRestart(): Steps {
+    const { world } = this.#stage;
+    const receiver = this.#random.pick(this.#lateMessages.receivers);
+    const { boots } = receiver;
+    if (world.serverMachines.includes(receiver) && this.#strikes.restart(receiver))
+      yield { until: () => receiver.boots > boots && listens(receiver, world) };
+    this.#lateMessages.releaseAll();
   }
 
   /** Returns the moment to strike at. */
@@ -266,7 +291,7 @@ export class Director {
       if (access === 'write' && random.below(4) < this.#abandonQuarters)
         this.#strikes.abandon(client, victim, random);
     this.#changes?.abandon();
-    if (random.below(2) === 0) this.#lateMessages.releaseAll();
+    if (random.below(3) === 0) this.#lateMessages.releaseAll();
   }
 
   /** Lets a random client go on, if any is waiting. */
@@ -337,8 +362,9 @@ export class Director {
     const steps = this.#steps!;
     this.#wait = undefined;
     this.#moments.stop();
-    if (moment !== undefined && this.#random.below(4) < this.#lateQuarters)
-      for (const packet of moment.packets) this.#lateMessages.hit(packet);
+    const late = moment !== undefined && this.#random.below(4) < this.#lateQuarters ? moment.packets : [];
+    for (const packet of late) this.#lateMessages.hit(packet);
+    this.#hasHeldBack = late.length > 0;
     world.at(world.nowUs + 1, () => this.#advance(steps, moment));
   }
 }

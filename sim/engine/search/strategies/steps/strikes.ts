@@ -100,7 +100,7 @@ export class Strikes {
     if (blow === 'none') return actor;
     const victim = blow === 'other' ? other : blow === 'forget' ? (informant ?? other) : actor;
     if (blow === 'restart' || blow === 'forget' || random.below(4) < this.#restartQuarters)
-      this.#restart(blow !== 'forget' && random.below(4) === 0 ? other : actor);
+      this.restart(blow !== 'forget' && random.below(4) === 0 ? other : actor);
     if (blow === 'restart') return victim;
     const replicas = world.membership?.planned ?? replicasAmong(world);
     const spared = Math.max(1, (replicas.length - 1) >> 1);
@@ -124,7 +124,7 @@ export class Strikes {
   /** The client crashes, or goes on after a while as if nothing had happened, or reaches only some servers. */
   strikeClient(client: Machine, random: RandomStream): void {
     const blow = random.pick(['crash', 'pause', 'pause', 'links'] as const);
-    if (blow === 'crash') this.#restart(client);
+    if (blow === 'crash') this.restart(client);
     else if (blow === 'pause') this.#stop(client, blow, [], this.#outageUs(random), random);
     else this.#cutClient(client, this.#some(this.#stage.world.serverMachines, random));
   }
@@ -136,7 +136,7 @@ export class Strikes {
   abandon(client: Machine, victim: Machine, random: RandomStream): void {
     const { world } = this.#stage;
     if (this.#nemesis.permissions.mayKill(client) && !isWornOut(client, world) && random.below(2) === 0)
-      this.#restart(client);
+      this.restart(client);
     else {
       const near = random.below(2) === 0 ? victim : undefined;
       this.#cutClient(
@@ -144,6 +144,11 @@ export class Strikes {
         world.serverMachines.filter((machine) => machine !== near).map(({ id }) => id),
       );
     }
+  }
+
+  /** Returns false if the machine may not be restarted now. */
+  restart(machine: Machine): boolean {
+    return restartInstantly(machine, this.#label(), this.#nemesis, this.#stage.world);
   }
 
   /** To be called when an operation of a client has ended. */
@@ -175,10 +180,6 @@ export class Strikes {
     const { all } = this.#timeouts;
     const timeoutUs = all.length > 0 ? random.pick(all) : this.#nemesis.typicalGapUs;
     return Math.ceil(timeoutUs * random.pick([0.1, 0.9, 1.1, 1.1, 2.2]));
-  }
-
-  #restart(machine: Machine): void {
-    restartInstantly(machine, this.#label(), this.#nemesis, this.#stage.world);
   }
 
   #cutClient(client: Machine, far: readonly HostId[]): void {

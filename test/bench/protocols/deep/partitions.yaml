@@ -1,0 +1,2 @@
+protocol: ./partitions.ts
+workload: { polls: 0 }
