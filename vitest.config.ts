@@ -43,7 +43,7 @@ const programs = [
   ...testsIn('determinism', 'plans versions process'),
   ...testsIn('reports', 'counterexamples crashes commands shrunk'),
   ...testsIn('sweep/runner', 'sweep-workers explore mutation report-file coverage run-memory'),
-  ...testsIn('engine/search', 'shrink permissions aimed evidence strategies partial-cuts'),
+  ...testsIn('engine/search', 'shrink permissions aimed evidence strategies steps partial-cuts'),
   ...testsIn('protocols', 'real-hosts raft/properties raft/raft replication/compression */*sockets'),
   ...testsIn('protocols', 'events/crashes placement/placement replication/cap'),
   ...testsIn('engine/run', 'vacuity settings/draw settings/alternatives read-back data-invariants'),

@@ -8,7 +8,7 @@ import { catalogue } from '../../../scenarios/catalogue.ts';
 import { alerts } from '../../../scenarios/general/alerts.ts';
 import { fieldChecks } from '../../../scenarios/general/fields.ts';
 import { distinctBy } from '../../check/collections.ts';
-import { type Check, listed, type Workload } from '../../engine/index.ts';
+import { type Check, type Danger, listed, type Workload } from '../../engine/index.ts';
 import { type ListStyle, paragraph, section } from './layout.ts';
 
 export function contractPage(contract: Contract<unknown>, layout: ListStyle): string[] {
@@ -23,9 +23,16 @@ export function contractPage(contract: Contract<unknown>, layout: ListStyle): st
     ...paragraph(clientText(workload), layout),
     ...factSection(Object.values(contract.facts), layout),
     ...section('Checks, and what they need', rows, layout),
+    ...section('Near misses, to which the search returns', dangersOf(contract).map(({ name, about }) => [name, about] as const), layout),
     '',
     `Start from it: ${layout.palette.command(`skerry init NAME --from ${contract.name}`)}`,
   ];
+}
+
+/** A reader may also take the facts of other contracts, but belongs to that of its first kind. */
+function dangersOf({ name }: Contract<unknown>): Danger[] {
+  const readers = new Set([...catalogue.checks.values()].flatMap(({ facts }) => facts?.reader ?? []));
+  return [...readers].flatMap(({ kinds, dangers = [] }) => (kinds[0]!.contract === name ? dangers : []));
 }
 
 function clientText({ calls = [], uses, options }: Workload): string {

@@ -5,8 +5,8 @@ import type { Outcome } from '../../../sim/engine/run/outcome.ts';
 import { createCatalogue } from '../../../sim/engine/scenario/catalogue/catalogue.ts';
 import type { Scenario } from '../../../sim/engine/scenario/index.ts';
 import { batchesOf, endsSweep, type SeedPlan } from '../../../sim/engine/search/batches.ts';
-import { Branches } from '../../../sim/engine/search/branching.ts';
-import { parseSeed } from '../../../sim/engine/search/seed.ts';
+import { Branches } from '../../../sim/engine/search/branches.ts';
+import { isBranch, parseSeed } from '../../../sim/engine/search/seed.ts';
 import { seedsBetween } from '../../../sim/engine/search/seeds.ts';
 import { scenarioOf } from '../run/fixture.ts';
 import { broken, outcome } from './outcomes.ts';
@@ -34,9 +34,36 @@ test('the seeds of a protocol all run at once', () => {
   expect(batches({ seeds: seedsTo(100) })).toEqual([seedsTo(100)]);
 });
 
-test('with branches, later batches wait for the outcomes of earlier ones', () => {
-  const all = [...batchesOf({ scenario: protocol, catalogue }, { seeds: seedsTo(150) }, [], new Branches())];
-  expect(all.map(({ seeds }) => seeds.length)).toEqual([64, 64, 22]);
+describe('with branches', () => {
+  /** The seeds of each batch, if every tenth seed has a near miss of a kind of its own. */
+  function branching(plan: SeedPlan) {
+    const [all, outcomes, branches] = [[] as (readonly string[])[], [] as Outcome[], new Branches()];
+    for (const { seeds } of batchesOf({ scenario: protocol, catalogue }, plan, outcomes, branches)) {
+      all.push(seeds);
+      for (const seed of seeds) {
+        const observed = /^\d*0(\+\w+)?$/.test(seed) ? [{ name: seed, source: 'contract', atUs: 5 }] : [];
+        outcomes.push({ ...outcome(0, { events: 700 }), seed, observed });
+        branches.add(outcomes.at(-1)!);
+      }
+    }
+    return all;
+  }
+
+  test('all seeds that were asked for run, in small batches that also follow the earlier ones', () => {
+    const all = branching({ seeds: seedsTo(150) });
+    expect(all.map(({ length }) => length)).toEqual([32, 48, 48, 48, 33]);
+    expect(all.flat().filter((seed) => !isBranch(seed))).toEqual(seedsTo(150));
+  });
+
+  test('a few seeds run alone', () => {
+    expect(branching({ seeds: seedsTo(100) })).toEqual([seedsTo(100)]);
+  });
+
+  test('an effort does not grow', () => {
+    const seeds = branching({ seeds: seedsBetween(1, 20, protocol), effort: 300_000 }).flat();
+    expect(seeds.length).toBeLessThanOrEqual(300);
+    expect(seeds.filter(isBranch).length).toBeGreaterThan(80);
+  });
 });
 
 describe('the reserve', () => {
@@ -96,6 +123,11 @@ describe('an effort', () => {
     expect(batches(plan, failingAt('3'))).toEqual([plan.seeds]);
     const idle = outcome(0, { verdict: 'inconclusive', reasons: [{ type: 'no-operations' }] });
     expect(batches(plan, () => idle)).toEqual([plan.seeds]);
+  });
+
+  test('is spent although a coverage point has not been reached', () => {
+    const unreached = () => outcome(0, { events: 700, sometimes: { 'room-full': false } });
+    expect(batches({ ...plan, seeds: first }, unreached).flat()).toHaveLength(300);
   });
 
   test('ends at its first failure, unless that is an accepted one', () => {

@@ -35,7 +35,7 @@ test('an entry in the table is all that a new strategy needs', async () => {
   expect(seedsBetween(1, 3, {})).toEqual(['1', '2+first-server', '3']);
   expect(parseSeed('2+first-server~5.1')).toMatchObject({
     base: '2',
-    strategy: pausing,
+    strategy: { name: pausing.name },
     redraws: [{ atUs: 5 }],
   });
   expect(describeUnknownStrategy('2+first-server')).toBeUndefined();

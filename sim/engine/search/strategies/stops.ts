@@ -7,7 +7,9 @@ import type { World } from '../../world/world.ts';
 import { someOf } from './aim.ts';
 import { killOf } from './events/kill-moments.ts';
 
-export type StoppingKind = 'kill' | 'pause' | 'partition';
+export const stoppingKinds = ['kill', 'pause', 'partition'] as const;
+
+export type StoppingKind = (typeof stoppingKinds)[number];
 
 /** Undefined if the nemesis may not do that to this machine. */
 export function planStop(

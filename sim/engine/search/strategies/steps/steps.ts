@@ -10,7 +10,7 @@ import { isOpen } from '../../../scenario/open.ts';
 import type { Machine } from '../../../world/machines/machine.ts';
 import { watchTimeouts } from '../aim.ts';
 import { includingClients, overstaying } from '../client-faults.ts';
-import { planStop } from '../stops.ts';
+import { planStop, stoppingKinds } from '../stops.ts';
 import { Director } from './director.ts';
 
 /** The steps of a run end it long before it has lasted so many timeouts, or has had so many events. */
@@ -22,7 +22,7 @@ export const steps: Strategy = {
   appliesTo: (subject) =>
     isCluster(subject) &&
     subject.nemesis !== undefined &&
-    ['duration', 'workload.rate', 'nemesis.every'].every((path) => isOpen(subject, path)) &&
+    ['duration', 'workload.rate', 'nemesis.every', 'nemesis.lasts'].every((path) => isOpen(subject, path)) &&
     // The strategy `leases` directs the clients of that workload.
     subject.workload?.type !== 'mutex',
   contention: [1, 1],
@@ -120,7 +120,8 @@ export function strikeAtBranches(stage: Stage): void {
     if (actor === undefined || world.nowUs >= nemesis!.untilUs - 1) return;
     const random = world.choices.stream(label);
     if (!mayDirect(stage)) {
-      const planned = planStop(actor, random.pick(['kill', 'pause', 'partition']), nemesis!, world);
+      const kinds = stoppingKinds.filter((kind) => nemesis!.permissions.allows(kind));
+      const planned = kinds.length > 0 ? planStop(actor, random.pick(kinds), nemesis!, world) : undefined;
       if (planned !== undefined) nemesis!.begin(planned);
       return;
     }

@@ -13,7 +13,7 @@ import type { Timeouts } from '../../../world/machines/timeouts.ts';
 import type { Fault } from '../../../world/spec.ts';
 import { isWornOut, restartInstantly, someOf } from '../aim.ts';
 import { hasStandingErrors } from '../clocks.ts';
-import { planStop } from '../stops.ts';
+import { planStop, type StoppingKind, stoppingKinds } from '../stops.ts';
 
 /**
  * - `isolate`, `crash`, `pause`: the machine that has just acted stops taking part.
@@ -126,7 +126,7 @@ export class Strikes {
     const blow = random.pick(['crash', 'pause', 'pause', 'links'] as const);
     if (blow === 'crash') this.restart(client);
     else if (blow === 'pause') this.#stop(client, blow, [], this.#outageUs(random), random);
-    else this.#cutClient(client, this.#some(this.#stage.world.serverMachines, random));
+    else if (this.#nemesis.permissions.allows('partition', 'bridge')) this.#cutClient(client, this.#some(this.#stage.world.serverMachines, random));
   }
 
   /**
@@ -203,7 +203,7 @@ export class Strikes {
     const nemesis = this.#nemesis;
     const { permissions } = nemesis;
     if (!permissions.mayStrike(victim)) return undefined;
-    const stop = (kind: 'kill' | 'pause' | 'partition') => {
+    const stop = (kind: StoppingKind) => {
       const planned =
         kind === 'kill' && isWornOut(victim, world) ? undefined : planStop(victim, kind, nemesis, world);
       return planned && nemesis.begin({ ...planned, lastsUs });
@@ -222,7 +222,8 @@ export class Strikes {
     }
     if (permissions.allows('partition', blow === 'links' ? 'bridge' : 'halves'))
       return this.#separate(victim, far, lastsUs);
-    return stop('partition') ?? stop('kill') ?? stop('pause');
+    const kinds = stoppingKinds.filter((kind) => permissions.allows(kind));
+    return kinds.length > 0 ? stop(random.pick(kinds)) : undefined;
   }
 
   #separate({ id }: Machine, far: readonly HostId[], lastsUs: number): StartedFault | undefined {

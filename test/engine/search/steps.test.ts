@@ -1,0 +1,127 @@
+/** The runs in which the search decides when clients act. */
+import { describe, expect, test } from 'vitest';
+import { raft as builtIn } from '../../../protocols/raft/index.ts';
+import type { Outcome } from '../../../sim/engine/index.ts';
+import { firstDifference, planOf } from '../../../sim/engine/run/plan.ts';
+import { Branches } from '../../../sim/engine/search/branches.ts';
+import { effortDefault } from '../../../sim/engine/search/effort.ts';
+import { isBranch } from '../../../sim/engine/search/seed.ts';
+import { listStrategies, seedsBetween } from '../../../sim/engine/search/seeds.ts';
+import { loadScenario, sweep } from '../../../sim/main.ts';
+import { runGuarded } from '../../../sim/sandbox/harness/guarded.ts';
+import { subject } from './production/runs.ts';
+
+const raft = { ...builtIn };
+const kv = 'workload: { type: kv }';
+const deep = 'test/bench/protocols/deep';
+
+const faultsOf = (outcomes: readonly Outcome[]) =>
+  outcomes.flatMap(({ record }) => record!.faults.filter(({ atUs }) => atUs < record!.phases.durationUs - 1));
+const strategiesFor = (lines: string, protocol = raft) => listStrategies([subject(protocol, lines).scenario]).map(({ name }) => name);
+
+async function loaded(file: string, ...set: string[]) {
+  const loading = await loadScenario(file, { set });
+  if (!loading.ok) throw new Error(loading.problems[0]!.message);
+  return loading.loaded;
+}
+
+describe('steps', () => {
+  test('have few operations, and some runs write nothing after their last fault', async () => {
+    const outcomes = await subject(raft, kv).runs('steps', 12);
+    const counts = outcomes.map(({ record }) => {
+      const isEarly = ({ callUs = 0 }) => callUs < record!.phases.durationUs;
+      const late = record!.history.filter((operation) => !isEarly(operation) && operation.f !== 'get');
+      return { early: record!.history.filter(isEarly).length, lateWrites: late.length };
+    });
+    expect(outcomes.map(({ verdict }) => verdict)).not.toContain('failed');
+    expect(Math.max(...counts.map(({ early }) => early))).toBeLessThan(80);
+    expect(new Set(counts.map(({ lateWrites }) => lateWrites > 0))).toEqual(new Set([true, false]));
+  });
+
+  test.each(['duration: 5s', 'nemesis: { every: 1s }', 'nemesis: { lasts: 1s }', 'nemesis: { swarm: false }'])(
+    'get no turn in a scenario that says %j',
+    (line) => {
+      expect(strategiesFor(kv)).toContain('steps');
+      expect(strategiesFor(`${kv}\n${line}`)).not.toContain('steps');
+    },
+  );
+
+  test('get no turn in a scenario that gives the rate', () => {
+    expect(strategiesFor('workload: { type: kv, rate: 50 }')).not.toContain('steps');
+  });
+
+  test('only use the kinds of faults and the targets that the scenario lists', async () => {
+    const outcomes = await subject(raft, `${kv}\nnemesis: { faults: [kill, pause], targets: [[n2]] }`).runs('steps', 6);
+    const struck = faultsOf(outcomes).map(({ fault }) => `${fault.kind} ${'targets' in fault && fault.targets}`);
+    expect(new Set(struck)).toEqual(new Set(['kill n2', 'pause n2']));
+  });
+
+  test('respect what the system assumes', async () => {
+    const outcomes = await subject(raft, `${kv}\nassumes: { clientsStayUp: true, maxOutage: 200ms }`).runs('steps', 8);
+    const faults = faultsOf(outcomes);
+    expect(Math.max(...faults.map(({ forUs = 0 }) => forUs))).toBe(200_000);
+    expect(outcomes.flatMap(({ clientFaults = [] }) => clientFaults)).not.toContain('kill');
+  });
+
+  test('keep a lock for much longer than the workload would', async () => {
+    const { scenario, catalogue } = await loaded(`${deep}/locks.yaml`, 'workload.overstay=0');
+    let longestUs = 0;
+    for (let seed = 1; seed <= 8; seed += 1) {
+      const { history, faults } = (await runGuarded(scenario, `${seed}+steps`, catalogue, { record: 'full' })).record!;
+      const isPaused = (client?: string) => faults.some(({ fault }) => fault.kind === 'pause' && fault.targets.includes(client!));
+      for (const [at, { f, type, client, returnUs }] of history.entries()) {
+        const next = history.slice(at + 1).find((operation) => operation.client === client);
+        if (f === 'acquire' && type === 'ok' && next?.f === 'write' && !isPaused(client))
+          longestUs = Math.max(longestUs, next.callUs! - returnUs!);
+      }
+    }
+    expect(longestUs).toBeGreaterThan(1_000_000);
+  });
+});
+
+describe('changes of the members', () => {
+  test('are made by default if the protocol offers them, unless the scenario lists its faults', () => {
+    const { members: _, ...clients } = raft.clients;
+    expect(strategiesFor(kv)).toContain('members');
+    expect(strategiesFor(kv, { ...raft, clients } as typeof raft)).not.toContain('members');
+    expect(strategiesFor(`${kv}\nnemesis: { faults: [partition] }`)).not.toContain('members');
+  });
+
+  test('are confirmed in some cases, and abandoned in others before the next one begins', async () => {
+    const outcomes = await subject(raft, kv).runs('members', 6);
+    const changes = outcomes.map(({ record }) => record!.hits.filter(({ kind }) => kind === 'members').map(({ hadEffect }) => hadEffect));
+    expect(outcomes.map(({ verdict }) => verdict)).not.toContain('failed');
+    expect(changes.flat()).toContain(true);
+    expect(changes.flatMap((confirmed) => confirmed.slice(0, -1))).toContain(false);
+  });
+});
+
+describe('branches', () => {
+  test.each(['raft-members', 'memcache', 'locks', 'commit'])('of %s are repeated by their plans', async (name) => {
+    const { scenario, catalogue } = await loaded(`${deep}/${name}.yaml`);
+    const options = { record: 'full', observe: 'near-misses', timescalesCache: new WeakMap() } as const;
+    const branches = new Branches();
+    for (const seed of ['1+steps', '2+steps', '3+majorities', '4'])
+      branches.add(await runGuarded(scenario, seed, catalogue, options));
+    // These make the near misses so far rare.
+    for (let seed = 5; seed < 100; seed += 1) branches.add({ seed: `${seed}`, verdict: 'passed' });
+    const seeds = branches.take(6);
+    expect(seeds).toHaveLength(6);
+    for (const seed of seeds) {
+      const run = await runGuarded(scenario, seed, catalogue, options);
+      expect(firstDifference(run, await runGuarded(planOf(scenario, run), seed, catalogue, options))).toBeUndefined();
+    }
+  });
+
+  test('find figure 8 of the Raft paper with the default effort, whatever the number of workers', async () => {
+    const figure8 = await loaded(`${deep}/figure-8.yaml`);
+    const search = async (jobs: number) => {
+      const seeds = seedsBetween(1, 20, figure8.scenario);
+      return (await sweep(figure8, { seeds, effort: effortDefault, branches: true, bail: true, jobs })).outcomes;
+    };
+    const [alone, together] = [await search(1), await search(2)];
+    expect(alone.at(-1)!.violations[0]?.check).toBe('leader-completeness');
+    expect(alone.some(({ seed }) => isBranch(seed))).toBe(true);
+    expect(together.map(({ seed }) => seed)).toEqual(alone.map(({ seed }) => seed));
+  }, 300_000);
+});
