@@ -23,8 +23,6 @@ export interface FactKind {
   readonly example: string;
   /** Returns what is wrong with a fact of this type, if anything. */
   readonly problemOf: shape.Shape<unknown>;
-  /** Whether a fault does special harm right after it, or after it has changed. */
-  readonly isCritical?: boolean;
   /** Whether it says how things are now, and so is best reported as a function. */
   readonly isState?: boolean;
   /** Whether an item of its lists is replaced instead of changed, so that the same object means the same item. */
@@ -82,7 +80,6 @@ interface Description<F extends Fact> {
   readonly fields: Readonly<Record<string, Field>>;
   /** The fields of an example, as code. */
   readonly example: string;
-  readonly isCritical?: boolean;
   readonly isState?: boolean;
   readonly keepsItems?: boolean;
   summaryOf?(fact: F): object;

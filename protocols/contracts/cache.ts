@@ -58,7 +58,6 @@ export const cacheContract: Contract<CachingClient, CacheFact> = {
   ...factTable<CacheFact>('cache', 'cacheContract', {
     stores: {
       isState: true,
-      isCritical: true,
       about: 'The store reports everything that it holds, as a function.',
       fields: { entries },
       example: "entries: new Map([['a', 1]])",
@@ -66,7 +65,6 @@ export const cacheContract: Contract<CachingClient, CacheFact> = {
     },
     caches: {
       isState: true,
-      isCritical: true,
       about: 'A cache reports everything that it would serve now, as a function.',
       fields: { entries },
       example: "entries: new Map([['a', 1]])",

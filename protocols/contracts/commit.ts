@@ -52,20 +52,17 @@ export type CommitFact =
 export const commitContract: Contract<BankClient, CommitFact> = {
   ...factTable<CommitFact>('atomic-commit', 'commitContract', {
     begun: {
-      isCritical: true,
       about: 'The coordinator reports it before it asks for votes.',
       fields: { transaction: string, participants: strings },
       example: "transaction: 't7', participants: ['p1', 'p2']",
     },
     voted: {
-      isCritical: true,
       about:
         'A participant reports it before it sends its vote, and again if it recovers the vote after a restart.',
       fields: { transaction: string, vote: oneOf('yes', 'no'), 'participant?': string },
       example: "transaction: 't7', vote: 'yes'",
     },
     decided: {
-      isCritical: true,
       about:
         'The coordinator and each participant report it when they act on the decision, and again if they recover it after a restart.',
       fields: { transaction: string, decision: oneOf('commit', 'abort') },

@@ -79,7 +79,6 @@ export const lockContract: Contract<LeaseClient, LockFact> = {
   ...factTable<LockFact>('lock', 'lockContract', {
     holds: {
       isState: true,
-      isCritical: true,
       about:
         'The workload reports what locks.held returns for its clients. Any other holder reports it as a function.',
       fields: { locks: [`${heldType}[]`, list(held)] },
@@ -90,7 +89,6 @@ export const lockContract: Contract<LeaseClient, LockFact> = {
       }),
     },
     accepted: {
-      isCritical: true,
       about: 'The resource reports it once a write is durable.',
       fields: { key: string, owner: string, token },
       example: "key: 'orders', owner: 'c1-7', token: 12",

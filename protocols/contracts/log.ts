@@ -59,7 +59,6 @@ export const logContract: Contract<StoreClient, LogFact> = {
   ...factTable<LogFact>('replicated-log', 'logContract', {
     state: {
       isState: true,
-      isCritical: true,
       keepsItems: true,
       about: 'A server reports it as a function, once it has read its disk.',
       fields: {
@@ -88,7 +87,6 @@ export const logContract: Contract<StoreClient, LogFact> = {
       }),
     },
     voted: {
-      isCritical: true,
       about: 'A server reports it before it sends its vote, or counts it for itself.',
       fields: { term: count, candidate: string },
       example: "term: 3, candidate: 'n2'",

@@ -58,20 +58,17 @@ const step: Field = ['number', integer(1)];
 export const sagaContract: Contract<BookingClient, SagaFact> = {
   ...factTable<SagaFact>('saga', 'sagaContract', {
     begun: {
-      isCritical: true,
       about: 'Whoever runs a saga reports it before the first step.',
       fields: { saga: string, steps: count, 'stages?': ['(number | null)[]', list(nullable(index))] },
       example: "saga: 's7', steps: 3",
     },
     done: {
-      isCritical: true,
       about:
         'A service reports it once the effect of a step is durable, and again if it recovers it after a restart.',
       fields: { saga: string, step },
       example: "saga: 's7', step: 1",
     },
     compensated: {
-      isCritical: true,
       about:
         'A service reports it once it has durably undone a step, and again if it recovers that after a restart.',
       fields: { saga: string, step },

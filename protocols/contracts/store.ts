@@ -38,7 +38,6 @@ export type StoreFact =
 export const storeContract: Contract<StoreClient, StoreFact> = {
   ...factTable<StoreFact>('replicated-store', 'storeContract', {
     quorum: {
-      isCritical: true,
       about: 'Whoever collects the answers reports it when enough replicas have answered.',
       fields: { access: oneOf('read', 'write'), members: strings, 'key?': string },
       example: "access: 'write', members: ['n1', 'n3']",
@@ -50,7 +49,6 @@ export const storeContract: Contract<StoreClient, StoreFact> = {
       example: 'replicas: 5, read: 3, write: 3',
     },
     configuration: {
-      isCritical: true,
       about: 'A machine reports the members that it uses when it starts, and whenever they change.',
       fields: { number: count, groups: ['string[][]', list(list(text))] },
       example: "number: 2, groups: [['n1', 'n2', 'n4']]",

@@ -22,7 +22,10 @@ function dangersAfter(check: string, ...turns: readonly Turn[]): string[] {
       expect(kind.problemOf(fact)).toBeUndefined();
       return { kind, fact, mount: '' };
     });
-    watch.read({ take: () => reports }, { seq, atUs: 1_000_000 * seq, host, incarnation: 1, up, state: undefined });
+    watch.read(
+      { take: () => reports },
+      { seq, atUs: 1_000_000 * seq, host, incarnation: 1, up, state: undefined },
+    );
   }
   return found.sort();
 }
@@ -42,23 +45,34 @@ describe('a replicated log', () => {
   test('is at risk if an entry is committed while a server without it could be elected', () => {
     const diverged: Turn[] = [...start, ['n3', follower(3, [1, 3])], ['n1', leader(4, [1, 2, 4])]];
     expect(after(...diverged)).toEqual(['diverged-logs', 'stranded-entry']);
-    expect(after(...diverged, ['n2', follower(4, [1, 2])], ['n1', leader(4, [1, 2, 4], 2)])).toEqual(['commit-at-risk']);
+    expect(after(...diverged, ['n2', follower(4, [1, 2])], ['n1', leader(4, [1, 2, 4], 2)])).toEqual([
+      'commit-at-risk',
+    ]);
     expect(after(...diverged, ['n2', follower(4, [1, 2, 4])], ['n1', leader(4, [1, 2, 4], 3)])).toEqual([]);
   });
 
   test('has a stranded entry if a new leader lacks one, but not if the other is merely behind', () => {
-    expect(after(...start, ['n3', follower(1, [1, 1])], ['n1', leader(2, [1, 2])])).toEqual(['stranded-entry']);
+    expect(after(...start, ['n3', follower(1, [1, 1])], ['n1', leader(2, [1, 2])])).toEqual([
+      'stranded-entry',
+    ]);
     expect(after(...start, ['n1', leader(2, [1, 1, 2])])).toEqual([]);
   });
 
   test('has two leaders only while the old one is up', () => {
-    const elected: Turn[] = [...start, ['n3', leader(1, [1])], ['n2', follower(2, [1, 2])], ['n1', leader(2, [1, 2])]];
+    const elected: Turn[] = [
+      ...start,
+      ['n3', leader(1, [1])],
+      ['n2', follower(2, [1, 2])],
+      ['n1', leader(2, [1, 2])],
+    ];
     expect(after(...elected, ['n1', leader(2, [1, 2], 2)])).toEqual(['two-leaders']);
     expect(after(...elected, ['n3', 'down'], ['n1', leader(2, [1, 2], 2)])).toEqual([]);
   });
 
   test('has a leader that is behind if another server knows of a later commit', () => {
-    expect(after(...start, ['n3', follower(1, [1, 1], 2)], ['n1', leader(2, [1, 1, 2])])).toEqual(['leader-behind']);
+    expect(after(...start, ['n3', follower(1, [1, 1], 2)], ['n1', leader(2, [1, 1, 2])])).toEqual([
+      'leader-behind',
+    ]);
   });
 
   test('has a stranded configuration if a new leader lacks the voters of another server', () => {
@@ -114,7 +128,8 @@ describe('an atomic commit', () => {
 });
 
 describe('a saga', () => {
-  const after = (...turns: Turn[]) => dangersAfter('saga-order', ['o1', { type: 'begun', saga: 's', steps: 3 }], ...turns);
+  const after = (...turns: Turn[]) =>
+    dangersAfter('saga-order', ['o1', { type: 'begun', saga: 's', steps: 3 }], ...turns);
   const step = (type: string, number: number): Turn => [`s${number}`, { type, saga: 's', step: number }];
   const restart: Turn[] = [['o1', 'down'], ['o1']];
   const halfDone = [step('done', 1), step('done', 2)];
@@ -136,7 +151,10 @@ describe('a saga', () => {
 describe('a cache', () => {
   const after = (...turns: Turn[]) => dangersAfter('cache-coherent', ...turns);
   const stores = (value: number): Turn => ['d1', { type: 'stores', entries: [['a', value]] }];
-  const caches = (...values: number[]): Turn => ['m1', { type: 'caches', entries: values.map((value) => ['a', value]) }];
+  const caches = (...values: number[]): Turn => [
+    'm1',
+    { type: 'caches', entries: values.map((value) => ['a', value]) },
+  ];
 
   test('is in danger when it comes to differ from its store', () => {
     expect(after(stores(1), caches(1))).toEqual([]);
@@ -154,7 +172,10 @@ describe('a cache', () => {
 
 describe('a lock', () => {
   const after = (...turns: Turn[]) => dangersAfter('fencing', ...turns);
-  const holds = (host: string, remainingMs: number): Turn => [host, { type: 'holds', locks: [{ key: 'a', owner: host, remainingMs }] }];
+  const holds = (host: string, remainingMs: number): Turn => [
+    host,
+    { type: 'holds', locks: [{ key: 'a', owner: host, remainingMs }] },
+  ];
   const released = (host: string): Turn => [host, { type: 'holds', locks: [] }];
   const accepted = (owner: string): Turn => ['r1', { type: 'accepted', key: 'a', owner, token: null }];
 

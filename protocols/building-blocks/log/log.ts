@@ -54,7 +54,7 @@ export class Log implements LogEnd {
 
   /** The term of the entry at `index`, for `firstIndex - 1` to `lastIndex`; 0 elsewhere. */
   termAt(index: number): number {
-    return this.at(index)?.term ?? (index === this.#firstIndex - 1 ? this.#baseTerm : 0);
+    return index === this.#firstIndex - 1 ? this.#baseTerm : (this.at(index)?.term ?? 0);
   }
 
   /** The hash of the entries 1 to `index`, for `firstIndex - 1` to `lastIndex`; 0 elsewhere. Equal prefixes have equal hashes. */

@@ -18,8 +18,8 @@ const noSnapshot: Snapshot = { index: 0, term: 0 };
 
 /** The numbers of the prefixes of one replicated log. That of the empty one is 0. */
 export class Prefixes {
-  /** By the number of the prefix before an entry, and the text of the entry. */
-  readonly #numbers = new Map<string, number>();
+  /** By the number of a prefix: the entries that have followed it. Usually there is only one. */
+  readonly #successors: { readonly entry: Entry; readonly text: string; readonly number: number }[][] = [];
   /** By the index and term of its last entry: the first such prefix that was seen. */
   readonly #byEnd = new Map<string, number>();
   /** The ends of prefixes that were first seen as snapshots. The first entries that turn out to lead there get the same number. */
@@ -27,10 +27,15 @@ export class Prefixes {
   #count = 0;
 
   extended(prefix: number, index: number, entry: Entry): number {
+    this.#successors[prefix] ??= [];
+    const successors = this.#successors[prefix];
+    // Servers often share the very object that a message has carried, and turning it into text takes long.
+    for (const known of successors) if (known.entry === entry) return known.number;
+    const text = canonical(entry);
+    for (const known of successors) if (known.text === text) return known.number;
     const end = `${index} ${entry.term}`;
-    const number = getOrCreate(this.#numbers, `${prefix} ${canonical(entry)}`, () =>
-      this.#unseen.delete(end) ? this.#byEnd.get(end)! : ++this.#count,
-    );
+    const number = this.#unseen.delete(end) ? this.#byEnd.get(end)! : ++this.#count;
+    successors.push({ entry, text, number });
     if (!this.#byEnd.has(end)) this.#byEnd.set(end, number);
     return number;
   }

@@ -23,7 +23,11 @@ export function contractPage(contract: Contract<unknown>, layout: ListStyle): st
     ...paragraph(clientText(workload), layout),
     ...factSection(Object.values(contract.facts), layout),
     ...section('Checks, and what they need', rows, layout),
-    ...section('Near misses, to which the search returns', dangersOf(contract).map(({ name, about }) => [name, about] as const), layout),
+    ...section(
+      'Near misses, to which the search returns',
+      dangersOf(contract).map(({ name, about }) => [name, about] as const),
+      layout,
+    ),
     '',
     `Start from it: ${layout.palette.command(`skerry init NAME --from ${contract.name}`)}`,
   ];

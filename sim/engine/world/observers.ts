@@ -1,5 +1,4 @@
 /** Tells everyone who watches a world what happens in it: the code that runs it, the trace, and the subscribers. */
-import type { FactKind } from '../../../protocols/building-blocks/fact.ts';
 import type { HostId } from '../../../protocols/host.ts';
 import type { Loop } from '../kernel/loop.ts';
 import type {
@@ -52,8 +51,6 @@ export interface Subscriber<M> {
   wait?(us: number, isCall: boolean): void;
   /** Called when a client has got a lock that is valid for this long. */
   lease?(client: number, us: number): void;
-  /** Called when a machine has reported a fact that a check reads, or when one that it reports as a function has changed. */
-  fact?(index: number, kind: FactKind): void;
   /** Called when a client calls an operation or learns its outcome. `hasValue`: whether there is an argument, or a result. */
   operation?(
     client: number,
@@ -151,16 +148,6 @@ export class Observers<M extends ObservedMachine = ObservedMachine> {
   /** See `Subscriber.lease`. */
   leases(client: number, us: number): void {
     for (const subscriber of this.#subscribers) subscriber.lease?.(client, us);
-  }
-
-  /** Whether a subscriber waits for facts. */
-  get awaitsFacts(): boolean {
-    return this.#subscribers.some(({ fact }) => fact !== undefined);
-  }
-
-  /** See `Subscriber.fact`. */
-  reports(index: number, kind: FactKind): void {
-    for (const subscriber of this.#subscribers) subscriber.fact?.(index, kind);
   }
 
   arrives(packet: Packet): void {

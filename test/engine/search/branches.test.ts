@@ -29,15 +29,19 @@ describe('the near misses of a run', () => {
   });
 
   test('include a read of a write whose outcome is unknown', async () => {
-    const clientThat = (isAcknowledged: boolean): Setup['client'] => async (store, { operate }, { clock }) => {
-      await clock.sleep(100);
-      await operate({ f: 'put', key: 'a', value: 7 }, async () => {
-        await store.put('a', 7);
-        return isAcknowledged ? {} : store.cas('a', 7, 7).then(() => ({}));
-      });
-      await operate({ f: 'get', key: 'a' }, async () => ({ value: await store.get('a') }));
-    };
-    expect((await runOf({ client: clientThat(false), options, lines })).observed).toMatchObject([{ name: 'unknown-write-read' }]);
+    const clientThat =
+      (isAcknowledged: boolean): Setup['client'] =>
+      async (store, { operate }, { clock }) => {
+        await clock.sleep(100);
+        await operate({ f: 'put', key: 'a', value: 7 }, async () => {
+          await store.put('a', 7);
+          return isAcknowledged ? {} : store.cas('a', 7, 7).then(() => ({}));
+        });
+        await operate({ f: 'get', key: 'a' }, async () => ({ value: await store.get('a') }));
+      };
+    expect((await runOf({ client: clientThat(false), options, lines })).observed).toMatchObject([
+      { name: 'unknown-write-read' },
+    ]);
     expect((await runOf({ client: clientThat(true), options, lines })).observed).toEqual([]);
   });
 
@@ -47,7 +51,11 @@ describe('the near misses of a run', () => {
 });
 
 describe('branches', () => {
-  const sighting = (name: string, source: Sighting['source'], atUs = 100): Sighting => ({ name, source, atUs });
+  const sighting = (name: string, source: Sighting['source'], atUs = 100): Sighting => ({
+    name,
+    source,
+    atUs,
+  });
   /** A sweep in which each of 48 seeds has passed with these near misses. */
   const sweepWith = (...observed: Sighting[]) => {
     const branches = new Branches();
@@ -63,7 +71,11 @@ describe('branches', () => {
   test('return to a rare near miss several times, and most often to a danger of a contract', () => {
     const branches = sweepWith();
     branches.add({ seed: 'logged', verdict: 'passed', observed: [sighting('gave up', 'hint', 900)] });
-    branches.add({ seed: 'risky', verdict: 'passed', observed: [sighting('commit-at-risk', 'contract', 500)] });
+    branches.add({
+      seed: 'risky',
+      verdict: 'passed',
+      observed: [sighting('commit-at-risk', 'contract', 500)],
+    });
     const seeds = branches.take(100);
     expect(seeds.slice(0, 2)).toEqual(['risky~501.1', 'risky~501.2']);
     expect(seeds.filter((seed) => nearMissOf(seed) === 'risky~501')).toHaveLength(16);
@@ -94,8 +106,11 @@ describe('branches', () => {
       if (host.id === 'n2' && host.random.chance([1, 40], 'rare')) host.log('rare');
     };
     const branches = new Branches();
-    for (let seed = 0; seed < 80; seed += 1) branches.add(await runOf({ server, options, lines, seed: `${seed}` }));
-    const runs = branches.take(8).map((seed) => ({ server, lines, seed, options: { record: 'full' } }) as const);
+    for (let seed = 0; seed < 80; seed += 1)
+      branches.add(await runOf({ server, options, lines, seed: `${seed}` }));
+    const runs = branches
+      .take(8)
+      .map((seed) => ({ server, lines, seed, options: { record: 'full' } }) as const);
     const faults = [];
     for (const run of runs) {
       const { trace, faults: lines } = (await runOf(run)).record!;

@@ -17,7 +17,8 @@ const deep = 'test/bench/protocols/deep';
 
 const faultsOf = (outcomes: readonly Outcome[]) =>
   outcomes.flatMap(({ record }) => record!.faults.filter(({ atUs }) => atUs < record!.phases.durationUs - 1));
-const strategiesFor = (lines: string, protocol = raft) => listStrategies([subject(protocol, lines).scenario]).map(({ name }) => name);
+const strategiesFor = (lines: string, protocol = raft) =>
+  listStrategies([subject(protocol, lines).scenario]).map(({ name }) => name);
 
 async function loaded(file: string, ...set: string[]) {
   const loading = await loadScenario(file, { set });
@@ -38,26 +39,36 @@ describe('steps', () => {
     expect(new Set(counts.map(({ lateWrites }) => lateWrites > 0))).toEqual(new Set([true, false]));
   });
 
-  test.each(['duration: 5s', 'nemesis: { every: 1s }', 'nemesis: { lasts: 1s }', 'nemesis: { swarm: false }'])(
-    'get no turn in a scenario that says %j',
-    (line) => {
-      expect(strategiesFor(kv)).toContain('steps');
-      expect(strategiesFor(`${kv}\n${line}`)).not.toContain('steps');
-    },
-  );
+  test.each([
+    'duration: 5s',
+    'nemesis: { every: 1s }',
+    'nemesis: { lasts: 1s }',
+    'nemesis: { swarm: false }',
+  ])('get no turn in a scenario that says %j', (line) => {
+    expect(strategiesFor(kv)).toContain('steps');
+    expect(strategiesFor(`${kv}\n${line}`)).not.toContain('steps');
+  });
 
   test('get no turn in a scenario that gives the rate', () => {
     expect(strategiesFor('workload: { type: kv, rate: 50 }')).not.toContain('steps');
   });
 
   test('only use the kinds of faults and the targets that the scenario lists', async () => {
-    const outcomes = await subject(raft, `${kv}\nnemesis: { faults: [kill, pause], targets: [[n2]] }`).runs('steps', 6);
-    const struck = faultsOf(outcomes).map(({ fault }) => `${fault.kind} ${'targets' in fault && fault.targets}`);
+    const outcomes = await subject(raft, `${kv}\nnemesis: { faults: [kill, pause], targets: [[n2]] }`).runs(
+      'steps',
+      6,
+    );
+    const struck = faultsOf(outcomes).map(
+      ({ fault }) => `${fault.kind} ${'targets' in fault && fault.targets}`,
+    );
     expect(new Set(struck)).toEqual(new Set(['kill n2', 'pause n2']));
   });
 
   test('respect what the system assumes', async () => {
-    const outcomes = await subject(raft, `${kv}\nassumes: { clientsStayUp: true, maxOutage: 200ms }`).runs('steps', 8);
+    const outcomes = await subject(raft, `${kv}\nassumes: { clientsStayUp: true, maxOutage: 200ms }`).runs(
+      'steps',
+      8,
+    );
     const faults = faultsOf(outcomes);
     expect(Math.max(...faults.map(({ forUs = 0 }) => forUs))).toBe(200_000);
     expect(outcomes.flatMap(({ clientFaults = [] }) => clientFaults)).not.toContain('kill');
@@ -67,8 +78,10 @@ describe('steps', () => {
     const { scenario, catalogue } = await loaded(`${deep}/locks.yaml`, 'workload.overstay=0');
     let longestUs = 0;
     for (let seed = 1; seed <= 8; seed += 1) {
-      const { history, faults } = (await runGuarded(scenario, `${seed}+steps`, catalogue, { record: 'full' })).record!;
-      const isPaused = (client?: string) => faults.some(({ fault }) => fault.kind === 'pause' && fault.targets.includes(client!));
+      const { history, faults } = (await runGuarded(scenario, `${seed}+steps`, catalogue, { record: 'full' }))
+        .record!;
+      const isPaused = (client?: string) =>
+        faults.some(({ fault }) => fault.kind === 'pause' && fault.targets.includes(client!));
       for (const [at, { f, type, client, returnUs }] of history.entries()) {
         const next = history.slice(at + 1).find((operation) => operation.client === client);
         if (f === 'acquire' && type === 'ok' && next?.f === 'write' && !isPaused(client))
@@ -89,7 +102,9 @@ describe('changes of the members', () => {
 
   test('are confirmed in some cases, and abandoned in others before the next one begins', async () => {
     const outcomes = await subject(raft, kv).runs('members', 6);
-    const changes = outcomes.map(({ record }) => record!.hits.filter(({ kind }) => kind === 'members').map(({ hadEffect }) => hadEffect));
+    const changes = outcomes.map(({ record }) =>
+      record!.hits.filter(({ kind }) => kind === 'members').map(({ hadEffect }) => hadEffect),
+    );
     expect(outcomes.map(({ verdict }) => verdict)).not.toContain('failed');
     expect(changes.flat()).toContain(true);
     expect(changes.flatMap((confirmed) => confirmed.slice(0, -1))).toContain(false);
@@ -97,27 +112,33 @@ describe('changes of the members', () => {
 });
 
 describe('branches', () => {
-  test.each(['raft-members', 'memcache', 'locks', 'commit'])('of %s are repeated by their plans', async (name) => {
-    const { scenario, catalogue } = await loaded(`${deep}/${name}.yaml`);
-    const options = { record: 'full', observe: 'near-misses', timescalesCache: new WeakMap() } as const;
-    const branches = new Branches();
-    for (const seed of ['1+steps', '2+steps', '3+majorities', '4'])
-      branches.add(await runGuarded(scenario, seed, catalogue, options));
-    // These make the near misses so far rare.
-    for (let seed = 5; seed < 100; seed += 1) branches.add({ seed: `${seed}`, verdict: 'passed' });
-    const seeds = branches.take(6);
-    expect(seeds).toHaveLength(6);
-    for (const seed of seeds) {
-      const run = await runGuarded(scenario, seed, catalogue, options);
-      expect(firstDifference(run, await runGuarded(planOf(scenario, run), seed, catalogue, options))).toBeUndefined();
-    }
-  });
+  test.each(['raft-members', 'memcache', 'locks', 'commit'])(
+    'of %s are repeated by their plans',
+    async (name) => {
+      const { scenario, catalogue } = await loaded(`${deep}/${name}.yaml`);
+      const options = { record: 'full', observe: 'near-misses', timescalesCache: new WeakMap() } as const;
+      const branches = new Branches();
+      for (const seed of ['1+steps', '2+steps', '3+majorities', '4'])
+        branches.add(await runGuarded(scenario, seed, catalogue, options));
+      // These make the near misses so far rare.
+      for (let seed = 5; seed < 100; seed += 1) branches.add({ seed: `${seed}`, verdict: 'passed' });
+      const seeds = branches.take(6);
+      expect(seeds).toHaveLength(6);
+      for (const seed of seeds) {
+        const run = await runGuarded(scenario, seed, catalogue, options);
+        expect(
+          firstDifference(run, await runGuarded(planOf(scenario, run), seed, catalogue, options)),
+        ).toBeUndefined();
+      }
+    },
+  );
 
   test('find figure 8 of the Raft paper with the default effort, whatever the number of workers', async () => {
     const figure8 = await loaded(`${deep}/figure-8.yaml`);
     const search = async (jobs: number) => {
       const seeds = seedsBetween(1, 20, figure8.scenario);
-      return (await sweep(figure8, { seeds, effort: effortDefault, branches: true, bail: true, jobs })).outcomes;
+      return (await sweep(figure8, { seeds, effort: effortDefault, branches: true, bail: true, jobs }))
+        .outcomes;
     };
     const [alone, together] = [await search(1), await search(2)];
     expect(alone.at(-1)!.violations[0]?.check).toBe('leader-completeness');

@@ -162,10 +162,11 @@ export class Generators {
 }
 
 function checkWeights(weights: Readonly<Record<string, number>>): void {
-  if (Object.values(weights).some((weight) => !Number.isInteger(weight) || weight < 0))
-    throw new RangeError(
-      `choose takes whole numbers from 0 as weights, such as { get: 9, put: 1 }, not ${show(weights)}`,
-    );
+  for (const name in weights)
+    if (!Number.isInteger(weights[name]) || weights[name]! < 0)
+      throw new RangeError(
+        `choose takes whole numbers from 0 as weights, such as { get: 9, put: 1 }, not ${show(weights)}`,
+      );
 }
 
 function choose<Name extends string>(

@@ -4,7 +4,6 @@ import { clients } from './clients.ts';
 import { clocks } from './clocks.ts';
 import { crashes } from './crashes.ts';
 import { events } from './events/events.ts';
-import { facts } from './facts.ts';
 import { faultFree } from './fault-free.ts';
 import { leases } from './leases.ts';
 import { majorities } from './majorities.ts';
@@ -35,15 +34,14 @@ export const rotations: Readonly<Record<'longRuns' | 'shortRuns', readonly Strat
     clocks,
     crashes,
     resets,
-    facts,
   ],
   // These have no use for `priorities`: they draw uneven latencies anyway, and `quorums` starves messages, too.
   shortRuns: [
     ...[random, leases, events, leases, majorities, leases, messages, overlaps, leases, quorums],
     ...[clients, outages, clocks, crashes, resets],
-    ...[majorities, leases, messages, overlaps, leases, quorums, majorities, majorities, majorities],
-    ...[clients, outages, resets, facts, facts],
-  ].flatMap((strategy, at) => (at % 2 === 0 ? [strategy, at % 8 === 6 ? members : steps] : [strategy])),
+    ...[steps, steps, leases, events, steps, majorities, members, steps, leases, messages, steps, overlaps],
+    ...[steps, quorums, steps, clients, events, steps, outages, majorities, steps, resets],
+  ],
 };
 
 /** Everything that a seed can name. */

@@ -22,7 +22,7 @@ interface StandingFact {
   readonly mount: string;
   readonly caller: Caller;
   read(): Fact | undefined;
-  /** Its last value in short, if anybody wants to know when that changes. */
+  /** Its last value in short, so that the trace only shows changes. */
   summary: string | undefined;
   /** The kind of its last value, and an `imageOf` that value. */
   last: { readonly kind: FactKind; readonly image: unknown } | undefined;
@@ -68,9 +68,7 @@ export class Reports {
       }
       const report = { kind: contract.facts[fact.type]!, fact, mount, isRepeat: false };
       if (observers.isTraced) this.#trace(report, summaryOf(report));
-      if (!isChecked) return;
-      this.#queued.push(report);
-      observers.reports(machine.index, report.kind);
+      if (isChecked) this.#queued.push(report);
     } catch (error) {
       const caller = { trace: new Error(), ownFrames: depth + 1 };
       observers.uncaught(
@@ -108,11 +106,10 @@ export class Reports {
       const kind = contract.facts[fact.type]!;
       standing.last = { kind, image: imageOf(fact, kind.keepsItems === true) };
       const report = { kind, fact, mount, isRepeat: false };
-      const summary = world.observers.isTraced || world.observers.awaitsFacts ? summaryOf(report) : undefined;
+      const summary = world.observers.isTraced ? summaryOf(report) : undefined;
       if (summary === undefined || summary === standing.summary) return report;
       standing.summary = summary;
       this.#trace(report, summary, true);
-      world.observers.reports(index, report.kind);
       return report;
     } catch (error) {
       standing.read = () => undefined;

@@ -140,7 +140,7 @@ describe('by default', () => {
 
   test('a sweep takes turns with the strategies for all of this', () => {
     const names = listStrategies([scenario]).map(({ name }) => name);
-    expect(names).toEqual(expect.arrayContaining(['clients', 'clocks', 'outages', 'crashes', 'facts']));
+    expect(names).toEqual(expect.arrayContaining(['clients', 'clocks', 'outages', 'crashes', 'steps']));
   });
 
   test('clients crash, pause, are cut off, and have several calls in flight', async () => {
@@ -256,20 +256,6 @@ describe('by default', () => {
     const [outcome] = await subject(own.refusingForever, lines).runs('events', 1);
     expect(outcome!.violations[0]?.check).toBe('progress');
     expect(outcome!.operations.invoked).toBeLessThan((10 * outcome!.virtualUs) / 1_000_000);
-  });
-
-  test('a machine is struck right after it has reported a fact of its contract', async () => {
-    const records = (await runs('facts', 3)).map(({ record }) => record!);
-    const struck = records.flatMap(({ trace }) =>
-      trace.filter(
-        (fault) =>
-          fault.type === 'fault' &&
-          trace.some(
-            (fact) => fact.type === 'fact' && fact.atUs === fault.atUs - 1 && fault.hosts.includes(fact.host),
-          ),
-      ),
-    );
-    expect(struck.length).toBeGreaterThan(3);
   });
 
   test('a majority of the servers crashes at once', async () => {

@@ -126,7 +126,8 @@ export class Strikes {
     const blow = random.pick(['crash', 'pause', 'pause', 'links'] as const);
     if (blow === 'crash') this.restart(client);
     else if (blow === 'pause') this.#stop(client, blow, [], this.#outageUs(random), random);
-    else if (this.#nemesis.permissions.allows('partition', 'bridge')) this.#cutClient(client, this.#some(this.#stage.world.serverMachines, random));
+    else if (this.#nemesis.permissions.allows('partition', 'bridge'))
+      this.#cutClient(client, this.#some(this.#stage.world.serverMachines, random));
   }
 
   /**
