@@ -98,3 +98,28 @@ test.each([
 ])('the response to a %s with %j is a %s', (operation, body, kind) => {
   expect(classify(ofModel({ operation }), { status: 200, headers: new Headers(), body }).kind).toBe(kind);
 });
+
+test.each([
+  ['http://b/kv/a?fresh=1', 'missing'],
+  ['http://b/kv/%61/?hops=1&fresh=1', 'missing'],
+  ['http://b/?fresh=1', 'failed'],
+  ['http://b//kv/a?fresh=1', 'failed'],
+  ['http://b/kv/a', 'failed'],
+])('a 404 to a read that was redirected to %s counts as %s', (url, kind) => {
+  const read = { ...ofModel({ operation: 'read' }), url: 'http://a/kv/a?fresh=1' };
+  expect(classify(read, { status: 404, headers: new Headers(), body: null }, new URL(url)).kind).toBe(kind);
+});
+
+test('a scenario can say that a 404 from another path means that there is no value', () => {
+  const read = ofModel({ operation: 'read', missing: [{ status: 404 }] });
+  const response = { status: 404, headers: new Headers(), body: null };
+  expect(classify(read, response, new URL('http://b/shards/1')).kind).toBe('missing');
+});
+
+test.each([
+  [403, '403'],
+  [200, '200 with "not the leader"'],
+])('a refusal with the status %d is labelled %s', (status, label) => {
+  const response = { status, headers: new Headers(), body: 'not the leader' };
+  expect(classify(ofModel({ refused: [{ status }] }), response)).toEqual({ kind: 'rejected', label });
+});

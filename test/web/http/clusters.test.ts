@@ -32,6 +32,11 @@ test('a redirect that never ends neither reads nor writes', async () => {
   expect(operations.info).toBeGreaterThan(0);
 });
 
+test('a 404 after a redirect to another path is no lost write, and hides none', async () => {
+  expect((await runOf('astray')).verdict).toBe('passed');
+  expect((await runOf('astray', {}, { readBack: 'restart' })).violations[0]?.check).toBe('linearizable');
+});
+
 test('clients follow the server that serves them', async () => {
   const { verdict, operations } = await runOf('unavailable');
   expect(verdict).toBe('passed');

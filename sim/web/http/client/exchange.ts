@@ -190,7 +190,8 @@ async function follow(
     if (location === null || !isFollowed || redirects === redirectsMax || isLate()) {
       const text = new TextDecoder().decode(bytes);
       const content = { status, headers: response.headers, text, body: parsed(text) };
-      return { bytes, answer: classify(request, content), changesCookies, ...content };
+      const answer = classify(request, content, redirects > 0 ? url : undefined);
+      return { bytes, answer, changesCookies, ...content };
     }
     url = new URL(location, url);
   }

@@ -1,7 +1,7 @@
 /** What a response means. This is decided here, once, when it arrives. Everything else reads the result from `Received.answer`. */
 import type { AnswerKind } from '../../../check/index.ts';
 import { isMap, isObject } from '../../../check/plain.ts';
-import { bodyText, type Outgoing, type Received } from '../messages.ts';
+import { bodyText, type Outgoing, percentDecoded, type Received } from '../messages.ts';
 import { isGraphQl } from '../requests/graphql.ts';
 import { meets } from './conditions.ts';
 
@@ -24,19 +24,25 @@ const timedOut = [408, 499];
 /** A `Retry-After` of this many seconds says that the client has used up a quota. A service that is only busy asks for less. */
 const quotaSecondsMin = 5;
 
-export function classify(request: Outgoing, response: Response): Received['answer'] {
+/** @param redirectedTo where the response comes from, if the client has followed a redirect */
+export function classify(request: Outgoing, response: Response, redirectedTo?: URL): Received['answer'] {
   const { status, headers } = response;
   const label = String(status);
-  if (meets(response, request.model?.refused)) return { kind: 'rejected', label: `${status} (refused)` };
+  if (meets(response, request.model?.refused)) return { kind: 'rejected', label: labelOfFailure(response) };
   if (meets(response, request.model?.missing)) return { kind: 'missing', label };
   if (status === request.expectedStatus) return { kind: 'success', label };
   if (request.model !== undefined && isUnclear(request.model, response))
+    return { kind: 'failed', label: labelOfFailure(response) };
+  // At another path, it may be the route that is missing, and not the value.
+  if (
+    request.model?.operation === 'read' &&
+    byStatus[status] === 'missing' &&
+    redirectedTo !== undefined &&
+    !asksTheSame(new URL(request.url), redirectedTo)
+  )
     return {
       kind: 'failed',
-      label:
-        status < 300 && status !== accepted
-          ? `${status} with ${JSON.stringify(response.body).slice(0, 60)}`
-          : label,
+      label: `${status} after a redirect to ${redirectedTo.pathname}${redirectedTo.search}`,
     };
   if (status === tooManyRequests)
     return { kind: Number(headers.get('retry-after')) >= quotaSecondsMin ? 'exhausted' : 'busy', label };
@@ -47,6 +53,21 @@ export function classify(request: Outgoing, response: Response): Received['answe
     label,
     ...(request.model === undefined && saysNo(response.body) && { isDoubtful: true }),
   };
+}
+
+/** A status that looks like a success needs the body that says otherwise. */
+const labelOfFailure = ({ status, body }: Response): string =>
+  status < 300 && status !== accepted
+    ? `${status} with ${JSON.stringify(body).slice(0, 60)}`
+    : String(status);
+
+/** Whether a redirect has kept the path and the query of a request. It may name another server, and add parameters. */
+function asksTheSame(asked: URL, redirected: URL): boolean {
+  const pathOf = ({ pathname }: URL) => percentDecoded(pathname).replace(/\/$/, '');
+  return (
+    pathOf(asked) === pathOf(redirected) &&
+    [...asked.searchParams].every(([name, value]) => redirected.searchParams.getAll(name).includes(value))
+  );
 }
 
 /** Whether the envelope of a result seems to say that the request was refused. A body with an id is a resource, which may be in a failed state. */
