@@ -11,7 +11,7 @@ import { WatchedWorker } from '../../sandbox/harness/watched.ts';
 import { asRelative, type NodeCommand } from '../reading/scripts.ts';
 import { fromFolder, packageOf } from '../stack/member.ts';
 import { type ClusterJob, type ClusterTrial, loadNodes, type MachineEntries } from './cluster-job.ts';
-import { type ClusterNode, type ClusterStart, clusterStarts } from './nodes.ts';
+import { type ClusterNode, type ClusterStart, clusterStarts, withoutRivals } from './nodes.ts';
 import { type ExampleRequest, exampleRequests, readmeText } from './readme.ts';
 import { words } from './words.ts';
 
@@ -171,6 +171,12 @@ export class ClusterSearch {
       if (next !== undefined && meritOf(next) >= meritOf(tried) + Number('setup' in changed!)) tried = next;
     };
     await tryChanged((trial) => inOrder(tried.start, trial));
+    await tryChanged(({ programs }) => {
+      const start = withoutRivals(tried.start, (name) =>
+        programs.find(({ host }) => host === name)!.listened.map(({ port }) => port),
+      );
+      return start && { start };
+    });
     await tryChanged((trial) => {
       const setup = meritOf(tried) < meritMax ? this.#introductions(tried.start, trial) : [];
       return setup.length > 0 ? { setup } : undefined;
@@ -240,15 +246,8 @@ function inOrder(start: ClusterStart, { startUpCalls }: ClusterTrial): { start: 
 }
 
 /** The programs of a start that are not part of the cluster, although others are. */
-function strangersIn(
-  { nodes, sharesComputer }: ClusterStart,
-  { programs, connected, operations }: ClusterTrial,
-) {
-  const detailOf = ({ args, env }: ClusterNode) => args.length + Object.keys(env).length;
-  const portsOf = ({ name }: ClusterNode) =>
-    programs.find(({ host }) => host === name)!.listened.map(({ port }) => port);
-  return nodes.flatMap((node, at) => {
-    const { name } = node;
+function strangersIn({ nodes }: ClusterStart, { programs, connected, operations }: ClusterTrial) {
+  return nodes.flatMap(({ name }) => {
     const program = programs.find(({ host }) => host === name)!;
     if (
       !hasStarted(program) &&
@@ -257,14 +256,6 @@ function strangersIn(
       !program.exitStatus
     )
       return { name, reason: 'it listens on no port' };
-    const rival = nodes.find(
-      (other, place) =>
-        (detailOf(other) - detailOf(node) || at - place) > 0 &&
-        portsOf(node).length > 0 &&
-        portsOf(node).every((port) => portsOf(other).includes(port)),
-    );
-    if (sharesComputer && rival !== undefined)
-      return { name, reason: `it needs the same port as ${rival.name}` };
     const isAlone =
       operations !== undefined && connected.length > 0 && !connected.includes(name) && hasStarted(program);
     return isAlone ? { name, reason: 'it never talks to the others' } : [];

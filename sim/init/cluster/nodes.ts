@@ -33,6 +33,8 @@ interface Start extends NodeCommand {
 
 export interface ClusterNode extends Start {
   readonly name: string;
+  /** The name that the project gives it, if any. */
+  readonly givenName?: string | undefined;
   /** How long it waits for the nodes that it calls when it starts. */
   readonly sleepSeconds?: number;
   /** Whether it gives up if they are not ready, and so needs a supervisor. */
@@ -365,8 +367,15 @@ function withNames(starts: readonly Start[]): ClusterNode[] {
   };
   const uniqueIn = (start: Start, read: (start: Start) => string | undefined) =>
     starts.every((other) => other === start || read(other) !== read(start)) ? read(start) : undefined;
+  const ownNames = starts.map(
+    (start) => uniqueIn(start, ({ name }) => name) ?? uniqueIn(start, hostOf) ?? uniqueIn(start, idOf),
+  );
   const taken: string[] = [];
-  return starts.map((start) => {
+  const numberedFrom = (number: number): string =>
+    [...ownNames, ...taken].some((name) => name?.toLowerCase() === `node${number}`)
+      ? numberedFrom(number + 1)
+      : `node${number}`;
+  return starts.map((start, at) => {
     const twins = starts.filter((other) => codeKeyOf(other) === codeKeyOf(start));
     const file = basename(start.entry ?? 'node').replace(/\..*/, '');
     const ofFile =
@@ -374,17 +383,54 @@ function withNames(starts: readonly Start[]): ClusterNode[] {
         ? basename(dirname(relativePath('.', start.entry)))
         : file;
     const fallback =
-      twins.length > 1 ? `node${twins.indexOf(start) + 1}` : /^(\.|src)$/.test(ofFile) ? file : ofFile;
-    let name = (
-      uniqueIn(start, ({ name }) => name) ??
-      uniqueIn(start, hostOf) ??
-      uniqueIn(start, idOf) ??
-      fallback
-    )
-      .toLowerCase()
-      .replace(/[^\w-]+/g, '-');
+      twins.length > 1 ? numberedFrom(twins.indexOf(start) + 1) : /^(\.|src)$/.test(ofFile) ? file : ofFile;
+    let name = (ownNames[at] ?? fallback).toLowerCase().replace(/[^\w-]+/g, '-');
     while (taken.includes(name) || !/^(?!c\d*$|operator$|test$)[a-z]/.test(name)) name = `node-${name}`;
     taken.push(name);
-    return { ...start, name: name.replace(/[-_]+$/, '') };
+    return { ...start, givenName: start.name, name: name.replace(/[-_]+$/, '') };
   });
+}
+
+/**
+ * Of the commands that need the same port, keeps the one that has the most settings in common with the other nodes. A README often shows
+ * a single node next to a cluster. Undefined if no commands compete, or if no cluster would remain.
+ * @param portsOf those on which a node has listened
+ */
+export function withoutRivals(
+  start: ClusterStart,
+  portsOf: (name: string) => readonly number[],
+): ClusterStart | undefined {
+  const settingsIn = ({ args, env }: Start) => [
+    ...Object.entries(env).map(([name, value]) => `${name}=${value}`),
+    ...args,
+  ];
+  const kinshipOf = (node: ClusterNode) =>
+    start.nodes
+      .filter((other) => !portsOf(other.name).some((port) => portsOf(node.name).includes(port)))
+      .flatMap(settingsIn)
+      .filter((setting) => settingsIn(node).includes(setting)).length;
+  const ranked = start.nodes.toSorted(
+    (left, right) => kinshipOf(right) - kinshipOf(left) || settingsIn(right).length - settingsIn(left).length,
+  );
+  const winnerOver = (node: ClusterNode) =>
+    ranked
+      .slice(0, ranked.indexOf(node))
+      .find(
+        (other) =>
+          portsOf(node.name).length > 0 &&
+          portsOf(node.name).every((port) => portsOf(other.name).includes(port)),
+      );
+  const kept = start.nodes.filter((node) => winnerOver(node) === undefined);
+  if (!start.sharesComputer || kept.length === start.nodes.length || kept.length < 2) return undefined;
+  // A node may have shared its id with its rival, and so have got another name.
+  const nodes = withNames(kept.map((node) => ({ ...node, name: node.givenName })));
+  const rivals = start.nodes.flatMap((node) => {
+    const winner = winnerOver(node);
+    if (winner === undefined) return [];
+    const name = [...Object.keys(node.env).map((variable) => `${variable}=…`), node.run, ...node.args].join(
+      ' ',
+    );
+    return { name, reason: `it needs the same port as ${nodes[kept.indexOf(winner)]!.name}` };
+  });
+  return { ...start, nodes, omitted: [...start.omitted, ...rivals] };
 }

@@ -1,6 +1,11 @@
 /** The ways in which projects start their nodes. */
 import { expect, test } from 'vitest';
-import { clusterStarts, describesCluster } from '../../../sim/init/cluster/nodes.ts';
+import {
+  type ClusterStart,
+  clusterStarts,
+  describesCluster,
+  withoutRivals,
+} from '../../../sim/init/cluster/nodes.ts';
 import { exampleRequests } from '../../../sim/init/cluster/readme.ts';
 import { inProject } from '../projects.ts';
 
@@ -120,6 +125,31 @@ test.each<[string, Record<string, string>, string[]]>([
   ],
 ])('%s', async (_, files, nodes) => {
   expect(await nodesIn(files)).toEqual(nodes);
+});
+
+test('of two commands that need one port, the one that belongs with the other nodes stays, under its own id', async () => {
+  const commands = ['alone.json n1 4001', ...[1, 2, 3].map((id) => `three.json n${id} 400${id}`)];
+  const files = {
+    'server.js': '',
+    'README.md': commands.map((args) => `\`node server.js ${args}\``).join('\n'),
+  };
+  const { nodes, omitted } = await inProject(files, async () => {
+    const start: ClusterStart = (await clusterStarts(async () => []).next()).value;
+    return withoutRivals(start, (name) => [Number(start.nodes.find((node) => node.name === name)!.args[2])])!;
+  });
+  expect(nodes.map(({ name, args }) => `${name} ${args[0]}`)).toEqual([
+    'n1 three.json',
+    'n2 three.json',
+    'n3 three.json',
+  ]);
+  expect(omitted).toEqual([
+    { name: expect.stringContaining('alone.json'), reason: expect.stringContaining('n1') },
+  ]);
+});
+
+test('a node without an id of its own does not take that of another one', async () => {
+  const readme = '`node server.js node1 alone`, `node server.js node1`, `node server.js node2`';
+  expect(await nodesIn({ 'README.md': readme })).toEqual(['node1 node1 alone', 'node3 node1', 'node2 node2']);
 });
 
 test('a README that gives a node its peers describes a cluster', async () => {
