@@ -1,5 +1,6 @@
-import { expect, test } from 'vitest';
-import { progressLine, type Standing } from '../../sim/cli/terminal/progress.ts';
+import { expect, onTestFinished, test, vi } from 'vitest';
+import { progressLine, recordingLine, type Standing } from '../../sim/cli/terminal/progress.ts';
+import type { Terminal } from '../../sim/cli/terminal/terminal.ts';
 
 const standing: Standing = {
   scenario: 'raft/partition',
@@ -36,3 +37,23 @@ test.each(['raft/partition', 'long/'.repeat(20)])(
     expect(line).toContain('250 of 1,000 seeds   1 failure   30s left');
   },
 );
+
+test('a long recording says what is going on, and when it has outlasted the budget', () => {
+  vi.useFakeTimers();
+  onTestFinished(() => void vi.useRealTimers());
+  const [say, deadline] = [vi.fn(), { leftMs: 5_000 }];
+  const line = recordingLine(
+    { say, rewrite() {}, isLive: false } as unknown as Terminal,
+    'raft',
+    '2',
+    deadline,
+  );
+  vi.advanceTimersByTime(10_000);
+  deadline.leftMs = 0;
+  vi.advanceTimersByTime(10_000);
+  line.stop();
+  expect(say.mock.calls.flat()).toEqual([
+    'recording raft seed 2 for its counterexample   10s',
+    'recording raft seed 2 for its counterexample   20s, past the budget',
+  ]);
+});

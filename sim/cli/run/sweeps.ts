@@ -18,7 +18,7 @@ import {
   type Target,
 } from '../../sweep/runner/scenarios.ts';
 import type { CommandContext } from '../command.ts';
-import { Progress, Tally } from '../terminal/progress.ts';
+import { Progress, recordingLine, Tally } from '../terminal/progress.ts';
 import { scenarioWords, shrinkingLine } from '../terminal/shrinking.ts';
 import type { Terminal } from '../terminal/terminal.ts';
 
@@ -77,9 +77,9 @@ export async function* sweeps(
     ...createTarget(loaded, plan),
     ...(scenarios.length === 1 && takesEffort(loaded, plan) && { effort }),
   }));
-  const listener = { ...createListener(terminal), failed };
   const deadline =
     plan.totalMs === undefined ? undefined : new Deadline(Math.max(1, plan.totalMs - (plan.spentMs ?? 0)));
+  const listener = { ...createListener(terminal, deadline), failed };
   const whole = { ...plan, ...context, signal, listener, deadline };
   try {
     for await (const { loaded, result } of runScenarios(targets, whole)) {
@@ -112,7 +112,7 @@ function requestFor(loaded: Loaded, { asked, hasSeeds, named }: CommandPlan): Se
   return isRealTime ? { ...asked, seeds: { kind: 'range', from: 1, to: realTimeSeeds } } : asked;
 }
 
-function createListener(terminal: Terminal): ScenarioListener {
+function createListener(terminal: Terminal, deadline: Deadline | undefined): ScenarioListener {
   const warn = (text: string) => terminal.say(terminal.sayPalette.doubt(text));
   return {
     doubted: (problem) => warnAbout(terminal, problem),
@@ -129,6 +129,7 @@ function createListener(terminal: Terminal): ScenarioListener {
         stop: () => progress.stop(),
       };
     },
+    recording: ({ name }, seed) => recordingLine(terminal, name, seed, deadline),
     shrinking: ({ name }, seed) => shrinkingLine(terminal, name, seed),
     notShrunk(loaded, seed, reason) {
       for (const line of notShrunkLines(reason, scenarioWords(loaded), shellWord(seed))) warn(line);

@@ -134,6 +134,22 @@ export class Progress extends ProgressLine {
   }
 }
 
+/** Shows for how long a failed run has been repeated for its counterexample, and whether that exceeds the budget. */
+export function recordingLine(
+  terminal: Terminal,
+  scenario: string,
+  seed: string,
+  deadline: { readonly leftMs: number } | undefined,
+): ProgressLine {
+  const startMs = performance.now();
+  return new ProgressLine(terminal, () => {
+    const seconds = Math.floor((performance.now() - startMs) / 1000);
+    const overtime = deadline?.leftMs === 0 ? ', past the budget' : '';
+    const line = `recording ${scenario} seed ${seed} for its counterexample   ${seconds}s${overtime}`;
+    return seconds === 0 ? undefined : line.slice(0, terminal.isLive ? terminal.sayColumns - 1 : undefined);
+  });
+}
+
 /** Keeps a terminal from staying empty while scenarios load. Creating their databases and running migrations can take many seconds. */
 export function whileLoading<T>(terminal: Terminal, load: () => Promise<T>): Promise<T> {
   terminal.rewrite(terminal.sayPalette.faint('preparing the simulation'));

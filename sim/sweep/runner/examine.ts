@@ -40,6 +40,8 @@ export interface Shrinking {
 }
 
 export interface ExamineListener {
+  /** A failed run is repeated with everything recorded. No deadline stops that, and it may take much longer than the run itself. */
+  recording?(loaded: Loaded, seed: string): { stop(): void };
   shrinking?(loaded: Loaded, seed: string): { show(progress: ShrinkProgress): void; stop(): void };
   notShrunk?(loaded: Loaded, seed: string, reason: NotShrunkReason): void;
   notRepeated?(seed: string, error: Error): void;
@@ -103,7 +105,7 @@ async function repeat(
       ? buildFinding(loaded.scenario, outcome, loaded.catalogue, shrunk)
       : { outcome, repeatedAs: run.fingerprint };
   }
-  const recorded = outcome.record === undefined ? await runFully(loaded, outcome.seed, options) : outcome;
+  const recorded = outcome.record === undefined ? await record(loaded, outcome.seed, options) : outcome;
   // The recorded run was aborted, presumably because the record did not fit in memory.
   if (recorded.isAborted) return { outcome };
   if (recorded.fingerprint !== outcome.fingerprint) {
@@ -111,6 +113,11 @@ async function repeat(
   }
   const shrunk = shrinks ? await shrunkFailure(loaded, outcome, options) : undefined;
   return buildFinding(loaded.scenario, focusedOn(recorded, outcome.violations[0]), loaded.catalogue, shrunk);
+}
+
+function record(loaded: Loaded, seed: string, options: Examination): Promise<Outcome> {
+  const line = options.listener?.recording?.(loaded, seed);
+  return runFully(loaded, seed, options).finally(() => line?.stop());
 }
 
 /** Records the script that a search has confirmed. It is not judged again if time is short, or if that takes long, as for an end state. */

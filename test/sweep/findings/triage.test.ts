@@ -206,3 +206,12 @@ test('the failure that a sweep announces is the first one that is not accepted',
   expect(firstUntolerated(loaded, outcome)).toBe(accepted);
   expect(firstUntolerated(loaded, outcome, accepting(['crash']))).toBe(other);
 });
+
+test('a listener is told while a failed run is recorded', async () => {
+  const stop = vi.fn();
+  const listener = { recording: vi.fn(() => ({ stop })) };
+  const shrink = { what: 'nothing', budget: {} } as const;
+  await examinerOf(loaded, { pool: callingThread, shrink, listener }).examine(outcomes[0]!, false);
+  expect(listener.recording).toHaveBeenCalledWith(loaded, '1');
+  expect(stop).toHaveBeenCalledOnce();
+});
