@@ -4,6 +4,7 @@ import type { Outcome, RefusedConnection, SetUpFailure, UnhealthyProgram } from 
 import { counted } from '../numbers.ts';
 import { printable } from '../printable.ts';
 import { indented, type Style } from '../style.ts';
+import { listed } from '../words/faults.ts';
 import { knownErrorLines, lastWordsOf } from '../words/known-errors.ts';
 
 const programsMax = 3;
@@ -75,6 +76,11 @@ export function startUpLines(
       !exitStatus && !program.crash && listened.length === 0 && (exitStatus === 0 || shown.length === 1)
         ? [
             'Check that "run" names the program that starts the server, and whether it needs a setting such as NODE_ENV.',
+            ...(program.stdout.length > 0 && exitStatus === undefined
+              ? [
+                  'If it waits for an answer on stdin, replace the module that asks, as in modules: { inquirer: ./answers.js }.',
+                ]
+              : []),
           ]
         : [];
     return [`${host} ${fateOf(program)}.`, ...evidence, ...address, ...ending];
@@ -83,6 +89,19 @@ export function startUpLines(
 
 const refusalsMax = 20;
 const lastLinesMax = 5;
+
+/** Names the programs that have exited with an error at some time, and quotes the first. They may have been restarted since. */
+export function deathLines(programs: Programs): string[] {
+  const dead = programs.filter(({ exitStatus }) => exitStatus);
+  if (dead.length === 0) return [];
+  const { host, stdout, stderr } = dead[0]!;
+  const who = `${listed(dead.map((program) => program.host))} ${dead.length === 1 ? 'has' : 'have'}`;
+  const output = (stderr.length > 0 ? stderr : stdout).slice(-lastLinesMax);
+  return [
+    `${who} exited with an error${output.length > 0 ? `. The output of ${host} ends with:` : ''}`,
+    ...output.map((line) => `  │ ${printable(line)}`),
+  ];
+}
 
 /** One indented line for each address that could not be reached. Those that never could come first. */
 export function refusalLines(connections: readonly RefusedConnection[]): string[] {

@@ -82,6 +82,7 @@ test('nodes that are not found leave a gap, and init goes on once that is filled
     machines: { node: { count: 3 } },
     workload: { requests: { get: 'GET /kv/{key} -> value' } },
   });
+  expect(read()).not.toMatch(/TODO|except/);
 });
 
 const twoScripts =
@@ -126,6 +127,31 @@ test('a node that exits right after it listens has not started, and one that nee
   expect(out).toMatch(/✓ a listens.*\n\? b exits[\s\S]*Correct the machines/);
   write('skerry.yaml', read().replace("'4002'", "'4002', '4001'"));
   expect((await skerry('init')).out).toMatch(/b calls a[\s\S]*sleep 1[\s\S]*✓ b listens/);
+});
+
+test('if no write works, init shows the whole complaint and the error of a node that has died, and claims nothing about restarts', async () => {
+  const { skerry, read } = project('complaining', {
+    'package.json': twoScripts,
+    'README.md': '# A replicated key-value store',
+    'server.js': `import { createServer } from 'node:http';
+      const peer = process.argv[2] === '4001' ? 4002 : 4001;
+      createServer((request, response) => {
+        response.writeHead(request.url === '/kv' ? 400 : 404).end('invalid '.repeat(20) + 'op is required');
+      }).listen(process.argv[2]);
+      if (peer === 4001) setTimeout(() => { throw new Error('no folder for the log'); }, 20_000);`,
+  });
+  const { out } = await skerry('init');
+  expect(out).toMatch(/\? b has exited[\s\S]*no folder for the log[\s\S]*op is required/);
+  expect(read()).not.toContain('forget');
+});
+
+test('a node that waits for an answer on stdin is pointed to modules', async () => {
+  const { skerry } = project('asking', {
+    'package.json': twoScripts,
+    'README.md': '# A replicated key-value store',
+    'server.js': `console.log('Which peer am I?'); process.stdin.on('data', () => {});`,
+  });
+  expect((await skerry('init')).out).toContain('modules:');
 });
 
 test('a warning about the scenario names its line, and the sweep goes on', async () => {

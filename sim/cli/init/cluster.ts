@@ -1,7 +1,7 @@
 /** `skerry init` for a cluster: writes its scenario, and says what was found and what is left to fill in. */
 import { existsSync, writeFileSync } from 'node:fs';
 import { parse } from 'yaml';
-import { refusalLines, startUpLines } from '../../../reports/terminal/unhealthy.ts';
+import { deathLines, refusalLines, startUpLines } from '../../../reports/terminal/unhealthy.ts';
 import { listed } from '../../../reports/words/faults.ts';
 import { unsupportedText } from '../../../reports/words/unsupported.ts';
 import { distinctBy } from '../../check/collections.ts';
@@ -145,7 +145,8 @@ class ClusterInit {
       this.#doubt(
         `${caller} calls ${callee} as soon as it starts, and machines boot in any order; unless it tries again, let it wait, as in run: sleep 1 && node server.js`,
       );
-    return this.#finish([head.trimEnd()], trial, []);
+    const haveStarted = 'programs' in trial && trial.programs.every(hasStarted);
+    return this.#finish([(haveStarted ? text.withoutMachineGap(head) : head).trimEnd()], trial, []);
   }
 
   #searching<Result>(work: Promise<Result>): Promise<Result> {
@@ -188,7 +189,7 @@ class ClusterInit {
       schemaLine('.'),
       ...text.machineGapLines(program, source),
       ...text.workloadGapLines({ origins: [], routes: [], peerRoutes: [] }),
-      ...text.guaranteeLines('kv', true),
+      ...text.guaranteeLines('kv', 'kept'),
     ]);
     this.#doubt(
       'this looks like a cluster, but no Compose file, script or command in the README starts several nodes',
@@ -208,7 +209,7 @@ class ClusterInit {
     if ('problems' in trial) {
       writeWith(
         text.workloadGapLines({ origins: [], routes: [], peerRoutes: [] }),
-        text.guaranteeLines('kv', true),
+        text.guaranteeLines('kv', 'kept'),
       );
       // Loading the file gives the problems their lines.
       const loading = await loadScenario(file);
@@ -219,7 +220,7 @@ class ClusterInit {
     if (operations !== undefined) {
       writeWith(
         text.workloadLines(operations, setup),
-        text.guaranteeLines('kv', operations.isDurable || keepsFiles(trial)),
+        text.guaranteeLines('kv', operations.isDurable || keepsFiles(trial) ? 'kept' : 'forgotten'),
       );
       if (trial.connected.length > 0) return this.#confirm();
       return this.#ask(
@@ -228,13 +229,14 @@ class ClusterInit {
       );
     }
     const type = words.lock.test(readmeText()) ? 'mutex' : 'kv';
+    const durability = keepsFiles(trial) ? 'kept' : 'untried';
     const isRunning = programs.every(hasStarted) && unsupported === undefined;
     if (!isRunning || (origins.length > 0 && type === 'kv' && !hasRpcOnly(trial.source))) {
-      writeWith(text.workloadGapLines(trial), text.guaranteeLines('kv', keepsFiles(trial)));
+      writeWith(text.workloadGapLines(trial), text.guaranteeLines('kv', durability));
       if (!isRunning) return this.#ask('Correct the machines', 'init', unsupported && exitCodes.unsupported);
       this.#doubt('no request has written a value that another one could read back');
-      for (const [route, answer] of Object.entries(trial.answers).slice(0, 4))
-        this.#context.terminal.print(`  ${route} answered ${answer}`);
+      for (const [route, answers] of Object.entries(trial.answers).slice(0, 4))
+        for (const answer of answers) this.#context.terminal.print(`  ${route} answered ${answer}`);
       return this.#ask(`Fill in the two requests, which are marked ${text.gapMark}`, 'run');
     }
     if (trial.connected.length === 0)
@@ -245,7 +247,7 @@ class ClusterInit {
       this.#doubt('only Go speaks net/rpc; if clients use it, see "Clients" in docs/guides/go.md');
     const clientFile = file.replace(/\.ya?ml$/, '.client.mjs');
     if (!existsSync(clientFile)) this.#write(clientFile, [clientText(type, trial).trimEnd()]);
-    writeWith(text.clientWorkloadLines(type, clientFile), text.guaranteeLines(type, keepsFiles(trial)));
+    writeWith(text.clientWorkloadLines(type, clientFile), text.guaranteeLines(type, durability));
     this.#doubt(
       type === 'kv'
         ? 'the nodes have no HTTP interface, so the clients need a few lines of code'
@@ -290,7 +292,12 @@ class ClusterInit {
     const lasting = lastingRefusals(trial);
     if (lasting.length > 0) this.#doubt('some connections never succeed:');
     for (const line of refusalLines(lasting)) print(line);
-    if (operations === undefined) return;
+    if (operations === undefined) {
+      const [first, ...more] = deathLines(programs.filter(hasStarted));
+      if (first !== undefined) this.#doubt(first);
+      for (const line of more) print(line);
+      return;
+    }
     const { put, get, gap, isDurable } = operations;
     good(`${titleOf(put)} writes a value, and ${titleOf(get)} reads it back`);
     if (put.refused ?? get.refused)

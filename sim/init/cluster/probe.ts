@@ -48,7 +48,7 @@ export interface Findings {
   /** Those of the routes that nodes have called on each other. */
   peerRoutes: string[];
   /** By route: what its nodes have answered to the plainest write. */
-  answers: Record<string, string>;
+  answers: Record<string, string[]>;
   /** The machines that have exchanged something with another one. */
   connected: string[];
   /** Pairs of machines of which the first has connected to the second as soon as it started. */
@@ -85,6 +85,8 @@ const applyMs = [200, 2_500];
 const timeoutMs = 3_000;
 /** A store that spreads its keys needs this many to involve all its nodes. */
 const spreadWrites = 12;
+/** A validator may repeat the whole request before it says what is wrong with it. */
+const answerLengthMax = 600;
 const ownAgent = 'skerry';
 
 export class ClusterProbe implements ProgramInspector {
@@ -310,9 +312,11 @@ export class ClusterProbe implements ProgramInspector {
       if (writes.every(({ response }) => response === undefined || [404, 405].includes(response.status)))
         return undefined;
       const answers = writes.flatMap(({ response }) =>
-        response ? `${response.status} ${excerptOf(response.text, 80)}` : [],
+        response ? `${response.status} ${excerptOf(response.text, answerLengthMax)}` : [],
       );
-      if (put === shapes[0]) this.findings.answers[titleOf(put)] = distinctBy(answers).join(', or ');
+      // Each node has got another key and value, which it may quote.
+      if (put === shapes[0])
+        this.findings.answers[titleOf(put)] = distinctBy(answers, (answer) => answer.replace(/\d{4,}/g, ''));
       const accepted = writes.filter(({ response }) => response !== undefined && response.status < 300);
       for (const pauseMs of accepted.length > 0 ? applyMs : []) {
         await this.#host.clock.sleep(pauseMs);

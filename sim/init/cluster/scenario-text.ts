@@ -38,6 +38,15 @@ export const machinesLines = (source: string, machines: MachineEntries): string[
   ...indented(Object.entries(machines).flatMap(([name, entry]) => entryLines(name, entry))),
 ];
 
+const machineGapHeading = `${clusterHeading}, except for how its nodes start.`;
+const machineGapTask = `# ${gapMark}: give each node its own settings, and then run skerry init again.`;
+
+/** The beginning of a scenario whose nodes have started, without the request to fill them in. */
+export const withoutMachineGap = (head: string): string =>
+  head
+    .replace(machineGapHeading, `${clusterHeading}.`)
+    .replace(machineGapTask, '# In the settings of a node,');
+
 /** For a cluster whose nodes were not found. @param source the code of its program */
 export function machineGapLines(program: NodeCommand | undefined, source: string): string[] {
   const namesIn = (pattern: RegExp) => distinctBy([...source.matchAll(pattern)].map(([, name]) => name!));
@@ -59,8 +68,8 @@ export function machineGapLines(program: NodeCommand | undefined, source: string
   const guessed = variables.flatMap((name) => (guessFor(name) === undefined ? [] : [[name, guessFor(name)]]));
   const others = variables.filter((name) => guessFor(name) === undefined);
   return [
-    `${clusterHeading}, except for how its nodes start.`,
-    `# ${gapMark}: give each node its own settings, and then run skerry init again. {machine} is its name, {n} its number, and {n+3000} a sum.`,
+    machineGapHeading,
+    `${machineGapTask} {machine} is its name, {n} its number, and {n+3000} a sum.`,
     '# {peers} lists the other nodes and {all} all of them, by name or by a pattern: {peers http://{machine}:{n+3000}}.',
     'machines:',
     '  node:',
@@ -144,12 +153,21 @@ export const clientWorkloadLines = (type: 'kv' | 'mutex', clientFile: string): s
   `workload: { type: ${type}, run: ./${clientFile} }`,
 ];
 
+/** Why a scenario has no crashes. */
+const withoutCrashes = {
+  forgotten: 'The nodes forget their data when they restart',
+  untried: 'The nodes seem to keep no files',
+};
+
+/** What becomes of the data when the nodes restart. It is `untried` if no value could be written, and their code uses no files. */
+type Durability = 'kept' | keyof typeof withoutCrashes;
+
 /** The faults, and the guarantees to choose from. */
-export const guaranteeLines = (type: 'kv' | 'mutex', isDurable: boolean): string[] => [
-  ...(isDurable
+export const guaranteeLines = (type: 'kv' | 'mutex', durability: Durability): string[] => [
+  ...(durability === 'kept'
     ? ['nemesis: {} # all kinds of faults, including crashes and power failures']
     : [
-        '# The nodes forget their data when they restart, so none of them crashes. If they should survive that, add kill.',
+        `# ${withoutCrashes[durability]}, so none of them crashes. If they should survive a crash, add kill.`,
         'nemesis: { faults: [partition, packet, pause] }',
       ]),
   ...(type === 'mutex'
@@ -166,4 +184,6 @@ export const hasOperations = (workload: string): boolean =>
 
 /** Whether lines are still as `guaranteeLines` has written them. */
 export const isAsWritten = (lines: readonly string[]): boolean =>
-  [true, false].some((isDurable) => guaranteeLines('kv', isDurable).join() === lines.join());
+  (['kept', 'forgotten', 'untried'] as const).some(
+    (durability) => guaranteeLines('kv', durability).join() === lines.join(),
+  );
