@@ -1,6 +1,7 @@
 /** How small a failure became, and which faults it needs. */
 
-import type { Finding, NotShrunkReason, Shrunk } from '../../sim/engine/index.ts';
+import type { Finding, NotShrunkReason, Outcome, Scenario, Shrunk } from '../../sim/engine/index.ts';
+import { serverCount } from '../../sim/engine/scenario/hosts.ts';
 import { counted, grouped, moment, virtual } from '../numbers.ts';
 import { indented, type Style } from '../style.ts';
 import { exclusionTexts } from '../words/assumptions.ts';
@@ -23,12 +24,20 @@ const finalFaults = {
   'power-failure': ' plus the final restart',
 };
 
+/** How many machines of a protocol are not servers, such as the one with Maelstrom's services. Only its runs know that. */
+export function helperCount(scenario: Scenario, outcomes: readonly Pick<Outcome, 'servers'>[]): number {
+  const servers = outcomes.reduce((most, outcome) => Math.max(most, outcome.servers ?? 0), 0);
+  const isProtocol = Object.values(scenario.machines).every(({ kind }) => kind === 'protocol');
+  return isProtocol && servers > 0 ? Math.max(0, serverCount(scenario) - servers) : 0;
+}
+
 /** `9 faults → 1, 150 operations → 3`, without what did not change. */
-export function sizes({ before, after, scenario }: Shrunk): string {
+export function sizes({ before, after, scenario, outcome }: Shrunk): string {
+  const helpers = helperCount(scenario, [outcome]);
   const parts = [
     change(before.faults, after.faults, 'fault')?.concat(finalFaults[scenario.readBack ?? 'none']),
     change(before.operations, after.operations, 'operation'),
-    change(before.nodes, after.nodes, 'server'),
+    change(before.nodes - helpers, after.nodes - helpers, 'server'),
     // A script may name a client that the original run has not needed.
     change(before.clients, Math.min(before.clients, after.clients), 'client'),
     before.virtualUs <= after.virtualUs * 1.01

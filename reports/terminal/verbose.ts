@@ -1,12 +1,14 @@
 /** The default report with details below each scenario. */
 
 import type { Outcome } from '../../sim/engine/index.ts';
+import { serverCount } from '../../sim/engine/scenario/hosts.ts';
 import { systemName } from '../../sim/engine/scenario/machines/spec.ts';
 import { compact, counted, duration, formatSeeds, grouped, percent, virtual } from '../numbers.ts';
 import type { Result } from '../result.ts';
 import { type Reporter, type Style, wrapped } from '../style.ts';
 import { availabilityTexts, clientText, gapText } from '../words/availability.ts';
 import { reasonsText } from '../words/reasons.ts';
+import { helperCount } from './shrunk.ts';
 import { resultText, textReporter } from './text.ts';
 
 /** Fingerprints are printed for at most this many seeds. */
@@ -50,13 +52,13 @@ function details(result: Result, style: Style): string[] {
 }
 
 function about({ scenario, sweep }: Result): string {
-  const { nodes, workload, varied = [] } = scenario;
+  const { workload, varied = [] } = scenario;
   const open = varied.filter(({ isRequested }) => !isRequested).map(({ path }) => path);
   const countText = (path: string, count: number, noun: string) =>
     open.some((drawn) => drawn.startsWith(path)) ? `a varying number of ${noun}s` : counted(count, noun);
   const servers = countText(
     'nodes.',
-    Object.values(nodes).reduce((sum, count) => sum + count, 0),
+    serverCount(scenario) - helperCount(scenario, sweep.outcomes),
     'server',
   );
   const rate = open.includes('workload.rate') ? '' : ` at ${workload.rate}/s`;

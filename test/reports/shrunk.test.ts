@@ -24,6 +24,19 @@ test('the number of remaining faults mentions the final restart, which the count
   expect((await lostWrite()).text).toMatch(/was killed.*1 fault → 0 plus the final restart/s);
 });
 
+test('a machine that only helps the servers of a protocol is not counted among them', async () => {
+  const shrunk = (await lostWrite()).failure!.shrunk!;
+  const { before, after, scenario, outcome } = shrunk;
+  const withServices = {
+    ...shrunk,
+    before: { ...before, nodes: 6 },
+    after: { ...after, nodes: 3 },
+    scenario: { ...scenario, nodes: { node: 2, services: 1 } },
+    outcome: { ...outcome, servers: 2 },
+  };
+  expect(shrunkLine(withServices)).toContain('5 servers → 2');
+});
+
 test('shrinking that has got nowhere says that it has stopped early, and does not blame the budget', async () => {
   const finding = (await lostWrite()).failure!;
   const textsOf = (shrunk: Shrunk) => [
