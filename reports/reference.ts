@@ -66,6 +66,7 @@ export function reference({ schema, faults }: ReferenceOf): string {
     '',
     'The guides describe the keys of [requests](../services/requests.md), [routes of mocks](../services/machines.md#mock-outside-apis) and',
     '[invariants](../services/verdicts.md#state-invariants-about-the-data). For the options of a protocol, a workload or a check, run `skerry list NAME`.',
+    'For example, `skerry list kv` explains `workload.writes`, whose values `retire` and `chain` keep later writes from hiding a lost one.',
     '',
     'A scenario gets the default nemesis unless it has `faults`, a script, or `machines` whose functions no client calls.',
     'With a nemesis, each seed [draws the settings that you leave out](../guides/scenarios.md#leave-the-rest-to-the-seeds). The defaults below apply to the rest.',

@@ -234,7 +234,7 @@ const check = z
   .meta({
     id: 'Check',
     description:
-      'The name of a check (see `skerry list`), or a name with options: `{ progress: { within: 5s } }`. The checks `never-decreases`, `never-decreases-while-up`, `durable`, `agrees` and `converges` take fields of the exposed state: `{ durable: [term, slots.*.promised] }`.',
+      'The name of a check (see `skerry list`), or a name with options: `{ progress: { within: 5s } }`. The checks `never-decreases`, `never-decreases-while-up`, `durable`, `agrees` and `converges` take fields of the exposed state: `{ durable: [term, slots.*.promised] }`. `{ convergence: { settle: 10s } }` instead requires the reads of clients to agree in the end.',
   });
 
 const seed = z.union([text(100), z.int().min(0)]).transform(whenValid((value) => String(value)));
