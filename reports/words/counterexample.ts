@@ -170,8 +170,11 @@ export function operationText(operation: Operation, isOverlapping = true): strin
   return `${client ?? 'a client'}: ${invocationText(operation)}${by === undefined ? '' : ` on ${by}`}${(answer + ended).replace(/(\(status \d+)\) \(/, '$1, ')}`;
 }
 
-const unknownText = ({ returnUs }: Operation): string =>
-  returnUs === null ? 'still running' : 'outcome unknown';
+function unknownText({ return: end, returnUs, answer }: Operation): string {
+  // A checker cites a write as unknown if it has not needed its acknowledgement.
+  if (end === null && answer?.kind === 'success') return 'the check fails even if it had no effect';
+  return returnUs === null ? 'still running' : 'outcome unknown';
+}
 
 /** `25`, `409 { error: "sold out" }`; for the operation of a model, `25 (status 200)`. Empty if there is nothing to show. */
 export function answerText({ answer, output, key }: Pick<Operation, 'answer' | 'output' | 'key'>): string {

@@ -265,6 +265,10 @@ describe('steps of a counterexample', () => {
     [{ type: 'fail', returnUs: 2 }, 'c1: get "a" (called at 0.500 s, refused)'],
     [{ type: 'info', returnUs: 2 }, 'c1: get "a" (outcome unknown)'],
     [{ type: 'info', returnUs: null }, 'c1: get "a" (still running)'],
+    [
+      { f: 'put', type: 'info', return: null, returnUs: 2, answer: { kind: 'success', label: '204' } },
+      'c1: put "a" → status 204 (the check fails even if it had no effect)',
+    ],
   ])('an operation: %j', (overrides, text) => {
     const operation = {
       process: 1,

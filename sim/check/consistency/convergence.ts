@@ -86,7 +86,7 @@ function disagreement(
   const quiet =
     last === undefined
       ? 'although the key was never written'
-      : `although the last write, ${named(last)}, had ended at ${returnedAt(last)}${settled}`;
+      : `although the last write, ${named(last)}, had ${last.type === 'info' ? 'been given up' : 'ended'} at ${returnedAt(last)}${settled}`;
   return {
     check: name,
     message:

@@ -5,7 +5,7 @@ import type { ClockError, Outcome, RunRecord } from '../run/outcome.ts';
 import type { TraceEventOf } from '../world/events.ts';
 import { type Candidate, type CounterexampleStep, candidatesIn, isAboutFault, score } from './candidates.ts';
 import { withSidesOfDeadlock } from './deadlock.ts';
-import { isFileCall } from './notes.ts';
+import { isFileCall, isStackFrame } from './notes.ts';
 import type { Explainer } from './plugin.ts';
 import { rowSteps } from './rows.ts';
 import { type CounterexampleOptions, Scene } from './scene.ts';
@@ -127,7 +127,9 @@ function sliceIfPossible(
   if (messageReader === undefined || !(isClusterOfPrograms || isAboutFacts)) return undefined;
   // Calls of a machine's own file system only matter if a power failure undoes them, and the step of that failure says so.
   const isRoutine = (event: TraceEventOf<'log'>) =>
-    explainer?.repeatsOperation(event) === true || (isFileCall(event) && !scene.options.sharesDisk);
+    explainer?.repeatsOperation(event) === true ||
+    isStackFrame(event) ||
+    (isFileCall(event) && !scene.options.sharesDisk);
   const { steps, wider } = sliceOf(scene, asProtocolTrace(trace, messageReader, isRoutine));
   return { steps: withStatements(steps, scene), wider: withStatements(wider, scene) };
 }

@@ -15,6 +15,10 @@ export function nameOf(note: ProgramNote): string {
 export const printedLine = ({ line, ...others }: Readonly<Record<string, unknown>>): string | undefined =>
   typeof line === 'string' && Object.keys(others).length === 0 ? line : undefined;
 
+/** Whether a program has printed this as one line of a stack trace, which says nothing without the others. */
+export const isStackFrame = ({ fields }: TraceEventOf<'log'>): boolean =>
+  /^\s+at .*(:\d+:\d+|<anonymous>)\)?( \{)?$/.test(printedLine(fields) ?? '');
+
 export const fieldsOf = (note: ProgramNote): Readonly<Record<string, unknown>> =>
   note.type === 'log' ? note.fields : note.fact;
 

@@ -61,7 +61,7 @@ function named(guessed: string, contents: unknown): ReadMessage {
   if (!isMap(contents))
     return {
       name: /^[[{]/.test(String(contents)) || isObject(contents) ? 'message' : guessed,
-      body: contents,
+      body: contents === guessed ? undefined : contents,
     };
   const [first] = guessed.split(' ');
   const [field, value] =

@@ -47,6 +47,12 @@ c3:                   [get x -> ${second}]`;
     );
     expect(convergence(givenUp, { settleUs: 0 }).verdict).toBe('passed');
   });
+  test('a violation does not say that a write has ended if its client has only given up', () => {
+    const history = timeline(quiet('1', '2')).map((operation) =>
+      operation.f === 'put' ? { ...operation, type: 'info' as const } : operation,
+    );
+    expect(violationOf(convergence(history, { settleUs: 0 })).message).toContain('given up');
+  });
   test('a key needs two reads', () => {
     expect(rule('c1: [put x 1] [get x -> 1]\nc2: [put y 2]     [get y -> 2]')).toBe('inconclusive');
     expect(rule('c1: [get x -> 1]\nc2:   [get x -> null]')).toBe('disagreement');

@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { always, reachable, sometimes } from '../../../protocols/assert.ts';
 import type { Violation } from '../../../sim/check/index.ts';
-import { Assertions } from '../../../sim/engine/run/judging/assertions.ts';
+import { Assertions, uncaughtViolation } from '../../../sim/engine/run/judging/assertions.ts';
 import { makePump } from '../../../sim/sandbox/guards/pump.ts';
 import { ms, worldOf } from '../world/fixture.ts';
 
@@ -48,4 +48,11 @@ test('a program that was killed asserts nothing', async () => {
 test('nothing happens outside a simulation', async () => {
   await assertionsOf(() => {});
   expect(always(false, 'wrong')).toBeUndefined();
+});
+
+test('the name of an uncaught error masks keys but not articles, and ends with a whole word', () => {
+  const nameOf = (message: string) => uncaughtViolation('n1', { name: 'Error', message }, 0).cause!.name;
+  expect(nameOf('did not expect to receive a response')).toContain('receive a response');
+  expect(nameOf('key a has no value')).toBe(nameOf('key b has no value'));
+  expect(nameOf('unreachable '.repeat(20))).toMatch(/ unreachable…$/);
 });

@@ -64,7 +64,7 @@ export class Gists {
   }
 
   #gistOf(
-    { end: { body, message, role, from } }: Pick<TracedMessage, 'end'>,
+    { end: { body, message, role, from, content } }: Pick<TracedMessage, 'end'>,
     known: readonly unknown[],
     room: number,
   ): unknown {
@@ -91,7 +91,9 @@ export class Gists {
     const isBare =
       news.length > 0 &&
       news.every(([, value]) => value === 0 || (typeof value === 'number' && value > readableMax));
-    const fields = isBare ? all : news;
+    // The rest of a program's response would look like all that it has said.
+    const isPart = role === 'reply' && content !== undefined && news.length > 0;
+    const fields = isBare || isPart ? all : news;
     return this.#shortened(Object.fromEntries(fields), room, isConstant);
   }
 

@@ -89,6 +89,24 @@ export function uncaughtViolation(host: string, error: unknown, atUs: number): V
   };
 }
 
+const wordsLengthMax = 100;
+/** Keys are often single letters. After these words, `a` is an article instead, if another word follows. */
+const beforeArticle =
+  /\b(is|was|be|not|as|such|expected|expects?|receive[ds]?|got|needs?|requires?|without) $/i;
+
+/** The beginning of a message, with `*` for whatever may differ from one run to the next. */
+function withoutValues(message: string): string {
+  const isArticle = (at: number) =>
+    beforeArticle.test(message.slice(0, at)) && /^a [a-z]{3}/.test(message.slice(at));
+  const words = message.replace(
+    /"[^"]*"|(?<!reading )'[^']*'|`[^`]*`|\S*\d\S*|\b[a-z]\b/g,
+    (value, at: number) => (isArticle(at) ? value : '*'),
+  );
+  return words.length > wordsLengthMax
+    ? `${words.slice(0, wordsLengthMax + 1).replace(/ \S*$|.$/, '')}…`
+    : words;
+}
+
 /** A stable name for an error: its class, the user's file that threw it, and its message with the values masked. */
 function nameOfUncaught(error: unknown): Pick<Cause, 'name' | 'identity'> {
   const {
@@ -106,14 +124,12 @@ function nameOfUncaught(error: unknown): Pick<Cause, 'name' | 'identity'> {
   const kind = 'uncaught error';
   if (isDisconnect)
     return { name: 'uncaught error of a connection', identity: { kind, details: ['connection'] } };
-  const words = String(message)
-    .split('\n')[0]!
-    .replace(/"[^"]*"|(?<!reading )'[^']*'|`[^`]*`|\S*\d\S*|\b[a-z]\b/g, '*');
+  const words = withoutValues(String(message).split('\n')[0]!);
   return {
-    name: `uncaught ${name}${file === undefined ? '' : ` in ${file}`}${words && `: ${words.slice(0, 80)}`}`,
+    name: `uncaught ${name}${file === undefined ? '' : ` in ${file}`}${words && `: ${words}`}`,
     identity: {
       kind,
-      details: [String(name), ...(words ? [words.slice(0, 80)] : [])],
+      details: [String(name), ...(words ? [words] : [])],
       ...(frame && { thrownAt: frame }),
     },
   };

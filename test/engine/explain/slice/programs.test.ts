@@ -299,3 +299,26 @@ test('so does one whose connections are refused', () => {
     'api → mail: connect → refused (port 80); 3 times from 0.003s to 0.009s',
   ]);
 });
+
+test('a response keeps the value that was read if it has other fields', () => {
+  const story = new Story();
+  const get = story.operate('c1', { f: 'get', output: null }, (called) => {
+    const asked = story.write(called, 'n1', 'GET /kv HTTP/1.1\r\n\r\n', 'tcp');
+    story.write(asked, 'c1', 'HTTP/1.1 200 OK\r\n\r\n{"key":"a","value":null}', 'tcp');
+  });
+  expect(story.lines({ about: { operations: [get] } }, options)[0]).toContain('key a, value null');
+});
+
+test('a message that is only its name is not repeated', () => {
+  const story = new Story();
+  expect(linesOf(story, story.write(story.timer('n1'), 'n2', 'HEARTBEAT\n'))).toEqual(['n1 → n2: HEARTBEAT']);
+});
+
+test('the frames of a printed stack trace are left out', () => {
+  const story = new Story();
+  const failed = story.write(story.timer('n1'), 'n2', 'hello');
+  story.log('stderr', { line: 'Error: no vote' });
+  story.log('stderr', { line: '    at file:///app/chunk.js:1185:40' });
+  const printed = linesOf(story, failed).filter((line) => line.includes('stderr'));
+  expect(printed).toEqual(['n2: stderr: Error: no vote']);
+});
