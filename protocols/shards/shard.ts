@@ -50,6 +50,7 @@ export class Shard {
     this.#number = number;
     this.#sessionsMax = sessionsMax;
     this.#sessions = new Sessions(sessionsMax);
+    this.#otherChanged();
   }
 
   get hash(): number {

@@ -31,7 +31,7 @@ function dangersAfter(check: string, ...turns: readonly Turn[]): string[] {
 }
 
 describe('a replicated log', () => {
-  const after = (...turns: Turn[]) => dangersAfter('log-matching', ...turns);
+  const foundAfter = (...turns: Turn[]) => dangersAfter('log-matching', ...turns);
   const follower = (term: number, terms: number[], commitIndex = 1) => ({
     type: 'state',
     term,
@@ -44,18 +44,20 @@ describe('a replicated log', () => {
 
   test('is at risk if an entry is committed while a server without it could be elected', () => {
     const diverged: Turn[] = [...start, ['n3', follower(3, [1, 3])], ['n1', leader(4, [1, 2, 4])]];
-    expect(after(...diverged)).toEqual(['diverged-logs', 'stranded-entry']);
-    expect(after(...diverged, ['n2', follower(4, [1, 2])], ['n1', leader(4, [1, 2, 4], 2)])).toEqual([
+    expect(foundAfter(...diverged)).toEqual(['diverged-logs', 'stranded-entry']);
+    expect(foundAfter(...diverged, ['n2', follower(4, [1, 2])], ['n1', leader(4, [1, 2, 4], 2)])).toEqual([
       'commit-at-risk',
     ]);
-    expect(after(...diverged, ['n2', follower(4, [1, 2, 4])], ['n1', leader(4, [1, 2, 4], 3)])).toEqual([]);
+    expect(foundAfter(...diverged, ['n2', follower(4, [1, 2, 4])], ['n1', leader(4, [1, 2, 4], 3)])).toEqual(
+      [],
+    );
   });
 
   test('has a stranded entry if a new leader lacks one, but not if the other is merely behind', () => {
-    expect(after(...start, ['n3', follower(1, [1, 1])], ['n1', leader(2, [1, 2])])).toEqual([
+    expect(foundAfter(...start, ['n3', follower(1, [1, 1])], ['n1', leader(2, [1, 2])])).toEqual([
       'stranded-entry',
     ]);
-    expect(after(...start, ['n1', leader(2, [1, 1, 2])])).toEqual([]);
+    expect(foundAfter(...start, ['n1', leader(2, [1, 1, 2])])).toEqual([]);
   });
 
   test('has two leaders only while the old one is up', () => {
@@ -65,12 +67,12 @@ describe('a replicated log', () => {
       ['n2', follower(2, [1, 2])],
       ['n1', leader(2, [1, 2])],
     ];
-    expect(after(...elected, ['n1', leader(2, [1, 2], 2)])).toEqual(['two-leaders']);
-    expect(after(...elected, ['n3', 'down'], ['n1', leader(2, [1, 2], 2)])).toEqual([]);
+    expect(foundAfter(...elected, ['n1', leader(2, [1, 2], 2)])).toEqual(['two-leaders']);
+    expect(foundAfter(...elected, ['n3', 'down'], ['n1', leader(2, [1, 2], 2)])).toEqual([]);
   });
 
   test('has a leader that is behind if another server knows of a later commit', () => {
-    expect(after(...start, ['n3', follower(1, [1, 1], 2)], ['n1', leader(2, [1, 1, 2])])).toEqual([
+    expect(foundAfter(...start, ['n3', follower(1, [1, 1], 2)], ['n1', leader(2, [1, 1, 2])])).toEqual([
       'leader-behind',
     ]);
   });
@@ -78,78 +80,80 @@ describe('a replicated log', () => {
   test('has a stranded configuration if a new leader lacks the voters of another server', () => {
     const members = { type: 'members', index: 2, term: 1, voters: ['n1', 'n2', 'n3', 'n4'] };
     const changed: Turn[] = [...start, ['n3', follower(1, [1, 1]), members]];
-    expect(after(...changed, ['n1', leader(2, [1, 2])])).toEqual(['stranded-configuration']);
-    expect(after(...changed, ['n1', leader(2, [1, 1, 2])])).toEqual([]);
+    expect(foundAfter(...changed, ['n1', leader(2, [1, 2])])).toEqual(['stranded-configuration']);
+    expect(foundAfter(...changed, ['n1', leader(2, [1, 1, 2])])).toEqual([]);
   });
 });
 
 describe('a store', () => {
-  const after = (...turns: Turn[]) => dangersAfter('quorums-intersect', ...turns);
+  const foundAfter = (...turns: Turn[]) => dangersAfter('quorums-intersect', ...turns);
   const quorum = (access: string, ...members: string[]): Turn => ['c1', { type: 'quorum', access, members }];
   const configuration = (number: number) => ({ type: 'configuration', number, groups: [['n1', 'n2', 'n3']] });
 
   test('depends on a lone witness if two quorums only share a server that has restarted', () => {
     const written = quorum('write', 'n1', 'n2');
-    expect(after(written, ['n2', 'down'], quorum('read', 'n2', 'n3'))).toEqual(['lone-witness']);
-    expect(after(written, ['n2', 'down'], quorum('read', 'n1', 'n2'))).toEqual([]);
-    expect(after(written, ['n3', 'down'], quorum('read', 'n2', 'n3'))).toEqual([]);
+    expect(foundAfter(written, ['n2', 'down'], quorum('read', 'n2', 'n3'))).toEqual(['lone-witness']);
+    expect(foundAfter(written, ['n2', 'down'], quorum('read', 'n1', 'n2'))).toEqual([]);
+    expect(foundAfter(written, ['n3', 'down'], quorum('read', 'n2', 'n3'))).toEqual([]);
   });
 
   test('has an outdated quorum if another machine uses a later configuration', () => {
     const known: Turn = ['c1', configuration(1)];
-    expect(after(known, ['c2', configuration(2)], quorum('read', 'n1', 'n2'))).toEqual(['outdated-quorum']);
-    expect(after(known, ['c2', configuration(1)], quorum('read', 'n1', 'n2'))).toEqual([]);
+    expect(foundAfter(known, ['c2', configuration(2)], quorum('read', 'n1', 'n2'))).toEqual([
+      'outdated-quorum',
+    ]);
+    expect(foundAfter(known, ['c2', configuration(1)], quorum('read', 'n1', 'n2'))).toEqual([]);
   });
 });
 
 describe('an atomic commit', () => {
-  const after = (...turns: Turn[]) => dangersAfter('atomic-commitment', ...turns);
+  const foundAfter = (...turns: Turn[]) => dangersAfter('atomic-commitment', ...turns);
   const yes = (host: string): Turn => [host, { type: 'voted', transaction: 't1', vote: 'yes' }];
   const decided = (host: string): Turn => [host, { type: 'decided', transaction: 't1', decision: 'abort' }];
   const restart = (host: string): Turn[] => [[host, 'down'], [host]];
 
   test('is partly applied while one participant has acted and another is in doubt', () => {
-    expect(after(yes('p1'), yes('p2'), decided('m1'))).toEqual([]);
-    expect(after(yes('p1'), yes('p2'), decided('p1'))).toEqual(['partly-applied']);
-    expect(after(yes('p1'), yes('p2'), decided('p1'), decided('p2'))).toEqual([]);
+    expect(foundAfter(yes('p1'), yes('p2'), decided('m1'))).toEqual([]);
+    expect(foundAfter(yes('p1'), yes('p2'), decided('p1'))).toEqual(['partly-applied']);
+    expect(foundAfter(yes('p1'), yes('p2'), decided('p1'), decided('p2'))).toEqual([]);
   });
 
   test('has a late vote after its decision', () => {
-    expect(after(decided('m1'), yes('p1'))).toEqual(['late-vote']);
-    expect(after(yes('p2'), yes('p1'))).toEqual([]);
+    expect(foundAfter(decided('m1'), yes('p1'))).toEqual(['late-vote']);
+    expect(foundAfter(yes('p2'), yes('p1'))).toEqual([]);
   });
 
   test('is in danger at a restart only while a participant is in doubt', () => {
-    expect(after(yes('p1'), ...restart('p1'))).toEqual(['doubt-at-restart']);
-    expect(after(yes('p1'), ...restart('m1'))).toEqual(['undecided-at-restart']);
-    expect(after(yes('p1'), decided('m1'), ...restart('m1'))).toEqual(['decision-at-restart']);
-    expect(after(yes('p1'), decided('m1'), decided('p1'), ...restart('m1'))).toEqual([]);
+    expect(foundAfter(yes('p1'), ...restart('p1'))).toEqual(['doubt-at-restart']);
+    expect(foundAfter(yes('p1'), ...restart('m1'))).toEqual(['undecided-at-restart']);
+    expect(foundAfter(yes('p1'), decided('m1'), ...restart('m1'))).toEqual(['decision-at-restart']);
+    expect(foundAfter(yes('p1'), decided('m1'), decided('p1'), ...restart('m1'))).toEqual([]);
   });
 });
 
 describe('a saga', () => {
-  const after = (...turns: Turn[]) =>
+  const foundAfter = (...turns: Turn[]) =>
     dangersAfter('saga-order', ['o1', { type: 'begun', saga: 's', steps: 3 }], ...turns);
   const step = (type: string, number: number): Turn => [`s${number}`, { type, saga: 's', step: number }];
   const restart: Turn[] = [['o1', 'down'], ['o1']];
   const halfDone = [step('done', 1), step('done', 2)];
 
   test('is half undone until its last effect is compensated', () => {
-    expect(after(...halfDone)).toEqual([]);
-    expect(after(...halfDone, step('compensated', 2))).toEqual(['half-undone']);
-    expect(after(...halfDone, step('compensated', 2), step('compensated', 1))).toEqual([]);
+    expect(foundAfter(...halfDone)).toEqual([]);
+    expect(foundAfter(...halfDone, step('compensated', 2))).toEqual(['half-undone']);
+    expect(foundAfter(...halfDone, step('compensated', 2), step('compensated', 1))).toEqual([]);
   });
 
   test('is in danger at a restart only while it is unfinished', () => {
-    expect(after(...halfDone, ...restart)).toEqual(['restart-halfway']);
-    expect(after(...halfDone, step('compensated', 2), ...restart)).toEqual(['restart-while-undoing']);
-    expect(after(step('done', 1), ...restart, step('done', 2))).toEqual(['resumed-saga']);
-    expect(after(...halfDone, step('done', 3), ...restart)).toEqual([]);
+    expect(foundAfter(...halfDone, ...restart)).toEqual(['restart-halfway']);
+    expect(foundAfter(...halfDone, step('compensated', 2), ...restart)).toEqual(['restart-while-undoing']);
+    expect(foundAfter(step('done', 1), ...restart, step('done', 2))).toEqual(['resumed-saga']);
+    expect(foundAfter(...halfDone, step('done', 3), ...restart)).toEqual([]);
   });
 });
 
 describe('a cache', () => {
-  const after = (...turns: Turn[]) => dangersAfter('cache-coherent', ...turns);
+  const foundAfter = (...turns: Turn[]) => dangersAfter('cache-coherent', ...turns);
   const stores = (value: number): Turn => ['d1', { type: 'stores', entries: [['a', value]] }];
   const caches = (...values: number[]): Turn => [
     'm1',
@@ -157,21 +161,21 @@ describe('a cache', () => {
   ];
 
   test('is in danger when it comes to differ from its store', () => {
-    expect(after(stores(1), caches(1))).toEqual([]);
-    expect(after(stores(1), caches(1), stores(2))).toEqual(['overwritten-while-cached']);
-    expect(after(stores(1), caches(), stores(2))).toEqual([]);
-    expect(after(stores(2), caches(1))).toEqual(['stale-fill']);
-    expect(after(stores(2), caches(1), caches(1))).toEqual([]);
+    expect(foundAfter(stores(1), caches(1))).toEqual([]);
+    expect(foundAfter(stores(1), caches(1), stores(2))).toEqual(['overwritten-while-cached']);
+    expect(foundAfter(stores(1), caches(), stores(2))).toEqual([]);
+    expect(foundAfter(stores(2), caches(1))).toEqual(['stale-fill']);
+    expect(foundAfter(stores(2), caches(1), caches(1))).toEqual([]);
   });
 
   test('is refilled if it takes in a value that it has dropped, but not after a restart', () => {
-    expect(after(stores(1), caches(1), caches(), caches(1))).toEqual(['refill']);
-    expect(after(stores(1), caches(1), ['m1', 'down'], caches(), caches(1))).toEqual([]);
+    expect(foundAfter(stores(1), caches(1), caches(), caches(1))).toEqual(['refill']);
+    expect(foundAfter(stores(1), caches(1), ['m1', 'down'], caches(), caches(1))).toEqual([]);
   });
 });
 
 describe('a lock', () => {
-  const after = (...turns: Turn[]) => dangersAfter('fencing', ...turns);
+  const foundAfter = (...turns: Turn[]) => dangersAfter('fencing', ...turns);
   const holds = (host: string, remainingMs: number): Turn => [
     host,
     { type: 'holds', locks: [{ key: 'a', owner: host, remainingMs }] },
@@ -180,19 +184,19 @@ describe('a lock', () => {
   const accepted = (owner: string): Turn => ['r1', { type: 'accepted', key: 'a', owner, token: null }];
 
   test('has replaced its holder unless that has released it in time', () => {
-    expect(after(holds('c1', 500), holds('c2', 500))).toEqual(['holder-replaced']);
-    expect(after(holds('c1', 500), released('c1'), holds('c2', 500))).toEqual(['holder-replaced']);
-    expect(after(holds('c1', 5000), released('c1'), holds('c2', 500))).toEqual([]);
+    expect(foundAfter(holds('c1', 500), holds('c2', 500))).toEqual(['holder-replaced']);
+    expect(foundAfter(holds('c1', 500), released('c1'), holds('c2', 500))).toEqual(['holder-replaced']);
+    expect(foundAfter(holds('c1', 5000), released('c1'), holds('c2', 500))).toEqual([]);
   });
 
   test('is extended when its lease ends later than before', () => {
-    expect(after(holds('c1', 5000), holds('c1', 5000))).toEqual(['lease-extended']);
-    expect(after(holds('c1', 5000), holds('c1', 4000))).toEqual([]);
+    expect(foundAfter(holds('c1', 5000), holds('c1', 5000))).toEqual(['lease-extended']);
+    expect(foundAfter(holds('c1', 5000), holds('c1', 4000))).toEqual([]);
   });
 
   test('has a late write after the end of a lease, or after the next grant', () => {
-    expect(after(holds('c1', 5000), accepted('c1'))).toEqual([]);
-    expect(after(holds('c1', 500), accepted('c1'))).toEqual(['late-write']);
-    expect(after(holds('c1', 500), holds('c2', 5000), accepted('c1'))).toEqual(['late-write']);
+    expect(foundAfter(holds('c1', 5000), accepted('c1'))).toEqual([]);
+    expect(foundAfter(holds('c1', 500), accepted('c1'))).toEqual(['late-write']);
+    expect(foundAfter(holds('c1', 500), holds('c2', 5000), accepted('c1'))).toEqual(['late-write']);
   });
 });

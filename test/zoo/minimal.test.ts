@@ -84,6 +84,7 @@ test('no seed draws a duration beyond the time at which the clients stop', () =>
     operationUs: 1000,
     startEvents: 10,
     operationEvents: 10,
+    isReliable: true,
   };
   const durations = Array.from({ length: 50 }, (_, seed) =>
     drawSettings(scenario, new Choices(String(seed)), { catalogue, timescales, contention: [0, 1] }),

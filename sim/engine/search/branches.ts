@@ -21,7 +21,7 @@ export interface Sighting extends Pick<NearMiss, 'name' | 'source'> {
   readonly atUs: number;
 }
 
-/** A program may log ever new names. */
+/** These limit the memory. */
 const kindsMax = { run: 200, sweep: 10_000 };
 
 /** Notes one near miss of each kind in the safety phase; in a branch, only from where that begins. */
@@ -64,6 +64,8 @@ const rareSeeds = 10;
 const branchesMax = { contract: 16, history: 4, hint: 8 };
 /** A contract's danger that is not rare gets one branch for so many seeds, each at another near miss. Other such kinds get none. */
 const seedsPerCommonBranch = 24;
+/** All hints together get one branch for so many seeds at most, because a program may log ever new names. */
+const seedsPerHintBranch = 5;
 const leadsMax = 32;
 
 /** The same outcomes in the same order lead to the same branches. */
@@ -73,6 +75,7 @@ export class Branches {
   readonly #seen = new Set<string>();
   #seeds = 0;
   #made = 0;
+  #madeAtHints = 0;
 
   /** Ignores runs that have failed or were aborted, because their branches would mostly repeat that. */
   add({
@@ -110,6 +113,7 @@ export class Branches {
       lead.branches += 1;
       if (!this.#isRare(kind) || lead.branches >= branchesMax[kind.source]) kind.leads.delete(root);
       this.#made += 1;
+      if (kind.source === 'hint') this.#madeAtHints += 1;
       seeds.push(branchSeed(lead.seed, lead.atUs + 1, this.#made));
     }
     return seeds;
@@ -121,6 +125,7 @@ export class Branches {
 
   #isDue(kind: Kind): boolean {
     if (kind.leads.size === 0) return false;
+    if (kind.source === 'hint' && this.#madeAtHints * seedsPerHintBranch >= this.#seeds) return false;
     return (
       this.#isRare(kind) || (kind.source === 'contract' && kind.branches * seedsPerCommonBranch < this.#seeds)
     );

@@ -82,6 +82,13 @@ describe('branches', () => {
     expect(seeds.filter((seed) => nearMissOf(seed) === 'logged~901')).toHaveLength(8);
   });
 
+  test('spend only a share of the sweep on hints, however many there are', () => {
+    const branches = sweepWith();
+    const observed = Array.from({ length: 100 }, (_, term) => sighting(`elected in term ${term}`, 'hint'));
+    branches.add({ seed: 'talkative', verdict: 'passed', observed });
+    expect(branches.take(100)).toHaveLength(10);
+  });
+
   test('do not return to a run that has failed', () => {
     const branches = sweepWith();
     branches.add({ seed: 'bad', verdict: 'failed', observed: [sighting('commit-at-risk', 'contract')] });

@@ -1,6 +1,7 @@
 /** The runs in which the search decides when clients act. */
 import { describe, expect, test } from 'vitest';
 import { raft as builtIn } from '../../../protocols/raft/index.ts';
+import { catalogue } from '../../../scenarios/catalogue.ts';
 import type { Outcome } from '../../../sim/engine/index.ts';
 import { firstDifference, planOf } from '../../../sim/engine/run/plan.ts';
 import { Branches } from '../../../sim/engine/search/branches.ts';
@@ -98,6 +99,14 @@ describe('changes of the members', () => {
     expect(strategiesFor(kv)).toContain('members');
     expect(strategiesFor(kv, { ...raft, clients } as typeof raft)).not.toContain('members');
     expect(strategiesFor(`${kv}\nnemesis: { faults: [partition] }`)).not.toContain('members');
+  });
+
+  test('leave the servers of other roles alone', async () => {
+    const outcomes = await subject(catalogue.protocols.get('placement/ring')!, '').runs('members', 6);
+    const changed = outcomes.flatMap(({ record }) =>
+      record!.hits.flatMap(({ kind, hosts }) => (kind === 'members' ? hosts : [])),
+    );
+    expect(new Set(changed.map((id) => id[0]))).toEqual(new Set(['n']));
   });
 
   test('are confirmed in some cases, and abandoned in others before the next one begins', async () => {

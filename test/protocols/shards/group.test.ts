@@ -94,3 +94,10 @@ test('a snapshot has everything', () => {
   expect(next.save()).toEqual(group.save());
   expect(next.hash).toBe(group.hash);
 });
+
+test('a group has the same hash after it was saved and loaded', () => {
+  const [saved, loaded] = groups();
+  ask(saved, 0, 's', 1, put(1));
+  loaded.load(saved.save());
+  expect(loaded.hash).toBe(saved.hash);
+});

@@ -211,6 +211,7 @@ describe('by default', () => {
       operationUs: 2000,
       startEvents: 10,
       operationEvents: 4,
+      isReliable: true,
     };
     const isBusy = (seed: number) =>
       settingsOf(scenario, parseSeed(`${seed}+events`), catalogue, { timescales }).some(

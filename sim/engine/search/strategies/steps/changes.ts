@@ -6,9 +6,14 @@ import type { RandomStream } from '../../../kernel/choices.ts';
 import type { Stage } from '../../../run/strategy.ts';
 import type { Faults, StartedFault } from '../../../world/faults/faults.ts';
 import type { Nemesis } from '../../../world/faults/nemesis.ts';
+import type { Machine } from '../../../world/machines/machine.ts';
 import type { Membership } from '../../../world/machines/membership.ts';
 import type { FaultOf } from '../../../world/spec.ts';
 import type { World } from '../../../world/world.ts';
+
+/** Only servers of the first role can join and leave, since spare ones run its program. */
+export const exchangeableIn = ({ serverMachines }: World): Machine[] =>
+  serverMachines.filter(({ entry }) => entry === serverMachines[0]!.entry);
 
 export class Changes {
   readonly #world: World;
@@ -38,7 +43,7 @@ export class Changes {
     const nemesis = this.#nemesis;
     const { planned, undecided } = this.#membership;
     // An abandoned change may still take effect, and would undo a later one for the same server.
-    const servers = world.serverMachines.filter(({ id }) => !undecided.includes(id));
+    const servers = exchangeableIn(world).filter(({ id }) => !undecided.includes(id));
     for (const server of random.shuffled(servers)) {
       const isMember = planned.includes(server.id);
       if (isMember && !nemesis.permissions.mayStrike(server)) continue;

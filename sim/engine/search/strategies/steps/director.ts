@@ -103,6 +103,11 @@ export class Director {
     const fates = allowedFates(nemesis).filter((fate) => fate === 'held' || fate === 'copied');
     this.#lateMessages = new MessageFaults(stage, nemesis, { fates, spans: [], isolates: false }, label);
     if (random.below(4) === 0) this.#lateMessages.hitRareKinds();
+    // A correct system ignores late copies, so they take nothing away from the steps.
+    if (fates.includes('copied') && random.below(2) === 0) {
+      const style = { fates: ['copied'], spans: ['write', 'write', 'timeout'], isolates: false } as const;
+      new MessageFaults(stage, nemesis, style, `${label} copies`).hitRareKinds();
+    }
     pacing.isDirected = true;
     // To wait between two operations is no worse for a client than to be paused.
     const { permissions } = nemesis;
@@ -154,8 +159,8 @@ export class Director {
     if (this.#random.below(4) > 0) yield* this.#untilAnswered();
     if (this.#bystander !== undefined) yield* this.#readEverywhere();
     // The quorums of an even number of members overlap differently.
-    for (let left = this.#changes ? this.#random.pick([0, 1, 1]) : 0; left > 0; left--)
-      yield { until: this.#changes!.begin(this.#random) ?? (() => true) };
+    if (this.#changes !== undefined && this.#random.below(3) > 0)
+      yield { until: this.#changes.begin(this.#random) ?? (() => true) };
     yield* this.#remainingSteps();
   }
 
@@ -205,7 +210,7 @@ export class Director {
     const random = this.#random;
     if (aim === 'recovery') {
       if (random.below(4) === 0) this.#release('write');
-      else this.#reader();
+      else this.#ensureReader();
       return yield { oneIn: random.pick([4, 8, 16]), endsWith: (_, isOk) => isOk };
     }
     // To wait for an answer is to wait for the end of an election, and so to miss the time with two leaders.
@@ -236,13 +241,16 @@ export class Director {
   /** Reads until the system answers. */
   *#untilAnswered(): Steps {
     const { world } = this.#stage;
-    this.#reader();
+    this.#ensureReader();
     yield {
       endsWith: (_, isOk) => {
         const wait = this.#wait;
         // A system that refuses at once would otherwise be asked thousands of times.
         if (!isOk)
-          world.at(world.nowUs + Math.ceil(this.#shortUs / 4), () => wait === this.#wait && this.#reader());
+          world.at(
+            world.nowUs + Math.ceil(this.#shortUs / 4),
+            () => wait === this.#wait && this.#ensureReader(),
+          );
         return isOk;
       },
     };
@@ -305,7 +313,7 @@ export class Director {
   }
 
   /** Sees to it that some client is reading. */
-  #reader(): void {
+  #ensureReader(): void {
     if (this.#stage.pacing.busy.every(({ access }) => access !== 'read')) this.#release('read');
   }
 
@@ -330,7 +338,10 @@ export class Director {
     const { world } = this.#stage;
     if (steps !== this.#steps || world.nowUs >= this.#nemesis.untilUs - 1) return;
     const { done, value: wait } = steps.next(moment);
-    if (done) return this.#stop();
+    if (done) {
+      this.#stop();
+      return;
+    }
     this.#wait = wait;
     if (wait.oneIn !== undefined) {
       const isActor = (machine: Machine) =>

@@ -3,6 +3,7 @@ import { createSetting } from '../../../run/settings/chosen.ts';
 import { stopAfter } from '../../../run/settings/slow.ts';
 import { weightedTimeouts } from '../../../run/settings/timescales.ts';
 import type { Stage, Strategy } from '../../../run/strategy.ts';
+import { writesOption } from '../../../scenario/catalogue/key-writes.ts';
 import { isCluster, isClusterOfPrograms } from '../../../scenario/cluster.ts';
 import { formatDuration, rounded } from '../../../scenario/notation/units.ts';
 import { writeDistribution } from '../../../scenario/notation/write-values.ts';
@@ -45,6 +46,8 @@ export const steps: Strategy = {
       timescales.startEvents + eventsMax[isClusterOfPrograms(given) ? 'programs' : 'protocols'];
     const [clients, keys] = [random.pick([3, 3, 4]), random.pick([1, 1, 2])];
     const writes = random.pick(['chain', 'chain', 'overwrite']);
+    // A workload of a user may have an option of the same name.
+    const writesKeys = given.workload.options.writes === writesOption.default;
     const rate = Math.max(1, rounded(8_000_000 / timeoutUs));
     const temporarily = (path: 'network.latency' | 'disk.sync' | 'workload.rate') => ({
       temporary: { [path]: true },
@@ -61,7 +64,9 @@ export const steps: Strategy = {
       createSetting('workload.rate', rate, { workload: { rate }, ...temporarily('workload.rate') }),
       createSetting('workload.clients', clients, { workload: { clients } }),
       createSetting('workload.keys', keys, { workload: { keys } }),
-      createSetting('workload.writes', writes, { workload: { options: { writes } } }),
+      ...(writesKeys
+        ? [createSetting('workload.writes', writes, { workload: { options: { writes } } })]
+        : []),
       ...includingClients(scenario),
       ...overstaying(choices),
     ];

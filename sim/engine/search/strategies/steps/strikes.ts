@@ -14,6 +14,7 @@ import type { Fault } from '../../../world/spec.ts';
 import { isWornOut, restartInstantly, someOf } from '../aim.ts';
 import { hasStandingErrors } from '../clocks.ts';
 import { planStop, type StoppingKind, stoppingKinds } from '../stops.ts';
+import { exchangeableIn } from './changes.ts';
 
 /**
  * - `isolate`, `crash`, `pause`: the machine that has just acted stops taking part.
@@ -58,7 +59,7 @@ export class Strikes {
   readonly #blows: readonly Blow[];
   /** How often a server that is cut off is restarted, too. */
   readonly #restartQuarters: number;
-  /** Whether a server that is cut off also loses track of time, so that it may not notice that it has been replaced. */
+  /** Whether a server that is struck also loses track of time, so that it may not notice that it has been replaced. */
   readonly #distortsTime: boolean;
   /** How often a server that is cut off from the others cannot be reached by clients either. */
   readonly #clientQuarters: number;
@@ -101,8 +102,13 @@ export class Strikes {
     const victim = blow === 'other' ? other : blow === 'forget' ? (informant ?? other) : actor;
     if (blow === 'restart' || blow === 'forget' || random.below(4) < this.#restartQuarters)
       this.restart(blow !== 'forget' && random.below(4) === 0 ? other : actor);
-    if (blow === 'restart') return victim;
-    const replicas = world.membership?.planned ?? replicasAmong(world);
+    if (blow === 'restart') {
+      if (this.#distortsTime) this.#distortClock(victim, 4 * this.#outageUs(random));
+      return victim;
+    }
+    const replicas = world.membership
+      ? exchangeableIn(world).flatMap(({ id }) => (members.includes(id) ? id : []))
+      : replicasAmong(world);
     const spared = Math.max(1, (replicas.length - 1) >> 1);
     // A server that has lost some links still counts for a majority, so the oldest cut may stay.
     const isAdded = blow === 'links' && random.below(4) > 0;
