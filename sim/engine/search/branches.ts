@@ -19,24 +19,29 @@ export const gainsFromBranches = (scenario: Scenario): boolean =>
 /** A near miss of a run, as plain data. */
 export interface Sighting extends Pick<NearMiss, 'name' | 'source'> {
   readonly atUs: number;
+  /** The number of events until then, which each branch must repeat. */
+  readonly events: number;
 }
 
 /** These limit the memory. */
 const kindsMax = { run: 200, sweep: 10_000 };
 
+/** A near miss that comes later in its run gets fewer branches, so that together they cost no more. */
+const cheapEventsMax = 4000;
+
 /** Notes one near miss of each kind in the safety phase; in a branch, only from where that begins. */
 export const observeNearMisses: Observer = ({ world, phases, seed, nemesis, nearMisses }) => {
   const sightings = new Map<string, Sighting>();
   const fromUs = seed.redraws.at(-1)?.atUs ?? 0;
-  // The first one is the cheapest to return to, and the last has the most history.
-  const keepsFirst = hashText(seed.text) % 2 === 0;
+  // The first one is the cheapest to return to, and a later one has more history.
+  const prefersLater = hashText(seed.text) % 2 === 0;
   if (nemesis !== undefined)
     nearMisses.subscribe(({ name, source }) => {
-      const atUs = world.nowUs;
+      const [atUs, events] = [world.nowUs, world.loop.event];
       if (atUs < fromUs || atUs >= phases.safetyEndUs) return;
       const key = `${source} ${name}`;
-      if (sightings.has(key) ? !keepsFirst : sightings.size < kindsMax.run)
-        sightings.set(key, { name, source, atUs });
+      if (sightings.has(key) ? prefersLater && events < cheapEventsMax : sightings.size < kindsMax.run)
+        sightings.set(key, { name, source, atUs, events });
     });
   return () => [...sightings.values()];
 };
@@ -45,6 +50,7 @@ export const observeNearMisses: Observer = ({ world, phases, seed, nemesis, near
 interface Lead {
   readonly seed: string;
   readonly atUs: number;
+  readonly branchesMax: number;
   branches: number;
 }
 
@@ -87,7 +93,7 @@ export class Branches {
     if (!isBranch(seed)) this.#seeds += 1;
     if (verdict === 'failed' || isAborted) return;
     const root = rootOf(seed);
-    for (const { name, source, atUs } of observed as Sighting[]) {
+    for (const { name, source, atUs, events } of observed as Sighting[]) {
       const key = `${source} ${name}`;
       if (!this.#kinds.has(key) && this.#kinds.size >= kindsMax.sweep) continue;
       const kind = getOrCreate(this.#kinds, key, () => ({ source, seeds: 0, branches: 0, leads: new Map() }));
@@ -95,7 +101,8 @@ export class Branches {
       kind.seeds += 1;
       if (kind.leads.size >= leadsMax && !isBranch(seed)) continue;
       this.#seen.add(`${root} ${key}`);
-      kind.leads.set(root, { seed, atUs, branches: 0 });
+      const share = Math.min(1, cheapEventsMax / events);
+      kind.leads.set(root, { seed, atUs, branchesMax: share * branchesMax[source], branches: 0 });
     }
   }
 
@@ -111,7 +118,7 @@ export class Branches {
       const [root, lead] = leastOf([...kind.leads], ([, { branches }]) => branches)!;
       kind.branches += 1;
       lead.branches += 1;
-      if (!this.#isRare(kind) || lead.branches >= branchesMax[kind.source]) kind.leads.delete(root);
+      if (!this.#isRare(kind) || lead.branches >= lead.branchesMax) kind.leads.delete(root);
       this.#made += 1;
       if (kind.source === 'hint') this.#madeAtHints += 1;
       seeds.push(branchSeed(lead.seed, lead.atUs + 1, this.#made));

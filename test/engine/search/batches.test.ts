@@ -41,7 +41,9 @@ describe('with branches', () => {
     for (const { seeds } of batchesOf({ scenario: protocol, catalogue }, plan, outcomes, branches)) {
       all.push(seeds);
       for (const seed of seeds) {
-        const observed = /^\d*0(\+\w+)?$/.test(seed) ? [{ name: seed, source: 'contract', atUs: 5 }] : [];
+        const observed = /^\d*0(\+\w+)?$/.test(seed)
+          ? [{ name: seed, source: 'contract', atUs: 5, events: 50 }]
+          : [];
         outcomes.push({ ...outcome(0, { events: 700 }), seed, observed });
         branches.add(outcomes.at(-1)!);
       }

@@ -15,7 +15,9 @@ describe('the near misses of a run', () => {
     const buggify = 'buggify: { active: 100%, fires: 100% }';
     return (await runOf({ server, options, lines: [...lines, buggify] })).observed as Sighting[];
   };
-  const hint = (name: string) => [{ name, source: 'hint', atUs: expect.closeTo(1_000_000, -5) }];
+  const hint = (name: string) => [
+    { name, source: 'hint', atUs: expect.closeTo(1_000_000, -5), events: expect.any(Number) },
+  ];
 
   test('include logged events, true conditions and buggify sites', async () => {
     expect(await sightingsOf((host) => host.log('elected'))).toEqual(hint('elected'));
@@ -55,6 +57,7 @@ describe('branches', () => {
     name,
     source,
     atUs,
+    events: 1000,
   });
   /** A sweep in which each of 48 seeds has passed with these near misses. */
   const sweepWith = (...observed: Sighting[]) => {
@@ -80,6 +83,13 @@ describe('branches', () => {
     expect(seeds.slice(0, 2)).toEqual(['risky~501.1', 'risky~501.2']);
     expect(seeds.filter((seed) => nearMissOf(seed) === 'risky~501')).toHaveLength(16);
     expect(seeds.filter((seed) => nearMissOf(seed) === 'logged~901')).toHaveLength(8);
+  });
+
+  test('return less often to a near miss that takes long to reach', () => {
+    const branches = sweepWith();
+    const observed = [{ ...sighting('commit-at-risk', 'contract'), events: 16_000 }];
+    branches.add({ seed: 'long', verdict: 'passed', observed });
+    expect(branches.take(100)).toHaveLength(4);
   });
 
   test('spend only a share of the sweep on hints, however many there are', () => {

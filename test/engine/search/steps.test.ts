@@ -36,7 +36,7 @@ describe('steps', () => {
       return { early: record!.history.filter(isEarly).length, lateWrites: late.length };
     });
     expect(outcomes.map(({ verdict }) => verdict)).not.toContain('failed');
-    expect(Math.max(...counts.map(({ early }) => early))).toBeLessThan(80);
+    expect(Math.max(...counts.map(({ early }) => early))).toBeLessThan(300);
     expect(new Set(counts.map(({ lateWrites }) => lateWrites > 0))).toEqual(new Set([true, false]));
   });
 

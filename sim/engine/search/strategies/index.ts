@@ -39,8 +39,8 @@ export const rotations: Readonly<Record<'longRuns' | 'shortRuns', readonly Strat
   shortRuns: [
     ...[random, leases, events, leases, majorities, leases, messages, overlaps, leases, quorums],
     ...[clients, outages, clocks, crashes, resets],
-    ...[steps, steps, leases, events, steps, majorities, members, steps, leases, messages, steps, overlaps],
-    ...[steps, quorums, steps, clients, events, steps, outages, majorities, steps, resets],
+    ...[steps, steps, leases, events, steps, majorities, members, leases, messages, steps, overlaps],
+    ...[quorums, steps, clients, events, outages, steps, majorities, resets],
   ],
 };
 

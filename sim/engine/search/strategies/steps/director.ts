@@ -139,7 +139,9 @@ export class Director {
 
   /** Directs a run from its beginning. */
   start(): void {
-    this.#stepsLeft = this.#random.pick([4, 8, 12]);
+    // Many steps share the cost of the start and the recovery. But silence only follows the last, and few changes can be left undecided.
+    const isShort = this.#endsInSilence || this.#changes !== undefined;
+    this.#stepsLeft = this.#random.pick(isShort ? [4, 8, 12] : [32, 48, 64]);
     this.#play(this.#fromStart());
   }
 
@@ -214,7 +216,7 @@ export class Director {
       return yield { oneIn: random.pick([4, 8, 16]), endsWith: (_, isOk) => isOk };
     }
     // To wait for an answer is to wait for the end of an election, and so to miss the time with two leaders.
-    if (random.below(3) > 0) yield* this.#untilAnswered();
+    if (random.below(4) > 0) yield* this.#untilAnswered();
     if (aim === 'change') return yield* this.#change();
     const first = this.#release(aim === 'read' ? 'read' : 'write');
     const endsWith = (generator: PacedGenerator) => generator === first || first === undefined;

@@ -14,8 +14,8 @@ import { includingClients, overstaying } from '../client-faults.ts';
 import { planStop, stoppingKinds } from '../stops.ts';
 import { Director } from './director.ts';
 
-/** The steps of a run end it long before it has lasted so many timeouts, or has had so many events. */
-const [timeoutsMax, eventsMax] = [400, { protocols: 8000, programs: 4000 }];
+/** The safety phase ends after so many timeouts or events, even if steps are left. */
+const [timeoutsMax, eventsMax] = [400, { protocols: 12_000, programs: 4000 }];
 
 export const steps: Strategy = {
   name: 'steps',
@@ -32,7 +32,7 @@ export const steps: Strategy = {
     const random = choices.stream('draw steps');
     const timeoutUs = weightedTimeouts(timescales, given)[0]!;
     const patienceUs = Math.min(timeoutUs, timescales.callTimeoutsUs[0] ?? timeoutUs);
-    const meanUs = rounded(patienceUs / random.pick([100, 40, 20]));
+    const meanUs = rounded(patienceUs / random.pick([100, 100, 40, 20]));
     const latency = { dist: 'exponential', meanUs } as const;
     const sync = {
       dist: 'exponential',
