@@ -167,11 +167,9 @@ export function adviceFor(result: Result): string[] {
   }
   const never = Object.entries(sweep.sometimes).filter(([, count]) => count === 0);
   if (never.length > 0 && sentences.length === 0) {
-    const names = never.map(([name]) => name);
-    const listed = names.filter((name) => scenario.checks.some((check) => check.name === name));
-    const cure = listed.length === names.length ? `take ${listed.join(', ')} out of checks` : 'remove it';
+    const names = never.map(([name]) => name).join(', ');
     sentences.push(
-      `Try longer or more frequent faults, or other targets. If the condition is not relevant to this scenario, ${cure}.`,
+      `Try longer or more frequent faults, or other targets. If the condition is not relevant to this scenario, remove ${names} from the checks or the program.`,
     );
   }
   if (sweep.reasons.some(({ type }) => type === 'idle-nemesis')) {
