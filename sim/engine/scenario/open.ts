@@ -48,7 +48,7 @@ export function variedSettings(
     // A list of kinds says what is allowed. Only together with `every` does it describe each run.
     'nemesis.faults': swarm === true || (isGiven('nemesis.faults') && isGiven('nemesis.every')),
     ...(swarm === false && Object.fromEntries(swarmPaths.map((path) => [path, true]))),
-    spares: isGiven('spares') || isGiven('nemesis.faults'),
+    spares: isGiven('spares') || isGiven('nemesis.faults') || swarm === false,
     recovery: isGiven('recovery') || isBoundGiven,
     duration: isLengthFixed,
     core: isGiven('core') || isLengthFixed || scenario.faults.length > 0,
