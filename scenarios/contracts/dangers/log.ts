@@ -53,10 +53,10 @@ const whenLeader = (
 function mayWin(id: string, servers: Servers): boolean {
   const { log, configuration } = servers.get(id)!;
   const voters = configuration?.voters ?? [...servers.keys()];
-  const isBehind = (other: LogView) =>
+  const isNotAhead = (other: LogView) =>
     (log.termAt(log.lastIndex) - other.termAt(other.lastIndex) || log.lastIndex - other.lastIndex) >= 0;
   return (
-    2 * voters.filter((voter) => servers.has(voter) && isBehind(servers.get(voter)!.log)).length >
+    2 * voters.filter((voter) => servers.has(voter) && isNotAhead(servers.get(voter)!.log)).length >
     voters.length
   );
 }

@@ -196,7 +196,7 @@ export function settingsOf(
   options: BuildOptions,
   choices = createChoices(seed),
 ): ChosenSetting[] {
-  const { contention = [1, 3], allowsIncidents, keeps = [] } = seed.strategy;
+  const { contention = [1, 3], allowsIncidents, undrawn = [] } = seed.strategy;
   const varying = drawsSettings(seed, options) ? scenario : withoutOpenSettings(scenario);
   const { timescales, driver } = options;
   const settings = drawSettings(varying, choices, { catalogue, timescales, contention });
@@ -205,7 +205,9 @@ export function settingsOf(
       .settings({ given: scenario, scenario: withSettings(scenario, settings), choices, timescales })
       .filter(({ path }) => isOpen(scenario, path));
     const isKept = ({ path }: ChosenSetting) =>
-      wanted.length > 0 && keeps.includes(path) && isOpen(scenario, path);
+      wanted.length > 0 &&
+      undrawn.some((part) => `${path}.`.startsWith(`${part}.`)) &&
+      isOpen(scenario, path);
     return replacing(
       settings.filter((setting) => !isKept(setting)),
       wanted,

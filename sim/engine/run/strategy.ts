@@ -23,8 +23,8 @@ export interface Strategy {
   readonly keepsDefaults?: boolean;
   /** The values that it wants. They take the place of drawn ones, and are ignored for settings that the scenario does not leave open. */
   settings?(drawn: DrawnSeed): ChosenSetting[];
-  /** The open settings that keep their defaults, although the others are drawn. */
-  readonly keeps?: readonly string[];
+  /** The open settings, or sections of them, that its seeds do not draw. */
+  readonly undrawn?: readonly string[];
   /** Whether it leaves faults to chance, so that its seeds may have an incident instead; see `settings/incidents.ts`. */
   readonly allowsIncidents?: boolean;
   /** The odds that its seeds draw a contended run: a few clients that keep using one key. Default: one in three. */

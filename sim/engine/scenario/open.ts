@@ -14,6 +14,9 @@ import type { Scenario, VariedSetting } from './scenario.ts';
 /** The settings of swarm testing: the kinds of faults, how often they start, and how long they last. */
 const swarmPaths = ['nemesis.faults', 'nemesis.every', 'nemesis.lasts'];
 
+/** How many spare servers a seed gets, if it changes the members of a cluster whose scenario has not asked for that. */
+export const sparesDefault = 2;
+
 /** Whether a setting varies only because the file leaves it out. Without a path: whether any does. */
 export const isOpen = ({ varied = [] }: Pick<Scenario, 'varied'>, path?: string): boolean =>
   varied.some((setting) => !setting.isRequested && (path === undefined || setting.path === path));
@@ -101,6 +104,8 @@ export function drawableSettings(scenario: Scenario, catalogue: Catalogue): stri
     allowsFault(scenario.nemesis!, 'clock', variant) && !scenario.without?.includes('clock');
   const { preserving, inBulk = {}, operations, options: workloadOptions } = workloadOf(workload, catalogue);
   const mayBeSlow = !assumes?.synchrony;
+  const [firstName, { count, countMax = Number.POSITIVE_INFINITY }] = Object.entries(roles)[0]!;
+  const mayGrow = (scenario.nodes[firstName] ?? count) + sparesDefault <= countMax;
   const hasClients = workload.clients > 0 && operations?.length !== 0;
   const mayOverlap = runsClientCode(scenario) && !assumes?.sequentialClients;
   return [
@@ -126,7 +131,7 @@ export function drawableSettings(scenario: Scenario, catalogue: Catalogue): stri
     ...swarmPaths,
     // Only strategies give values to the rest.
     'nemesis.targets',
-    ...(clients.members !== undefined && mayBeSlow && !namesMachines(scenario) ? ['spares'] : []),
+    ...(clients.members !== undefined && mayGrow && mayBeSlow && !namesMachines(scenario) ? ['spares'] : []),
     ...(allowsClocks('offset') ? ['clocks.skew'] : []),
     ...(allowsClocks('drift') ? ['clocks.drift'] : []),
     ...('concurrency' in workloadOptions && mayOverlap ? ['workload.concurrency'] : []),

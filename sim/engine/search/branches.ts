@@ -77,8 +77,8 @@ const leadsMax = 32;
 /** The same outcomes in the same order lead to the same branches. */
 export class Branches {
   readonly #kinds = new Map<string, Kind>();
-  /** The kinds that each seed has had, so that its branches do not count for them again. */
-  readonly #seen = new Set<string>();
+  /** For each seed that may get branches: the kinds that it has had, so that those do not count for them again. */
+  readonly #seen = new Map<string, Set<string>>();
   #seeds = 0;
   #made = 0;
   #madeAtHints = 0;
@@ -93,14 +93,16 @@ export class Branches {
     if (!isBranch(seed)) this.#seeds += 1;
     if (verdict === 'failed' || isAborted) return;
     const root = rootOf(seed);
+    const keys = this.#seen.get(root) ?? new Set<string>();
     for (const { name, source, atUs, events } of observed as Sighting[]) {
       const key = `${source} ${name}`;
       if (!this.#kinds.has(key) && this.#kinds.size >= kindsMax.sweep) continue;
       const kind = getOrCreate(this.#kinds, key, () => ({ source, seeds: 0, branches: 0, leads: new Map() }));
-      if (this.#seen.has(`${root} ${key}`)) continue;
+      if (keys.has(key)) continue;
       kind.seeds += 1;
+      keys.add(key);
       if (kind.leads.size >= leadsMax && !isBranch(seed)) continue;
-      this.#seen.add(`${root} ${key}`);
+      this.#seen.set(root, keys);
       const share = Math.min(1, cheapEventsMax / events);
       kind.leads.set(root, { seed, atUs, branchesMax: share * branchesMax[source], branches: 0 });
     }

@@ -8,7 +8,7 @@ import { Branches } from '../../../sim/engine/search/branches.ts';
 import { effortDefault } from '../../../sim/engine/search/effort.ts';
 import { isBranch } from '../../../sim/engine/search/seed.ts';
 import { listStrategies, seedsBetween } from '../../../sim/engine/search/seeds.ts';
-import { loadScenario, sweep } from '../../../sim/main.ts';
+import { loadScenario, type Protocol, sweep, type Workload } from '../../../sim/main.ts';
 import { runGuarded } from '../../../sim/sandbox/harness/guarded.ts';
 import { subject } from './production/runs.ts';
 
@@ -18,7 +18,7 @@ const deep = 'test/bench/protocols/deep';
 
 const faultsOf = (outcomes: readonly Outcome[]) =>
   outcomes.flatMap(({ record }) => record!.faults.filter(({ atUs }) => atUs < record!.phases.durationUs - 1));
-const strategiesFor = (lines: string, protocol = raft) =>
+const strategiesFor = (lines: string, protocol: Protocol = raft) =>
   listStrategies([subject(protocol, lines).scenario]).map(({ name }) => name);
 
 async function loaded(file: string, ...set: string[]) {
@@ -75,6 +75,18 @@ describe('steps', () => {
     expect(outcomes.flatMap(({ clientFaults = [] }) => clientFaults)).not.toContain('kill');
   });
 
+  test('leave clients that never call think to random faults', async () => {
+    const { scenario, catalogue } = subject(raft, `${kv}\nnemesis: { faults: [partition] }`);
+    const usual = catalogue.workloads.get('kv')!;
+    const sleeping: Workload = {
+      ...usual,
+      generate: (ask, context) => usual.generate(ask, { ...context, think: () => context.sleep(50) }),
+    };
+    const changed = { ...catalogue, workloads: new Map([['kv', sleeping]]) };
+    for (const seed of ['1+steps', '2+steps'])
+      expect((await runGuarded(scenario, seed, changed)).faults.partition).toBeGreaterThan(0);
+  });
+
   test('keep a lock for much longer than the workload would', async () => {
     const { scenario, catalogue } = await loaded(`${deep}/locks.yaml`, 'workload.overstay=0');
     let longestUs = 0;
@@ -97,8 +109,20 @@ describe('changes of the members', () => {
   test('are made by default if the protocol offers them, unless the scenario lists its faults', () => {
     const { members: _, ...clients } = raft.clients;
     expect(strategiesFor(kv)).toContain('members');
-    expect(strategiesFor(kv, { ...raft, clients } as typeof raft)).not.toContain('members');
+    expect(strategiesFor(kv, { ...raft, clients })).not.toContain('members');
     expect(strategiesFor(`${kv}\nnemesis: { faults: [partition] }`)).not.toContain('members');
+  });
+
+  test('are not made in a role that cannot grow, and never make a cluster smaller than it was', async () => {
+    expect(
+      strategiesFor(kv, { ...raft, roles: { node: { ...raft.roles.node, countMax: 3 } } }),
+    ).not.toContain('members');
+    const outcomes = await subject(raft, `${kv}\nnodes: 1`).runs('members', 4);
+    const firsts = outcomes.map(
+      (outcome) => faultsOf([outcome]).find(({ fault }) => fault.kind === 'members')?.fault,
+    );
+    expect(firsts).toContainEqual(expect.objectContaining({ change: 'add' }));
+    expect(firsts).not.toContainEqual(expect.objectContaining({ change: 'remove' }));
   });
 
   test('leave the servers of other roles alone', async () => {

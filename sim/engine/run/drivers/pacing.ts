@@ -1,6 +1,7 @@
 /**
- * Lets a search strategy decide when clients act, in any workload. It only uses the freedom that a generator has anyway: `think` may
- * take any time, and `choose` may return any name whose weight is not 0. So no operation is invented, changed or left out.
+ * Lets a search strategy decide when clients act, in any workload. It only uses the freedom that a generator has anyway: `think` may take
+ * any time, `choose` may return any name whose weight is not 0, and a client that may be paused may be late with its next operation. So no
+ * operation is invented, changed, reordered or left out.
  */
 import type { ClientCommand, Reply } from '../../scenario/catalogue/session.ts';
 import type { Incarnation } from '../../world/machines/incarnation.ts';
@@ -73,7 +74,7 @@ export class Pacing {
   /** Leaves the clients to themselves again. */
   free(): void {
     this.isDirected = false;
-    for (const generator of this.waiting) generator.release();
+    for (const generator of this.waiting) while (generator.isWaiting) generator.release();
   }
 }
 
@@ -85,7 +86,10 @@ export class PacedGenerator {
   readonly #pacing: Pacing;
   readonly #incarnation: Incarnation;
   readonly #after: After;
-  #resume: (() => void) | undefined;
+  /** Ends each call of `think` that waits to be released, the oldest first. */
+  readonly #thinking: (() => void)[] = [];
+  /** An operation that it has asked for, and that has not begun. */
+  #held: { isReleased: boolean; begin(): void } | undefined;
   #wanted: Access | undefined;
   /** What has happened since the last `think`. */
   #choice: string | undefined;
@@ -104,13 +108,14 @@ export class PacedGenerator {
   }
 
   get isWaiting(): boolean {
-    return this.#resume !== undefined;
+    return this.#thinking.length > 0 || this.#held?.isReleased === false;
   }
 
   /** Lets it go on. It performs an operation of the wanted kind if its workload chooses operations with `choose`. */
   release(wanted?: Access): void {
-    const resume = this.#resume;
-    this.#resume = undefined;
+    const held = this.#held?.isReleased === false ? this.#held : undefined;
+    if (held !== undefined) held.isReleased = true;
+    const resume = held?.begin ?? this.#thinking.shift();
     this.#wanted = wanted;
     if (resume !== undefined) this.#after(this.#pacing.nextDelayUs(this.client.world.nowUs) / 1000, resume);
   }
@@ -119,10 +124,10 @@ export class PacedGenerator {
     this.#choice = this.#wanted = undefined;
     this.#isFresh = this.#hasAsked = false;
     return new Promise((resolve) => {
-      if (this.#pacing.isDirected) this.#resume = resolve;
+      if (this.#pacing.isDirected) this.#thinking.push(resolve);
       else
         this.#after(ms, () => {
-          if (this.#pacing.isDirected) this.#resume = resolve;
+          if (this.#pacing.isDirected) this.#thinking.push(resolve);
           else resolve();
         });
     });
@@ -160,14 +165,28 @@ export class PacedGenerator {
   ): Promise<Reply | undefined> {
     const pacing = this.#pacing;
     const holdUs = this.#hasAsked && pacing.isDirected ? (pacing.holdUsMax?.(this.client) ?? 0) : 0;
-    // A generator that does not await its operations is not held, since it would not wait for this one either.
-    if (holdUs === 0 || this.access !== undefined || this.isWaiting) return this.#begin(command, perform);
-    return new Promise<void>((resolve) => {
-      this.#resume = resolve;
+    // A generator that does not wait for its operations is not held, and the next one must not overtake one that is.
+    const isAlone = this.access === undefined && this.#held === undefined;
+    this.#held?.begin();
+    if (holdUs === 0 || !isAlone) return this.#begin(command, perform);
+    return new Promise((resolve, reject) => {
+      const held = {
+        isReleased: false,
+        begin: () => {
+          if (this.#held !== held) return;
+          this.#held = undefined;
+          try {
+            resolve(this.#begin(command, perform));
+          } catch (error) {
+            reject(error);
+          }
+        },
+      };
+      this.#held = held;
       const { world } = this.client;
       if (Number.isFinite(holdUs))
-        world.at(world.nowUs + holdUs, () => this.#resume === resolve && this.release());
-    }).then(() => this.#begin(command, perform));
+        world.at(world.nowUs + holdUs, () => this.#held === held && !held.isReleased && this.release());
+    });
   }
 
   #begin(command: ClientCommand, perform: Parameters<PacedGenerator['ask']>[1]): Promise<Reply | undefined> {

@@ -6,6 +6,7 @@ import { isCluster } from '../../scenario/cluster.ts';
 import type { Nemesis, PlannedFault } from '../../world/faults/nemesis.ts';
 import type { Machine } from '../../world/machines/machine.ts';
 import { Timeouts } from '../../world/machines/timeouts.ts';
+import type { MessageKind } from '../../world/network/packet.ts';
 import type { FaultKind, FaultOf } from '../../world/spec.ts';
 import type { World } from '../../world/world.ts';
 import { killOf } from './events/kill-moments.ts';
@@ -56,6 +57,18 @@ export function restartInstantly(machine: Machine, label: string, nemesis: Nemes
     if (machine.up) nemesis.begin({ label, kind, fault: killOf(kill, [machine], storage), lastsUs: 1 });
   });
   return true;
+}
+
+/**
+ * Whether a program has read its disk, and takes messages.
+ * @param kind default: any
+ */
+export function listens({ incarnation, index }: Machine, { network }: World, kind?: MessageKind): boolean {
+  if (incarnation === undefined) return false;
+  const { handlers } = incarnation;
+  return (
+    (kind ? handlers[kind.number] !== undefined : handlers.length > 0) || network.stackOf(index).open.size > 0
+  );
 }
 
 /** Calls `task` whenever a client learns that an operation with an argument has succeeded; or any operation, if none has one. */

@@ -9,7 +9,7 @@ import type { Timeouts } from '../../world/machines/timeouts.ts';
 import type { MessageKind, Packet } from '../../world/network/packet.ts';
 import { Segment } from '../../world/sockets/segments.ts';
 import type { FaultOf } from '../../world/spec.ts';
-import { onAcknowledgedWrite, restartInstantly, watchTimeouts } from './aim.ts';
+import { listens, onAcknowledgedWrite, restartInstantly, watchTimeouts } from './aim.ts';
 
 export type Fate = 'lost' | 'held' | 'copied' | 'sender restarts';
 
@@ -199,11 +199,7 @@ export class MessageFaults {
       },
       turn: ({ index, incarnation }) => {
         const isBack = index === machine.index && machine.boots > boots && incarnation !== undefined;
-        // A program reads its disk before it listens.
-        const listens =
-          incarnation?.handlers[packet.kind.number] !== undefined ||
-          (packet.carrier !== undefined && world.network.stackOf(index).open.size > 0);
-        if (!isBack || !(isSender || listens)) return;
+        if (!isBack || !(isSender || listens(machine, world, packet.kind))) return;
         unsubscribe();
         release(isSender ? random.below(drawable(this.#nemesis.typicalGapUs)) : 0);
       },

@@ -86,3 +86,20 @@ test('a client is held between the operations of a group only where that is allo
   await held;
   expect(performed).toEqual(['look', 'store', 'clear']);
 });
+
+test('an operation never overtakes one that is held', async () => {
+  const { pacing, round, ask, performed } = setUp();
+  pacing.isDirected = true;
+  pacing.holdUsMax = () => Number.POSITIVE_INFINITY;
+  await round(undefined, 'look');
+  await Promise.all([ask('store'), ask('clear')]);
+  expect(performed).toEqual(['look', 'store', 'clear']);
+});
+
+test('a generator that thinks twice at a time is set free twice', async () => {
+  const { pacing, generator } = setUp();
+  pacing.isDirected = true;
+  const both = Promise.all([generator.think(1), generator.think(1)]);
+  pacing.free();
+  expect(await both).toHaveLength(2);
+});

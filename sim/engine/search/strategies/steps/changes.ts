@@ -1,6 +1,6 @@
 /**
  * Changes the members one server at a time, and abandons a change when a strike interrupts it. The next change then competes with one that
- * a server may still be holding on to. An operator who insists would make all servers agree on the first.
+ * a server may still be using. If the operator retried the first change instead, all servers would soon agree on it.
  */
 import type { RandomStream } from '../../../kernel/choices.ts';
 import type { Stage } from '../../../run/strategy.ts';
@@ -20,7 +20,8 @@ export class Changes {
   readonly #faults: Faults;
   readonly #nemesis: Nemesis;
   readonly #membership: Membership;
-  #current: StartedFault | undefined;
+  /** The changes since the last strike. */
+  readonly #begun: StartedFault[] = [];
 
   /** Undefined unless the nemesis may change the members. */
   static of({ world, faults }: Stage, nemesis: Nemesis): Changes | undefined {
@@ -41,12 +42,13 @@ export class Changes {
   begin(random: RandomStream): (() => boolean) | undefined {
     const world = this.#world;
     const nemesis = this.#nemesis;
-    const { planned, undecided } = this.#membership;
+    const { initial, planned, undecided } = this.#membership;
     // An abandoned change may still take effect, and would undo a later one for the same server.
     const servers = exchangeableIn(world).filter(({ id }) => !undecided.includes(id));
     for (const server of random.shuffled(servers)) {
       const isMember = planned.includes(server.id);
-      if (isMember && !nemesis.permissions.mayStrike(server)) continue;
+      // The cluster never gets smaller than it was, since the protocol may need all of those servers.
+      if (isMember && (planned.length <= initial.length || !nemesis.permissions.mayStrike(server))) continue;
       const fault: FaultOf<'members'> = isMember
         ? { kind: 'members', change: 'remove', targets: [server.id], abandon: true }
         : { kind: 'members', change: 'add', servers: [server.id], abandon: true };
@@ -56,14 +58,13 @@ export class Changes {
         lastsUs: Number.POSITIVE_INFINITY,
       });
       if (started === undefined) continue;
-      this.#current = started;
+      this.#begun.push(started);
       return () => started.tookEffect();
     }
     return undefined;
   }
 
   abandon(): void {
-    if (this.#current !== undefined) this.#faults.endNow(this.#current);
-    this.#current = undefined;
+    for (const started of this.#begun.splice(0)) this.#faults.endNow(started);
   }
 }

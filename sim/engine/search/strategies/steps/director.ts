@@ -11,10 +11,10 @@ import type { Stage } from '../../../run/strategy.ts';
 import type { Nemesis } from '../../../world/faults/nemesis.ts';
 import type { Machine } from '../../../world/machines/machine.ts';
 import type { Timeouts } from '../../../world/machines/timeouts.ts';
-import type { World } from '../../../world/world.ts';
+import { listens } from '../aim.ts';
 import { allowedFates, MessageFaults } from '../message-faults.ts';
 import { Changes } from './changes.ts';
-import { type Moment, Moments } from './moments.ts';
+import type { Moment, Moments } from './moments.ts';
 import { Strikes } from './strikes.ts';
 
 /** A wait ends with the first of these, or when the director loses patience. */
@@ -50,12 +50,16 @@ const aimMixes: readonly (readonly Aim[])[] = [
 
 /** A wait ends after so many of the longest timeouts, or once it has cost so many events. */
 const [patience, waitEventsMax] = [2, 1000];
+/** The silence of the recovery phase ends after so many reads have failed. */
+const failedReadsMax = 4;
 /** For a system that has shown no timeout yet. */
 const timeoutUsDefault = 300_000;
 
-/** Whether a program has read its disk, and takes messages. */
-const listens = ({ incarnation, index }: Machine, { network }: World): boolean =>
-  incarnation !== undefined && (incarnation.handlers.length > 0 || network.stackOf(index).open.size > 0);
+/** What a director needs to know of its run. Both must have watched it from its beginning. */
+export interface Knowledge {
+  readonly timeouts: Timeouts;
+  readonly moments: Moments;
+}
 
 export class Director {
   readonly #stage: Stage;
@@ -83,14 +87,14 @@ export class Director {
   #wait: Wait | undefined;
 
   /** @param label names its random choices */
-  constructor(stage: Stage, nemesis: Nemesis, timeouts: Timeouts, label: string) {
+  constructor(stage: Stage, nemesis: Nemesis, { timeouts, moments }: Knowledge, label: string) {
     const { world, pacing } = stage;
     const random = world.choices.stream(label);
     this.#stage = stage;
     this.#nemesis = nemesis;
     this.#timeouts = timeouts;
     this.#random = random;
-    this.#moments = new Moments(world);
+    this.#moments = moments;
     this.#strikes = new Strikes(stage, nemesis, timeouts, random);
     this.#changes = Changes.of(stage, nemesis);
     const aims = random.pick(aimMixes);
@@ -139,7 +143,8 @@ export class Director {
 
   /** Directs a run from its beginning. */
   start(): void {
-    // Many steps share the cost of the start and the recovery. But silence only follows the last, and few changes can be left undecided.
+    // Many steps share the cost of the start and the recovery. Runs are short if what matters is the last step before the silence,
+    // or if they change the members, since each abandoned change rules out further ones for its server.
     const isShort = this.#endsInSilence || this.#changes !== undefined;
     this.#stepsLeft = this.#random.pick(isShort ? [4, 8, 12] : [32, 48, 64]);
     this.#play(this.#fromStart());
@@ -156,8 +161,15 @@ export class Director {
 
   *#fromStart(): Steps {
     const { pacing, faults } = this.#stage;
-    const isReady = () => pacing.waiting.length > 0 && !faults.areHeld;
-    while (!isReady()) yield { until: isReady };
+    const isReady = () => pacing.waiting.length > 0;
+    while (faults.areHeld) yield { until: () => !faults.areHeld };
+    if (!isReady()) yield { until: isReady };
+    if (!isReady()) {
+      // Clients whose generator does not call `think` cannot be directed, so they get random faults.
+      pacing.free();
+      this.#nemesis.start();
+      return;
+    }
     if (this.#random.below(4) > 0) yield* this.#untilAnswered();
     if (this.#bystander !== undefined) yield* this.#readEverywhere();
     // The quorums of an even number of members overlap differently.
@@ -188,7 +200,7 @@ export class Director {
     const random = this.#random;
     while (this.#stepsLeft-- > 0) {
       const moment = yield* this.#step(random.pick(this.#aims));
-      // Messages that are held back go unnoticed, unless a strike gives them away.
+      // Nobody notices that single messages are late, whereas a strike would make the others react.
       if (this.#hasHeldBack && random.below(2) === 0) continue;
       if (this.#lateMessages.receivers.length > 0 && random.below(3) === 0)
         yield* this.#deliverAfterRestart();
@@ -275,10 +287,13 @@ export class Director {
     phases.endSafetyAt(world.nowUs + 3);
     if (!this.#endsInSilence) return;
     pacing.preferred = 'read';
-    // What looks like a read may need a write in order to succeed, so a system that is slow to recover gets both.
-    world.at(world.nowUs + Math.floor(scenario.recoveryUs / 8), () => {
+    // What looks like a read may need a write in order to succeed, so a system that refuses them, or is slow, gets both.
+    const allowWrites = () => {
       pacing.preferred = undefined;
-    });
+    };
+    let failures = 0;
+    pacing.onEnd = (_, isOk) => !isOk && ++failures === failedReadsMax && allowWrites();
+    world.at(world.nowUs + Math.floor(scenario.recoveryUs / 8), allowWrites);
   }
 
   /** @param actor default: the server that has last answered a client */

@@ -7,12 +7,13 @@ import { writesOption } from '../../../scenario/catalogue/key-writes.ts';
 import { isCluster, isClusterOfPrograms } from '../../../scenario/cluster.ts';
 import { formatDuration, rounded } from '../../../scenario/notation/units.ts';
 import { writeDistribution } from '../../../scenario/notation/write-values.ts';
-import { isOpen } from '../../../scenario/open.ts';
+import { isOpen, sparesDefault } from '../../../scenario/open.ts';
 import type { Machine } from '../../../world/machines/machine.ts';
 import { watchTimeouts } from '../aim.ts';
 import { includingClients, overstaying } from '../client-faults.ts';
 import { planStop, stoppingKinds } from '../stops.ts';
-import { Director } from './director.ts';
+import { Director, type Knowledge } from './director.ts';
+import { Moments } from './moments.ts';
 
 /** The safety phase ends after so many timeouts or events, even if steps are left. */
 const [timeoutsMax, eventsMax] = [400, { protocols: 12_000, programs: 4000 }];
@@ -72,7 +73,7 @@ export const steps: Strategy = {
     ];
   },
   // Other faults would blur the steps, and a client that only reads could not be asked to write.
-  keeps: [
+  undrawn: [
     'network.loss',
     'network.duplicate',
     'network.reorder',
@@ -87,7 +88,7 @@ export const steps: Strategy = {
     if (!mayDirect(stage)) return nemesis.start();
     nemesis.isStarted = true;
     phases.atLastMoment(() => pacing.free());
-    new Director(stage, nemesis, watchTimeouts(stage), 'steps').start();
+    new Director(stage, nemesis, watch(stage), 'steps').start();
   },
 };
 
@@ -97,14 +98,20 @@ export const members: Strategy = {
   about:
     'Servers are added and removed. A change that a fault interrupts is abandoned, and competes with the next one.',
   appliesTo: (subject) => steps.appliesTo(subject) && isOpen(subject, 'spares'),
+  undrawn: [...steps.undrawn!, 'nodes'],
   settings(drawn) {
     const { given } = drawn;
     const usual = steps.settings!(drawn);
     if (usual.length === 0 || !isOpen(given, 'spares')) return usual;
     const faults = [...given.nemesis!.faults, { kind: 'members', weight: 1 } as const];
-    return [...usual, createSetting('spares', 2, { spares: 2, nemesis: { faults } })];
+    return [...usual, createSetting('spares', sparesDefault, { spares: sparesDefault, nemesis: { faults } })];
   },
 };
+
+const watch = (stage: Stage): Knowledge => ({
+  timeouts: watchTimeouts(stage),
+  moments: new Moments(stage.world),
+});
 
 /** Whether the scenario has left it to the seed how long the run is, and how busy its clients are. */
 const mayDirect = ({ given, scenario }: Stage): boolean =>
@@ -115,13 +122,12 @@ export function strikeAtBranches(stage: Stage): void {
   const { world, seed, nearMisses, phases, pacing } = stage;
   let { nemesis } = stage;
   if (nemesis === undefined) return;
-  const timeouts = watchTimeouts(stage);
   let actor: Machine | undefined;
   nearMisses.subscribe(({ machine }) => {
     actor = machine;
   });
   phases.atLastMoment(() => pacing.free());
-  const branch = (label: string) => {
+  const branch = (label: string, knowledge: Knowledge) => {
     if (actor === undefined || world.nowUs >= nemesis!.untilUs - 1) return;
     const random = world.choices.stream(label);
     if (!mayDirect(stage)) {
@@ -133,7 +139,10 @@ export function strikeAtBranches(stage: Stage): void {
     nemesis = nemesis!.handOver();
     // From now on, the steps decide when the safety phase ends.
     phases.safetyEndUsMin = phases.safetyEndUs;
-    new Director(stage, nemesis, timeouts, `${label} steps`).pressOn(actor, random.pick([0, 0, 1, 2, 4]));
+    new Director(stage, nemesis, knowledge, `${label} steps`).pressOn(actor, random.pick([0, 0, 1, 2, 4]));
   };
-  for (const [place, { atUs }] of seed.redraws.entries()) world.at(atUs, () => branch(`branch ${place + 1}`));
+  for (const [place, { atUs }] of seed.redraws.entries()) {
+    const knowledge = watch(stage);
+    world.at(atUs, () => branch(`branch ${place + 1}`, knowledge));
+  }
 }

@@ -109,10 +109,10 @@ export class Strikes {
     const replicas = world.membership
       ? exchangeableIn(world).flatMap(({ id }) => (members.includes(id) ? id : []))
       : replicasAmong(world);
-    const spared = Math.max(1, (replicas.length - 1) >> 1);
+    const strikesMax = Math.max(1, (replicas.length - 1) >> 1);
     // A server that has lost some links still counts for a majority, so the oldest cut may stay.
     const isAdded = blow === 'links' && random.below(4) > 0;
-    while (this.#inForce.length >= spared + Number(isAdded)) this.#end(this.#inForce.shift()!);
+    while (this.#inForce.length >= strikesMax + Number(isAdded)) this.#end(this.#inForce.shift()!);
     // Nobody can take the place of a server without replicas, so it must come back by itself.
     const isReplaceable = replicas.length > 2 && replicas.includes(victim.id);
     const lastsUs = isReplaceable ? untilEnded : this.#outageUs(random);
@@ -132,8 +132,7 @@ export class Strikes {
     const blow = random.pick(['crash', 'pause', 'pause', 'links'] as const);
     if (blow === 'crash') this.restart(client);
     else if (blow === 'pause') this.#stop(client, blow, [], this.#outageUs(random), random);
-    else if (this.#nemesis.permissions.allows('partition', 'bridge'))
-      this.#cutClient(client, this.#some(this.#stage.world.serverMachines, random));
+    else this.#cutClient(client, this.#some(this.#stage.world.serverMachines, random));
   }
 
   /**
@@ -190,7 +189,8 @@ export class Strikes {
   }
 
   #cutClient(client: Machine, far: readonly HostId[]): void {
-    if (this.#clientCuts.has(client) || !this.#nemesis.permissions.allows('partition', 'halves')) return;
+    const variant = far.length < this.#stage.world.serverMachines.length ? 'bridge' : 'halves';
+    if (this.#clientCuts.has(client) || !this.#nemesis.permissions.allows('partition', variant)) return;
     const started = this.#separate(client, far, untilEnded);
     if (started !== undefined) this.#clientCuts.set(client, started);
   }
