@@ -214,6 +214,26 @@ describe('a holder that has lost its lock', () => {
     expect(judged(logOf([releasing, successor, hold(3, 2510, 2600)], [pause], lease))).toBe('stale release');
   });
 
+  test('is not blamed for a release that may have come in time, if another one has certainly come too late', () => {
+    const told = (number: number, fromMs: number, releasedMs: number, endedMs: number) =>
+      hold(number, fromMs, fromMs + 100, {
+        wasTold: true,
+        release: { fromUs: 1000 * releasedMs, toUs: 1000 * endedMs },
+      });
+    const blamed = (first: LockHold) =>
+      leasesKept(
+        logOf([first, told(2, 1500, 1995, 2001), hold(3, 2000, 2600), hold(4, 2210, 2300)], [], lease),
+        [],
+        60_000_000,
+      );
+    expect(blamed(told(1, 100, 2200, 2202))).toMatchObject({
+      violations: [{ about: { hosts: ['c1', 'c3', 'c4'] } }],
+    });
+    expect(blamed(told(1, 100, 1000, 2202))).toMatchObject({
+      violations: [{ about: { hosts: ['c1', 'c2', 'c3', 'c4'] } }],
+    });
+  });
+
   test('is blamed for a release that arrives long after it has given up on it', () => {
     const gaveUp = hold(1, 900, 1000, { release: { fromUs: 1_000_000, toUs: 1_500_000 } });
     const holds = [gaveUp, hold(2, 2200, 2550), hold(1, 2500, 2510)];

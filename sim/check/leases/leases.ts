@@ -99,16 +99,8 @@ class Judge {
     const overlap = this.#overlaps.find(({ excuse }) => excuse === undefined);
     if (overlap === undefined) return undefined;
     const { atUs, loser, winner } = overlap;
-    const intruder = this.#log.holds.findLast((hold) => this.#isStaleRelease(hold, overlap));
-    if (intruder !== undefined) {
-      const { toUs = atUs } = intruder.release!;
-      const release =
-        toUs > this.#excuses.grantedUs(loser)
-          ? `${intruder.client} released ${show(loser.key)}`
-          : `${intruder.client}'s release of ${show(loser.key)} was held up, and arrived`;
-      const message = `${release} when it already belonged to ${loser.client}, and ${winner.client} then got it at ${moment(atUs)}, while ${loser.client} still held it`;
-      return this.#violation('stale release', message, atUs, [intruder, loser, winner]);
-    }
+    const suspects = this.#log.holds.filter((hold) => this.#mayBeStaleRelease(hold, overlap));
+    if (suspects.length > 0) return this.#staleRelease(suspects, overlap);
     const { leaseUs } = this.#log.terms;
     const ageUs = atUs - this.#excuses.grantedUs(loser);
     const although =
@@ -117,6 +109,18 @@ class Judge {
         : 'no fault had kept it from renewing the lock or stopping in time';
     const message = `${winner.client} got ${show(loser.key)} at ${moment(atUs)}, although ${loser.client} had held it since ${moment(loser.fromUs)} and ${although}`;
     return this.#violation('two holders', message, atUs, [loser, winner]);
+  }
+
+  /** A release that began before the loser had the lock may just as well be the one that has let the loser in. */
+  #staleRelease(suspects: readonly LockHold[], { atUs, loser, winner }: Overlap): Violation {
+    const certain = suspects.find(({ release }) => release!.fromUs >= loser.fromUs);
+    const intruders = certain ? [certain] : suspects;
+    const who = [...new Set(intruders.map(({ client }) => client))].join(' or ');
+    const release = certain
+      ? `${who} released ${show(loser.key)}`
+      : `a release of ${show(loser.key)} by ${who} may have arrived`;
+    const message = `${release} when it already belonged to ${loser.client}, and ${winner.client} then got it at ${moment(atUs)}, while ${loser.client} still held it`;
+    return this.#violation('stale release', message, atUs, [...intruders, loser, winner]);
   }
 
   unnoticedLoss(): Violation | undefined {
@@ -198,8 +202,8 @@ class Judge {
       : { atUs, loser: first, winner: second, excuse, isCertain: ofSecond === undefined };
   }
 
-  /** Whether a client that no longer had the lock was releasing it during the hold that was then overtaken. */
-  #isStaleRelease(hold: LockHold, { atUs, loser, winner }: Overlap): boolean {
+  /** Whether a client that no longer had the lock may have been releasing it during the hold that was then overtaken. */
+  #mayBeStaleRelease(hold: LockHold, { atUs, loser, winner }: Overlap): boolean {
     if (hold.key !== loser.key || hold === loser || hold === winner || hold.release === undefined)
       return false;
     const { fromUs, toUs: endedUs = this.#endUs } = hold.release;

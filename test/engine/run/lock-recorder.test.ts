@@ -26,6 +26,7 @@ function recording() {
   return {
     request: (ms: number) => pass(ms, 0),
     reply: (ms: number) => pass(ms, 1),
+    slowReply: (ms: number, stage: 'sent' | 'received') => at(ms).transit(stage, 1, 1, 0, 0),
     reset: (ms: number) => at(ms).transit('broken', 0, 0, 1, 1),
     change: (ms: number, id: string, state: object) =>
       at(ms).turn(Object.assign(id === 'db' ? db : worker, state)),
@@ -62,4 +63,16 @@ test('the crash of a database lasts until its client sends it something again', 
   request(500);
   reset(501);
   expect(ofWorker()).toMatchObject([{ kind: 'crash', fromUs: 100_000, toUs: 500_000 }, { kind: 'reset' }]);
+});
+
+test('the reply of a database that has crashed is late if it still arrives, and no excuse if it never does', () => {
+  const { request, slowReply, change, ofWorker } = recording();
+  const delays = () => ofWorker().filter(({ kind }) => kind === 'delay');
+  request(0);
+  slowReply(1, 'sent');
+  change(2, 'db', { up: false });
+  change(5000, 'db', { up: true });
+  expect(delays()).toEqual([]);
+  slowReply(9000, 'received');
+  expect(delays()).toMatchObject([{ fromUs: 1000, toUs: 9_000_000 }]);
 });

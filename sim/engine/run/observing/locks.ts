@@ -37,6 +37,8 @@ export class LockRecorder implements LockLog {
   readonly #ended: Hindrance[] = [];
   /** By stream of data: what is under way in it, the oldest first. */
   readonly #underWay = new Map<unknown, Transit[]>();
+  /** By stream: what its sender no longer waits for, because it has crashed or closed the connection. It may still arrive. */
+  readonly #abandoned = new Map<unknown, Transit[]>();
   /** By machine: what has arrived during its stall. */
   readonly #unread = new Map<Machine, Transit[]>();
   /** By stream: since when a database has had a request without answering it. */
@@ -63,7 +65,8 @@ export class LockRecorder implements LockLog {
         if (stage === 'sent') this.#sent(stream, sender, receiver);
         else if (stage === 'broken')
           this.#ended.push(...between('reset', sender, receiver, world.nowUs, world.nowUs));
-        else this.#finish(stream, stage === 'received' ? 1 : never);
+        else if (stage === 'received') this.#received(stream);
+        else this.#abandon(stream);
       },
     });
   }
@@ -92,6 +95,19 @@ export class LockRecorder implements LockLog {
     this.#unnoticed = this.#unnoticed.filter((crash) => !isNoticed(crash));
     getOrCreate(this.#users, to, () => new Set()).add(from);
     getOrCreate(this.#underWay, stream, () => []).push({ from, to, fromUs: this.#world.nowUs });
+  }
+
+  #received(stream: unknown): void {
+    const straggler = this.#underWay.has(stream) ? undefined : this.#abandoned.get(stream)?.shift();
+    if (straggler === undefined) this.#finish(stream, 1);
+    // Only its receiver has waited for it.
+    else this.#ended.push(...this.#delay(straggler).filter(({ machine }) => machine === straggler.to.id));
+  }
+
+  #abandon(stream: unknown): void {
+    const transits = this.#underWay.get(stream);
+    if (transits !== undefined) this.#abandoned.set(stream, [...transits]);
+    this.#finish(stream, never);
   }
 
   #finish(stream: unknown, count: number): void {
@@ -149,7 +165,7 @@ export class LockRecorder implements LockLog {
       if (hold.machine === machine.id || hold.client === machine.id) hold.untilUs ??= nowUs;
     // The next process waits for nothing that was meant for this one. But the clients of a database still wait for it.
     const isVoid = ({ from, to }: Transit) => from === machine || (to === machine && !machine.database);
-    for (const [stream, [first]] of this.#underWay) if (isVoid(first!)) this.#finish(stream, never);
+    for (const [stream, [first]] of this.#underWay) if (isVoid(first!)) this.#abandon(stream);
   }
 
   /** A database may forget. Any other machine is part of the lock, so its crash is only an excuse for the wait. */
