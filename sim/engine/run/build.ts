@@ -15,6 +15,7 @@ import { type System, systemOf } from '../scenario/machines/system.ts';
 import { workloadOf } from '../scenario/notation/workload-model.ts';
 import { isOpen, withoutOpenSettings } from '../scenario/open.ts';
 import { isScripted } from '../scenario/scenario.ts';
+import { isComparedSerially } from '../scenario/self-model.ts';
 import type { TraceEvent } from '../world/events.ts';
 import { Faults } from '../world/faults/faults.ts';
 import { Nemesis } from '../world/faults/nemesis.ts';
@@ -126,6 +127,7 @@ export function buildRun(given: Scenario, seed: Seed, catalogue: Catalogue, opti
   world.programs.accesses.judgesRequests = followsRequests;
   world.programs.absences.trustsTasks = followsRequests;
   world.programs.exported.areCalled = callsFunctions(scenario);
+  world.programs.processIds.mayChange = !isComparedSerially(scenario.workload);
   checks.watch(world);
   const faults = new Faults(world, new Set(scenario.without));
   // V8 creates a function in the old generation if it is assigned to a property right away, and there it would keep the whole run alive.

@@ -90,7 +90,7 @@ export function createRuntime(host: ProcessHost, options: ProcessOptions, contex
     if (isSet) host.unsetVariables.delete(name);
     else host.unsetVariables.set(name, options.isRelevant?.(name) ?? false);
   };
-  completeProcess(process, { ...options, loop, library, signal, builtin, noteVariable });
+  completeProcess(process, { pid: host.pid, ...options, loop, library, signal, builtin, noteVariable });
   Object.assign(process, worker?.inherited);
   refuseMissing(process);
 

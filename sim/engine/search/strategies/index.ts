@@ -1,5 +1,6 @@
 import type { Strategy } from '../../run/strategy.ts';
 import { timing } from '../timings.ts';
+import { background } from './background.ts';
 import { clients } from './clients.ts';
 import { clocks } from './clocks.ts';
 import { crashes } from './crashes.ts';
@@ -34,13 +35,15 @@ export const rotations: Readonly<Record<'longRuns' | 'shortRuns', readonly Strat
     clocks,
     crashes,
     resets,
+    background,
+    background,
   ],
   // These have no use for `priorities`: they draw uneven latencies anyway, and `quorums` starves messages, too.
   shortRuns: [
     ...[random, leases, events, leases, majorities, leases, messages, overlaps, leases, quorums],
     ...[clients, outages, clocks, crashes, resets],
     ...[steps, steps, leases, events, steps, majorities, members, leases, messages, steps, overlaps],
-    ...[quorums, steps, clients, events, outages, steps, majorities, resets],
+    ...[quorums, steps, clients, events, outages, steps, majorities, resets, background, background],
   ],
 };
 

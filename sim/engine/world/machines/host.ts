@@ -85,6 +85,10 @@ class SimulatedHost<W extends Wire> implements Host<W>, Omit<ProcessHost, keyof 
     return this.#incarnation.number;
   }
 
+  get pid(): number {
+    return this.run.processIds.ofBoot(this.boot, this.#incarnation.machine.world.choices);
+  }
+
   get isRunning(): boolean {
     return this.#incarnation.alive;
   }

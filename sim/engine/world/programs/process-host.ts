@@ -19,6 +19,8 @@ export interface ProcessHost extends Host<never> {
   readonly unsetVariables: Map<string, boolean>;
   /** Counts the programs that the machine has started, from 1. */
   readonly boot: number;
+  /** The id of the process that the machine has started. */
+  readonly pid: number;
   /** False once the program has ended. */
   readonly isRunning: boolean;
   /**

@@ -11,6 +11,7 @@ import type { DatabaseServer } from './database-server.ts';
 import { Disturbances } from './disturbances.ts';
 import { ExportedFunctions } from './exported.ts';
 import type { ProgramInspector } from './inspector.ts';
+import { ProcessIds } from './process-ids.ts';
 import { SetUp } from './set-up.ts';
 import { SqliteDatabases } from './sqlite-databases.ts';
 import type { Store } from './store.ts';
@@ -40,6 +41,7 @@ export class SharedRunState {
   readonly attempts = new Attempts();
   /** Set while a driver lets a long time pass. Databases may then do their housekeeping less often, since that is most of the cost. */
   isWaitingLong = false;
+  readonly processIds = new ProcessIds();
   readonly coins = new Coins();
   readonly absences = new Absences();
   readonly exported = new ExportedFunctions();

@@ -46,9 +46,9 @@ export const isPipe = ({ type }: ChildStdio): boolean => type === 'pipe' || type
 
 const lastPids = new WeakMap<object, number>();
 
-/** The program that a machine has started has the process id 1. */
-export function nextPid(host: object): number {
-  const pid = (lastPids.get(host) ?? 1) + 1;
+/** The ids of children follow that of the process which their machine has started. */
+export function nextPid(host: { readonly pid: number }): number {
+  const pid = (lastPids.get(host) ?? host.pid) + 1;
   lastPids.set(host, pid);
   return pid;
 }

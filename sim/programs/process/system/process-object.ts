@@ -28,7 +28,8 @@ const memory = {
 };
 
 /** What `process` needs from the rest of a runtime. */
-export interface ProcessParts extends Pick<ProcessOptions, 'execArgv' | 'directory' | 'pid' | 'parent'> {
+export interface ProcessParts extends Pick<ProcessOptions, 'execArgv' | 'directory' | 'parent'> {
+  readonly pid: number;
   /** The arguments, starting with the path of the program. */
   readonly argv: readonly string[];
   readonly env: Readonly<ProcessEnvironment>;
@@ -130,7 +131,7 @@ function publicBinding(name: string): object {
   return unsupported(`process.binding('${name}')`, 'use the public module instead');
 }
 
-const facts = ({ argv, env, execArgv = [], pid = 1, parent, noteVariable }: ProcessParts) => ({
+const facts = ({ argv, env, execArgv = [], pid, parent, noteVariable }: ProcessParts) => ({
   title: 'node',
   version: realProcess.version,
   versions: { ...realProcess.versions },

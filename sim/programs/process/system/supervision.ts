@@ -80,7 +80,7 @@ export class Supervision implements Ending {
     this.#process = process;
     this.#loop = loop;
     this.#cleanUps = cleanUps;
-    processTables.set(host, (processTables.get(host) ?? new Map()).set(options.pid ?? 1, this));
+    processTables.set(host, (processTables.get(host) ?? new Map()).set(options.pid ?? host.pid, this));
     if (options.parent !== undefined) return;
     // Promises of the host can fail outside the loop.
     host.onUncaught((error, isRejection) => {
@@ -184,7 +184,7 @@ export class Supervision implements Ending {
   }
 
   #exit(status: number, error?: Error, signal?: string): void {
-    const { pid = 1, parent, argv } = this.#options;
+    const { pid = this.#host.pid, parent, argv } = this.#options;
     const afterFailure = this.#mayCrash ? this.#options.nextAfterFailure : undefined;
     const next = status === 0 ? this.#options.next : afterFailure;
     for (const task of this.#cleanUps) task();

@@ -1,0 +1,34 @@
+/** The leader election of the guide, whose bug needs a crash between two commands and a new process id. */
+import { mkdtempSync, readFileSync, symlinkSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { describe, expect, test } from 'vitest';
+import { check } from '../../../sim/main.ts';
+import { fencesOf, writeFences } from '../../reports/fences.ts';
+import { hasServers } from './servers.ts';
+
+const guide = readFileSync('docs/guides/programs.md', 'utf8');
+const fences = fencesOf(guide.split(/^## /m).find((part) => part.startsWith('A leader election'))!);
+
+async function verdictsOf(version: 'faulty' | 'fixed'): Promise<Set<string>> {
+  const folder = mkdtempSync(join(tmpdir(), 'skerry-election-'));
+  symlinkSync(join(process.cwd(), 'node_modules'), join(folder, 'node_modules'), 'dir');
+  writeFences(
+    fences.filter(({ language }) => version === 'fixed' || language !== 'diff'),
+    folder,
+  );
+  const seeds = [1, 2, 3, 4, 5, 6].map((number) => `${number}+background`);
+  const options = { seeds: 1, set: [`seeds=[${seeds}]`], jobs: 0, shrink: false };
+  const { outcomes } = await check(join(folder, 'election.yaml'), options);
+  return new Set(outcomes.filter(({ seed }) => seeds.includes(seed)).map(({ verdict }) => verdict));
+}
+
+describe.skipIf(!hasServers)('a leader election (needs Redis)', () => {
+  test('fails in some seeds if it takes its lock in two steps', async () => {
+    expect(await verdictsOf('faulty')).toEqual(new Set(['passed', 'failed']));
+  });
+
+  test('passes if it takes one', async () => {
+    expect(await verdictsOf('fixed')).toEqual(new Set(['passed']));
+  });
+});
