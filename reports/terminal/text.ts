@@ -19,7 +19,6 @@ import {
 } from '../result.ts';
 import { indented, type Reporter, type Style, spoken, wrapped } from '../style.ts';
 import { absenceLines } from '../words/absences.ts';
-import { gapText, isLong } from '../words/availability.ts';
 import { coveredLines, idleLines } from '../words/covered.ts';
 import { causeLines, differenceText } from '../words/difference.ts';
 import { areAlikeEndStates } from '../words/end-states.ts';
@@ -27,6 +26,7 @@ import { engineLimits } from '../words/engines.ts';
 import { cureOf, leaseHint, leaseLines } from '../words/leases.ts';
 import { gradingText } from '../words/maelstrom.ts';
 import { omissionLines, unusedIgnoreLines } from '../words/omissions.ts';
+import { outageLines } from '../words/outages.ts';
 import { progressLines } from '../words/progress.ts';
 import { idleFaultText, reasonText, undeliveredText } from '../words/reasons.ts';
 import { shownLines } from '../words/shown.ts';
@@ -103,7 +103,7 @@ function passed(result: Result, style: Style): string {
     ...undelivered(result, style),
     protocolsOf(result.scenario.machines).some(isMaelstromNode)
       ? indented(gradingText(result.sweep.outcomes), style)
-      : unserved(result, style),
+      : outages(result, style),
     // A replay ends without a list of findings, so its finding is shown here even if it is tolerated.
     ...(result.replay === undefined
       ? []
@@ -130,13 +130,10 @@ function notCompared({ sweep }: Result, style: Style): string[] {
   return [indented('not compared:', style, faint), ...items];
 }
 
-/** How well clients were served. It is shown even if the scenario has no check for it. */
-function unserved({ sweep: { availability, outcomes } }: Result, style: Style): string {
-  if (availability === undefined) return '';
-  const { medianGap } = availability;
-  if (!isLong(medianGap)) return '';
-  const typically = outcomes.length === 1 ? '' : `in the median run (seed ${medianGap.seed}), `;
-  return indented(`${typically}${gapText(medianGap)}`, style, style.palette.faint);
+/** What outages did to clients. It is shown even if the scenario has no check for it. */
+function outages({ sweep: { availability } }: Result, style: Style): string {
+  const texts = style.isBrief ? [] : outageLines(availability?.outages ?? []);
+  return lines(...texts.map((text) => indented(text, style, style.palette.faint)));
 }
 
 /** An expected failure is a success for the scenario but not for the system, so it gets its own symbol. */

@@ -1,4 +1,5 @@
 /** How well clients were served, in words. */
+import { servedShare } from '../../sim/check/availability.ts';
 import type {
   Availability,
   ClientGap,
@@ -7,7 +8,7 @@ import type {
   ServiceByPeriod,
   ServiceLevel,
 } from '../../sim/engine/index.ts';
-import { counted, virtual } from '../numbers.ts';
+import { virtual } from '../numbers.ts';
 import { faultName } from './faults.ts';
 
 /** `c2 had no successful operation for 6.2s during the pause of n1`. */
@@ -37,10 +38,10 @@ export function availabilityTexts({ withinUs, overall: { faultFree, faults } }: 
   ];
 }
 
-/** `99.8% of 1,234 operations succeeded within 1s; half took up to 3ms, 99% up to 20ms, all up to 45ms`. */
+/** `operations succeeded within 1s for 99.8% of the time; half took up to 3ms, 99% up to 20ms, all up to 45ms`. */
 function serviceText(service: ServiceLevel, withinUs: number): string {
-  const { operations, latencyUsP50, latencyUsP99, latencyUsMax } = service;
-  const served = `${share(service)} of ${counted(operations, 'operation')} succeeded within ${virtual(withinUs)}`;
+  const { latencyUsP50, latencyUsP99, latencyUsMax } = service;
+  const served = `operations succeeded within ${virtual(withinUs)} for ${share(service)} of the time`;
   if (latencyUsP50 === null || latencyUsP99 === null || latencyUsMax === null) return served;
   const [half, most, all] = [latencyUsP50, latencyUsP99, latencyUsMax].map(virtual);
   return `${served}; half took up to ${half}, 99% up to ${most}, the slowest ${all}`;
@@ -64,6 +65,6 @@ const gapUsOf = ({
   Math.max(faultFree?.gapUs ?? 0, faults?.gapUs ?? 0);
 
 /** Rounded down to a tenth of a percent, so that only everything is 100%. */
-function share({ inTime, operations }: ServiceLevel): string {
-  return `${Math.floor((inTime * 1000) / operations) / 10}%`;
+function share(service: ServiceLevel): string {
+  return `${Math.floor(1000 * servedShare(service) + 1e-9) / 10}%`;
 }

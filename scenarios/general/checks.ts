@@ -124,7 +124,7 @@ function judgeProgress(
 
 const isAvailable: Check = {
   name: 'available',
-  about: 'Enough operations succeed in time, with and without faults.',
+  about: 'Operations succeed quickly for enough of the time, with and without faults.',
   kind: 'history',
   needsLoad: true,
   options: {
@@ -132,7 +132,7 @@ const isAvailable: Check = {
     share: {
       type: 'share',
       default: 0.999,
-      about: 'The proportion of operations that must succeed in time.',
+      about: 'The proportion of the time in which operations must succeed that quickly.',
     },
     gap: {
       type: 'duration',

@@ -1,5 +1,5 @@
 /**
- * How well clients were served: how many operations succeeded in time, how long they took, and for how long nothing
+ * How well clients were served: for how much of the time operations succeeded quickly, how long they took, and for how long nothing
  * succeeded, with and without faults. Computed from operations and the times of faults alone, so it applies to histories
  * of any system.
  */
@@ -36,6 +36,13 @@ export interface ServiceLevel {
   readonly operations: number;
   /** The number of operations that succeeded in time. A refusal is not a success. */
   readonly inTime: number;
+  /** The time that the operations stand for, summed over their clients; see `servedUs`. */
+  readonly observedUs: number;
+  /**
+   * The part of `observedUs` in which a client's latest operation was one that succeeded in time. Their ratio is the availability.
+   * Counting operations would overlook an outage, because a blocked client sends no more (Tene's *coordinated omission*).
+   */
+  readonly servedUs: number;
   /** Latencies of successful operations, in microseconds (nearest rank); null if none succeeded. */
   readonly latencyUsP50: number | null;
   readonly latencyUsP99: number | null;
@@ -83,6 +90,8 @@ export interface ClientAttempt extends PeriodUs {
   readonly result: 'in time' | 'late' | 'open';
   /** Whether a fault was in force during any part of it. */
   readonly isDisturbed: boolean;
+  /** How much of its client's time it stands for; at least 1. */
+  weightUs: number;
 }
 
 export type During = 'all' | 'fault-free' | 'faults';
@@ -95,7 +104,10 @@ export function measureAvailability(
   faultTimeline?: FaultTimeline,
   withinUs: number = withinUsDefault,
 ): Availability | undefined {
-  const measured = new Measurement(history, faultTimeline, withinUs);
+  return availabilityIn(new Measurement(history, faultTimeline, withinUs));
+}
+
+export function availabilityIn(measured: Measurement): Availability | undefined {
   const byPeriod = (client?: string): ServiceByPeriod => {
     const [faultFree, faults] = [measured.service('fault-free', client), measured.service('faults', client)];
     if (faultFree === undefined) return faults === undefined ? {} : { faults };
@@ -109,24 +121,28 @@ export function measureAvailability(
   }
   if (longestGap === undefined) return undefined;
   const clients = measured.clients.map((client) => ({ client, ...byPeriod(client) }));
-  return { withinUs, overall: byPeriod(), clients, longestGap };
+  return { withinUs: measured.withinUs, overall: byPeriod(), clients, longestGap };
 }
 
 /** Everything below takes the name of a client, or concerns all clients together. */
 export class Measurement {
+  readonly withinUs: number;
   readonly #attempts: readonly ClientAttempt[];
   readonly #byClient: ReadonlyMap<string, readonly ClientAttempt[]>;
   readonly #faults: readonly FaultPeriod[];
   readonly #gaps = new Map<string | undefined, readonly PeriodUs[]>();
 
   constructor(history: History, { faults = [], endUs }: FaultTimeline = {}, withinUs = withinUsDefault) {
+    this.withinUs = withinUs;
     this.#faults = faults;
     const lastUs = endUs ?? lastUsOf(history);
     this.#attempts = history
       .map((operation) => this.#attempt(operation, lastUs, withinUs))
       .filter((attempt) => attempt !== undefined)
-      .sort((left, right) => left.fromUs - right.fromUs);
+      .sort((left, right) => left.fromUs - right.fromUs || left.toUs - right.toUs);
     this.#byClient = groupBy(this.#attempts, ({ operation }) => formatCaller(operation));
+    for (const [client, attempts] of this.#byClient)
+      for (const life of livesOf(attempts, this.#stopsUs(client))) weigh(life);
   }
 
   /** In the order of their first operations. */
@@ -164,9 +180,12 @@ export class Measurement {
     const rank = (percent: number): number | null =>
       latenciesUs[Math.ceil((latenciesUs.length * percent) / 100) - 1] ?? null;
     const gap = maxBy(this.gaps(during, client), lengthOf) ?? { fromUs: first.fromUs, toUs: first.fromUs };
+    const inTime = judged.filter(({ result }) => result === 'in time');
     return {
       operations: judged.length,
-      inTime: judged.filter(({ result }) => result === 'in time').length,
+      inTime: inTime.length,
+      observedUs: weightUsOf(judged),
+      servedUs: weightUsOf(inTime),
       latencyUsP50: rank(50),
       latencyUsP99: rank(99),
       latencyUsMax: rank(100),
@@ -190,6 +209,7 @@ export class Measurement {
       toUs,
       result: isOpen ? 'open' : isLate ? 'late' : 'in time',
       isDisturbed: this.#isDisturbed(period),
+      weightUs: 1,
     };
   }
 
@@ -214,7 +234,7 @@ const isSuccess = ({ operation }: ClientAttempt): boolean => operation.type === 
 
 const stops = ({ stopped }: FaultPeriod, client: string): boolean => stopped?.includes(client) === true;
 
-const meet = (fault: PeriodUs, { fromUs, toUs }: PeriodUs): boolean =>
+export const meet = (fault: PeriodUs, { fromUs, toUs }: PeriodUs): boolean =>
   fault.fromUs <= toUs && fromUs < fault.toUs;
 
 /** Separates attempts where the client was stopped, so that no gap extends over such a time. */
@@ -226,6 +246,28 @@ function livesOf(
   const lives = groupBy(attempts, ({ fromUs }) => stopsUs.filter((us) => us <= fromUs).length);
   return [...lives.values()];
 }
+
+/**
+ * Divides a client's time among its operations. Each gets the time until the next one is called. Those that follow each other without a
+ * pause share the pause after them, or else a refused write would count for nothing if a read always followed it at once.
+ * @param attempts sorted by call
+ */
+function weigh(attempts: readonly ClientAttempt[]): void {
+  let first = 0;
+  for (const [at, attempt] of attempts.entries()) {
+    const nextUs = attempts[at + 1]?.fromUs ?? attempt.toUs;
+    attempt.weightUs = Math.max(1, Math.min(attempt.toUs, nextUs) - attempt.fromUs);
+    if (nextUs === attempt.toUs || nextUs === attempt.fromUs) continue;
+    const partUs = Math.round(Math.max(0, nextUs - attempt.toUs) / (at + 1 - first));
+    for (; first <= at; first++) attempts[first]!.weightUs += partUs;
+  }
+}
+
+const weightUsOf = (attempts: readonly ClientAttempt[]): number =>
+  attempts.reduce((sumUs, { weightUs }) => sumUs + weightUs, 0);
+
+/** The share of the time in which clients were served, from 0 to 1. */
+export const servedShare = ({ servedUs, observedUs }: ServiceLevel): number => servedUs / observedUs;
 
 /** @param attempts sorted by call */
 function gapsOf(attempts: readonly ClientAttempt[]): PeriodUs[] {

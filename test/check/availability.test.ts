@@ -1,6 +1,7 @@
 import { describe, expect, test } from 'vitest';
-import { Measurement } from '../../sim/check/availability.ts';
+import { Measurement, type PeriodUs } from '../../sim/check/availability.ts';
 import { available, type History, measureAvailability, type Operation } from '../../sim/check/index.ts';
+import { effectOf } from '../../sim/check/outages.ts';
 import { type Random, randomNumbers } from './random.ts';
 import { timeline } from './timeline.ts';
 
@@ -118,6 +119,31 @@ test('gaps, latencies and shares are as defined', () => {
   }
 });
 
+function call(fromMs: number, toMs: number, type: Operation['type'] = 'ok'): Operation {
+  return { process: 0, f: 'get', type, call: fromMs, return: toMs, callUs: fromMs * ms, returnUs: toMs * ms };
+}
+
+describe('an outage from 1 s to 6 s', () => {
+  const effect = (history: History, others: PeriodUs[] = []) =>
+    effectOf({ fromUs: 1000 * ms, toUs: 6000 * ms }, others, new Measurement(history));
+  const nothing = { servedUs: 0, refusedUs: 0, waitingUs: 0 };
+
+  test('divides its time by what clients got, apart from its last second', () => {
+    const history = [call(990, 1000), call(1001, 1010), call(2001, 2010, 'info'), call(2501, 6100)];
+    expect(effect(history)).toEqual({ servedUs: 1000 * ms, refusedUs: 500 * ms, waitingUs: 2499 * ms });
+    expect(effect([call(5500, 6100)])).toEqual(nothing);
+  });
+
+  test('is blamed for a request that was under way, unless that was stuck already', () => {
+    expect(effect([call(990, 6100)]).waitingUs).toBe(4000 * ms);
+    expect(effect([call(0, 6100)])).toEqual(nothing);
+  });
+
+  test('is not blamed for what another fault may have done', () => {
+    expect(effect([call(1100, 6100)], [{ fromUs: 1050 * ms, toUs: 1200 * ms }])).toEqual(nothing);
+  });
+});
+
 describe('the check', () => {
   const judge = (options: Partial<Parameters<typeof available>[2]>, fault?: readonly [number, number]) =>
     available(
@@ -126,12 +152,33 @@ describe('the check', () => {
       { withinUs: 20 * ms, share: 0, ...options },
     );
 
-  test('holds if exactly the promised share succeeds', () => {
-    expect(judge({ share: 0.8 })).toEqual({ verdict: 'passed' });
-    expect(judge({ share: 0.801 })).toMatchObject({
+  test('holds if clients are served for exactly the promised share of the time', () => {
+    const history = [call(0, 10), call(300, 310, 'fail'), call(500, 510), call(990, 1000)];
+    const verdictFor = (share: number) => available(history, {}, { withinUs: 20 * ms, share });
+    expect(verdictFor(0.8)).toEqual({ verdict: 'passed' });
+    expect(verdictFor(0.801)).toMatchObject({
       verdict: 'failed',
-      violations: [{ check: 'available', about: { operations: [{ type: 'fail' }, { type: 'fail' }] } }],
+      violations: [{ check: 'available', about: { operations: [{ type: 'fail' }] } }],
     });
+  });
+
+  const steady = (fromMs: number) =>
+    Array.from({ length: 70 }, (_, at) => call(fromMs + 100 * at, fromMs + 100 * at + 5));
+  const isNinetyPercent = (history: History) =>
+    available(history, {}, { withinUs: 1000 * ms, share: 0.9 }).verdict === 'passed';
+
+  test('fails after a long outage, although a blocked client sends only one request', () => {
+    expect(isNinetyPercent([...steady(0), call(7000, 15_000)])).toBe(false);
+  });
+
+  test('holds after a brief outage, however often a client has retried', () => {
+    const retries = Array.from({ length: 200 }, (_, at) => call(at, at + 1, 'fail'));
+    expect(isNinetyPercent([...retries, ...steady(200)])).toBe(true);
+  });
+
+  test('counts a quick refusal even if a success always follows at once', () => {
+    const refusals = steady(1).map(({ callUs }) => call(callUs! / ms - 1, callUs! / ms, 'fail'));
+    expect(isNinetyPercent([...refusals, ...steady(1)])).toBe(false);
   });
 
   test('can be promised to each client', () => {

@@ -1,10 +1,11 @@
-/** Whether clients were served: often enough in time, and never without a success for too long. */
+/** Whether clients were served: for enough of the time, and never without a success for too long. */
 import {
   type ClientAttempt,
   type During,
   type FaultTimeline,
   Measurement,
   type ServiceLevel,
+  servedShare,
 } from '../availability.ts';
 import type { History } from '../history.ts';
 import { showUs } from '../plain.ts';
@@ -13,7 +14,7 @@ import { failed, inconclusive, passed, shownByOperations, type Verdict, type Vio
 export interface AvailableOptions {
   /** An operation is in time if it succeeds within this time. */
   readonly withinUs: number;
-  /** The proportion of operations that must succeed in time, from 0 to 1. */
+  /** The proportion of the time in which operations must succeed in time, from 0 to 1. */
   readonly share: number;
   /** The longest time without a success. Default: no limit. */
   readonly gapUs?: number;
@@ -27,7 +28,7 @@ const name = 'available';
 const operationsMax = 5;
 
 /**
- * Enough operations succeed in time. A refused operation has not succeeded. Operations of a client that was down or paused
+ * Operations succeed in time, for enough of their clients' time. A refused operation has not succeeded. Operations of a client that was down or paused
  * are not judged, nor are those that had no time to end before the observation did. Inconclusive if there is nothing to judge.
  */
 export function available(
@@ -45,7 +46,7 @@ export function available(
     isJudged = true;
     const attempts = measured.attempts(during, client);
     violations.push(
-      ...tooFew(service, attempts, options, client),
+      ...tooSeldom(service, attempts, options, client),
       ...tooLong(service, attempts, options, client),
     );
   }
@@ -61,21 +62,23 @@ const nothing = {
 
 const periods = { all: '', 'fault-free': ' without a fault', faults: ' during faults' } as const;
 
-function tooFew(
-  { inTime, operations }: ServiceLevel,
+function tooSeldom(
+  service: ServiceLevel,
   attempts: readonly ClientAttempt[],
   { withinUs, share, during = 'all' }: AvailableOptions,
   client: string | undefined,
 ): Violation[] {
-  if (inTime / operations >= share) return [];
+  if (servedShare(service) >= share) return [];
   const whose = client === undefined ? '' : ` of ${client}`;
   const message =
-    `${inTime} of ${operations} operations${whose}${periods[during]} succeeded within ${showUs(withinUs)} ` +
-    `(${percent(inTime / operations)}); at least ${percent(share)} must succeed`;
+    `operations${whose} succeeded within ${showUs(withinUs)} for ${percent(servedShare(service))} of the time${periods[during]}, ` +
+    `but at least ${percent(share)} is required`;
   return [
     buildViolation(
       message,
-      attempts.filter(({ result }) => result === 'late'),
+      attempts
+        .filter(({ result }) => result === 'late')
+        .sort((left, right) => right.weightUs - left.weightUs),
     ),
   ];
 }

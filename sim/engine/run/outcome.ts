@@ -14,6 +14,7 @@ import type { Absence } from '../world/programs/absences.ts';
 import type { ListeningPlace } from '../world/programs/process-host.ts';
 import type { FaultKind } from '../world/spec.ts';
 import type { RunReason } from './judging/reason.ts';
+import type { Outage } from './observing/outages.ts';
 import type { ChosenSetting } from './settings/chosen.ts';
 
 /**
@@ -191,6 +192,7 @@ export interface KindCounts {
 /** How well clients were served in one run. */
 export interface RunAvailability extends Availability {
   readonly longestGap: GapInRun;
+  readonly outages: readonly Outage[];
 }
 
 /** A time in which a client had no successful operation. */

@@ -1,4 +1,5 @@
 /** Compares implementations: the same clients, and one kind of fault at a time. */
+import { servedShare } from '../../check/availability.ts';
 import type { ServiceByPeriod } from '../../check/index.ts';
 import type { Outcome } from '../run/outcome.ts';
 import type { Catalogue } from '../scenario/catalogue/catalogue.ts';
@@ -105,7 +106,7 @@ export function comparisonRow(
 function shareOf({ faultFree, faults }: ServiceByPeriod): Omit<ClientShare, 'client'> {
   const service = faults ?? faultFree;
   return {
-    served: service === undefined || service.operations === 0 ? null : service.inTime / service.operations,
+    served: service === undefined ? null : servedShare(service),
     latencyUsP50: service?.latencyUsP50 ?? null,
     latencyUsP99: service?.latencyUsP99 ?? null,
   };

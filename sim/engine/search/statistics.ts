@@ -1,6 +1,9 @@
 /** Numbers that describe single runs, and how they are distributed over the seeds of a sweep. */
+
+import { servedShare } from '../../check/availability.ts';
 import { getOrCreate } from '../../check/collections.ts';
 import type { ServiceByPeriod, ServiceLevel } from '../../check/index.ts';
+import { OutageTotals } from '../run/observing/outages.ts';
 import type { Outcome } from '../run/outcome.ts';
 import { Histogram } from './distribution.ts';
 import type { GapOfSeed, Percentiles, SweepAvailability } from './sweep-result.ts';
@@ -45,8 +48,8 @@ function* served(overall: ServiceByPeriod): Generator<readonly [name: string, va
   for (const period of ['faultFree', 'faults'] as const) {
     const service = overall[period];
     if (service === undefined) continue;
-    const { operations, inTime, latencyUsP50, latencyUsP99, gapUs } = service;
-    yield [`${period}.available`, inTime / operations];
+    const { latencyUsP50, latencyUsP99, gapUs } = service;
+    yield [`${period}.available`, servedShare(service)];
     if (latencyUsP50 !== null) yield [`${period}.latencyUsP50`, latencyUsP50];
     if (latencyUsP99 !== null) yield [`${period}.latencyUsP99`, latencyUsP99];
     yield [`${period}.longestGapUs`, gapUs];
@@ -58,8 +61,9 @@ export function combinedAvailability(outcomes: readonly Outcome[]): SweepAvailab
   let withinUs: number | undefined;
   const overall = new CombinedPeriods();
   const byClient = new Map<string, CombinedPeriods>();
-  const gaps: { readonly place: number; readonly lengthUs: number }[] = [];
-  for (const [place, { availability }] of outcomes.entries()) {
+  const outages = new OutageTotals();
+  let longestGap: GapOfSeed | undefined;
+  for (const { seed, availability } of outcomes) {
     if (availability === undefined) continue;
     withinUs ??= availability.withinUs;
     overall.add(availability.overall);
@@ -67,22 +71,19 @@ export function combinedAvailability(outcomes: readonly Outcome[]): SweepAvailab
       getOrCreate(byClient, client, () => new CombinedPeriods()).add(service);
     }
     const { fromUs, toUs } = availability.longestGap;
-    gaps.push({ place, lengthUs: toUs - fromUs });
+    if (longestGap === undefined || toUs - fromUs >= longestGap.toUs - longestGap.fromUs)
+      longestGap = { seed, ...availability.longestGap };
+    for (const outage of availability.outages) outages.add(outage);
   }
-  if (withinUs === undefined) return undefined;
-  gaps.sort((left, right) => left.lengthUs - right.lengthUs);
-  const gapAt = (rank: number): GapOfSeed => {
-    const { seed, availability } = outcomes[gaps[rank]!.place]!;
-    return { seed, ...availability!.longestGap };
-  };
+  if (withinUs === undefined || longestGap === undefined) return undefined;
   return {
     withinUs,
     overall: overall.result(),
     clients: [...byClient]
       .sort(([left], [right]) => left.length - right.length || (left < right ? -1 : 1))
       .map(([client, periods]) => ({ client, ...periods.result() })),
-    longestGap: gapAt(gaps.length - 1),
-    medianGap: gapAt(Math.floor((gaps.length - 1) / 2)),
+    longestGap,
+    outages: outages.all,
   };
 }
 
@@ -105,6 +106,8 @@ class CombinedPeriods {
 class CombinedService {
   #operations = 0;
   #inTime = 0;
+  #observedUs = 0;
+  #servedUs = 0;
   readonly #latenciesUsP50 = new Histogram();
   readonly #latenciesUsP99 = new Histogram();
   #latencyUsMax: number | null = null;
@@ -114,6 +117,8 @@ class CombinedService {
     const { operations, inTime, latencyUsP50, latencyUsP99, latencyUsMax, gapUs } = service;
     this.#operations += operations;
     this.#inTime += inTime;
+    this.#observedUs += service.observedUs;
+    this.#servedUs += service.servedUs;
     if (latencyUsP50 !== null) this.#latenciesUsP50.add(latencyUsP50);
     if (latencyUsP99 !== null) this.#latenciesUsP99.add(latencyUsP99);
     if (latencyUsMax !== null) this.#latencyUsMax = Math.max(this.#latencyUsMax ?? 0, latencyUsMax);
@@ -127,6 +132,8 @@ class CombinedService {
     return {
       operations: this.#operations,
       inTime: this.#inTime,
+      observedUs: this.#observedUs,
+      servedUs: this.#servedUs,
       latencyUsP50: this.#latenciesUsP50.percentile(50),
       latencyUsP99: this.#latenciesUsP99.percentile(50),
       latencyUsMax: this.#latencyUsMax,

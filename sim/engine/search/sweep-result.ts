@@ -2,6 +2,7 @@
 
 import type { Availability } from '../../check/index.ts';
 import type { MissingFacts, RunReason } from '../run/judging/reason.ts';
+import type { Outage } from '../run/observing/outages.ts';
 import type { GapInRun, Outcome } from '../run/outcome.ts';
 import type { FactDescription } from '../scenario/catalogue/facts.ts';
 import type { UndeliveredMessage } from '../world/machines/undelivered.ts';
@@ -91,8 +92,7 @@ export interface Percentiles {
  */
 export interface SweepAvailability extends Availability {
   readonly longestGap: GapOfSeed;
-  /** The longest gap in the median run. */
-  readonly medianGap: GapOfSeed;
+  readonly outages: readonly Outage[];
 }
 
 /** A time without a successful operation, and the run that had it. */

@@ -1,13 +1,13 @@
 /** How well clients were served in a run. */
-import {
-  type FaultPeriod,
-  type FaultTimeline,
-  type History,
-  measureAvailability,
-} from '../../../check/index.ts';
+import { availabilityIn, Measurement } from '../../../check/availability.ts';
+import type { FaultPeriod, FaultTimeline, History } from '../../../check/index.ts';
+import { effectOf } from '../../../check/outages.ts';
 import { factsOf, type StartedFault } from '../../world/faults/faults.ts';
+import { killUsMax } from '../../world/faults/kill.ts';
 import type { FaultKind } from '../../world/spec.ts';
+import type { World } from '../../world/world.ts';
 import type { RunAvailability } from '../outcome.ts';
+import { OutageTotals, outageKindOf } from './outages.ts';
 
 /** Faults that stop their machines. */
 const stopping: readonly FaultKind[] = ['kill', 'pause', 'restart'];
@@ -40,10 +40,11 @@ function periodOf(started: StartedFault, endUs: number): StartedPeriod {
 export function measureRunAvailability(
   history: History,
   started: readonly StartedFault[],
-  endUs: number,
+  { nowUs, serverMachines }: Pick<World, 'nowUs' | 'serverMachines'>,
 ): RunAvailability | undefined {
-  const faultTimeline = createFaultTimeline(started, endUs);
-  const availability = measureAvailability(history, faultTimeline);
+  const faultTimeline = createFaultTimeline(started, nowUs);
+  const measured = new Measurement(history, faultTimeline);
+  const availability = availabilityIn(measured);
   if (availability === undefined) return undefined;
   const { longestGap } = availability;
   let most: StartedFault | undefined;
@@ -53,7 +54,17 @@ export function measureRunAvailability(
     if (sharedUs <= mostUs) continue;
     [most, mostUs] = [fault, sharedUs];
   }
+  const outages = new OutageTotals();
+  for (const period of faultTimeline.faults) {
+    const kind = outageKindOf(period.started, serverMachines);
+    if (kind === undefined) continue;
+    const others = faultTimeline.faults.filter((other) => other !== period);
+    // A machine that is to die in the middle of a turn may go on serving for a moment.
+    const fromUs = period.fromUs + ('afterEffects' in period.started.line.fault ? killUsMax : 0);
+    outages.add(Object.assign(kind, effectOf({ fromUs, toUs: period.toUs }, others, measured)));
+  }
   return Object.assign(availability, {
+    outages: outages.all,
     longestGap: Object.assign(longestGap, most && { fault: factsOf(most) }),
   });
 }

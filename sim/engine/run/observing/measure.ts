@@ -64,7 +64,7 @@ export function measure(run: Run, operation: string | undefined): Measurements {
   const history = run.recorder.history();
   const count = (wanted: string) => history.filter(({ type }) => type === wanted).length;
   const measured = history.filter(({ f }) => operation === undefined || f === operation);
-  const availability = measureRunAvailability(measured, faults.started, world.nowUs);
+  const availability = measureRunAvailability(measured, faults.started, world);
   const { sent, delivered, duplicated } = world.network.counters;
   const { hasEndedEarly, phaseUs } = run.recovery;
   const recoveredUs = hasEndedEarly && phaseUs ? timeToRecoverUs(history, phaseUs.from) : undefined;
