@@ -391,8 +391,10 @@ function cutShort(result: Result, style: Style): string {
   const { abandoned } = sweep;
   const unjudged =
     abandoned &&
-    `; seed ${abandoned.seed} was still running after ${duration(abandoned.wallMs)}, and has not been judged. To see what keeps it busy, ` +
-      `run it with --seed ${abandoned.seed} --set limits.events=20000`;
+    `; seed ${abandoned.seed} was still running after ${duration(abandoned.wallMs)}, and has not been judged. ` +
+      (protocolsOf(result.scenario.machines).some(isMaelstromNode)
+        ? 'For shorter runs, lower --rate, --time-limit or --node-count'
+        : `To see what keeps it busy, run it with --seed ${abandoned.seed} --set limits.events=20000`);
   return lines(
     indented(text + (unjudged ?? ''), style, style.palette.doubt),
     ...progressLines(result).map((line) => indented(line, style)),

@@ -133,7 +133,8 @@ function neverWorkedLines(programs: Programs, connections: readonly RefusedConne
         at < programsMax
           ? [program.stdout, program.stderr].flatMap((lines) => lines.slice(-lastLinesMax))
           : [];
-      const head = `${program.host} ${fateOf(program)}${output.length === 0 ? '.' : '. Its output ends with:'}`;
+      const isCalledByName = connections.some(({ to }) => to.startsWith(`${program.host}:`));
+      const head = `${program.host} ${fateOf(program, isCalledByName)}${output.length === 0 ? '.' : '. Its output ends with:'}`;
       return [head, ...output.map((line) => `  │ ${printable(line)}`)];
     }),
   ];
@@ -185,12 +186,15 @@ function variableLines({ unset = [] }: UnhealthyProgram, place: string): string[
 const placeText = ({ port, address }: UnhealthyProgram['listened'][number]): string =>
   address === undefined ? `port ${port}` : `port ${port} of ${address}`;
 
-function fateOf({ exitStatus, listened, needsNoPort, crash }: UnhealthyProgram): string {
+function fateOf(
+  { exitStatus, listened, needsNoPort, crash }: UnhealthyProgram,
+  isCalledByName = true,
+): string {
   if (exitStatus === undefined && crash !== undefined) return 'crashed';
   if (exitStatus === undefined) {
     if (listened.length === 0) return needsNoPort ? 'was running' : 'never listened on a port';
     const isLocal = listened.every(({ address = '' }) => address.startsWith('127.') || address === '::1');
-    return `listened on ${listened.map(placeText).join(' and ')}${isLocal ? ', which other machines cannot reach by name (use 0.0.0.0)' : ''}`;
+    return `listened on ${listened.map(placeText).join(' and ')}${isLocal && isCalledByName ? ', which other machines cannot reach by name (use 0.0.0.0)' : ''}`;
   }
   return `exited with status ${exitStatus}${listened.length === 0 && !needsNoPort ? ' before it listened on a port' : ''}`;
 }

@@ -169,7 +169,7 @@ function partitionBegan(fault: FaultOf<'partition'>, hosts: readonly string[]): 
     case 'isolate':
       return `${listed(hosts)} ${hosts.length === 1 ? 'was' : 'were'} isolated`;
     case 'ring':
-      return `each server reached only its neighbors in the ring ${hosts.join(', ')}`;
+      return `each server ${hosts.length === 3 ? 'heard only the one before it' : 'reached only its neighbors'} in the ring ${hosts.join(', ')}`;
     case 'random':
       return 'a third of the links between servers were cut, chosen at random';
     default:

@@ -47,6 +47,22 @@ test('the cluster of the guide gets its requests, fails linearizability, and pas
   );
 });
 
+test('followers that fail without a reason stay among the targets, since they may lead in another run', async () => {
+  const curt = server!.replace('const key =', 'if (!isLeader) return answer(500, {});\nconst key =');
+  const { skerry, read } = project('curt', { 'server.js': curt, 'start.sh': script! });
+  expect((await skerry('init')).out).toMatch(/^\? .*node2 or node3/m);
+  expect(parse(read()).workload.target).toHaveLength(3);
+});
+
+test('an interruption keeps the nodes that were found', async () => {
+  const files = { 'README.md': '# Raft', 'server.js': 'for (;;);', 'start.sh': script! };
+  const { read } = project('interrupted', files);
+  const { child, ended } = start(['init'], {}, 'interrupted');
+  child.stderr!.once('data', () => child.kill('SIGINT'));
+  expect((await ended).code).toBe(130);
+  expect(Object.keys(parse(read()).machines)).toEqual(['node1', 'node2', 'node3']);
+});
+
 test('a launcher is followed, and nodes that register at another one start after it', async () => {
   const { skerry, read } = project('launched', {
     'package.json': '{ "type": "module", "scripts": { "start": "node launch.js" } }',
@@ -179,4 +195,44 @@ test('a part of the README is not enough if its nodes call one that it leaves ou
   });
   await skerry('init');
   expect(Object.keys(parse(read()).machines)).toEqual(['node1', 'node2', 'node3']);
+});
+
+test('a store of bytes gets its keys and values in Base64, and may answer with a list', async () => {
+  const { skerry, read } = project('bytes', {
+    'package.json': twoScripts,
+    'README.md': `# Raft\ncurl localhost:4001/set -d '{"key":"Zm9v","value":"YmFy"}'\ncurl localhost:4001/query -d '{"keys":["Zm9v"]}'`,
+    'server.js': `import { createServer } from 'node:http';
+      import { json } from 'node:stream/consumers';
+      const [port, store] = [process.argv[2], {}];
+      createServer(async (request, response) => {
+        const body = await json(request).catch(() => ({}));
+        if (port === '4002')
+          return response.end(await (await fetch('http://localhost:4001' + request.url, { method: 'POST', body: JSON.stringify(body) })).text());
+        if (request.method !== 'POST' || !['/set', '/query'].includes(request.url)) return response.writeHead(404).end();
+        if (request.url === '/set') store[Buffer.from(body.key ?? '', 'base64')] = body.value;
+        response.end(JSON.stringify({ values: body.keys?.map((key) => store[Buffer.from(key, 'base64')]) }));
+      }).listen(port);`,
+  });
+  await skerry('init');
+  expect(parse(read()).workload.requests).toEqual({
+    put: { request: 'POST /set', json: { key: '{key as base64}', value: '{value as base64}' } },
+    get: { request: 'POST /query -> values.0', json: { keys: ['{key as base64}'] } },
+  });
+  expect((await skerry('run', '--seed', '1', '--set', 'nemesis={ faults: [pause] }')).code).toBe(0);
+});
+
+test('a single lock server gets a client file, and one that cannot be loaded is no finding', async () => {
+  const { skerry, read, write } = project('lock', {
+    'package.json': '{ "type": "module", "bin": { "lockd": "./bin/lockd.js" } }',
+    'README.md': '# A lock server',
+    'bin/lockd.js': `import { createServer } from 'node:net'; createServer().listen(4000);`,
+  });
+  expect((await skerry('init')).out).toContain('one lock server');
+  expect(parse(read())).toMatchObject({ machines: { server: {} }, workload: { type: 'mutex' } });
+  write(
+    'skerry.client.mjs',
+    `import { readFileSync } from 'node:fs';\nreadFileSync('lock.proto');\n${read('skerry.client.mjs')}`,
+  );
+  const { code, error } = await skerry('run');
+  expect([code, error]).toEqual([64, expect.stringContaining('lock.proto')]);
 });

@@ -9,6 +9,7 @@ import { clientText } from '../../init/cluster/client-text.ts';
 import {
   absentPackageIn,
   ClusterSearch,
+  entryOf,
   hasStarted,
   keepsFiles,
   lastingRefusals,
@@ -19,7 +20,14 @@ import {
 } from '../../init/cluster/cluster.ts';
 import type { ClusterTrial } from '../../init/cluster/cluster-job.ts';
 import { GoPrograms, goSource, hasRpcOnly } from '../../init/cluster/go-programs.ts';
-import { describesCluster, onlyHasNodes, startsIn, usesDatabase } from '../../init/cluster/nodes.ts';
+import {
+  type ClusterStart,
+  describesCluster,
+  lockServer,
+  onlyHasNodes,
+  startsIn,
+  usesDatabase,
+} from '../../init/cluster/nodes.ts';
 import { type ExampleRequest, readmeText } from '../../init/cluster/readme.ts';
 import * as text from '../../init/cluster/scenario-text.ts';
 import { words } from '../../init/cluster/words.ts';
@@ -66,7 +74,7 @@ export async function initCluster(
   try {
     return await (existsSync(place.file) ? command.resume() : command.begin());
   } catch (error) {
-    if (context.signal.aborted) return exitCodes.interrupted;
+    if (context.signal.aborted) return command.interrupted();
     throw error;
   } finally {
     await search.close();
@@ -80,6 +88,8 @@ class ClusterInit {
   readonly #files: string[] = [];
   /** What the user has written after the workload. */
   #keptLines: readonly string[] | undefined;
+  /** The likeliest way to start the nodes. */
+  #firstStart: ClusterStart | undefined;
 
   constructor(place: ClusterPlace, context: CommandContext, search: ClusterSearch) {
     this.#place = place;
@@ -90,11 +100,15 @@ class ClusterInit {
   async begin(): Promise<ExitCode | undefined> {
     const { say } = this.#context.terminal;
     const found = await this.#searching(
-      this.#search.find(this.#place.named, ({ source, nodes }) =>
-        say(`Trying ${listed(nodes.map(({ name }) => name))}, from ${source}`),
-      ),
+      this.#search.find(this.#place.named, (start) => {
+        this.#firstStart ??= start;
+        say(`Trying ${listed(start.nodes.map(({ name }) => name))}, from ${start.source}`);
+      }),
     );
-    if (found === undefined) return this.#withoutNodes();
+    if (found === undefined) {
+      const server = this.#place.named === undefined ? lockServer() : undefined;
+      return server === undefined ? this.#withoutNodes() : this.#withOneServer(server);
+    }
     const { start, setup, trial } = found;
     if (
       !describesCluster() &&
@@ -106,6 +120,9 @@ class ClusterInit {
       );
       return undefined;
     }
+    // A scenario would keep these nodes, although no trial has shown that they belong together.
+    if ('problems' in trial && trial.problems.every(({ file }) => file !== this.#place.file))
+      throw badScenarios(trial.problems);
     const absent = 'problems' in trial ? undefined : absentPackageIn(trial);
     if (absent !== undefined)
       throw new UsageError(
@@ -120,6 +137,23 @@ class ClusterInit {
       trial,
       setup,
     );
+  }
+
+  /** Keeps the nodes that were found, so that the user can add the requests by hand. */
+  interrupted(): ExitCode {
+    const start = this.#firstStart;
+    if (start === undefined || this.#files.length > 0 || !describesCluster()) return exitCodes.interrupted;
+    this.#writeWithoutWorkload(text.machinesLines(start.source, machinesOf(start)));
+    return this.#ask(`Fill in the workload, which is marked ${text.gapMark}`, 'run', exitCodes.interrupted);
+  }
+
+  #writeWithoutWorkload(machines: readonly string[]): void {
+    this.#write(this.#place.file, [
+      schemaLine('.'),
+      ...machines,
+      ...text.workloadGapLines({ origins: [], routes: [], peerRoutes: [] }),
+      ...text.guaranteeLines('kv', 'kept'),
+    ]);
   }
 
   /** Goes on with a scenario whose workload still has gaps. Its machines stay as they are. */
@@ -157,6 +191,13 @@ class ClusterInit {
     );
   }
 
+  async #withOneServer(program: NodeCommand): Promise<ExitCode> {
+    const machines = { server: entryOf(program) };
+    this.#doubt('nothing starts several nodes, so this is taken for one lock server with many clients');
+    const trial = await this.#searching(this.#search.probe(machines));
+    return this.#finish([schemaLine('.'), ...text.machinesLines('package.json', machines)], trial, []);
+  }
+
   /** A project that looks like a cluster must not be tested as a single node in silence. */
   #withoutNodes(): ExitCode | undefined {
     const { named } = this.#place;
@@ -173,7 +214,13 @@ class ClusterInit {
         : [started];
     // Only clusters can be written in Go.
     const isGo = program?.entry?.endsWith('.go') === true;
-    if (named !== undefined && !isGo) return undefined;
+    if (named !== undefined && !isGo) {
+      if (describesCluster() && program !== undefined)
+        this.#doubt(
+          `the project speaks of a cluster, but ${named} is one program, so it is taken for a service`,
+        );
+      return undefined;
+    }
     if (program === undefined && describesCluster())
       this.#doubt(
         'the README speaks of a cluster, but this folder has no program; for that, run skerry init in its folder',
@@ -185,12 +232,7 @@ class ClusterInit {
       this.#doubt('the project speaks of a cluster, but it uses a database, so it is taken for a service');
       return undefined;
     }
-    this.#write(this.#place.file, [
-      schemaLine('.'),
-      ...text.machineGapLines(program, source),
-      ...text.workloadGapLines({ origins: [], routes: [], peerRoutes: [] }),
-      ...text.guaranteeLines('kv', 'kept'),
-    ]);
+    this.#writeWithoutWorkload(text.machineGapLines(program, source));
     this.#doubt(
       'this looks like a cluster, but no Compose file, script or command in the README starts several nodes',
     );
@@ -211,6 +253,7 @@ class ClusterInit {
         text.workloadGapLines({ origins: [], routes: [], peerRoutes: [] }),
         text.guaranteeLines('kv', 'kept'),
       );
+      this.#context.terminal.print(this.#written().trim());
       // Loading the file gives the problems their lines.
       const loading = await loadScenario(file);
       throw badScenarios(loading.ok ? trial.problems : loading.problems);
@@ -239,7 +282,7 @@ class ClusterInit {
         for (const answer of answers) this.#context.terminal.print(`  ${route} answered ${answer}`);
       return this.#ask(`Fill in the two requests, which are marked ${text.gapMark}`, 'run');
     }
-    if (trial.connected.length === 0)
+    if (trial.connected.length === 0 && programs.length > 1)
       this.#doubt(
         'the nodes have not talked to each other; unless they only do so for a request, check their settings',
       );
@@ -272,13 +315,13 @@ class ClusterInit {
       );
     }
     // Copies of a program usually fail alike.
-    const failing = distinctBy(
+    const unstarted = distinctBy(
       programs.filter((program) => !hasStarted(program)),
       ({ stderr }) => stderr.join(),
     );
     const explanations = unsupported
       ? [[unsupportedText(unsupported), unsupported.instead]]
-      : failing.map((program) =>
+      : unstarted.map((program) =>
           startUpLines([program]).map((line, at) =>
             at === 0 && trial.exiting.includes(program.host)
               ? `${program.host} exits whenever it is started.`
@@ -298,11 +341,15 @@ class ClusterInit {
       for (const line of more) print(line);
       return;
     }
-    const { put, get, gap, isDurable } = operations;
+    const { put, get, gap, failing, isDurable } = operations;
     good(`${titleOf(put)} writes a value, and ${titleOf(get)} reads it back`);
     if (put.refused ?? get.refused)
       good(
         `nodes that do not lead refuse requests${(put.leader ?? get.leader) ? ', and name the leader' : ''}`,
+      );
+    if (failing.length > 0)
+      this.#doubt(
+        `a write through ${listed(failing, 'or')} is neither stored nor refused, even without faults`,
       );
     if (gap !== undefined) {
       this.#doubt(

@@ -131,6 +131,10 @@ async function initCommand(given: ParsedArgs, context: CommandContext): Promise<
   if (program !== undefined || (record !== undefined && path === undefined))
     return learn(folder, defaultScenario, () => single(program ?? missing('no service was found')));
   if (record !== undefined) throw missing('--record needs a service, but none was found');
+  if (path === undefined && existsSync('package.json'))
+    terminal.say(
+      'No cluster or service was found, so this starts a new protocol. To test a program, name its file: skerry init src/main.ts',
+    );
   return initProtocol(path ?? nameDefault, terminal);
 }
 

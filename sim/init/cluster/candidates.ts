@@ -140,6 +140,7 @@ function generalised(body: unknown): unknown {
     .filter(([name]) => !words.expiry.test(name))
     .map(([name, part]) => {
       if (isMap(part) && 'key' in part) return [name, generalised(part)];
+      if (name === 'keys' && Array.isArray(part)) return [name, [key]];
       if (hasKey ? name === 'key' : words.key.test(name) && !('jsonrpc' in body)) return [name, key];
       return [name, words.value.test(name) ? value : generalised(part)];
     });
@@ -156,13 +157,27 @@ const exampleBodies = ({ examples }: Clues, route: RouteName): unknown[] =>
       : [],
   );
 
+/** The same request for a store whose keys and values are bytes. */
+const inBase64 = (guess: RequestGuess): RequestGuess =>
+  JSON.parse(JSON.stringify(guess).replace(/\{(key|value)( as string)?\}/g, '{$1 as base64}'));
+
+/** Whether the README shows a key that is some text in Base64. */
+const showsBase64 = ({ examples }: Clues): boolean =>
+  examples.some(({ body }) => {
+    const shown = isMap(body) && typeof body.key === 'string' ? body.key : '';
+    const text = Buffer.from(shown, 'base64').toString('latin1');
+    return /^[\w:/-]+$/.test(text) && btoa(text) === shown;
+  });
+
 /** For each route that may write: the requests to try, the plainest first. */
 export function putCandidates(clues: Clues): RequestGuess[][] {
   const { source } = clues;
   const verbs = literalsLike(source, words.write);
   const routes = clientRoutes(clues).filter(
     ({ method, path }) =>
-      (method !== 'GET' || isNamed(path, words.write)) && !words.membership.test(path.split('/').at(-1)!),
+      (method !== 'GET' || isNamed(path, words.write)) &&
+      !isNamed(path, /^get$/i) &&
+      !words.membership.test(path.split('/').at(-1)!),
   );
   return routes.slice(0, routesMax).map((route) => {
     const fields: Readonly<Record<string, string>> = route.path.includes(key) ? { value } : { key, value };
@@ -187,7 +202,11 @@ export function putCandidates(clues: Clues): RequestGuess[][] {
         query: query.replace('value=', `${name}=`),
       })),
     ];
-    return distinctBy(all).filter((candidate) => has(candidate, key) && has(candidate, '{value'));
+    const plain = distinctBy(all).filter((candidate) => has(candidate, key) && has(candidate, '{value'));
+    const encoded = plain.slice(0, 1).map(inBase64);
+    // A lenient decoder takes a plain key, too, but confuses it with others.
+    if (showsBase64(clues)) return [...encoded, ...plain];
+    return /base64/.test(source) ? [...plain, ...encoded] : plain;
   });
 }
 
@@ -217,8 +236,10 @@ export function getCandidates(clues: Clues, put: RequestGuess): RequestGuess[] {
     ...posts
       .filter(({ path }) => isNamed(path, words.read))
       .flatMap((route) =>
-        [{ key }, ...destructuredBodies(source, verbs[0], false)].map((json) => ({ ...route, json })),
+        [{ key }, ...exampleBodies(clues, route), ...destructuredBodies(source, verbs[0], false)].map(
+          (json) => ({ ...route, json }),
+        ),
       ),
   ];
-  return distinctBy(keyed);
+  return distinctBy(has(put, '{key as base64}') ? keyed.map(inBase64) : keyed);
 }

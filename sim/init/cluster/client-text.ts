@@ -2,8 +2,9 @@
 import { filesNamed, foldersBelow, textIn } from '../../programs/commands/files.ts';
 import type { ClusterTrial } from './cluster-job.ts';
 import { gapMark } from './scenario-text.ts';
+import { words } from './words.ts';
 
-/** The lines with which a client sends one message to `anyNode()`, and an example of their use. */
+/** The lines with which a client sends one message to `node`, and an example of their use. */
 interface Transport {
   readonly lines: readonly string[];
   readonly example: string;
@@ -25,21 +26,23 @@ function grpc(): Transport | undefined {
     service && {
       lines: [
         '// It needs: npm install --save-dev @grpc/grpc-js @grpc/proto-loader',
+        "import { fileURLToPath } from 'node:url';",
         "import { promisify } from 'node:util';",
         "import grpc from '@grpc/grpc-js';",
         "import loader from '@grpc/proto-loader';",
         '',
-        `const Service = grpc.loadPackageDefinition(loader.loadSync('${service.file}', { keepCase: true })).${service.name};`,
+        `const proto = fileURLToPath(new URL('${service.file}', import.meta.url));`,
+        `const Service = grpc.loadPackageDefinition(loader.loadSync(proto, { keepCase: true })).${service.name};`,
         // A run waits for a recovery several times as long as the longest timeout, and this one is half an hour by default.
         "const options = { 'grpc.use_local_subchannel_pool': 1, 'grpc.client_idle_timeout_ms': 1000 };",
         `// The methods are ${service.methods.join(', ')}.`,
-        'function ask(method, request) {',
+        'function ask(node, method, request) {',
         '  // Each call has its own connection. If a node loses power while one is being opened, grpc-js waits for it forever.',
-        '  const stub = new Service(anyOf(nodes), grpc.credentials.createInsecure(), options);',
+        '  const stub = new Service(node, grpc.credentials.createInsecure(), options);',
         '  return promisify(stub[method]).call(stub, request).finally(() => stub.close());',
         '}',
       ],
-      example: `ask('${service.methods[0]}', { key })`,
+      example: `ask(node, '${service.methods.find((method) => !words.notForClients.test(method)) ?? service.methods[0]}', { key })`,
     }
   );
 }
@@ -49,15 +52,15 @@ const webSocket: Transport = {
     "import { once } from 'node:events';",
     "import WebSocket from 'ws';",
     '',
-    'async function ask(message) {',
-    "  const socket = new WebSocket('ws://' + anyOf(nodes));",
+    'async function ask(node, message) {',
+    "  const socket = new WebSocket('ws://' + node);",
     "  await once(socket, 'open');",
     '  socket.send(JSON.stringify(message));',
     "  const [reply] = await once(socket, 'message').finally(() => socket.close());",
     '  return JSON.parse(reply);',
     '}',
   ],
-  example: "ask({ type: 'get', key })",
+  example: "ask(node, { type: 'get', key })",
 };
 
 const tcp: Transport = {
@@ -65,36 +68,48 @@ const tcp: Transport = {
     "import { once } from 'node:events';",
     "import { connect } from 'node:net';",
     '',
-    'async function ask(text) {',
-    "  const [host, port] = anyOf(nodes).split(':');",
+    'async function ask(node, text) {',
+    "  const [host, port] = node.split(':');",
     "  const socket = connect(port, host).on('error', () => {});",
     '  socket.write(text);',
     "  const [reply] = await once(socket, 'data').finally(() => socket.destroy());",
     '  return String(reply).trim();',
     '}',
   ],
-  example: "ask('GET ' + key + '\\n')",
+  example: "ask(node, 'GET ' + key + '\\n')",
 };
 
 const http: Transport = {
   lines: [
     '',
-    'const ask = (path, body) =>',
-    "  fetch('http://' + anyOf(nodes) + path, { method: 'POST', headers: { 'content-type': 'application/json' }, body: JSON.stringify(body) });",
+    'const ask = (node, path, body) =>',
+    "  fetch('http://' + node + path, { method: 'POST', headers: { 'content-type': 'application/json' }, body: JSON.stringify(body) });",
   ],
-  example: "ask('/acquire', { key })",
+  example: "ask(node, '/acquire', { key })",
 };
 
 const functions = {
   kv: [
-    ['put(key, value)', 'write the value, which is a number'],
-    ['get(key)', 'return the value, or null if there is none'],
+    ['put', 'key, value', 'write the value, which is a number'],
+    ['get', 'key', 'return the value, or null if there is none'],
   ],
   mutex: [
-    ['acquire(key)', 'return false if the lock is taken, and otherwise what release needs'],
-    ['release(key, lock)', 'release the lock'],
+    ['acquire', 'key', 'return false if the lock is taken, and otherwise what release needs'],
+    ['release', 'key, lock', 'release the lock'],
   ],
 } as const;
+
+const choiceLines = [
+  '// Mostly keeps to the node that has served the last call, which is the leader if there is one.',
+  'let serving;',
+  'const onSomeNode = (call) => async (...args) => {',
+  '  const node = serving && Math.random() < 0.75 ? serving : nodes[Math.floor(Math.random() * nodes.length)];',
+  '  if (node === serving) serving = undefined;',
+  '  const result = await call(node, ...args);',
+  '  serving = node;',
+  '  return result;',
+  '};',
+];
 
 export function clientText(
   type: keyof typeof functions,
@@ -118,14 +133,15 @@ export function clientText(
     '',
     '// These are all the ports of the nodes. Keep those that serve clients.',
     `const nodes = [${[...new Set(nodes)].join(', ')}];`,
-    'const anyOf = (list) => list[Math.floor(Math.random() * list.length)];',
     ...lines.slice(body + 1),
     '',
+    ...choiceLines,
+    '',
     `// Use it like this: const reply = await ${example};`,
-    ...functions[type].flatMap(([signature, task]) => [
-      `export async function ${signature} {`,
+    ...functions[type].flatMap(([name, parameters, task]) => [
+      `export const ${name} = onSomeNode(async (node, ${parameters}) => {`,
       `  throw new Error('${gapMark}: ${task}');`,
-      '}',
+      '});',
     ]),
     '',
   ].join('\n');

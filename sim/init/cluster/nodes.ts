@@ -57,6 +57,8 @@ export interface ClusterStart {
 export type WatchLauncher = (launcher: NodeCommand) => Promise<string[]>;
 
 const folderDepthMax = 3;
+/** A README says what its project is within so many characters. */
+const introductionLength = 2_000;
 const composeFile = /^(docker-)?compose([.-](?!override)[\w.-]+)?\.ya?ml$|[.-]compose\.ya?ml$/;
 
 const filesLike = (name: RegExp): string[] => filesNamed(name, foldersBelow('.', folderDepthMax));
@@ -66,7 +68,7 @@ export function describesCluster(): boolean {
   const { name, description, keywords } = manifestIn('.') as Readonly<Record<string, unknown>>;
   const readme = readmeText();
   return (
-    words.cluster.test([name, description, keywords, readme.slice(0, 2_000)].join(' ')) ||
+    words.cluster.test([name, description, keywords, readme.slice(0, introductionLength)].join(' ')) ||
     words.peers.test(readme)
   );
 }
@@ -84,6 +86,21 @@ export function onlyHasNodes(written: string): boolean {
 export function usesDatabase({ entry, env }: NodeCommand): boolean {
   const code = new Code(...(entry === undefined ? [] : [entry]));
   return findDatabases(code, [], env).length > 0 || unsupportedStoreOf(code) !== undefined;
+}
+
+/** The program of a project that calls itself a lock server, if that has neither peers nor a database. */
+export function lockServer(): NodeCommand | undefined {
+  if (!words.lock.test(readmeText().slice(0, introductionLength))) return undefined;
+  const { bin = {} } = manifestIn('.') as { readonly bin?: string | Readonly<Record<string, string>> };
+  const commands = (typeof bin === 'string' ? [bin] : Object.values(bin)).filter(
+    (path) => !words.notNode.test(path),
+  );
+  const [program] = [startProgram(), ...commands.map(programOf)].flatMap((found) =>
+    found instanceof UsageError || found?.entry === undefined ? [] : found,
+  );
+  const isAlone =
+    program && !usesDatabase(program) && !words.otherNodes.test(new Code(program.entry!).source);
+  return isAlone ? program : undefined;
 }
 
 /**

@@ -36,6 +36,8 @@ export interface Operations {
   readonly get: RequestGuess & ResponseMeanings & { readonly place: string };
   /** A node that has not returned a value which was written through another one, even after a while. */
   readonly gap?: { readonly writer: string; readonly reader: string };
+  /** The targets that neither carry out the put nor refuse it in a way that is understood, as machines. */
+  readonly failing: readonly string[];
   /** Whether a value is still there after all nodes have been restarted. */
   readonly isDurable: boolean;
 }
@@ -275,7 +277,8 @@ export class ClusterProbe implements ProgramInspector {
     };
     this.#values += 1;
     const values = { key, value, uuid: `request-${this.#values}` };
-    return (await deliver(this.#sender, fill(template, values, ''))).response;
+    const model = { operation: value === 0 ? 'read' : 'write' } as const;
+    return (await deliver(this.#sender, { model, ...fill(template, values, '') })).response;
   }
 
   async #write(at: Endpoint, put: RequestGuess, key = `k${this.#values + 1}`) {
@@ -384,7 +387,15 @@ export class ClusterProbe implements ProgramInspector {
     const serving = answers.filter((answer) =>
       [answer.put, answer.get].some((each) => each === 'served' || refusalOf(each)),
     );
-    const targets = serving.map((answer) => answer.at);
+    // A follower may fail without saying why, and lead in the next run. Its errors do no harm, unless they look like a missing value.
+    const erring = answers.filter(
+      (answer) =>
+        typeof answer.get === 'object' &&
+        !['success', 'missing'].includes(answer.get.answer.kind) &&
+        serving.every((other) => other.at.machine !== answer.at.machine),
+    );
+    const usable = answers.filter((answer) => serving.includes(answer) || erring.includes(answer));
+    const targets = usable.map((answer) => answer.at);
     const meaningsOf = (operation: 'put' | 'get'): ResponseMeanings => {
       const refusals = serving.flatMap((answer) =>
         refusalOf(answer[operation]) ? [answer[operation] as Received] : [],
@@ -402,6 +413,9 @@ export class ClusterProbe implements ProgramInspector {
     return {
       ...(gap && { gap }),
       targets: targets.map(({ url }) => url),
+      failing: usable.flatMap((answer) =>
+        answer.put === 'served' || refusalOf(answer.put) ? [] : answer.at.machine,
+      ),
       put: { ...put, ...meaningsOf('put') },
       get: { ...get, place, ...meaningsOf('get'), ...(absence && { missing: [absence] }) },
       isDurable: false,

@@ -18,13 +18,13 @@ export function documentIn(file: string): string {
   return bytes.toString(bytes[0] === 0xff ? 'utf16le' : 'utf8').replaceAll('\r\n', '\n');
 }
 
-/** The blocks of code in Markdown, of which the last need not be closed, and the commands that it quotes within sentences. */
+/** The blocks of code in Markdown, of which the last need not be closed, and the commands that it quotes within sentences or has on bare lines. */
 export const codeIn = (markdown: string): string[] =>
   [
     ...markdown.matchAll(
-      /```.*\n([\s\S]*?)(?:```|(?![\s\S]))|`([^`\n]+ [^`\n]+)`|((?:^(?: {4}|\t)(?![ \t]*```).+\n)+)/gm,
+      /```.*\n([\s\S]*?)(?:```|(?![\s\S]))|`([^`\n]+ [^`\n]+)`|((?:^(?: {4}|\t)(?![ \t]*```).+\n)+)|^((?:\$ )?(?:\w+=\S* )*(?:node|npm|npx|yarn|pnpm|go run|curl) [^`\n]+)$/gm,
     ),
-  ].map(([, fenced, inline, indented]) => fenced ?? inline ?? indented!);
+  ].map(([, fenced, inline, indented, bare]) => fenced ?? inline ?? indented ?? bare!);
 
 /**
  * The parts of a README's commands that each end with a use of the cluster, such as a call of `curl`. A README often shows several ways to
@@ -58,8 +58,22 @@ export interface ExampleRequest {
   readonly body: unknown;
 }
 
-/** The calls of `curl` in a README. */
-export const exampleRequests = (markdown: string): ExampleRequest[] =>
+/** The requests that a README shows, as calls of `curl` or as they are sent. */
+export const exampleRequests = (markdown: string): ExampleRequest[] => [
+  ...curlCalls(markdown),
+  ...codeIn(markdown).flatMap(plainRequests),
+];
+
+/** A line such as `POST /kv`, perhaps some headers, and a body in JSON. */
+const plainRequests = (code: string): ExampleRequest[] =>
+  [
+    ...code.matchAll(/^(PUT|POST) +((?:http:\/)?\/\S*).*\n(?:[\w-]+:.*\n)*\n?(\{.*\}|\{[\s\S]*?^\})/gm),
+  ].flatMap(([, method, target, body]) => {
+    const url = target!.replace(/^\//, 'http://localhost/');
+    return URL.canParse(url) ? { method: method!, url, body: parsed(body!) } : [];
+  });
+
+const curlCalls = (markdown: string): ExampleRequest[] =>
   codeIn(markdown)
     .flatMap((code) => commandsOf(code, '.'))
     .flatMap(({ words }) => {

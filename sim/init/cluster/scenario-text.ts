@@ -52,6 +52,15 @@ export function machineGapLines(program: NodeCommand | undefined, source: string
   const namesIn = (pattern: RegExp) => distinctBy([...source.matchAll(pattern)].map(([, name]) => name!));
   const variables = namesIn(/\b(?:env\.|env\[["']|(?:Getenv|LookupEnv)\(")([A-Z]\w+)/g);
   const flags = namesIn(/\bflag\.\w+\((?:&[\w.]+, *)?"([\w.-]+)"/g).map((name) => `-${name}`);
+  const positional = [...source.matchAll(/(\w+) *:?=[^=\n]*\b((?:argv|Args)\[\d\])/g)].map(
+    ([, name, place]) => `${name} from ${place}`,
+  );
+  const argumentsText =
+    flags.length > 0
+      ? ` # it has the flags ${flags.join(', ')}`
+      : positional.length > 0
+        ? ` # it reads ${positional.join(', ')}`
+        : '';
   const { run = './server.js', args = [], env = {} } = program === undefined ? {} : entryOf(program);
   const ports = variables.filter((name) => name.endsWith('PORT'));
   const portAt = (index: number) => `{n+${3000 + 100 * Math.max(0, index)}}`;
@@ -60,10 +69,11 @@ export function machineGapLines(program: NodeCommand | undefined, source: string
     if (ports.includes(name) && !/OTHER|SEED/.test(name)) return portAt(ports.indexOf(name));
     if (!/PEER|NODES|OTHER|SEED|CLUSTER|MEMBERS/.test(name))
       return /(^|_)(ID|NAME)$/.test(name) ? '{machine}' : undefined;
-    if (/(IDS|NAMES)$/.test(name)) return '{peers}';
-    if (/PORT/.test(name)) return `{peers ${peerPort}}`;
+    const list = /PEER|OTHER|SEED/.test(name) ? 'peers' : 'all';
+    if (/(IDS|NAMES)$/.test(name)) return `{${list}}`;
+    if (/PORT/.test(name)) return `{${list} ${peerPort}}`;
     const hasUrls = /URL/.test(name) || new RegExp(`\\b${name}\\b.*(\\bURL|=\\W?http://)`).test(readmeText());
-    return `{peers ${hasUrls ? 'http://' : ''}localhost:${peerPort}}`;
+    return `{${list} ${hasUrls ? 'http://' : ''}localhost:${peerPort}}`;
   };
   const guessed = variables.flatMap((name) => (guessFor(name) === undefined ? [] : [[name, guessFor(name)]]));
   const others = variables.filter((name) => guessFor(name) === undefined);
@@ -75,7 +85,7 @@ export function machineGapLines(program: NodeCommand | undefined, source: string
     '  node:',
     `    run: ${inline(run)}`,
     '    count: 3',
-    `    args: ${inline(args)}${flags.length > 0 ? ` # it has the flags ${flags.join(', ')}` : ''}`,
+    `    args: ${inline(args)}${argumentsText}`,
     `    env: ${inline({ ...env, ...Object.fromEntries(guessed) })}${others.length > 0 ? ` # it also reads ${others.join(', ')}` : ''}`,
   ];
 }
@@ -139,7 +149,9 @@ export function workloadGapLines({
     'workload:',
     ...indented([
       'model: kv',
-      `target: ${inline(origins.length > 0 ? origins : ['http://localhost:3001', 'http://localhost:3002', 'http://localhost:3003'])}`,
+      origins.length > 0
+        ? `target: ${inline(origins)}`
+        : `target: [http://localhost:3001, http://localhost:3002] # ${gapMark}: the addresses of the nodes`,
       `# ${gapMark}: the request that writes {value} to {key}, and the one that reads it, with the field of its response after the arrow.`,
       ...(open.length > 0 ? [`# The nodes have ${open.join(', ')}.`] : []),
       'requests:',

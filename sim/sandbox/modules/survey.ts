@@ -109,5 +109,12 @@ function missing(miss: Miss, { specifier, line, column }: ModuleRequest, file: s
       `the module "${specifier}" was not found, although its package is installed`,
       'if that package is yours, build it first',
     );
-  return error(`the package "${name}" was not found`, `run npm install ${name}`);
+  // A package of a workspace has nothing to do with the one of that name in the registry.
+  const isInPnpmWorkspace = foldersFrom(dirname(file)).some((folder) =>
+    existsSync(join(folder, 'pnpm-workspace.yaml')),
+  );
+  return error(
+    `the package "${name}" was not found`,
+    isInPnpmWorkspace ? 'run pnpm install' : `run npm install ${name}`,
+  );
 }

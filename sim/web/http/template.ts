@@ -1,7 +1,8 @@
 /**
  * The one syntax of templates, for requests and for the responses of mocks. `{name}` and `{{name}}` stand for a variable, and
  * `{name.items.0}` for a part of its value. A path that can select several parts gives a list of them.
- * `{name as string}` puts a number into JSON as a string. A backslash before the brace keeps the text as it is: `\{name}`. Two backslashes in that
+ * `{name as string}` puts a number into JSON as a string, and `{name as base64}` encodes its text.
+ * A backslash before the brace keeps the text as it is: `\{name}`. Two backslashes in that
  * place stand for one. Braces and backslashes anywhere else are ordinary text.
  */
 import { isSingular, jsonPathProblem, select } from '../../engine/scenario/json-path.ts';
@@ -11,9 +12,8 @@ import type { ProblemDetails } from '../../engine/scenario/problem.ts';
 export type Values = Readonly<Record<string, unknown>>;
 
 const reference = String.raw`[A-Za-z_][\w-]*(?:\.\.?(?:[\w-]+|\*)|\[[^{}[\]]+\])*`;
-const asString = ' as string';
 const placeholders = new RegExp(
-  String.raw`(\\*)(\{\{ *(${reference}) *\}\}|\{(${reference})(?:${asString})?\})`,
+  String.raw`(\\*)(\{\{ *(${reference}) *\}\}|\{(${reference})(?: as string| as base64)?\})`,
   'g',
 );
 
@@ -60,6 +60,11 @@ function valueAt(path: string, values: Values): unknown {
 
 export const asText = (value: unknown): string => (typeof value === 'string' ? value : JSON.stringify(value));
 
+const textFor = (placeholder: string, value: unknown): string =>
+  placeholder.endsWith(' as base64}')
+    ? btoa(Array.from(new TextEncoder().encode(asText(value)), (byte) => String.fromCharCode(byte)).join(''))
+    : asText(value);
+
 /**
  * Replaces the placeholders in a text. Those of unknown variables stay.
  * @param encode gets the text of each value, its offset in the template, and the name of its variable
@@ -75,7 +80,10 @@ export function fillText(
       const path = double ?? single;
       const isKept = isEscaped(backslashes) || !Object.hasOwn(values, nameIn(path));
       const kept = backslashes.slice(0, backslashes.length >> 1);
-      return kept + (isKept ? placeholder : encode(asText(valueAt(path, values)), offset, nameIn(path)));
+      return (
+        kept +
+        (isKept ? placeholder : encode(textFor(placeholder, valueAt(path, values)), offset, nameIn(path)))
+      );
     },
   );
 }
@@ -94,5 +102,5 @@ export function fillJson(template: unknown, values: Values): unknown {
   const path = solePlaceholder(template);
   if (path === undefined || !Object.hasOwn(values, nameIn(path))) return fillText(template, values);
   const value = valueAt(path, values);
-  return value !== null && template.endsWith(`${asString}}`) ? asText(value) : value;
+  return value !== null && / as \w+\}$/.test(template) ? textFor(template, value) : value;
 }

@@ -16,7 +16,8 @@ test.each([
   ['7', ''],
   [{ data: { value: '7' } }, 'data.value'],
   [{ store: { k1: 7 } }, 'store.{key}'],
-  [{ log: [{ value: 7 }] }, undefined],
+  [{ kvs: [{ value: 'Nw==' }] }, 'kvs.0.value'],
+  [{ log: [{ value: 6 }, { value: 7 }] }, undefined],
 ])('the value in %j is at %j', (body, place) => {
   expect(placeOf(7, 'k1', response(200, body))).toBe(place);
 });

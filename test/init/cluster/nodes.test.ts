@@ -53,6 +53,11 @@ test.each<[string, Record<string, string>, string[]]>([
     ['node1 5001 fast', 'node2 5002 fast'],
   ],
   [
+    'commands on the bare lines of a README',
+    { 'README.md': '# first\nPORT=1 node server.js\n# second\nPORT=2 node server.js\n' },
+    ['node1 1', 'node2 2'],
+  ],
+  [
     'the commands of a README',
     {
       'README.md':
@@ -194,5 +199,14 @@ curl "http://localhost:8001/get?key=a"
     { method: 'PUT', url: 'http://localhost:8001/view', body: { id: 1 } },
     { method: 'PUT', url: 'http://localhost:8002/view', body: { id: 1 } },
     { method: 'GET', url: 'http://localhost:8001/get?key=a', body: null },
+  ]);
+});
+
+test('a README may show a request as it is sent', () => {
+  const readme =
+    '```\nPOST /set HTTP/1.1\nHost: a\n\n{\n  "key": "k"\n}\n\nPUT http://a:1/k\n{ "v": 1 }\n```';
+  expect(exampleRequests(readme)).toEqual([
+    { method: 'POST', url: 'http://localhost/set', body: { key: 'k' } },
+    { method: 'PUT', url: 'http://a:1/k', body: { v: 1 } },
   ]);
 });

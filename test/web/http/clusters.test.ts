@@ -37,6 +37,17 @@ test('a 404 after a redirect to another path is no lost write, and hides none', 
   expect((await runOf('astray', {}, { readBack: 'restart' })).violations[0]?.check).toBe('linearizable');
 });
 
+test('a client whose redirects lead nowhere asks each server in turn, and so finds the leader', async () => {
+  const script = Array.from({ length: 30 }, (_, at) => ({
+    client: 'c1',
+    at: `${100 + 20 * at}ms`,
+    f: 'get',
+    key: 'a',
+  }));
+  const { operations } = await runOf('astray', { script }, { duration: '300ms', recovery: '1s' });
+  expect(operations.ok).toBeGreaterThan(17);
+});
+
 test('clients follow the server that serves them', async () => {
   const { verdict, operations } = await runOf('unavailable');
   expect(verdict).toBe('passed');

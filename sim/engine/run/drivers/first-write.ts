@@ -75,7 +75,9 @@ function failureOf(
   return {
     path: ['workload'],
     message: `no ${kinds} has succeeded in ${Math.round(world.nowUs / 1_000_000)} s without faults, so there is nothing to judge`,
-    ...(isSlow && { hint: 'if an answer may take longer, raise the timeout of the workload' }),
+    ...(isSlow && {
+      hint: 'if an answer may take longer, raise the timeout of the workload, as in timeout: 5s',
+    }),
     notes: [
       `Clients have made ${counted(tried.length, 'attempt')}${shown.length === 0 ? '.' : `, and last:`}`,
       ...shown.slice(0, attemptsShownMax).map((text) => `  ${text}`),

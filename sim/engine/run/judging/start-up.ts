@@ -65,6 +65,8 @@ export async function tryStart(
   inspection?: TrialInspection,
 ): Promise<Outcome> {
   const { run, outcome } = await runWith(seed, untilCrashLoop(trialDriver(scenario, inspection)));
+  const unloaded = wantsCrash(scenario) ? undefined : unloadedClient(run);
+  if (unloaded !== undefined) return inconclusiveFor(unloaded, outcome);
   const crashed = crashedIn(run);
   if (crashed === undefined || outcome.verdict !== 'failed' || wantsCrash(scenario)) return outcome;
   if (hasStarted(healthOf(crashed, outcome.violations))) return outcome;
@@ -73,12 +75,24 @@ export async function tryStart(
     // Another copy of the program may crash before it is killed. That counts too, as it cannot have had any effect yet.
     if (crashedIn(again.run)?.group !== crashed.group) return outcome;
   }
-  return {
-    ...outcome,
-    verdict: 'inconclusive',
-    violations: [],
-    reasons: [cannotStart(crashed.entry)],
-  };
+  return inconclusiveFor(cannotStart(crashed.entry), outcome);
+}
+
+const inconclusiveFor = (reason: RunReason, outcome: Outcome): Outcome => ({
+  ...outcome,
+  verdict: 'inconclusive',
+  violations: [],
+  reasons: [reason],
+});
+
+/** Detects a client file that crashes before it has exported its functions, and so before it could test anything. */
+function unloadedClient({ world, checks }: Run): RunReason | undefined {
+  const { areCalled, byMachine } = world.programs.exported;
+  const [crash] = world.clientMachines.flatMap(({ id }) =>
+    areCalled && !byMachine.has(id) ? (crashOf(id, checks.violations) ?? []) : [],
+  );
+  const message = 'the client file cannot be loaded';
+  return crash && { type: 'set-up', failure: { path: ['workload', 'run'], message, notes: [crash.message] } };
 }
 
 const leftAlone = ({ id, group }: Machine, untilUs: number): Driver => ({

@@ -124,7 +124,13 @@ async function build(
       const usesCgo = (failed.IgnoredGoFiles ?? []).some((name) =>
         /^import "C"/m.test(overlay.read(join(failed.Dir!, name))),
       );
-      return explainFailure({ failed, errors, packages, usesCgo, version });
+      return explainFailure({
+        failed,
+        errors: errors.map((error) => go.relocated(error)),
+        packages,
+        usesCgo,
+        version,
+      });
     };
     const broken = packages.find((found) => found.Error !== undefined);
     if (broken !== undefined)

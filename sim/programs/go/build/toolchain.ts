@@ -3,6 +3,7 @@ import { spawn } from 'node:child_process';
 import { existsSync, realpathSync, symlinkSync } from 'node:fs';
 import { delimiter, join, sep } from 'node:path';
 import { createInterface } from 'node:readline';
+import { relativePath } from '../../../platform/paths.ts';
 import { CommandError } from '../../commands/shell.ts';
 
 /** The versions on which skerry is tested. A newer one may well work. */
@@ -68,6 +69,11 @@ export class Toolchain {
   private constructor(binary: string, folder: string) {
     this.#binary = binary;
     this.#folder = folder;
+  }
+
+  /** Go begins an error with a path from its own folder, and the user needs one from theirs. */
+  relocated(error: string): string {
+    return error.replace(/^\.\S*\.go(?=:)/, (path) => relativePath('.', join(this.#folder, path)));
   }
 
   /**

@@ -106,6 +106,10 @@ async function sendToReplica(
     asked.push(replicaMeantBy(next.host, all) ?? asked.at(-1)!);
     return undefined;
   };
+  // The client moves on from the server that it chose. If it moved on from the last one, it could be sent back there for ever.
+  const giveUp = () => {
+    for (const { id } of asked.toReversed()) choice.failed(id);
+  };
   try {
     for (;;) {
       const received = await send(
@@ -119,13 +123,14 @@ async function sendToReplica(
         continue;
       }
       const [first, last] = [asked[0]!.id, asked.at(-1)!.id];
-      if (last !== first) choice.failed(first);
-      if (['success', 'missing', 'conflict'].includes(received.answer.kind)) choice.served(last);
-      else choice.failed(last);
+      if (['success', 'missing', 'conflict'].includes(received.answer.kind)) {
+        if (last !== first) choice.failed(first);
+        choice.served(last);
+      } else giveUp();
       return { ...received, answer: { ...by(), ...received.answer } };
     }
   } catch (error) {
-    for (const { id } of asked) choice.failed(id);
+    giveUp();
     throw Object.assign(error as Error, by());
   }
 }

@@ -66,7 +66,7 @@ function valueAt(path: string, response: Received, { keysAt, isTrial }: Asked): 
   const mayBeAbsent = keysAt !== undefined && select(body, keysAt).length > 0;
   // Text that is no number was there before the clients, and counts as nothing.
   const values = select(body, path)
-    .map(({ value }) => writtenValue(value))
+    .map(({ value }) => decoded(value))
     .map((value) => (typeof value === 'string' ? null : value));
   // JSON leaves out what is undefined, so an empty object is no mistake in the path.
   const fits = values.length > 0 || mayBeAbsent || endsAtEmptyData(body, path);
@@ -78,19 +78,24 @@ function valueAt(path: string, response: Received, { keysAt, isTrial }: Asked): 
 /** The body or the result in it, or their field `value`. */
 function valueIn(body: unknown): unknown {
   const result = withoutEnvelope(body);
-  return writtenValue(isMap(result) && 'value' in result ? result.value : result);
+  return decoded(isMap(result) && 'value' in result ? result.value : result);
+}
+
+/** A store of bytes returns the digits of a number in Base64, which is also how Go writes any `[]byte` to JSON. */
+function decoded(value: unknown): unknown {
+  const isBase64 = typeof value === 'string' && /^[a-z\d]+={0,2}$/i.test(value) && value.length % 4 === 0;
+  return writtenValue(isBase64 && /^\d+$/.test(atob(value)) ? atob(value) : value);
 }
 
 /**
- * Where a response has the value that was written: empty if it is the whole body, and undefined if it is not there. An element of a list
- * does not count, since that would be an entry of a log.
+ * Where a response has the value that was written: empty if it is the whole body, and undefined if it is not there. Of a list, only the
+ * first element counts, since later ones would be the entries of a log.
  */
 export function placeOf(value: number, key: string, { body }: Pick<Received, 'body'>): string | undefined {
-  if (String(body) === String(value) && !Array.isArray(body)) return '';
+  if (decoded(body) === value) return '';
   const found = select(body, '$..*').find(
     (part) =>
-      [value, String(value)].includes(part.value as never) &&
-      part.steps.every((step) => typeof step === 'string'),
+      decoded(part.value) === value && part.steps.every((step) => typeof step === 'string' || step === 0),
   );
   return found?.steps.map((step) => (step === key ? '{key}' : step)).join('.');
 }
