@@ -91,6 +91,10 @@ const spreadWrites = 12;
 const answerLengthMax = 600;
 const ownAgent = 'skerry';
 
+/** Reading back takes seconds, so it is not tried after a response that reports an error in its body. */
+const mayBeStored = (response: Received | undefined): boolean =>
+  response?.answer.kind === 'success' || response?.status === 202;
+
 export class ClusterProbe implements ProgramInspector {
   readonly findings: Findings = {
     origins: [],
@@ -320,7 +324,7 @@ export class ClusterProbe implements ProgramInspector {
       // Each node has got another key and value, which it may quote.
       if (put === shapes[0])
         this.findings.answers[titleOf(put)] = distinctBy(answers, (answer) => answer.replace(/\d{4,}/g, ''));
-      const accepted = writes.filter(({ response }) => response !== undefined && response.status < 300);
+      const accepted = writes.filter(({ response }) => mayBeStored(response));
       for (const pauseMs of accepted.length > 0 ? applyMs : []) {
         await this.#host.clock.sleep(pauseMs);
         for (const get of getCandidates(clues, put)) {
@@ -429,7 +433,7 @@ export class ClusterProbe implements ProgramInspector {
   ): Promise<Operations['gap']> {
     const writes = await Promise.all([...writers, ...writers].map((writer) => this.#write(writer, put)));
     await this.#host.clock.sleep(applyMs.at(-1)!);
-    for (const write of writes.filter(({ response }) => response !== undefined && response.status < 300))
+    for (const write of writes.filter(({ response }) => mayBeStored(response)))
       for (const reader of readers.filter((other) => other !== write.at))
         if ((await this.#placeAt(reader, get, write)) === undefined)
           return { writer: write.at.machine, reader: reader.machine };

@@ -81,10 +81,12 @@ function valueIn(body: unknown): unknown {
   return decoded(isMap(result) && 'value' in result ? result.value : result);
 }
 
-/** A store of bytes returns the digits of a number in Base64, which is also how Go writes any `[]byte` to JSON. */
+/** A store may return the digits of a number in quotes, or in Base64, which is also how Go writes any `[]byte` to JSON. */
 function decoded(value: unknown): unknown {
-  const isBase64 = typeof value === 'string' && /^[a-z\d]+={0,2}$/i.test(value) && value.length % 4 === 0;
-  return writtenValue(isBase64 && /^\d+$/.test(atob(value)) ? atob(value) : value);
+  if (typeof value !== 'string') return writtenValue(value);
+  const isBase64 = /^[a-z\d]+={0,2}$/i.test(value) && value.length % 4 === 0;
+  const inner = writtenValue(isBase64 ? atob(value) : /^"(.*)"$/.exec(value)?.[1]);
+  return typeof inner === 'number' ? inner : writtenValue(value);
 }
 
 /**
