@@ -43,7 +43,13 @@ export function refusalIn(response: Response): ResponseCondition | undefined {
   const flags = flagsIn(body);
   const saysNo = status >= 300 || Object.keys(flags).length > 0;
   const text = sentence ?? (constantPartOf(String(reason?.value ?? '')) || (saysNo && `"${field}"`));
-  return text ? { status, ...flags, text } : undefined;
+  // Where a follower leaves a field empty, the leader may explain an error after which the write can still take effect.
+  const blanks = partsOf(body).filter(
+    ({ steps, value }) => sentence === undefined && value === '' && !words.leader.test(String(steps.at(-1))),
+  );
+  return text
+    ? { status, ...flags, ...Object.fromEntries(blanks.map(({ path }) => [path, ''])), text }
+    : undefined;
 }
 
 /** The fields that say no, such as `success: false`. */

@@ -57,3 +57,10 @@ test.each([
 ])('%i %j for a key without a value needs the condition %j', (status, body, condition) => {
   expect(absenceIn(response(status, body), 'value')).toEqual(condition);
 });
+
+test('a refusal without words does not fit the errors of a leader', () => {
+  const refusal = refusalIn(response(200, { success: false, result: '', leaderId: 'n2' }))!;
+  const fits = (result: string) =>
+    meets(response(200, { success: false, result, leaderId: 'n1' }), [refusal]);
+  expect([fits(''), fits('timed out')]).toEqual([true, false]);
+});
