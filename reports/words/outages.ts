@@ -1,12 +1,14 @@
 /** What the outages of a sweep did to clients, in words. */
 import { groupBy } from '../../sim/check/collections.ts';
 import { type OutageEffect, totalUsOf } from '../../sim/check/outages.ts';
-import type { Affected, Outage } from '../../sim/engine/run/observing/outages.ts';
+import type { Outage, OutageSubject } from '../../sim/engine/run/observing/outages.ts';
 import { listed } from './faults.ts';
 
 /** One line for each server or kind of server, such as `while redis was down, all requests waited`. */
 export function outageLines(outages: readonly Outage[]): string[] {
-  const sorted = outages.toSorted((left, right) => left.state.localeCompare(right.state));
+  const sorted = outages.toSorted(
+    (left, right) => Number(right.state === 'down') - Number(left.state === 'down'),
+  );
   return [...groupBy(sorted, ({ affected }) => subjectOf(affected))]
     .map(([subject, ofSubject]) => {
       const parts = [...groupBy(ofSubject, effectText)].map(
@@ -17,7 +19,7 @@ export function outageLines(outages: readonly Outage[]): string[] {
     .sort();
 }
 
-function subjectOf(affected: Affected): string {
+function subjectOf(affected: OutageSubject): string {
   switch (affected.type) {
     case 'server':
       return `${affected.name} was`;

@@ -248,17 +248,24 @@ function livesOf(
 }
 
 /**
- * Divides a client's time among its operations. Each gets the time until the next one is called. Those that follow each other without a
- * pause share the pause after them, or else a refused write would count for nothing if a read always followed it at once.
+ * Divides a client's time among its operations. Each gets the time until the next one is called. Those that come in a burst share the pause
+ * after it, or else a write that fails would count for nothing if a read always followed it at once.
  * @param attempts sorted by call
  */
 function weigh(attempts: readonly ClientAttempt[]): void {
-  let first = 0;
+  let pauseUs = 0;
   for (const [at, attempt] of attempts.entries()) {
-    const nextUs = attempts[at + 1]?.fromUs ?? attempt.toUs;
-    attempt.weightUs = Math.max(1, Math.min(attempt.toUs, nextUs) - attempt.fromUs);
-    if (nextUs === attempt.toUs || nextUs === attempt.fromUs) continue;
-    const partUs = Math.round(Math.max(0, nextUs - attempt.toUs) / (at + 1 - first));
+    const { fromUs, toUs } = attempt;
+    // The last operation is taken to have the same pause as the one before it.
+    const nextUs = attempts[at + 1]?.fromUs ?? toUs + pauseUs;
+    attempt.weightUs = Math.max(1, Math.min(toUs, nextUs) - fromUs);
+    pauseUs = Math.max(0, nextUs - toUs);
+    let first = at;
+    for (; first > 0; first--) {
+      const earlier = attempts[first - 1]!;
+      if (earlier.toUs < attempts[first]!.fromUs || fromUs - earlier.fromUs >= pauseUs) break;
+    }
+    const partUs = Math.round(pauseUs / (at + 1 - first));
     for (; first <= at; first++) attempts[first]!.weightUs += partUs;
   }
 }

@@ -1,4 +1,5 @@
 /** What an outage did to clients: whether they were served, refused or left waiting while it lasted. */
+import { answerOf } from './answers.ts';
 import { type Measurement, meet, type PeriodUs } from './availability.ts';
 
 /** Times in microseconds, summed over all clients. */
@@ -6,7 +7,7 @@ export interface OutageEffect {
   servedUs: number;
   /** Operations ended quickly, but with a refusal or an error. */
   refusedUs: number;
-  /** Operations had no result in time. */
+  /** Operations had no result in time, or their clients gave up on them. */
   waitingUs: number;
 }
 
@@ -23,7 +24,7 @@ export function effectOf(
   const effect = { servedUs: 0, refusedUs: 0, waitingUs: 0 };
   const lastUs = outage.toUs - withinUs;
   if (lastUs <= outage.fromUs) return effect;
-  for (const { fromUs, toUs, weightUs, result } of measured.attempts('all')) {
+  for (const { fromUs, toUs, weightUs, result, operation } of measured.attempts('all')) {
     if (fromUs >= lastUs) break;
     const sinceUs = Math.max(fromUs, outage.fromUs);
     const isWaiting = toUs - sinceUs >= withinUs;
@@ -31,7 +32,12 @@ export function effectOf(
     if (fromUs < outage.fromUs && (!isWaiting || outage.fromUs - fromUs >= withinUs)) continue;
     const decisive = { fromUs, toUs: Math.min(toUs, sinceUs + withinUs) };
     if (otherFaults.some((fault) => meet(fault, decisive))) continue;
-    const part = isWaiting ? 'waitingUs' : result === 'in time' ? 'servedUs' : 'refusedUs';
+    const part =
+      isWaiting || answerOf(operation) === 'none'
+        ? 'waitingUs'
+        : result === 'in time'
+          ? 'servedUs'
+          : 'refusedUs';
     effect[part] += Math.max(1, Math.min(fromUs + weightUs, lastUs) - sinceUs);
   }
   return effect;

@@ -129,7 +129,7 @@ describe('an outage from 1 s to 6 s', () => {
   const nothing = { servedUs: 0, refusedUs: 0, waitingUs: 0 };
 
   test('divides its time by what clients got, apart from its last second', () => {
-    const history = [call(990, 1000), call(1001, 1010), call(2001, 2010, 'info'), call(2501, 6100)];
+    const history = [call(990, 1000), call(1001, 1010), call(2001, 2010, 'fail'), call(2501, 6100)];
     expect(effect(history)).toEqual({ servedUs: 1000 * ms, refusedUs: 500 * ms, waitingUs: 2499 * ms });
     expect(effect([call(5500, 6100)])).toEqual(nothing);
   });
@@ -137,6 +137,10 @@ describe('an outage from 1 s to 6 s', () => {
   test('is blamed for a request that was under way, unless that was stuck already', () => {
     expect(effect([call(990, 6100)]).waitingUs).toBe(4000 * ms);
     expect(effect([call(0, 6100)])).toEqual(nothing);
+  });
+
+  test('has kept a client waiting that gives up early', () => {
+    expect(effect([call(1100, 1600, 'info')])).toEqual({ ...nothing, waitingUs: 500 * ms });
   });
 
   test('is not blamed for what another fault may have done', () => {
@@ -153,7 +157,7 @@ describe('the check', () => {
     );
 
   test('holds if clients are served for exactly the promised share of the time', () => {
-    const history = [call(0, 10), call(300, 310, 'fail'), call(500, 510), call(990, 1000)];
+    const history = [call(0, 10), call(600, 610, 'fail'), call(800, 810), call(900, 910)];
     const verdictFor = (share: number) => available(history, {}, { withinUs: 20 * ms, share });
     expect(verdictFor(0.8)).toEqual({ verdict: 'passed' });
     expect(verdictFor(0.801)).toMatchObject({
@@ -174,6 +178,12 @@ describe('the check', () => {
   test('holds after a brief outage, however often a client has retried', () => {
     const retries = Array.from({ length: 200 }, (_, at) => call(at, at + 1, 'fail'));
     expect(isNinetyPercent([...retries, ...steady(200)])).toBe(true);
+  });
+
+  test('counts a slow operation although a quick one overlaps it, and a refusal that comes last', () => {
+    const slow = steady(1).map(({ callUs }) => call(callUs! / ms - 1, callUs! / ms + 5000));
+    expect(isNinetyPercent([...slow, ...steady(1)])).toBe(false);
+    expect(isNinetyPercent([call(0, 1), call(1000, 1001, 'fail')])).toBe(false);
   });
 
   test('counts a quick refusal even if a success always follows at once', () => {

@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
 import { outageLines } from '../../reports/words/outages.ts';
-import type { Affected, Outage } from '../../sim/engine/run/observing/outages.ts';
+import type { Outage, OutageSubject } from '../../sim/engine/run/observing/outages.ts';
 
 const outage = (
-  affected: Affected,
+  affected: OutageSubject,
   state: Outage['state'],
   [servedUs, refusedUs, waitingUs]: [number, number, number],
 ): Outage => ({ affected, state, servedUs, refusedUs, waitingUs });

@@ -113,12 +113,13 @@ class Judge {
 
   /** A release that began before the loser had the lock may just as well be the one that has let the loser in. */
   #staleRelease(suspects: readonly LockHold[], { atUs, loser, winner }: Overlap): Violation {
-    const certain = suspects.find(({ release }) => release!.fromUs >= loser.fromUs);
-    const intruders = certain ? [certain] : suspects;
+    const late = suspects.filter(({ release }) => release!.fromUs >= loser.fromUs);
+    const intruders = late.length > 0 ? late : suspects;
     const who = [...new Set(intruders.map(({ client }) => client))].join(' or ');
-    const release = certain
-      ? `${who} released ${show(loser.key)}`
-      : `a release of ${show(loser.key)} by ${who} may have arrived`;
+    const release =
+      late.length > 0
+        ? `${who} released ${show(loser.key)}`
+        : `a release of ${show(loser.key)} by ${who} may have arrived`;
     const message = `${release} when it already belonged to ${loser.client}, and ${winner.client} then got it at ${moment(atUs)}, while ${loser.client} still held it`;
     return this.#violation('stale release', message, atUs, [...intruders, loser, winner]);
   }

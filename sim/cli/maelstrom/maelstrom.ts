@@ -73,7 +73,7 @@ export const maelstromTest: Command = {
     },
     availability: {
       value: 'SHARE',
-      about: 'How many requests must succeed: total, or a number from 0 to 1. Default: any',
+      about: 'For how much of the time requests must succeed: total, or a number from 0 to 1. Default: any',
       example: 'total',
     },
     'key-count': { value: 'N', about: 'The number of keys. Default: 5', example: '10' },

@@ -58,7 +58,7 @@ export type WatchLauncher = (launcher: NodeCommand) => Promise<string[]>;
 
 const folderDepthMax = 3;
 /** A README says what its project is within so many characters. */
-const introductionLength = 2_000;
+const headlineLength = 300;
 const composeFile = /^(docker-)?compose([.-](?!override)[\w.-]+)?\.ya?ml$|[.-]compose\.ya?ml$/;
 
 const filesLike = (name: RegExp): string[] => filesNamed(name, foldersBelow('.', folderDepthMax));
@@ -68,7 +68,7 @@ export function describesCluster(): boolean {
   const { name, description, keywords } = manifestIn('.') as Readonly<Record<string, unknown>>;
   const readme = readmeText();
   return (
-    words.cluster.test([name, description, keywords, readme.slice(0, introductionLength)].join(' ')) ||
+    words.cluster.test([name, description, keywords, readme.slice(0, 2_000)].join(' ')) ||
     words.peers.test(readme)
   );
 }
@@ -90,7 +90,7 @@ export function usesDatabase({ entry, env }: NodeCommand): boolean {
 
 /** The program of a project that calls itself a lock server, if that has neither peers nor a database. */
 export function lockServer(): NodeCommand | undefined {
-  if (!words.lock.test(readmeText().slice(0, introductionLength))) return undefined;
+  if (!words.lockServer.test(readmeText().slice(0, headlineLength))) return undefined;
   const { bin = {} } = manifestIn('.') as { readonly bin?: string | Readonly<Record<string, string>> };
   const commands = (typeof bin === 'string' ? [bin] : Object.values(bin)).filter(
     (path) => !words.notNode.test(path),

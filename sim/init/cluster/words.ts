@@ -12,7 +12,9 @@ export const words = {
   readsFiles: /\b(readFile|readSync|createReadStream)|\bos\.(ReadFile|Open|OpenFile)\b/,
   /** The import of a library that keeps data in files. */
   storage: /["'/-](level(db|down)?|sqlite3?|lmdb|rocksdb|lowdb|nedb|b?bolt(db)?|badger|pebble)(\/v\d)?["']/,
-  lock: /\b(distributed[- ]lock|lock(ing)? (server|service|manager))/i,
+  lock: /\b(distributed[- ]lock|lock(ing)?[- ]?(server|service|manager))/i,
+  /** In the first lines of a README whose project grants locks, as opposed to using them. */
+  lockServer: /\block(ing)?[- ]?(server|service|manager)\b/i,
   /** In the name of a script or a file that starts no node. */
   notNode:
     /(^|[^a-z])(\w*ctl|tests?|spec|e2e|lint|build|bench\w*|perf|client|cli|demo|stop|kill|clean|format|seed|migrat\w*|(pre|post)install|prepare)([^a-z]|$)/i,

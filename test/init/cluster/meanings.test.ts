@@ -17,6 +17,7 @@ test.each([
   [{ data: { value: '7' } }, 'data.value'],
   [{ store: { k1: 7 } }, 'store.{key}'],
   [{ result: '"7"' }, 'result'],
+  [{ history: [7], data: { latest: { value: 7 } } }, 'data.latest.value'],
   [{ kvs: [{ value: 'Nw==' }] }, 'kvs.0.value'],
   [{ log: [{ value: 6 }, { value: 7 }] }, undefined],
 ])('the value in %j is at %j', (body, place) => {

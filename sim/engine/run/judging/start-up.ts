@@ -85,12 +85,11 @@ const inconclusiveFor = (reason: RunReason, outcome: Outcome): Outcome => ({
   reasons: [reason],
 });
 
-/** Detects a client file that crashes before it has exported its functions, and so before it could test anything. */
+/** Detects a client file that crashes before any client has loaded it, and before anything else has gone wrong. */
 function unloadedClient({ world, checks }: Run): RunReason | undefined {
   const { areCalled, byMachine } = world.programs.exported;
-  const [crash] = world.clientMachines.flatMap(({ id }) =>
-    areCalled && !byMachine.has(id) ? (crashOf(id, checks.violations) ?? []) : [],
-  );
+  if (!areCalled || world.clientMachines.some(({ id }) => byMachine.has(id))) return undefined;
+  const [crash] = world.clientMachines.flatMap(({ id }) => crashOf(id, checks.violations.slice(0, 1)) ?? []);
   const message = 'the client file cannot be loaded';
   return crash && { type: 'set-up', failure: { path: ['workload', 'run'], message, notes: [crash.message] } };
 }

@@ -14,8 +14,7 @@ const oneInChoices = [1, 2, 2, 4];
 
 export const background: Strategy = {
   name: 'background',
-  about:
-    'A program crashes right after a write that no request has asked for, as in its start-up or an election.',
+  about: 'A program crashes right after one of its own writes, as in its start-up or an election.',
   appliesTo: ({ nemesis, machines = {}, workload }) =>
     nemesis !== undefined &&
     allowsFault(nemesis, 'kill') &&

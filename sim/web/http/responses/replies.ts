@@ -95,9 +95,9 @@ function decoded(value: unknown): unknown {
  */
 export function placeOf(value: number, key: string, { body }: Pick<Received, 'body'>): string | undefined {
   if (decoded(body) === value) return '';
-  const found = select(body, '$..*').find(
-    (part) =>
-      decoded(part.value) === value && part.steps.every((step) => typeof step === 'string' || step === 0),
-  );
+  const parts = select(body, '$..*').filter((part) => decoded(part.value) === value);
+  const found =
+    parts.find(({ steps }) => steps.every((step) => typeof step === 'string')) ??
+    parts.find(({ steps }) => steps.every((step) => typeof step === 'string' || step === 0));
   return found?.steps.map((step) => (step === key ? '{key}' : step)).join('.');
 }
