@@ -88,3 +88,10 @@ test('programs that are not searched as a cluster are called a service, with the
     '2 servers',
   ]);
 });
+
+test('a pass says if the timeouts could not be learnt, and how many near misses it has followed', () => {
+  expect([lineOf('timeouts', ''), lineOf('near misses', '')]).toEqual([undefined, undefined]);
+  expect(lineOf('timeouts', '', [{ isPaceGuessed: true }])).toContain('too short or too rare');
+  const seeds = ['1', '1~500.1', '1~500.2', '1~700.3'].map((seed) => ({ seed }));
+  expect(lineOf('near misses', '', seeds)).toMatch(/returned to 2 .* 3 seeds/);
+});
