@@ -5,13 +5,15 @@ import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { build } from 'esbuild';
-import { type Measuring, measure, type Subject } from './measure.ts';
+import type { Subject } from './measure.ts';
+
+const [warmUpSeeds, measuredSeeds] = [20, 60];
 
 /**
  * Prints how long an event takes now, as a multiple of what it took at `commit`. That commit gets today's dependencies.
  * @param words select the scenarios whose names contain one of them
  */
-export async function compare(commit: string, words: readonly string[], measuring: Measuring): Promise<void> {
+export async function compare(commit: string, words: readonly string[]): Promise<void> {
   const [here, other] = [process.cwd(), mkdtempSync(join(tmpdir(), 'skerry-compare-'))];
   try {
     execFileSync('git', ['archive', '--output', join(other, 'sources.tar'), commit], { stdio: 'inherit' });
@@ -21,14 +23,29 @@ export async function compare(commit: string, words: readonly string[], measurin
     for (const earlier of await subjectsIn(other, join(other, 'earlier.mjs'))) {
       const now = current.find(({ name }) => name === earlier.name);
       if (now === undefined || (words.length > 0 && !words.some((word) => now.name.includes(word)))) continue;
-      const [before, after] = await measure([earlier, now], measuring);
-      const rates = `${Math.round(after!.rate / 1000)}k ${now.unit} a second, against ${Math.round(before!.rate / 1000)}k`;
-      console.log(`${now.name}: ${(1 / after!.ratio).toFixed(2)}× the time of ${commit} (${rates})`);
+      await ratesOf([earlier, now], warmUpSeeds);
+      const [before = 0, after = 0] = await ratesOf([earlier, now], measuredSeeds);
+      const rates = `${Math.round(after)}k ${now.unit} a second, against ${Math.round(before)}k`;
+      console.log(`${now.name}: ${(before / after).toFixed(2)}× the time of ${commit} (${rates})`);
     }
   } finally {
     process.chdir(here);
     rmSync(other, { recursive: true });
   }
+}
+
+/** Events per millisecond. The subjects take turns with the same seeds, because the cost of an event varies widely between seeds. */
+async function ratesOf(subjects: readonly Subject[], seeds: number): Promise<number[]> {
+  const totals = subjects.map((subject) => ({ subject, count: 0, ms: 0 }));
+  for (let seed = 0; seed < seeds; seed++) {
+    for (const total of totals) {
+      // A round without any time runs exactly one seed.
+      const { count, ms } = await total.subject.round(0);
+      total.count += count;
+      total.ms += ms;
+    }
+  }
+  return totals.map(({ count, ms }) => count / ms);
 }
 
 /** Bundles the benchmarks of a checkout. They read its own scenario files. */

@@ -40,7 +40,7 @@ import { transactionJudging } from './transactions.ts';
 
 const words = process.argv.slice(2);
 const measuring = { rounds: Number(process.env.ROUNDS ?? 7), roundMs: Number(process.env.ROUND_MS ?? 1000) };
-if (words[0] === 'compare') await compare(words[1] ?? 'HEAD', words.slice(2), measuring);
+if (words[0] === 'compare') await compare(words[1] ?? 'HEAD', words.slice(2));
 else if (words[0] === 'depth') await depth(words.slice(1));
 else if (words.includes('check')) {
   judging(Number(process.env.OPERATIONS_MIN ?? 0), Number(process.env.OPERATIONS_MAX ?? 1_000_000));
