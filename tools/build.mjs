@@ -288,6 +288,11 @@ function writeDeclarations() {
 /** The benchmarks, the generated services and the generator of the reference import the sources, which expect package.json one folder up. */
 async function bundleTools() {
   if (!existsSync('test/bench/main.ts')) return;
+  const switchableBugs = {
+    name: 'switchable-bugs',
+    setup: ({ onResolve }) =>
+      onResolve({ filter: /\/replaced-rules\.ts$/ }, () => ({ path: fileURLToPath(new URL('../test/bench/causes/switched-rules.ts', import.meta.url)) })),
+  };
   await build({
     ...options,
     entryPoints: {
@@ -296,6 +301,7 @@ async function bundleTools() {
       verdicts: 'test/generated-services/main.ts',
     },
     outdir: 'dist-bench',
+    plugins: [switchableBugs],
     sourcemap: 'linked',
   });
 }

@@ -18,6 +18,7 @@ import {
 import { type CachingRules, soundRules } from './rules.ts';
 import { cacheServer } from './server.ts';
 import { store } from './store.ts';
+import { withReplaced } from '../building-blocks/replaced-rules.ts';
 
 /** Returns the store's program, which also runs the directory of caches. */
 const storeProgram =
@@ -28,7 +29,7 @@ const storeProgram =
 
 /** The cache cluster with some of its rules replaced, to show why they are needed. */
 export function cachingWith(replaced: Partial<CachingRules>) {
-  const rules = { ...soundRules, ...replaced };
+  const rules = withReplaced(soundRules, replaced);
   return {
     name: 'caching',
     about: 'Caches on a ring in front of a store: cache-aside, read-through or write-through, with leases.',

@@ -16,6 +16,7 @@ import { ConfigurationCopy } from './configuration.ts';
 import { type CoordinationOptions, coordinationOptions } from './options.ts';
 import { type CoordinationRules, soundRules } from './rules.ts';
 import { Store } from './store.ts';
+import { withReplaced } from '../building-blocks/replaced-rules.ts';
 
 /** The servers of a coordination service, for protocols that build on it. */
 export const coordinationServer = (
@@ -35,7 +36,7 @@ export function coordinationWith(
   replaced: Partial<CoordinationRules>,
   replacedOfRaft: Partial<RaftRules> = {},
 ) {
-  const rules = { ...soundRules, ...replaced };
+  const rules = withReplaced(soundRules, replaced);
   const connect = (host: Host<RaftWire>, servers: readonly HostId[], options: CoordinationOptions) =>
     new StoreClient(host, servers, options, rules);
   return {
@@ -57,7 +58,7 @@ export function coordinationWith(
         prefix: 'n',
         count: 3,
         program: (options: CoordinationOptions) =>
-          coordinationServer(options, { ...paperRules, ...replacedOfRaft }),
+          coordinationServer(options, withReplaced(paperRules, replacedOfRaft)),
       },
     },
     clients: {

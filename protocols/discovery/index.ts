@@ -21,6 +21,7 @@ import {
 } from './options.ts';
 import type { DiscoveryClients, Registry } from './registry.ts';
 import { type DiscoveryRules, soundRules } from './rules.ts';
+import { withReplaced } from '../building-blocks/replaced-rules.ts';
 
 /** What the protocols have in common: instances that register themselves, and the clients that find them. */
 function discoveryBy<W extends InstanceWire, O extends RegistryOptions>(
@@ -44,7 +45,7 @@ function discoveryBy<W extends InstanceWire, O extends RegistryOptions>(
 
 /** Service discovery by gossip with some rules replaced, for tests and known-bad protocols. */
 export function gossipDiscoveryWith(replaced: Partial<DiscoveryRules>) {
-  const rules = { ...soundRules, ...replaced };
+  const rules = withReplaced(soundRules, replaced);
   const { instance, clients } = discoveryBy(
     (host: Host<GossipRegistryWire & InstanceWire>, servers, options: GossipDiscoveryOptions) =>
       registryClient(host, gossipBackend(host, servers.filter(isNode), options), options, rules),

@@ -14,6 +14,7 @@ import type { Host, HostId, Random } from '../host.ts';
 import { duration, type OptionsOf, type OptionTable } from '../options.ts';
 import type { Protocol } from '../protocol.ts';
 import type { VoteView } from './vote.ts';
+import { withReplaced } from '../building-blocks/replaced-rules.ts';
 
 /** A client for leader election. See `KvClient` for the errors that methods can reject with. */
 export interface ElectionClient {
@@ -172,7 +173,7 @@ async function electionServer(
 
 /** Leader election with some of its rules replaced, to show why they are needed. */
 export function electionWith(replaced: Partial<ElectionRules>) {
-  const rules = { ...soundRules, ...replaced };
+  const rules = withReplaced(soundRules, replaced);
   return {
     name: 'election',
     about: 'Leader election by majority votes, without a log.',

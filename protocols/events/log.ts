@@ -8,14 +8,15 @@ import { eventClient } from './client.ts';
 import { EventMachine } from './machine.ts';
 import { type EventOptions, eventOptions } from './options.ts';
 import { type EventRules, soundRules } from './rules.ts';
+import { withReplaced } from '../building-blocks/replaced-rules.ts';
 
 const prefix = 'n';
 export const isNode = (id: HostId): boolean => /^n\d+$/.test(id);
 
 /** The event log with some rules of its own, or of Raft, replaced. */
 export function eventLogWith(replaced: Partial<EventRules>, replacedOfRaft: Partial<Rules> = {}) {
-  const rules = { ...soundRules, ...replaced };
-  const raftRules = { ...paperRules, ...replacedOfRaft };
+  const rules = withReplaced(soundRules, replaced);
+  const raftRules = withReplaced(paperRules, replacedOfRaft);
   const service = (options: EventOptions) =>
     createService(
       () => new EventMachine(options, rules),

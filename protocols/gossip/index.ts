@@ -4,6 +4,7 @@ import { mapClient } from './map.ts';
 import { type GossipOptions, gossipOptions } from './options.ts';
 import { gossipServer } from './server.ts';
 import { soundRules, type TombstoneRules } from './tombstones.ts';
+import { withReplaced } from '../building-blocks/replaced-rules.ts';
 
 /** Gossip with some of its tombstone rules replaced, to show why they are needed. */
 export function gossipWith(rules: Partial<TombstoneRules>) {
@@ -20,7 +21,7 @@ export function gossipWith(rules: Partial<TombstoneRules>) {
       node: {
         prefix: 'n',
         count: 5,
-        program: (options: GossipOptions) => gossipServer(options, { ...soundRules, ...rules }),
+        program: (options: GossipOptions) => gossipServer(options, withReplaced(soundRules, rules)),
       },
     },
     clients: { map: mapClient },

@@ -9,6 +9,7 @@ import { isWorker, type LeasedRules, leasedWorker } from './leased-worker.ts';
 import { type IdOptions, idOptions, type LeasedIdOptions, leasedIdOptions } from './options.ts';
 import { lastSlot, nextSlot } from './snowflake.ts';
 import { type IdWire, idWorker, type Rules } from './worker.ts';
+import { withReplaced } from '../building-blocks/replaced-rules.ts';
 
 const soundRules: Rules = { nextSlot, lastSlot, workerNumber: (position) => position };
 
@@ -27,7 +28,7 @@ export function snowflakeWith(rules: Partial<Rules>) {
       node: {
         prefix: 'n',
         count: 3,
-        program: (options: IdOptions) => idWorker(options, { ...soundRules, ...rules }),
+        program: (options: IdOptions) => idWorker(options, withReplaced(soundRules, rules)),
       },
     },
     clients: {

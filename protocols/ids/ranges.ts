@@ -8,6 +8,7 @@ import { integer, type OptionsOf, type OptionTable } from '../options.ts';
 import type { Protocol } from '../protocol.ts';
 import type { IdClient } from './id-client.ts';
 import type { IdWire } from './worker.ts';
+import { withReplaced } from '../building-blocks/replaced-rules.ts';
 
 type CounterWire = {
   /** Reserves `size` numbers. */
@@ -54,7 +55,7 @@ export function counterWith(replaced: Partial<CounterRules>) {
         prefix: prefixes.counter,
         count: 1,
         countMax: 1,
-        program: () => counterProgram({ ...soundRules, ...replaced }),
+        program: () => counterProgram(withReplaced(soundRules, replaced)),
       },
     },
     clients: {

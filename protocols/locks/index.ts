@@ -17,6 +17,7 @@ import { guardedResource } from './resource.ts';
 import { type LockRules, soundRules } from './rules.ts';
 import { lockServer } from './server.ts';
 import { singleServer } from './single-server.ts';
+import { withReplaced } from '../building-blocks/replaced-rules.ts';
 
 const createRoles = (nodes: number, nodesMin: number, rules: LockRules) => ({
   node: {
@@ -30,7 +31,7 @@ const createRoles = (nodes: number, nodesMin: number, rules: LockRules) => ({
 
 /** Locks on one server with some rules replaced, for tests and known-bad protocols. */
 export function singleServerLockWith(replaced: Partial<LockRules>) {
-  const rules = { ...soundRules, ...replaced };
+  const rules = withReplaced(soundRules, replaced);
   return {
     name: 'locks/single-node',
     about: 'Locks on a single server that survive its restarts, with fencing tokens.',
@@ -65,7 +66,7 @@ export const singleServerLock = singleServerLockWith({});
 
 /** Redlock with some rules replaced, for tests and known-bad protocols. */
 export function redlockWith(replaced: Partial<LockRules>) {
-  const rules = { ...soundRules, ...replaced };
+  const rules = withReplaced(soundRules, replaced);
   const roles = createRoles(5, redlockServersMin, rules);
   const program = (options: NodeOptions) => lockServer(options, rules, redlockQuorums);
   return {

@@ -7,6 +7,7 @@ import { type Rules, type SwimWire, swimMember } from './member.ts';
 import { type SwimOptions, swimOptions } from './options.ts';
 import { probingRound } from './probing.ts';
 import { joiningIncarnation, overrides } from './state.ts';
+import { withReplaced } from '../building-blocks/replaced-rules.ts';
 
 /** A client for a group whose members monitor each other. See `KvClient` for the errors that methods can reject with. */
 export interface MembershipClient {
@@ -36,7 +37,7 @@ export function swimWith(rules: Partial<Rules>) {
       node: {
         prefix: 'n',
         count: 5,
-        program: (options: SwimOptions) => swimMember(options, { ...soundRules, ...rules }),
+        program: (options: SwimOptions) => swimMember(options, withReplaced(soundRules, rules)),
       },
     },
     clients: {

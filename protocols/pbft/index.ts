@@ -8,10 +8,11 @@ import type { PbftWire } from './messages.ts';
 import { type PbftOptions, pbftOptions } from './options.ts';
 import { pbftReplica } from './replica.ts';
 import { paperRules, type Rules } from './rules.ts';
+import { withReplaced } from '../building-blocks/replaced-rules.ts';
 
 /** PBFT with some of its rules replaced. */
 export function pbftWith(replaced: Partial<Rules>) {
-  const rules = { ...paperRules, ...replaced };
+  const rules = withReplaced(paperRules, replaced);
   return {
     name: 'pbft',
     about:

@@ -19,6 +19,7 @@ import { rendezvous } from './rendezvous.ts';
 import { ring } from './ring.ts';
 import { type PlacementRules, placementServer, soundRules } from './server.ts';
 import { type PlacementScheme, weightsFor } from './view.ts';
+import { withReplaced } from '../building-blocks/replaced-rules.ts';
 
 const guarantee =
   'Linearizable and durable, as long as disks keep what was synced. A key has one owner at a time, even if servers ' +
@@ -74,7 +75,7 @@ export const ringPlacementWith = (
       options: ringOptions,
       scheme: ({ points }) => replaced.scheme ?? ring(points),
     },
-    { ...soundRules, ...replaced },
+    withReplaced(soundRules, replaced),
   );
 
 /**

@@ -5,6 +5,7 @@ import { raftClient } from './client.ts';
 import { type RaftOptions, raftMapOptions } from './options.ts';
 import { paperRules, type Rules } from './rules.ts';
 import { raftServer } from './server.ts';
+import { withReplaced } from '../building-blocks/replaced-rules.ts';
 
 /** Raft with some of its rules replaced. */
 export function raftWith(rules: Partial<Rules>) {
@@ -23,7 +24,7 @@ export function raftWith(rules: Partial<Rules>) {
       node: {
         prefix: 'n',
         count: 3,
-        program: (options: RaftOptions) => raftServer(options, { ...paperRules, ...rules }),
+        program: (options: RaftOptions) => raftServer(options, withReplaced(paperRules, rules)),
       },
     },
     clients: { kv: raftClient, versioned: raftClient, members: membersClient, learners: learnersClient },

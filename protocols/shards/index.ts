@@ -12,6 +12,7 @@ import { storeMembersClient } from './members.ts';
 import { moveShards } from './mover.ts';
 import { type ShardOptions, shardOptions } from './options.ts';
 import { type ShardRules, soundRules } from './rules.ts';
+import { withReplaced } from '../building-blocks/replaced-rules.ts';
 
 /** The program of a server. It can join any group, and the one that keeps the shard map. */
 async function server(host: Host, options: ShardOptions, rules: ShardRules): Promise<void> {
@@ -37,7 +38,7 @@ async function server(host: Host, options: ShardOptions, rules: ShardRules): Pro
 
 /** The store with some of its rules replaced, for tests and known-bad protocols. */
 export function shardsWith(replaced: Partial<ShardRules>) {
-  const rules = { ...soundRules, ...replaced };
+  const rules = withReplaced(soundRules, replaced);
   const connect = (host: Host, servers: readonly HostId[], options: ShardOptions) =>
     new ShardClient(host, servers, options, rules);
   return {

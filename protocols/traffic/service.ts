@@ -13,6 +13,7 @@ import { type TrafficOptions, trafficOptions } from './options.ts';
 import { limited, type RateLimit, tokenBucket } from './rate-limits.ts';
 import { type Budget, RetryBudget, retried } from './retry.ts';
 import { keepLimits, sharedLimit } from './shared-limits.ts';
+import { withReplaced } from '../building-blocks/replaced-rules.ts';
 
 type WorkWire = {
   /** `leftMs` is the time that the client will still wait; null if the server does not need to know. */
@@ -119,7 +120,7 @@ function client(
 }
 
 export function trafficWith(replaced: Partial<TrafficRules>) {
-  const rules = { ...soundRules, ...replaced };
+  const rules = withReplaced(soundRules, replaced);
   return {
     name: 'traffic/service',
     about: 'Servers with limited capacity, and clients that balance, limit, retry and hedge their requests.',

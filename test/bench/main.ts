@@ -4,6 +4,7 @@
  * `ROUND_MS` in the environment make it longer: Raft takes seconds to warm up.
  * `npm run bench -- compare COMMIT` measures whole runs side by side with those of another commit. Further words select scenarios.
  * `npm run bench -- depth` counts the seeds that find each known bug in a fixed amount of work; see `protocols/README.md`.
+ * `npm run bench -- causes` counts the counterexamples that show their guilty turn; see `causes/README.md`.
  * `npm run bench -- check` checks histories of `OPERATIONS_MIN` to `OPERATIONS_MAX` operations, once each.
  * `npm run bench -- histories` writes histories of up to `OPERATIONS_MAX` operations to `.skerry/histories`, for other checkers.
  * `npm run bench -- processors` runs sweeps of short, dense runs and of `SEEDS` long ones in 1, 2, 4 … workers.
@@ -37,10 +38,12 @@ import { startLines } from './start.ts';
 import { flatness, table } from './table.ts';
 import { timers } from './timers.ts';
 import { transactionJudging } from './transactions.ts';
+import { causes } from './causes/command.ts';
 
 const words = process.argv.slice(2);
 const measuring = { rounds: Number(process.env.ROUNDS ?? 7), roundMs: Number(process.env.ROUND_MS ?? 1000) };
 if (words[0] === 'compare') await compare(words[1] ?? 'HEAD', words.slice(2), measuring);
+else if (words[0] === 'causes') await causes(words.slice(1));
 else if (words[0] === 'depth') await depth(words.slice(1));
 else if (words.includes('check')) {
   judging(Number(process.env.OPERATIONS_MIN ?? 0), Number(process.env.OPERATIONS_MAX ?? 1_000_000));

@@ -13,6 +13,7 @@ import { depot } from './depot.ts';
 import type { Order, ShippingWire } from './messages.ts';
 import { type ShippingRules, soundRules } from './rules.ts';
 import { shop, topic } from './shop.ts';
+import { withReplaced } from '../../building-blocks/replaced-rules.ts';
 
 const { delivery: _, ...logOptions } = eventOptions;
 
@@ -52,7 +53,7 @@ const hostOf = (role: keyof typeof prefixes, servers: readonly HostId[]): HostId
   servers.find((id) => id.replace(/\d+$/, '') === prefixes[role])!;
 
 export function shippingWith(replaced: Partial<ShippingRules>) {
-  const rules: ShippingRules = { ...soundRules, ...replaced };
+  const rules: ShippingRules = withReplaced(soundRules, replaced);
   const logFor = (host: Host<never>, options: ShippingOptions) => {
     const given = { ...options, delivery: 'at-least-once' };
     return eventClient(host as unknown as Host<RaftWire>, host.peers.filter(isNode), given, rules);

@@ -18,10 +18,11 @@ import { guardedResource } from '../resource.ts';
 import { type LockRules, soundRules } from '../rules.ts';
 import { coordinationLocks, type QueueRules } from './backend.ts';
 import { blockerOf } from './queue.ts';
+import { withReplaced } from '../../building-blocks/replaced-rules.ts';
 
 /** Locks in a coordination service with some rules replaced, for tests and known-bad protocols. */
 export function coordinationLockWith(replaced: Partial<LockRules & QueueRules>) {
-  const rules = { ...soundRules, blocker: blockerOf, ...replaced };
+  const rules = withReplaced({ ...soundRules, blocker: blockerOf }, replaced);
   return {
     name: 'locks/coordination',
     about: 'Locks, read-write locks and semaphores in a coordination service, with fencing tokens.',

@@ -6,6 +6,7 @@ import { nodePrefix } from '../options.ts';
 import { type DatabaseOptions, databaseOptions } from './options.ts';
 import { type DeadlockRules, soundRules } from './row-locks.ts';
 import { type DatabaseWire, databaseServer } from './server.ts';
+import { withReplaced } from '../../building-blocks/replaced-rules.ts';
 
 /** Creates a client that retries transactions that were rolled back. */
 function bankClient(
@@ -56,7 +57,7 @@ function bankClient(
 
 /** Row locks with some rules replaced, for tests and known-bad protocols. */
 export function databaseLockWith(replaced: Partial<DeadlockRules>) {
-  const rules = { ...soundRules, ...replaced };
+  const rules = withReplaced(soundRules, replaced);
   return {
     name: 'locks/database',
     about: 'Row locks in a single-server database that detects and resolves deadlocks.',

@@ -2,10 +2,11 @@ import type { Protocol } from '../../protocol.ts';
 import { type LocalOptions, localOptions, nodePrefix } from '../options.ts';
 import { type LockRules, soundRules } from '../rules.ts';
 import { sectionClient, sectionsHost } from './sections.ts';
+import { withReplaced } from '../../building-blocks/replaced-rules.ts';
 
 /** Locks between tasks with some rules replaced, for tests and known-bad protocols. */
 export function localLockWith(replaced: Partial<LockRules>) {
-  const rules = { ...soundRules, ...replaced };
+  const rules = withReplaced(soundRules, replaced);
   return {
     name: 'locks/local',
     about:

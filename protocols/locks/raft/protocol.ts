@@ -15,11 +15,12 @@ import { guardedResource } from '../resource.ts';
 import { type LockRules, soundRules } from '../rules.ts';
 import { raftLocks } from './backend.ts';
 import { LockMachine } from './machine.ts';
+import { withReplaced } from '../../building-blocks/replaced-rules.ts';
 
 /** Locks on Raft with some rules of locks or of Raft replaced, for tests and known-bad protocols. */
 export function raftLockWith(replaced: Partial<LockRules>, replacedOfRaft: Partial<Rules> = {}) {
-  const rules = { ...soundRules, ...replaced };
-  const raftRules = { ...paperRules, ...replacedOfRaft };
+  const rules = withReplaced(soundRules, replaced);
+  const raftRules = withReplaced(paperRules, replacedOfRaft);
   const service = createService(
     () => new LockMachine(rules),
     (servers) => servers.filter(isNode),

@@ -17,10 +17,11 @@ import { replicatedLocks } from './backend.ts';
 import type { ReplicatedWire } from './messages.ts';
 import { sentinel } from './sentinel.ts';
 import { replicatedServer } from './server.ts';
+import { withReplaced } from '../../building-blocks/replaced-rules.ts';
 
 /** Locks on a primary with replicas with some rules replaced, for tests and known-bad protocols. */
 export function replicatedLockWith(replaced: Partial<LockRules>) {
-  const rules = { ...soundRules, ...replaced };
+  const rules = withReplaced(soundRules, replaced);
   return {
     name: 'locks/replicated',
     about:

@@ -14,10 +14,11 @@ import {
 import type { CapWire } from './messages.ts';
 import { type CapOptions, capOptions } from './options.ts';
 import { capServer } from './server.ts';
+import { withReplaced } from '../../building-blocks/replaced-rules.ts';
 
 /** The store with some rules of its clients replaced, for known-bad protocols. */
 export function capWith(replaced: Partial<ClientRules>) {
-  const rules = { ...soundClientRules, ...replaced };
+  const rules = withReplaced(soundClientRules, replaced);
   const connecting =
     <T>(client: Connect<T>) =>
     (host: Host<CapWire>, servers: readonly HostId[], options: CapOptions) =>

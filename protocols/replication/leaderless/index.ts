@@ -11,6 +11,7 @@ import type { LeaderlessWire } from './messages.ts';
 import { type LeaderlessOptions, leaderlessOptions } from './options.ts';
 import { type Rules, soundRules } from './rules.ts';
 import { leaderlessServer } from './server.ts';
+import { withReplaced } from '../../building-blocks/replaced-rules.ts';
 
 /**
  * A leaderless store with a conflict resolution of the application, or with some rules replaced.
@@ -24,7 +25,7 @@ export function leaderlessWith({
   readonly rules?: Partial<Rules>;
   readonly resolution?: Resolution;
 }) {
-  const rules = { ...soundRules, ...replaced };
+  const rules = withReplaced(soundRules, replaced);
   const resolutionOf = ({ conflict }: LeaderlessOptions): Resolution => {
     if (resolution !== undefined) return resolution;
     switch (conflict) {

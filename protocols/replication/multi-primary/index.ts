@@ -9,6 +9,7 @@ import { type MultiPrimaryOptions, multiPrimaryOptions } from './options.ts';
 import type { Choose } from './parts.ts';
 import { primary } from './primary.ts';
 import { type Rules, soundRules } from './rules.ts';
+import { withReplaced } from '../../building-blocks/replaced-rules.ts';
 
 /**
  * Creates a multi-primary protocol with custom conflict resolution or modified rules.
@@ -48,7 +49,7 @@ export function multiPrimaryWith({
       node: {
         prefix: 'n',
         count: 3,
-        program: (options: MultiPrimaryOptions) => primary(options, { ...soundRules, ...rules }),
+        program: (options: MultiPrimaryOptions) => primary(options, withReplaced(soundRules, rules)),
       },
     },
     clients: {

@@ -8,10 +8,11 @@ import type { PrimarySecondaryWire } from './messages.ts';
 import { effective, type PrimarySecondaryOptions, primarySecondaryOptions } from './options.ts';
 import { type Rules, soundRules } from './rules.ts';
 import { primarySecondaryServer } from './server.ts';
+import { withReplaced } from '../../building-blocks/replaced-rules.ts';
 
 /** A primary and its secondaries with some of the rules replaced. */
 export function primarySecondaryWith(replaced: Partial<Rules>) {
-  const rules = { ...soundRules, ...replaced };
+  const rules = withReplaced(soundRules, replaced);
   const connect = (
     host: Host<PrimarySecondaryWire>,
     servers: readonly HostId[],

@@ -10,6 +10,7 @@ import { type CommitOptions, commitOptions } from './options.ts';
 import { participant } from './participant.ts';
 import { paperRules, type Rules } from './rules.ts';
 import type { ParticipantState } from './state.ts';
+import { withReplaced } from '../../building-blocks/replaced-rules.ts';
 
 /** Defines a group of participants of the same kind. */
 export type ParticipantRole<Options> = StatefulRole<Options, ParticipantState>;
@@ -36,7 +37,7 @@ export function createTransactions<Table extends OptionTable, Name extends strin
   guarantee: string,
   replaced: Partial<Rules>,
 ) {
-  const rules = { ...paperRules, ...replaced };
+  const rules = withReplaced(paperRules, replaced);
   type Options = OptionsOf<Table> & CommitOptions;
   const roleOf = ([role, { prefix = role, count = 1, state }]: [string, ParticipantRole<Options>]) => {
     const program = (values: Options) => (host: Host<CommitWire>) =>

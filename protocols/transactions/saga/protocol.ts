@@ -10,6 +10,7 @@ import { orchestrator } from './orchestrator.ts';
 import { paperRules, type Rules } from './rules.ts';
 import { service } from './service.ts';
 import type { ServiceState } from './state.ts';
+import { withReplaced } from '../../building-blocks/replaced-rules.ts';
 
 /** Defines a group of services of the same kind. */
 export type ServiceRole<Options> = StatefulRole<Options, ServiceState>;
@@ -76,7 +77,7 @@ export function createSaga<Table extends OptionTable, Name extends string, Kinds
   { name, about, services, orchestrators = 1, options, clients }: SagasDefinition<Table, Name, Kinds>,
   replaced: Partial<Rules> = {},
 ) {
-  const rules = { ...paperRules, ...replaced };
+  const rules = withReplaced(paperRules, replaced);
   type Options = OptionsOf<Table> & SagaOptions;
   const roleOf = ([role, { prefix = role, count = 1, state }]: [string, ServiceRole<Options>]) => {
     const program = (values: Options) => (host: Host<SagaWire>) =>

@@ -152,7 +152,10 @@ export class Dispatcher implements EventHandler, PacketDispatcher {
   deliverAfter(delayUs: number, tie: number, packet: Packet, cause = this.#world.loop.event): EventHandle {
     const { queue, nowUs } = this.#world.loop;
     const { journeys } = this.#world.observers;
-    if (journeys?.has(packet) === false) journeys.set(packet, { sentUs: nowUs, dueUs: nowUs + delayUs });
+    if (journeys?.has(packet) === false) {
+journeys.set(packet, { sentUs: nowUs, dueUs: nowUs + delayUs });
+this.#world.observers.identities?.identify(packet, cause);
+}
     return queue.push(nowUs + delayUs, tie, eventKind.deliver, packet.to, cause, packet);
   }
 

@@ -6,6 +6,7 @@ import type { LostName } from './disk/directory.ts';
 import type { LossReason, PacketRole, SocketFacts } from './network/packet.ts';
 import type { StatementFootprint, Task } from './programs/accesses.ts';
 import type { Fault, Storage, TimedFault } from './spec.ts';
+import { type PacketIdentity } from './network/packet-identities.ts';
 
 export type { SourceLocation };
 
@@ -25,7 +26,7 @@ interface Position {
  * `tcp/accept`, `tcp/data`, `tcp/end`, `tcp/reset` and `udp/data`. In a cluster, `data` gives way to a name that is guessed from the
  * contents: `udp/vote`.
  */
-export interface PacketFacts extends Partial<SocketFacts> {
+export interface PacketFacts extends PacketIdentity, Partial<SocketFacts> {
   readonly role: PacketRole;
   readonly message: string;
   readonly from: HostId;

@@ -11,6 +11,7 @@ import type {
 } from './events.ts';
 import { actingAs, type HasActor } from './machines/actor.ts';
 import type { NetworkCall, Packet } from './network/packet.ts';
+import { PacketIdentities } from './network/packet-identities.ts';
 
 /** Callbacks of the code that runs a world. */
 export interface RunObserver<M> {
@@ -91,6 +92,8 @@ export class Observers<M extends ObservedMachine = ObservedMachine> {
   readonly isTraced: boolean;
   /** When packets were sent, and were due. Undefined unless the run is traced. */
   readonly journeys: WeakMap<object, Pick<PacketFacts, 'sentUs' | 'dueUs'>> | undefined;
+  /** Undefined unless the run is traced. */
+  readonly identities: PacketIdentities | undefined;
   /** Whether `print` has taken anything. */
   hasPrinted = false;
   /** An error of an observer in the middle of a turn, where throwing it would pass it to the program. */
@@ -110,6 +113,7 @@ export class Observers<M extends ObservedMachine = ObservedMachine> {
     this.#observer = observer;
     this.isTraced = observer.trace !== undefined;
     this.journeys = observer.trace && new WeakMap();
+    this.identities = observer.trace && new PacketIdentities();
   }
 
   /** Returns a function that ends the subscription. */

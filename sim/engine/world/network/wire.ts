@@ -222,6 +222,7 @@ export class Wire {
     this.#context.observers.trace('lost', packet.from, () => ({ ...this.describe(packet), why }));
   }
 
+  /** Only for a run that is traced. */
   describe(packet: Packet): PacketFacts {
     return {
       role: packet.role,
@@ -229,6 +230,7 @@ export class Wire {
       from: this.#names[packet.from]!,
       to: this.#names[packet.to]!,
       ...(packet.carrier?.describe(packet) ?? { body: contentsOf(packet.body) }),
+      ...this.#context.observers.identities!.identify(packet, this.#context.loop.event),
       ...this.#context.observers.numberOf(packet.call),
       ...this.#context.observers.journeys?.get(packet),
     };
@@ -239,10 +241,12 @@ export class Wire {
    * nothing in the message can change.
    */
   corrupted(packet: Packet, flip: number): Packet {
+    const body = this.hasChecksums ? packet.body : withFlippedBit(packet.body, flip);
+    if (!this.hasChecksums && body === packet.body) return packet;
+    const hash = this.hasChecksums ? packet.hash : packet.hash ^ flip;
     // A machine that refuses the corrupt request has not refused the original one, hence `hasCopy`.
-    if (this.hasChecksums) return { ...packet, flip, hasCopy: true };
-    const body = withFlippedBit(packet.body, flip);
-    if (body === packet.body) return packet;
-    return { ...packet, body, hash: packet.hash ^ flip, flip, hasCopy: true };
+    const copy = { ...packet, body, hash, flip, hasCopy: true };
+    this.#context.observers.identities?.share(packet, copy, this.#context.loop.event);
+    return copy;
   }
 }

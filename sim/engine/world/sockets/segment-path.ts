@@ -90,6 +90,7 @@ export class SegmentPath {
       return nowUs;
     }
     context.observers.journeys?.delete(packet);
+    context.observers.identities?.identify(packet, cause);
     wire.counters.sent += 1;
     wire.enterOutbox(packet);
     if (wire.cutsAtSend(packet)) return 0;

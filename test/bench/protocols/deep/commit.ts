@@ -3,6 +3,7 @@ import type { OptionsOf, OptionTable, Protocol } from 'skerry';
 import { commitContract } from 'skerry/contracts';
 import { type Host, Refused, TimedOut } from 'skerry/host';
 import { attempt, bugOption, openLog } from './common.ts';
+import { isPlanted } from '../bug-switch.ts';
 
 type Decision = 'commit' | 'abort';
 type Change = { account: string; amount: number };
@@ -108,7 +109,7 @@ const coordinator =
       await host.clock.sleep(collectMs);
       // The horizon passes commits from before a restart, although a participant may still be in doubt about them.
       const unfinished = [...committed.keys()].filter(
-        (id) => bug !== 'horizon-skips-recovered' || id >= firstId,
+        (id) => !isPlanted(bug, 'horizon-skips-recovered') || id >= firstId,
       );
       const horizon = Math.min(nextId, ...active.keys(), ...unfinished);
       for (const member of participantsOf(host.peers)) host.send(member, 'collect', { horizon });
@@ -186,13 +187,13 @@ const participant =
     });
     host.on('decide', ({ id, decision }) => {
       // A repeated decision is acknowledged at once, although the record of the first may not be durable yet.
-      if (bug === 'repeat-acked-early' && outcomes.has(id)) return null;
+      if (isPlanted(bug, 'repeat-acked-early') && outcomes.has(id)) return null;
       if (prepared.has(id) || (decision === 'abort' && isNew(id))) record({ id, decision });
       return durably(null);
     });
     host.on('inquire', ({ id }) => {
       // A participant that has not voted promises to vote no, but a restart makes it forget that promise.
-      if (isNew(id) && bug === 'refusal-not-logged') outcomes.set(id, 'abort');
+      if (isNew(id) && isPlanted(bug, 'refusal-not-logged')) outcomes.set(id, 'abort');
       if (isNew(id)) record({ id, decision: 'abort' });
       return durably<Decision | null>(prepared.has(id) ? null : (outcomes.get(id) ?? 'abort'));
     });

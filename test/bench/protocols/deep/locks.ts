@@ -3,6 +3,7 @@ import type { OptionsOf, OptionTable, Protocol } from 'skerry';
 import { type Lease, lockContract } from 'skerry/contracts';
 import { type Host, Refused, TimedOut } from 'skerry/host';
 import { attempt, bugOption, conditions, openLog } from './common.ts';
+import { isPlanted } from '../bug-switch.ts';
 
 type Claim = { key: string; owner: string };
 type Fenced = Claim & { token: number };
@@ -37,7 +38,7 @@ const lockServer =
     const released = new Set<string>();
     for (const { key, since } of rows.values()) {
       // Renewals are not logged, so a lease that looks expired after a restart may still be in use.
-      const isDropped = bug === 'restart-forgets-renewals' && host.clock.now() > since + leaseMs;
+      const isDropped = isPlanted(bug, 'restart-forgets-renewals') && host.clock.now() > since + leaseMs;
       ends.set(key, isDropped ? 0 : now() + leaseMs);
     }
     const rowOf = (key: string) =>
@@ -64,7 +65,7 @@ const lockServer =
       if (!isAvailable({ key, owner }) || (token <= row.token && row.tokenOwner !== owner)) return false;
       if (row.holder !== owner || row.tokenOwner !== owner) {
         // A server that adopts a lease without a reservation treats that as a renewal, and keeps it only in memory.
-        const isSkipped = bug === 'adoption-not-logged' && row.holder !== owner;
+        const isSkipped = isPlanted(bug, 'adoption-not-logged') && row.holder !== owner;
         store({ key, holder: owner, since: host.clock.now(), token, tokenOwner: owner }, !isSkipped);
       }
       ends.set(key, now() + leaseMs);
@@ -89,7 +90,7 @@ const resource =
       host.report(lockContract, { type: 'accepted', key, owner, token });
     for (const write of new Map(wal.records.map((record) => [record.key, record])).values()) {
       // The resource recovers its data but not its fences, so the first write after a restart may be a stale one.
-      if (bug !== 'fence-not-recovered') fences.set(write.key, write.token);
+      if (!isPlanted(bug, 'fence-not-recovered')) fences.set(write.key, write.token);
       report(write);
     }
 

@@ -3,6 +3,7 @@ import type { OptionsOf, OptionTable, Protocol } from 'skerry';
 import { cacheContract } from 'skerry/contracts';
 import { type Host, TimedOut } from 'skerry/host';
 import { attempt, bugOption, conditions, openLog } from './common.ts';
+import { isPlanted } from '../bug-switch.ts';
 
 type Value = string | number | null;
 type Wire = {
@@ -44,7 +45,7 @@ const database =
       }
     }
     let committed = outbox.length;
-    const visible = () => (bug === 'invalidate-early' ? outbox.length : committed);
+    const visible = () => (isPlanted(bug, 'invalidate-early') ? outbox.length : committed);
     host.report(cacheContract, { type: 'promises', staleMs: 0 });
     host.report(cacheContract, () => ({ type: 'stores', entries: rows }));
 
@@ -69,7 +70,7 @@ const database =
           if (cacheOf(host.peers, key) !== cache) cursor++;
           else if (
             (await attempt(host.call(cache, 'delete', { key }, { timeoutMs: cacheMs }))) === null ||
-            bug === 'outbox-at-most-once'
+            isPlanted(bug, 'outbox-at-most-once')
           )
             wal.append({ cache, cursor: ++cursor });
           else await host.clock.sleep(1000);
@@ -84,7 +85,7 @@ const cache =
     const now = () => host.clock.elapsed();
     const items = new Map<string, { value: Value; end: number }>();
     const leases = new Map<string, { token: number; end: number }>();
-    let token = bug === 'token-reuse' ? 0 : host.random.below(2 ** 30, 'first token') * 2 ** 20;
+    let token = isPlanted(bug, 'token-reuse') ? 0 : host.random.below(2 ** 30, 'first token') * 2 ** 20;
     host.report(cacheContract, () => ({
       type: 'caches',
       entries: [...items]
@@ -106,7 +107,7 @@ const cache =
       return true;
     });
     host.on('delete', ({ key }) => {
-      if (items.delete(key) || bug !== 'lease-survives-delete') leases.delete(key);
+      if (items.delete(key) || !isPlanted(bug, 'lease-survives-delete')) leases.delete(key);
       return null;
     });
   };

@@ -3,6 +3,7 @@ import type { OptionsOf, OptionTable, Protocol } from 'skerry';
 import { eventLogContract } from 'skerry/contracts';
 import { type Host, TimedOut } from 'skerry/host';
 import { attempt, bugOption, conditions, openLog } from './common.ts';
+import { isPlanted } from '../bug-switch.ts';
 
 type Entry = { epoch: number; id: string; event: number };
 /** `boot` counts the leader's restarts, because each of them needs a new epoch. */
@@ -97,7 +98,7 @@ const broker =
       if (!leads(epoch)) return;
       matched.set(replica, Math.max(length, matched.get(replica) ?? 0));
       // The mark does not wait for a replica that the controller may already have added to the ISR.
-      const required = bug === 'joining-replica-ignored' ? view.isr : [...view.isr, ...(proposed ?? [])];
+      const required = isPlanted(bug, 'joining-replica-ignored') ? view.isr : [...view.isr, ...(proposed ?? [])];
       mark = Math.max(mark, Math.min(...required.map((id) => matched.get(id) ?? 0)));
       notify();
     }
@@ -107,7 +108,7 @@ const broker =
       view = next;
       proposed = null;
       // A restarted follower cuts its log at its high-water mark, which lags behind what the leader has acknowledged.
-      if (bug === 'truncate-to-mark' && previous.version < 0 && !leads()) write(mark, []);
+      if (isPlanted(bug, 'truncate-to-mark') && previous.version < 0 && !leads()) write(mark, []);
       if (view.epoch !== previous.epoch && leads()) {
         epochStart = log.length;
         matched.clear();
@@ -135,7 +136,7 @@ const broker =
       }
       acknowledge(epoch, from, offset);
       // A replica joins the ISR at a new leader's mark, which may be below what the previous epoch has committed.
-      const needed = bug === 'joins-at-stale-mark' ? mark : Math.max(mark, epochStart);
+      const needed = isPlanted(bug, 'joins-at-stale-mark') ? mark : Math.max(mark, epochStart);
       if (offset >= needed) caughtUp.set(from, now());
       if (offset >= needed && !view.isr.includes(from)) void propose([...view.isr, from]);
       const durable = () => matched.get(host.id) ?? 0;

@@ -3,6 +3,7 @@ import type { OptionsOf, OptionTable, Protocol } from 'skerry';
 import { logContract } from 'skerry/contracts';
 import { type Host, type HostId, TimedOut } from 'skerry/host';
 import { attempt, bugOption, conditions, openLog } from './common.ts';
+import { isPlanted } from '../bug-switch.ts';
 
 type Value = string | number | null;
 type Write = { op: 'put' | 'cas'; id: string; key: string; value: Value; from: Value };
@@ -255,7 +256,7 @@ const server =
       match.set(id, Math.max(index, match.get(id) ?? 0));
       const sorted = config.voters.map((voter) => match.get(voter) ?? 0).sort((a, b) => b - a);
       const stored = sorted[Math.floor(sorted.length / 2)]!;
-      if (stored > commitIndex && (termAt(stored) === term || bug === 'old-term-commit')) commitTo(stored);
+      if (stored > commitIndex && (termAt(stored) === term || isPlanted(bug, 'old-term-commit'))) commitTo(stored);
       if (!config.voters.includes(host.id) && config.index <= commitIndex) stepDown();
     }
     async function replicate(id: string, next: number) {
@@ -332,8 +333,8 @@ const server =
     });
     host.on('install', async ({ term: seen, snapshot: sent }, from) => {
       if (!follow(seen, from)) return { term, ok: false, index: 0 };
-      if (sent.index > commitIndex || bug === 'stale-snapshot') {
-        save({ snapshot: sent, keep: bug !== 'stale-snapshot' && termAt(sent.index) === sent.term });
+      if (sent.index > commitIndex || isPlanted(bug, 'stale-snapshot')) {
+        save({ snapshot: sent, keep: !isPlanted(bug, 'stale-snapshot') && termAt(sent.index) === sent.term });
         [commitIndex, data, done] = [sent.index, { ...sent.data }, { ...sent.done }];
         host.log('snapshot installed', { index: sent.index });
       }
@@ -352,7 +353,7 @@ const server =
     });
     host.on('read', async ({ key }) => {
       const mine = term;
-      if (bug !== 'read-before-noop' && !(await until(() => !leads(mine) || isSettled(), 5000)))
+      if (!isPlanted(bug, 'read-before-noop') && !(await until(() => !leads(mine) || isSettled(), 5000)))
         return redirect();
       if (!leads(mine)) return redirect();
       const acks = beat();
@@ -361,7 +362,7 @@ const server =
     });
     host.on('change', async ({ server, add }) => {
       const mine = term;
-      if (!leads(mine) || config.index > commitIndex || (!isSettled() && bug !== 'change-before-noop'))
+      if (!leads(mine) || config.index > commitIndex || (!isSettled() && !isPlanted(bug, 'change-before-noop')))
         return redirect();
       const voters = config.voters
         .filter((id) => id !== server)

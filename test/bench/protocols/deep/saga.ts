@@ -3,6 +3,7 @@ import type { OptionsOf, OptionTable, Protocol } from 'skerry';
 import { sagaContract } from 'skerry/contracts';
 import { type Host, Refused, TimedOut } from 'skerry/host';
 import { attempt, bugOption, openLog } from './common.ts';
+import { isPlanted } from '../bug-switch.ts';
 
 type Steps = readonly (readonly [service: string, item: number])[];
 type Action = { saga: string; step: number; item: number };
@@ -66,7 +67,7 @@ const orchestrator =
         }
         const saved = save({ ...state, done: step });
         // The next step starts before this one is logged, so a recovery that gives up here never compensates it.
-        if (bug !== 'progress-not-synced') await saved;
+        if (!isPlanted(bug, 'progress-not-synced')) await saved;
       }
       await save({ ...state, done: state.steps.length, phase: 'completed' });
       return true;
@@ -75,9 +76,9 @@ const orchestrator =
       if (state.phase === 'running') return advance(state);
       if (state.phase !== 'undoing') return state.phase === 'completed';
       // Recovery marks a saga as handled before it compensates, so a second crash leaves the saga half done.
-      if (bug === 'recovery-runs-once') await save({ ...state, phase: 'undone' });
+      if (isPlanted(bug, 'recovery-runs-once')) await save({ ...state, phase: 'undone' });
       // Recovery compensates only the steps that are logged as done, and not the one that has timed out.
-      return undo(state, bug === 'recovery-skips-doubtful-step' ? state.done : state.done + 1);
+      return undo(state, isPlanted(bug, 'recovery-skips-doubtful-step') ? state.done : state.done + 1);
     }
 
     const recovered = new Map(wal.records.map((state) => [state.saga, state]));

@@ -5,6 +5,7 @@
  */
 import type { KvClient, OptionsOf, OptionTable, Protocol } from 'skerry';
 import { type Disk, type Host, type HostId, isCallError, Refused, TimedOut } from 'skerry/host';
+import { isPlanted } from '../../bug-switch.ts';
 
 const options = {
   bug: {
@@ -91,7 +92,7 @@ async function replica(host: Host<Wire>, { bug }: Options) {
   host.on('store', async ({ key, version }) => {
     if (isNewer(version, versionOf(key))) {
       store.update({ versions: { ...store.state.versions, [key]: version } });
-    } else if (bug === 'ack-before-sync') {
+    } else if (isPlanted(bug, 'ack-before-sync')) {
       return null;
     }
     // Even if nothing has changed: the version that is here may still be on its way to the disk.
@@ -101,7 +102,7 @@ async function replica(host: Host<Wire>, { bug }: Options) {
 }
 
 function client(host: Host<Wire>, replicas: readonly HostId[], { bug, resend, timeout }: Options): KvClient {
-  const quorum = bug === 'half-quorum' ? Math.ceil(replicas.length / 2) : Math.floor(replicas.length / 2) + 1;
+  const quorum = isPlanted(bug, 'half-quorum') ? Math.ceil(replicas.length / 2) : Math.floor(replicas.length / 2) + 1;
   /** A client that restarts has forgotten its tags, so it becomes another writer. */
   const writer = `${host.id}/${host.random.below(2 ** 32, 'writer')}`;
   let lastCounter = 0;
@@ -126,7 +127,7 @@ function client(host: Host<Wire>, replicas: readonly HostId[], { bug, resend, ti
       }
 
       function count(replica: HostId, reply: T) {
-        if (heard.has(replica) && bug !== 'counts-replies') return;
+        if (heard.has(replica) && !isPlanted(bug, 'counts-replies')) return;
         heard.add(replica);
         if (replies.push(reply) !== quorum) return;
         timer.cancel();
@@ -146,14 +147,14 @@ function client(host: Host<Wire>, replicas: readonly HostId[], { bug, resend, ti
   async function get(key: string): Promise<Value> {
     const version = await query(key);
     // Its writer may not have reached a quorum, and no later read may return an older value.
-    if (bug !== 'no-write-back') await propagate(key, version);
+    if (!isPlanted(bug, 'no-write-back')) await propagate(key, version);
     return version.value;
   }
 
   async function put(key: string, value: Value): Promise<void> {
     const { counter } = await query(key);
     // The quorum may have missed an earlier write of this client that timed out.
-    lastCounter = (bug === 'tag-reused' ? counter : Math.max(counter, lastCounter)) + 1;
+    lastCounter = (isPlanted(bug, 'tag-reused') ? counter : Math.max(counter, lastCounter)) + 1;
     await propagate(key, { counter: lastCounter, writer, value });
   }
 

@@ -16,6 +16,7 @@ import {
   type RequestOf,
   TimedOut,
 } from 'skerry/host';
+import { isPlanted } from '../../bug-switch.ts';
 
 const options = {
   bug: {
@@ -165,7 +166,7 @@ async function server(host: Host<Wire>, { bug, heartbeat, lease }: Options) {
     sent: [],
     snapshotEpoch: 0,
   });
-  if (bug === 'sent-in-memory') store.update({ sent: [] });
+  if (isPlanted(bug, 'sent-in-memory')) store.update({ sent: [] });
   let config: Config = { epoch: 0, chain: [], joining: null };
   let leaseEnd = 0;
   /** At the head: the writes that wait for the tail. */
@@ -221,7 +222,7 @@ async function server(host: Host<Wire>, { bug, heartbeat, lease }: Options) {
     try {
       const latest = await host.call(masterId, 'heartbeat', { snapshotEpoch }, { timeoutMs: lease });
       if (latest.epoch < config.epoch) return;
-      leaseEnd = Math.max(leaseEnd, (bug === 'lease-from-reply' ? host.clock.elapsed() : askedAt) + lease);
+      leaseEnd = Math.max(leaseEnd, (isPlanted(bug, 'lease-from-reply') ? host.clock.elapsed() : askedAt) + lease);
       if (latest.epoch === config.epoch) return;
       config = latest;
       if (!isHead()) waiting = [];
@@ -240,7 +241,7 @@ async function server(host: Host<Wire>, { bug, heartbeat, lease }: Options) {
 
   host.on('read', async ({ key }) => {
     if (!isTail() || host.clock.elapsed() >= leaseEnd) throw new Refused('not the tail');
-    if (needsSnapshot() && bug !== 'reads-before-snapshot') throw new Refused('still joining');
+    if (needsSnapshot() && !isPlanted(bug, 'reads-before-snapshot')) throw new Refused('still joining');
     const value = store.state.data.values[key] ?? null;
     await store.flush();
     return value;
@@ -258,7 +259,7 @@ async function server(host: Host<Wire>, { bug, heartbeat, lease }: Options) {
       propagate();
     } else if (update.number > number) {
       throw new TimedOut('the client has moved on');
-    } else if (bug === 'retry-answered-early') {
+    } else if (isPlanted(bug, 'retry-answered-early')) {
       return update.before;
     }
     if (update.seq > committed())
@@ -282,7 +283,7 @@ async function server(host: Host<Wire>, { bug, heartbeat, lease }: Options) {
 
   host.on('snapshot', ({ epoch, data }) => {
     if (epoch !== config.epoch) return;
-    if (!needsSnapshot() && bug !== 'late-snapshot') return;
+    if (!needsSnapshot() && !isPlanted(bug, 'late-snapshot')) return;
     store.update({ data, sent: [], snapshotEpoch: epoch });
     host.log('snapshot installed', { seq: data.seq });
     commit(data.seq);

@@ -5,6 +5,7 @@
  */
 import type { KvClient, OptionsOf, OptionTable, Protocol } from 'skerry';
 import { type Disk, type Host, type HostId, isCallError, Refused, TimedOut } from 'skerry/host';
+import { isPlanted } from '../../bug-switch.ts';
 
 const options = {
   lease: { type: 'duration', default: 500, min: 300, max: 800, about: 'How long a lease lasts.' },
@@ -84,10 +85,10 @@ async function server(host: Host<Wire>, { lease, renewal, callTimeout, bug }: Op
   const { clock } = host;
   const empty: Copy = { term: 0, version: 0, data: {}, sessions: {} };
   const { state, save, saved } = await openFile(host.disk, { term: 0, copy: empty });
-  const leaseClock = () => (bug === 'wall-clock' ? clock.now() : clock.elapsed());
+  const leaseClock = () => (isPlanted(bug, 'wall-clock') ? clock.now() : clock.elapsed());
   const limit = { timeoutMs: callTimeout };
   // A lease that was granted before a crash may still be running.
-  const mayHaveGranted = state.term > 0 && bug !== 'grant-forgotten';
+  const mayHaveGranted = state.term > 0 && !isPlanted(bug, 'grant-forgotten');
   let grant = { holder: '', end: mayHaveGranted ? clock.elapsed() + lease : 0 };
   let highestTerm = state.term;
   let quietUntil = 0;
@@ -111,7 +112,7 @@ async function server(host: Host<Wire>, { lease, renewal, callTimeout, bug }: Op
     state.term = copy.term;
     grant = { holder: leader, end: clock.elapsed() + lease };
     const differs = copy.term !== state.copy.term || copy.version !== state.copy.version;
-    if (bug === 'late-copy-adopted' ? differs : isNewer(copy, state.copy)) {
+    if (isPlanted(bug, 'late-copy-adopted') ? differs : isNewer(copy, state.copy)) {
       state.copy = copy;
       void save();
     }
@@ -141,7 +142,7 @@ async function server(host: Host<Wire>, { lease, renewal, callTimeout, bug }: Op
     const acks = await askAll(replicate(copy, host.id), (peer) => host.call(peer, 'replicate', copy, limit));
     if (acks !== null) {
       current.committed = copy;
-      current.leaseEnd = (bug === 'lease-from-reply' ? leaseClock() : start) + lease * trustedShare;
+      current.leaseEnd = (isPlanted(bug, 'lease-from-reply') ? leaseClock() : start) + lease * trustedShare;
     }
     for (const tell of waiting) tell(acks !== null);
     return acks !== null;
@@ -180,7 +181,7 @@ async function server(host: Host<Wire>, { lease, renewal, callTimeout, bug }: Op
     const current = reign;
     if (current === null || leaseClock() >= current.leaseEnd) throw new Refused('no lease');
     if (command.f === 'get') {
-      const { data } = bug === 'dirty-read' ? current.latest : current.committed;
+      const { data } = isPlanted(bug, 'dirty-read') ? current.latest : current.committed;
       return { before: data[command.key] ?? null };
     }
     current.latest = applied(current.latest, command);

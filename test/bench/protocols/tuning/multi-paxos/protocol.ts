@@ -5,6 +5,7 @@
  */
 import type { KvClient, OptionsOf, OptionTable, Protocol } from 'skerry';
 import { type Disk, type Host, type HostId, isCallError, Refused, TimedOut } from 'skerry/host';
+import { isPlanted } from '../../bug-switch.ts';
 
 const options = {
   electionTimeout: {
@@ -112,7 +113,7 @@ async function server(host: Host<Wire>, { electionTimeout, heartbeat, snapshotEv
   }
 
   function compact(snapshot: Store) {
-    state.snapshot = bug === 'snapshot-lacks-sessions' ? { ...snapshot, sessions: {} } : snapshot;
+    state.snapshot = isPlanted(bug, 'snapshot-lacks-sessions') ? { ...snapshot, sessions: {} } : snapshot;
     for (const { slot } of Object.values(state.accepted))
       if (slot < snapshot.next) delete state.accepted[slot];
     for (const slot of chosen.keys()) if (slot < snapshot.next) chosen.delete(slot);
@@ -123,7 +124,7 @@ async function server(host: Host<Wire>, { electionTimeout, heartbeat, snapshotEv
   function install(snapshot: Store) {
     if (snapshot.next <= store.next) return;
     store = copyOf(snapshot);
-    if (bug === 'install-clears-log') state.accepted = {};
+    if (isPlanted(bug, 'install-clears-log')) state.accepted = {};
     compact(snapshot);
   }
 
@@ -184,7 +185,7 @@ async function server(host: Host<Wire>, { electionTimeout, heartbeat, snapshotEv
     if (promises === null || state.promised !== ballot) return;
     const found = new Map<number, Proposal>();
     for (const { snapshot, accepted } of promises) {
-      if (bug !== 'promised-snapshot-ignored') install(snapshot);
+      if (!isPlanted(bug, 'promised-snapshot-ignored')) install(snapshot);
       for (const entry of accepted)
         if (entry.ballot > (found.get(entry.slot)?.ballot ?? 0)) found.set(entry.slot, entry);
     }
@@ -192,7 +193,7 @@ async function server(host: Host<Wire>, { electionTimeout, heartbeat, snapshotEv
     freeSlot = Math.max(store.next, ...[...found.keys()].map((slot) => slot + 1));
     host.log('leader elected', { ballot });
     for (let slot = store.next; slot < freeSlot; slot++) {
-      if (bug === 'gaps-left-open' && !found.has(slot)) continue;
+      if (isPlanted(bug, 'gaps-left-open') && !found.has(slot)) continue;
       void propose({ ballot, slot, command: found.get(slot)?.command ?? null });
     }
   }
@@ -230,7 +231,7 @@ async function server(host: Host<Wire>, { electionTimeout, heartbeat, snapshotEv
     const ok = follow(ballot);
     while (ok && store.next < next) {
       const proposal = state.accepted[store.next];
-      if (proposal === undefined || (proposal.ballot !== ballot && bug !== 'learns-any-ballot')) break;
+      if (proposal === undefined || (proposal.ballot !== ballot && !isPlanted(bug, 'learns-any-ballot'))) break;
       learn(proposal.slot, proposal.command);
     }
     return { ok, promised: state.promised, next: store.next };

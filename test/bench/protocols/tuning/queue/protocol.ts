@@ -5,6 +5,7 @@
  */
 import type { OptionsOf, OptionTable, Protocol } from 'skerry';
 import { type Disk, type Host, type HostId, isCallError, type Message, Refused, TimedOut } from 'skerry/host';
+import { isPlanted } from '../../bug-switch.ts';
 
 const options = {
   replicaTimeout: {
@@ -121,7 +122,7 @@ async function broker(host: Host<Wire>, { replicaTimeout, heartbeat, batchMax, b
 
   function record(change: Change) {
     apply(change);
-    if (!('epoch' in change && bug === 'epoch-in-memory')) journal.add(change);
+    if (!('epoch' in change && isPlanted(bug, 'epoch-in-memory'))) journal.add(change);
   }
 
   /** Brings the log of a follower up to `end`. Resolves with whether it has confirmed that. */
@@ -151,7 +152,7 @@ async function broker(host: Host<Wire>, { replicaTimeout, heartbeat, batchMax, b
     current.confirmed.clear();
     const reply = await host.call(controllerId, 'alter', current.config, limit).catch(unanswered);
     if (reply?.ok) host.log('in-sync brokers changed', { inSync });
-    return reply?.ok ?? (shrinks && bug === 'shrinks-unconfirmed');
+    return reply?.ok ?? (shrinks && isPlanted(bug, 'shrinks-unconfirmed'));
   }
 
   /** Commits the whole log, without the followers that do not answer. */
@@ -175,7 +176,7 @@ async function broker(host: Host<Wire>, { replicaTimeout, heartbeat, batchMax, b
   async function expand(current: Reign): Promise<boolean> {
     const { inSync } = current.config;
     const ready = [...current.confirmed]
-      .filter(([peer, end]) => !inSync.includes(peer) && (end >= current.watermark || bug === 'joins-behind'))
+      .filter(([peer, end]) => !inSync.includes(peer) && (end >= current.watermark || isPlanted(bug, 'joins-behind')))
       .map(([peer]) => peer);
     return ready.length === 0 || setInSync(current, [...inSync, ...ready]);
   }
@@ -217,7 +218,7 @@ async function broker(host: Host<Wire>, { replicaTimeout, heartbeat, batchMax, b
     if (config === null || !config.inSync.includes(host.id)) return;
     const wasLeader = (config.leader || brokers[0]) === host.id;
     if (!wasLeader && !isSilent()) return;
-    const resumes = bug === 'resumes-old-epoch' && hasBooted && config.leader === host.id;
+    const resumes = isPlanted(bug, 'resumes-old-epoch') && hasBooted && config.leader === host.id;
     const wanted = {
       ...config,
       version: config.version + 1,
@@ -260,7 +261,7 @@ async function broker(host: Host<Wire>, { replicaTimeout, heartbeat, batchMax, b
     const isRetry = produced.number === number;
     const offset = isRetry ? latest : log.length;
     if (!isRetry) record({ offset, entry: { ...produced, epoch } });
-    if (!(isRetry && bug === 'retry-acked-early')) await nextRound(current);
+    if (!(isRetry && isPlanted(bug, 'retry-acked-early'))) await nextRound(current);
     return { offset };
   });
   host.on('fetch', async ({ offset }) => {

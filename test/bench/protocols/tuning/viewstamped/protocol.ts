@@ -17,6 +17,7 @@ import {
   type RequestOf,
   TimedOut,
 } from 'skerry/host';
+import { isPlanted } from '../../bug-switch.ts';
 
 const options = {
   bug: {
@@ -166,7 +167,7 @@ async function replica(host: Host<Wire>, { bug, heartbeat, viewTimeout, checkpoi
   /** Sends a message once the state that it tells of is durable. */
   async function send<K extends keyof Wire>(targets: HostId[], kind: K, message: RequestOf<Wire, K>) {
     const flushed = store.flush();
-    if (bug !== 'prepare-before-sync' || kind !== 'prepare') await flushed;
+    if (!isPlanted(bug, 'prepare-before-sync') || kind !== 'prepare') await flushed;
     for (const target of targets) host.send(target, kind, message);
   }
 
@@ -205,7 +206,7 @@ async function replica(host: Host<Wire>, { bug, heartbeat, viewTimeout, checkpoi
   function takeCheckpoint() {
     const { checkpoint, log } = store.state;
     store.update({
-      checkpoint: bug === 'checkpoint-without-clients' ? { ...machine, clients: {} } : machine,
+      checkpoint: isPlanted(bug, 'checkpoint-without-clients') ? { ...machine, clients: {} } : machine,
       log: log.slice(machine.op - checkpoint.op),
     });
     host.log('checkpoint taken', { op: machine.op });
@@ -263,7 +264,7 @@ async function replica(host: Host<Wire>, { bug, heartbeat, viewTimeout, checkpoi
   host.on('prepare', ({ view, after, entries, commit }, from) => {
     if (view < store.state.view) return;
     if (view > store.state.view) enter(view);
-    if (!isNormal() && bug === 'keeps-old-log') store.update({ normalView: view });
+    if (!isNormal() && isPlanted(bug, 'keeps-old-log')) store.update({ normalView: view });
     const op = lastOp(store.state);
     if (!isNormal() || after > op) {
       heardAt = host.clock.elapsed();
@@ -298,7 +299,7 @@ async function replica(host: Host<Wire>, { bug, heartbeat, viewTimeout, checkpoi
     if (vote.view < store.state.view || isNormal()) return;
     votes.set(from, vote);
     if (votes.size < majority) return;
-    const byView = (a: Vote, b: Vote) => (bug === 'longest-log' ? 0 : b.normalView - a.normalView);
+    const byView = (a: Vote, b: Vote) => (isPlanted(bug, 'longest-log') ? 0 : b.normalView - a.normalView);
     const ranked = [...votes.values()].sort((a, b) => byView(a, b) || lastOp(b) - lastOp(a));
     adopt(ranked[0]!, Math.max(...ranked.map(({ commit }) => commit)));
     host.log('view started', { view: vote.view });
@@ -310,7 +311,7 @@ async function replica(host: Host<Wire>, { bug, heartbeat, viewTimeout, checkpoi
     if (view > store.state.view) enter(view);
     // Within a view the log only grows: the primary counts on what this replica has acknowledged.
     const isLate = isNormal() && lastOp(history) <= lastOp(store.state);
-    if (!isLate || bug === 'late-start-view') adopt(history, commit);
+    if (!isLate || isPlanted(bug, 'late-start-view')) adopt(history, commit);
     acknowledge();
   });
 

@@ -1,0 +1,57 @@
+/** `npm run bench -- causes`. See the README of this folder. */
+import { parseArgs } from 'node:util';
+import { moment } from '../../../reports/numbers.ts';
+import { frozenNames, runFrozen } from './frozen-failure.ts';
+import { gradeOf } from './grade.ts';
+import { guiltyTurnOf } from './guilty-turn.ts';
+import { type GuiltMark, markOf, writeMarks } from './marks.ts';
+import { drawingOf, gradeAll, scoreOf } from './score.ts';
+
+export async function causes(args: string[]): Promise<void> {
+  const { values, positionals: words } = parseArgs({ args, allowPositionals: true, options: { mark: { type: 'boolean' } } });
+  if (values.mark) await markAll();
+  if (words.length === 0) return printScore();
+  for (const name of frozenNames()) if (words.some((word) => name.includes(word))) await printGuiltyTurn(name);
+}
+
+async function printScore(): Promise<void> {
+  const graded = await gradeAll();
+  for (const { name, grade, lines } of graded) console.log(`${name.padEnd(48)}${grade.padEnd(8)}${String(lines).padStart(3)} lines`);
+  const { shown, linesMean } = scoreOf(graded);
+  console.log(`${shown} of ${graded.length} show their guilty turn, in ${linesMean.toFixed(1)} lines on average.`);
+}
+
+async function markAll(): Promise<void> {
+  const marks = new Map<string, GuiltMark>();
+  for (const name of frozenNames()) {
+    const { guilty } = (await examine(name)) ?? {};
+    if (guilty !== undefined) marks.set(name, markOf(guilty));
+  }
+  writeMarks(marks);
+}
+
+async function printGuiltyTurn(name: string): Promise<void> {
+  const examined = await examine(name);
+  if (examined === undefined) return;
+  const { failure, guilty } = examined;
+  const { outcome, counterexample } = failure;
+  const { host, atUs, start } = guilty.turn;
+  const grade = gradeOf(counterexample.steps, outcome.record!.trace, markOf(guilty));
+  const lines = [
+    `${name}: ${outcome.violations[0]!.message}`,
+    ...drawingOf(failure),
+    `The guilty turn (${grade}) is that of ${host} at ${moment(atUs)}, which began with: ${start}`,
+    ...guilty.wrong.map(({ kind, details }) => `  only with the bug: ${kind} ${details}`),
+    ...guilty.omitted.map(({ kind, details }) => `  only without it:   ${kind} ${details}`),
+  ];
+  console.log(`${lines.join('\n')}\n`);
+}
+
+/** Prints the reason if a failure has no guilty turn. */
+async function examine(name: string) {
+  const failure = await runFrozen(name);
+  const guilty = failure && (await guiltyTurnOf(failure));
+  if (failure && guilty) return { failure, guilty };
+  console.log(`${name} ${failure ? 'also fails when its bug is switched off' : 'no longer fails'}`);
+  return undefined;
+}

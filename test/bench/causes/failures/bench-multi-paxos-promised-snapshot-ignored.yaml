@@ -1,0 +1,17 @@
+protocol: ../../protocols/tuning/multi-paxos/protocol.ts
+nodes: {node: 3}
+options: {snapshotEvery: 2, bug: promised-snapshot-ignored}
+duration: 3.1s
+recovery: 0s
+core: majority
+network: {latency: 5ms, loss: 0%, duplicate: 0%, reorder: {odds: 0%, by: {dist: uniform, min: 1ms, max: 10ms}}, links: []}
+clocks: {skew: 0s}
+disk: {read: 100us, write: 200us, sync: 1ms, renames: atomic}
+workload: {type: kv, clients: 2, rate: 50, keys: 5, script: [{client: c1, f: put, key: a, at: 1s, value: 1}, {client: c1, f: put, key: b, at: 1.1s, value: 2}, {client: c2, f: get, key: a, at: 3s}]}
+faults: [{at: 500ms, label: fault 1, partition: {groups: [[n1], [n3]]}}]
+checks: [linearizable]
+seeds: ["1"]
+limits: {events: 5000000, instantEvents: 100000}
+ties: fifo
+atLeast: {operations: 0, overlapping: 0%, faults: 0}
+regression: linearizable
