@@ -148,16 +148,12 @@ class Flow {
 
   constructor(trace: readonly TraceEvent[]) {
     this.trace = trace;
-    const copies = new Set<string>();
+    const copies = new Set<number>();
     for (const event of trace) {
       this.#causes.set(event.event, event.cause);
       if (!this.#times.has(event.event)) this.#times.set(event.event, event.atUs);
       if (event.type === 'timer') this.#timers.add(event.event);
-      if (event.type !== 'duplicated') continue;
-      copies.add(copyKey(event, event.event));
-      // A fault for a single packet copies it on arrival, and may keep the copy as if it had been sent with the original.
-      const hasArrived = event.dueUs !== undefined && event.dueUs <= event.atUs;
-      if (hasArrived) copies.add(copyKey(event, event.cause));
+      if (event.type === 'duplicated') copies.add(event.packet);
     }
     const packets = trace.filter(
       (event): event is PacketEvent =>
@@ -180,7 +176,7 @@ class Flow {
         ...(role !== 'send' && role !== 'call' && { answer: role }),
         ...(event.type === 'lost' && { lost: event.why }),
         ...(event.type === 'deliver' && atUs - sent.atUs > lateUs && { isLate: true }),
-        ...(copies.has(copyKey(event, sent.event)) && { isCopy: true }),
+        ...(copies.has(event.packet) && { isCopy: true }),
       };
       this.arrows.push(arrow);
       if (event.type === 'deliver') this.#arrivals.set(event.event, arrow);
@@ -188,11 +184,8 @@ class Flow {
     }
   }
 
-  /** A link loses packets when they are sent; everything else happens on arrival. */
-  #sentBy(event: PacketEvent): RunPoint {
-    const isAtOnce = event.type === 'lost' && event.why === 'lost';
-    const sent = isAtOnce ? event.event : event.cause;
-    return { event: sent, atUs: this.#times.get(sent) ?? event.atUs };
+  #sentBy({ sentIn, atUs }: PacketEvent): RunPoint {
+    return { event: sentIn, atUs: this.#times.get(sentIn) ?? atUs };
   }
 
   sentIn = (event: number): readonly Arrow[] => this.#sent.get(event) ?? [];
@@ -235,9 +228,6 @@ class Flow {
     return undefined;
   }
 }
-
-const copyKey = ({ from, to, message }: TraceEventOf<'deliver' | 'lost' | 'duplicated'>, sent: number) =>
-  `${sent} ${from} ${to} ${message}`;
 
 function marksOf(step: CounterexampleStep, { trace }: Flow, untilUs: number): Mark[] {
   switch (step.type) {
@@ -352,10 +342,12 @@ function selectedArrows(steps: readonly CounterexampleStep[], marks: readonly Ma
   };
   for (const step of steps) {
     if (step.type !== 'packet') continue;
-    const { event, cause, type, from, to, message } = step.event;
-    const sent = type === 'deliver' ? cause : event;
-    const packets = [...flow.sentIn(sent), ...flow.sentIn(cause)];
-    add(packets.filter((arrow) => arrow.from === from && arrow.to === to && arrow.message === message));
+    const { sentIn, from, to, message } = step.event;
+    add(
+      flow
+        .sentIn(sentIn)
+        .filter((arrow) => arrow.from === from && arrow.to === to && arrow.message === message),
+    );
   }
   const paths: number[][] = [];
   const calls = marks.filter(({ type }) => type === 'call').length;

@@ -291,7 +291,9 @@ async function bundleTools() {
   const switchableBugs = {
     name: 'switchable-bugs',
     setup: ({ onResolve }) =>
-      onResolve({ filter: /\/replaced-rules\.ts$/ }, () => ({ path: fileURLToPath(new URL('../test/bench/causes/switched-rules.ts', import.meta.url)) })),
+      onResolve({ filter: /\/replaced-rules\.ts$/ }, () => ({
+        path: fileURLToPath(new URL('../test/bench/causes/switched-rules.ts', import.meta.url)),
+      })),
   };
   await build({
     ...options,

@@ -1,4 +1,6 @@
 /** A cluster of caches on a consistent-hash ring, in front of a store. */
+
+import { withReplaced } from '../building-blocks/replaced-rules.ts';
 import type { Host, HostId } from '../host.ts';
 import { directory, directoryMembers } from '../placement/directory.ts';
 import { weightsFor } from '../placement/view.ts';
@@ -18,7 +20,6 @@ import {
 import { type CachingRules, soundRules } from './rules.ts';
 import { cacheServer } from './server.ts';
 import { store } from './store.ts';
-import { withReplaced } from '../building-blocks/replaced-rules.ts';
 
 /** Returns the store's program, which also runs the directory of caches. */
 const storeProgram =

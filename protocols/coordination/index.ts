@@ -2,6 +2,7 @@
 
 import { learnersClient, membersClient } from '../building-blocks/log/members.ts';
 import type { Service } from '../building-blocks/log/state.ts';
+import { withReplaced } from '../building-blocks/replaced-rules.ts';
 import type { Host, HostId } from '../host.ts';
 import type { Protocol } from '../protocol.ts';
 import {
@@ -16,7 +17,6 @@ import { ConfigurationCopy } from './configuration.ts';
 import { type CoordinationOptions, coordinationOptions } from './options.ts';
 import { type CoordinationRules, soundRules } from './rules.ts';
 import { Store } from './store.ts';
-import { withReplaced } from '../building-blocks/replaced-rules.ts';
 
 /** The servers of a coordination service, for protocols that build on it. */
 export const coordinationServer = (

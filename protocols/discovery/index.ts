@@ -1,4 +1,6 @@
 /** Service discovery. */
+
+import { withReplaced } from '../building-blocks/replaced-rules.ts';
 import { coordination, coordinationServer } from '../coordination/index.ts';
 import type { Host, HostId } from '../host.ts';
 import type { Protocol } from '../protocol.ts';
@@ -21,7 +23,6 @@ import {
 } from './options.ts';
 import type { DiscoveryClients, Registry } from './registry.ts';
 import { type DiscoveryRules, soundRules } from './rules.ts';
-import { withReplaced } from '../building-blocks/replaced-rules.ts';
 
 /** What the protocols have in common: instances that register themselves, and the clients that find them. */
 function discoveryBy<W extends InstanceWire, O extends RegistryOptions>(

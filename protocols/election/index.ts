@@ -6,6 +6,7 @@
 import { answerOf, callAnyServer, retryOptions } from '../building-blocks/calls.ts';
 import { DurableValue, writeJson } from '../building-blocks/durable-value.ts';
 import { majority } from '../building-blocks/quorum.ts';
+import { withReplaced } from '../building-blocks/replaced-rules.ts';
 import { count, nothing, object } from '../building-blocks/shape.ts';
 import { viewKind } from '../building-blocks/view-kind.ts';
 import { clientKind } from '../clients.ts';
@@ -14,7 +15,6 @@ import type { Host, HostId, Random } from '../host.ts';
 import { duration, type OptionsOf, type OptionTable } from '../options.ts';
 import type { Protocol } from '../protocol.ts';
 import type { VoteView } from './vote.ts';
-import { withReplaced } from '../building-blocks/replaced-rules.ts';
 
 /** A client for leader election. See `KvClient` for the errors that methods can reject with. */
 export interface ElectionClient {

@@ -1,6 +1,7 @@
 /** A partitioned log of events with consumer groups. */
 
 import { learnersClient, membersClient } from '../building-blocks/log/members.ts';
+import { withReplaced } from '../building-blocks/replaced-rules.ts';
 import type { Host, HostId } from '../host.ts';
 import type { Protocol } from '../protocol.ts';
 import { createService, paperRules, type RaftWire, type Rules, raftServer } from '../raft/index.ts';
@@ -8,7 +9,6 @@ import { eventClient } from './client.ts';
 import { EventMachine } from './machine.ts';
 import { type EventOptions, eventOptions } from './options.ts';
 import { type EventRules, soundRules } from './rules.ts';
-import { withReplaced } from '../building-blocks/replaced-rules.ts';
 
 const prefix = 'n';
 export const isNode = (id: HostId): boolean => /^n\d+$/.test(id);

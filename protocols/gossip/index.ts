@@ -1,10 +1,11 @@
 /** A replicated map that is synchronized by gossip: servers exchange entries with randomly chosen peers. */
+
+import { withReplaced } from '../building-blocks/replaced-rules.ts';
 import type { Protocol } from '../protocol.ts';
 import { mapClient } from './map.ts';
 import { type GossipOptions, gossipOptions } from './options.ts';
 import { gossipServer } from './server.ts';
 import { soundRules, type TombstoneRules } from './tombstones.ts';
-import { withReplaced } from '../building-blocks/replaced-rules.ts';
 
 /** Gossip with some of its tombstone rules replaced, to show why they are needed. */
 export function gossipWith(rules: Partial<TombstoneRules>) {

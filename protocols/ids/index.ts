@@ -1,5 +1,6 @@
 /** Unique ids. */
 import { callAnyServer } from '../building-blocks/calls.ts';
+import { withReplaced } from '../building-blocks/replaced-rules.ts';
 import type { Host, HostId } from '../host.ts';
 import type { Protocol } from '../protocol.ts';
 import { allocator } from './allocator.ts';
@@ -9,7 +10,6 @@ import { isWorker, type LeasedRules, leasedWorker } from './leased-worker.ts';
 import { type IdOptions, idOptions, type LeasedIdOptions, leasedIdOptions } from './options.ts';
 import { lastSlot, nextSlot } from './snowflake.ts';
 import { type IdWire, idWorker, type Rules } from './worker.ts';
-import { withReplaced } from '../building-blocks/replaced-rules.ts';
 
 const soundRules: Rules = { nextSlot, lastSlot, workerNumber: (position) => position };
 

@@ -2,13 +2,13 @@
 import { AtomicFile } from '../building-blocks/atomic-file.ts';
 import { callAnyServer, retryOptions, retryUntilAnswered } from '../building-blocks/calls.ts';
 import { decodeJson, encodeJson } from '../building-blocks/json.ts';
+import { withReplaced } from '../building-blocks/replaced-rules.ts';
 import { integer as integerShape, nothing, object } from '../building-blocks/shape.ts';
 import type { Host, HostId } from '../host.ts';
 import { integer, type OptionsOf, type OptionTable } from '../options.ts';
 import type { Protocol } from '../protocol.ts';
 import type { IdClient } from './id-client.ts';
 import type { IdWire } from './worker.ts';
-import { withReplaced } from '../building-blocks/replaced-rules.ts';
 
 type CounterWire = {
   /** Reserves `size` numbers. */

@@ -1,4 +1,6 @@
 /** Locks with a time to live, and a resource that they guard. */
+
+import { withReplaced } from '../building-blocks/replaced-rules.ts';
 import type { Host, HostId } from '../host.ts';
 import type { Protocol } from '../protocol.ts';
 import { createLockClients } from './clients.ts';
@@ -17,7 +19,6 @@ import { guardedResource } from './resource.ts';
 import { type LockRules, soundRules } from './rules.ts';
 import { lockServer } from './server.ts';
 import { singleServer } from './single-server.ts';
-import { withReplaced } from '../building-blocks/replaced-rules.ts';
 
 const createRoles = (nodes: number, nodesMin: number, rules: LockRules) => ({
   node: {

@@ -1,5 +1,6 @@
 /** Group membership and failure detection, as in SWIM. */
 import { callAnyServer } from '../building-blocks/calls.ts';
+import { withReplaced } from '../building-blocks/replaced-rules.ts';
 import { clientKind, type MembersClient } from '../clients.ts';
 import type { Host, HostId } from '../host.ts';
 import type { Protocol } from '../protocol.ts';
@@ -7,7 +8,6 @@ import { type Rules, type SwimWire, swimMember } from './member.ts';
 import { type SwimOptions, swimOptions } from './options.ts';
 import { probingRound } from './probing.ts';
 import { joiningIncarnation, overrides } from './state.ts';
-import { withReplaced } from '../building-blocks/replaced-rules.ts';
 
 /** A client for a group whose members monitor each other. See `KvClient` for the errors that methods can reject with. */
 export interface MembershipClient {

@@ -1,6 +1,7 @@
 /** PBFT: a replicated map that tolerates servers which lie. */
 
 import { keyValues } from '../building-blocks/log/kv.ts';
+import { withReplaced } from '../building-blocks/replaced-rules.ts';
 import type { Host, HostId } from '../host.ts';
 import type { Protocol } from '../protocol.ts';
 import { pbftClient } from './client.ts';
@@ -8,7 +9,6 @@ import type { PbftWire } from './messages.ts';
 import { type PbftOptions, pbftOptions } from './options.ts';
 import { pbftReplica } from './replica.ts';
 import { paperRules, type Rules } from './rules.ts';
-import { withReplaced } from '../building-blocks/replaced-rules.ts';
 
 /** PBFT with some of its rules replaced. */
 export function pbftWith(replaced: Partial<Rules>) {

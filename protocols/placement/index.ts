@@ -1,4 +1,6 @@
 /** A key-value store whose keys are shared among servers by hashing, and move when servers join or leave. */
+
+import { withReplaced } from '../building-blocks/replaced-rules.ts';
 import type { Host, HostId } from '../host.ts';
 import type { OptionTable } from '../options.ts';
 import type { Protocol } from '../protocol.ts';
@@ -19,7 +21,6 @@ import { rendezvous } from './rendezvous.ts';
 import { ring } from './ring.ts';
 import { type PlacementRules, placementServer, soundRules } from './server.ts';
 import { type PlacementScheme, weightsFor } from './view.ts';
-import { withReplaced } from '../building-blocks/replaced-rules.ts';
 
 const guarantee =
   'Linearizable and durable, as long as disks keep what was synced. A key has one owner at a time, even if servers ' +

@@ -1,11 +1,11 @@
 /** Raft, as in the extended paper and the thesis: with pre-vote, membership changes, snapshots, client sessions and ReadIndex reads. */
 import { learnersClient, membersClient } from '../building-blocks/log/members.ts';
+import { withReplaced } from '../building-blocks/replaced-rules.ts';
 import type { Protocol } from '../protocol.ts';
 import { raftClient } from './client.ts';
 import { type RaftOptions, raftMapOptions } from './options.ts';
 import { paperRules, type Rules } from './rules.ts';
 import { raftServer } from './server.ts';
-import { withReplaced } from '../building-blocks/replaced-rules.ts';
 
 /** Raft with some of its rules replaced. */
 export function raftWith(rules: Partial<Rules>) {

@@ -1,5 +1,6 @@
 /** A key-value store that is divided among several Raft groups, with transactions across them. */
 import { inBackground } from '../building-blocks/background.ts';
+import { withReplaced } from '../building-blocks/replaced-rules.ts';
 import { coordinationServer } from '../coordination/index.ts';
 import type { Host, HostId } from '../host.ts';
 import type { Protocol } from '../protocol.ts';
@@ -12,7 +13,6 @@ import { storeMembersClient } from './members.ts';
 import { moveShards } from './mover.ts';
 import { type ShardOptions, shardOptions } from './options.ts';
 import { type ShardRules, soundRules } from './rules.ts';
-import { withReplaced } from '../building-blocks/replaced-rules.ts';
 
 /** The program of a server. It can join any group, and the one that keeps the shard map. */
 async function server(host: Host, options: ShardOptions, rules: ShardRules): Promise<void> {

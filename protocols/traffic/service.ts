@@ -1,5 +1,6 @@
 /** A service with limited capacity, and clients that use every policy of this folder. */
 
+import { withReplaced } from '../building-blocks/replaced-rules.ts';
 import { nullable, number, object } from '../building-blocks/shape.ts';
 import { clientKind } from '../clients.ts';
 import type { Host, HostId, Sketch } from '../host.ts';
@@ -13,7 +14,6 @@ import { type TrafficOptions, trafficOptions } from './options.ts';
 import { limited, type RateLimit, tokenBucket } from './rate-limits.ts';
 import { type Budget, RetryBudget, retried } from './retry.ts';
 import { keepLimits, sharedLimit } from './shared-limits.ts';
-import { withReplaced } from '../building-blocks/replaced-rules.ts';
 
 type WorkWire = {
   /** `leftMs` is the time that the client will still wait; null if the server does not need to know. */

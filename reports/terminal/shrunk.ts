@@ -7,6 +7,7 @@ import { indented, type Style } from '../style.ts';
 import { exclusionTexts } from '../words/assumptions.ts';
 import { relianceTexts } from '../words/facts.ts';
 import { faultName } from '../words/faults.ts';
+import { doubtfulFaultTexts, neededFaultTexts } from '../words/necessity.ts';
 import { shrinkingCaveats } from '../words/plans.ts';
 
 /** `shrunk: 9 faults → 1, 150 operations → 3, 5 servers → 3`. */
@@ -50,9 +51,6 @@ export function sizes({ before, after, scenario, outcome }: Shrunk): string {
 const change = (before: number, after: number, noun: string): string | undefined =>
   before === after ? undefined : `${counted(before, noun)} → ${grouped(after)}`;
 
-/** More faults than this are only counted. */
-const namedMax = 6;
-
 /** Which faults a shrunk failure needs, how to rule them out, whether it relies on reported facts, and what shrinking has left out. */
 export const neededFaultLines = (finding: Finding, style: Style): string[] => [
   ...(finding.shrunk === undefined ? [] : necessityLines(finding.shrunk, style)),
@@ -62,27 +60,19 @@ export const neededFaultLines = (finding: Finding, style: Style): string[] => [
   ...shrinkingCaveats(finding.shrunk ?? {}).map((text) => indented(text, style, style.palette.doubt)),
 ];
 
-/** For each remaining fault, whether the failure needs it: `without the pause of c2 at 5.1 s, the check passes`. */
-function necessityLines({ necessity, scenario }: Shrunk, style: Style): string[] {
-  const needed = necessity.filter(({ isNeeded }) => isNeeded);
-  const unknown = necessity.filter(({ isNeeded }) => !isNeeded);
-  const namesOf = (some: typeof necessity, all: string) =>
-    some.length > namedMax ? [all] : some.map(({ line }) => faultName(line));
-  const lines = [
-    ...namesOf(needed, `any one of ${unknown.length === 0 ? 'these ' : ''}${needed.length} faults`).map(
-      (name) => indented(`without ${name}, the check passes`, style),
-    ),
-    ...namesOf(unknown, `${unknown.length} of the faults`).map((name) =>
-      indented(`${name} may not be needed`, style, style.palette.faint),
-    ),
+/** Which of the remaining faults the failure needs. */
+function necessityLines({ necessity, scenario: { readBack } }: Shrunk, style: Style): string[] {
+  const namesOf = (areNeeded: boolean) =>
+    necessity.filter(({ isNeeded }) => isNeeded === areNeeded).map(({ line }) => faultName(line));
+  const restart =
+    readBack === 'restart' || readBack === 'power-failure' ? ['the restart of all servers at the end'] : [];
+  return [
+    ...neededFaultTexts([...namesOf(true), ...restart]).map((text) => indented(text, style)),
+    ...doubtfulFaultTexts(namesOf(false)).map((text) => indented(text, style, style.palette.faint)),
+    ...(readBack === 'failovers'
+      ? [indented('at the end, servers were cut off in turn to read what the others had stored', style)]
+      : []),
   ];
-  if (scenario.readBack === 'failovers')
-    return [
-      ...lines,
-      indented('at the end, servers were cut off in turn to read what the others had stored', style),
-    ];
-  if (scenario.readBack !== 'restart' && scenario.readBack !== 'power-failure') return lines;
-  return [...lines, indented('without the restart of all servers at the end, the check passes', style)];
 }
 
 /**

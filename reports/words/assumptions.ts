@@ -11,12 +11,22 @@ const needs: Readonly<Partial<Record<keyof Assumptions, string>>> = {
   maxOutage: 'a long outage',
 };
 
-/** For each fault that a failure needs and that a system may fairly rule out, the line that does so. */
+/** What is no longer tested under an assumption. */
+const untested: typeof needs = {
+  clientsStayUp: 'crashes of clients',
+  sequentialClients: 'overlapping calls',
+  majorityUp: 'such outages',
+  maxDrift: 'more drift',
+  maxSkew: 'more skew',
+  maxOutage: 'longer outages',
+};
+
+/** For each fault that a failure needs and that a system may fairly rule out, the line that does so, and its price. */
 export const exclusionTexts = ({ excludedBy = {} }: Pick<Finding, 'excludedBy'>): string[] =>
   (Object.entries(excludedBy) as [keyof Assumptions, string | boolean][]).map(([key, value]) => {
     const cure =
       value === true ? 'if you can rule that out, write' : 'if you can count on a bound, state it, as in';
-    return `this run needs ${needs[key]}; ${cure} assumes: { ${key}: ${value} }`;
+    return `this run needs ${needs[key]}; ${cure} assumes: { ${key}: ${value} }. That fixes nothing: skerry stops testing ${untested[key]}, and your system can still fail like this`;
   });
 
 /** What has limited the faults. Assumptions that the scenario breaks on purpose are left out. */

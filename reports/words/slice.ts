@@ -9,7 +9,7 @@ import type {
   SliceStep,
   StateDifference,
 } from '../../sim/engine/index.ts';
-import { grouped, moment, span } from '../numbers.ts';
+import { counted, grouped, moment, span } from '../numbers.ts';
 import { listed } from './faults.ts';
 import { messageName } from './messages.ts';
 import { valueText } from './values.ts';
@@ -30,7 +30,32 @@ export function sliceStepText(step: SliceStep): string {
       return `${step.host}: a timer fired, ${span(step.atUs - step.setUs)} after it was set`;
     case 'write':
       return `${step.host} wrote to ${step.file} (not synced yet)`;
+    case 'state':
+      return `${step.host} still had ${briefFieldsText(step.fields)}`;
+    case 'disconnection':
+      return `${step.host}'s connection to ${step.peer} ${step.failure === 'timeout' ? 'timed out' : `was ${step.failure}`}`;
+    case 'silence':
+      return silenceText(step);
   }
+}
+
+/** `n2 had sent no poll to n1 since 3.200s, after 14 until then`. */
+function silenceText(silence: Extract<SliceStep, { type: 'silence' }>): string {
+  const since = `since ${moment(silence.sinceUs)}`;
+  if (silence.of === 'request') {
+    const { host, to, message, path, times, isAwaited } = silence;
+    const request = `${messageName(message, {})}${path === undefined ? '' : ` (${path})`}`;
+    const before = times > 1 ? `, after ${grouped(times)} until then` : '';
+    return `${host} had sent no ${request} to ${to} ${since}${before}${isAwaited ? '; the last one was never answered' : ''}`;
+  }
+  const { host, awaited, received } = silence;
+  const meanwhile =
+    awaited !== undefined
+      ? `waiting for ${awaited.from} to answer its ${messageName(awaited.message, {})}`
+      : received > 0
+        ? `although it had received ${counted(received, 'message')}`
+        : 'and no message had reached it';
+  return `${host} had been silent ${since}, ${meanwhile}`;
 }
 
 /** `; 12 times from 1.104s to 5.504s`. */
@@ -179,7 +204,7 @@ export function briefFieldsText(value: unknown): string {
 export function briefText(value: unknown): string {
   if (Array.isArray(value)) return `[${value.map(briefText).join(', ')}]`;
   if (isMap(value)) return `{${briefFieldsText(value)}}`;
-  if (typeof value === 'number') return String(Math.round(value * 1000) / 1000);
+  if (typeof value === 'number') return String(Number(value.toFixed(3)));
   const isName =
     typeof value === 'string' && /^[\w./:+…-]+$/.test(value) && !/^(\d+|true|false|null)$/.test(value);
   return isName ? value : valueText(value);

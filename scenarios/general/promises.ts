@@ -118,7 +118,7 @@ function judgeTotal(
   const problem =
     found === undefined
       ? `did not find ${total}, although ${promised[0]!.client}'s ${promised[0]!.f} had succeeded before`
-      : `found ${found} for ${total}, but the operations until then add up to ${least === most ? least : `between ${least} and ${most}`}`;
-  const message = `${read.client}'s ${read.f} ${problem}`;
+      : `${read.title === undefined ? `found ${found} for ${total}` : `was ${found}`}, but the operations until then add up to ${least === most ? least : `between ${least} and ${most}`}`;
+  const message = `${read.client}'s ${read.title ?? read.f} ${problem}`;
   return failed({ check: name, message, ...shownByOperations([...promised.slice(-operationsShown), read]) });
 }

@@ -55,8 +55,12 @@ export const transfer = withLedger(
       for (const key of view.accounts) await ask({ f: 'gained', key });
     },
     handlers: ({ client, operate }) => ({
+      // Reports name the client's own method, and say how its result has been changed.
       gained: ({ f, key = '' }) =>
-        operate({ f, key }, async () => ({ value: (await client.balance(key)) - client.openingBalance })),
+        operate(
+          { f, key, title: `balance ${JSON.stringify(key)} minus the opening ${client.openingBalance}` },
+          async () => ({ value: (await client.balance(key)) - client.openingBalance }),
+        ),
       transfer: ({ f, value }) => {
         const [from, to, amount] = value as [string, string, number];
         return operate({ f, value }, () => client.transfer(from, to, amount).then(nothing));

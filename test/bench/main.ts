@@ -18,6 +18,7 @@
  */
 
 import { baseline } from './baseline.ts';
+import { causes } from './causes/command.ts';
 import { judging } from './check.ts';
 import { compare } from './compare.ts';
 import { depth } from './depth.ts';
@@ -38,7 +39,6 @@ import { startLines } from './start.ts';
 import { flatness, table } from './table.ts';
 import { timers } from './timers.ts';
 import { transactionJudging } from './transactions.ts';
-import { causes } from './causes/command.ts';
 
 const words = process.argv.slice(2);
 const measuring = { rounds: Number(process.env.ROUNDS ?? 7), roundMs: Number(process.env.ROUND_MS ?? 1000) };

@@ -1,5 +1,6 @@
 /** Orders that are shipped: one service reacts to the events of another. */
 import { retryUntilAnswered } from '../../building-blocks/calls.ts';
+import { withReplaced } from '../../building-blocks/replaced-rules.ts';
 import { clientKind } from '../../clients.ts';
 import type { Host, HostId } from '../../host.ts';
 import { duration, integer, type OptionsOf, type OptionTable } from '../../options.ts';
@@ -13,7 +14,6 @@ import { depot } from './depot.ts';
 import type { Order, ShippingWire } from './messages.ts';
 import { type ShippingRules, soundRules } from './rules.ts';
 import { shop, topic } from './shop.ts';
-import { withReplaced } from '../../building-blocks/replaced-rules.ts';
 
 const { delivery: _, ...logOptions } = eventOptions;
 

@@ -1,3 +1,4 @@
+import { withReplaced } from '../../building-blocks/replaced-rules.ts';
 import { StoreClient } from '../../coordination/client.ts';
 import { coordinationServer } from '../../coordination/index.ts';
 import { soundRules as storeRules } from '../../coordination/rules.ts';
@@ -18,7 +19,6 @@ import { guardedResource } from '../resource.ts';
 import { type LockRules, soundRules } from '../rules.ts';
 import { coordinationLocks, type QueueRules } from './backend.ts';
 import { blockerOf } from './queue.ts';
-import { withReplaced } from '../../building-blocks/replaced-rules.ts';
 
 /** Locks in a coordination service with some rules replaced, for tests and known-bad protocols. */
 export function coordinationLockWith(replaced: Partial<LockRules & QueueRules>) {

@@ -1,4 +1,5 @@
 import { answerOf, retryPauseMs } from '../../building-blocks/calls.ts';
+import { withReplaced } from '../../building-blocks/replaced-rules.ts';
 import type { BankClient } from '../../contracts/commit.ts';
 import { type Host, type HostId, isRefused, Refused } from '../../host.ts';
 import type { Protocol } from '../../protocol.ts';
@@ -6,7 +7,6 @@ import { nodePrefix } from '../options.ts';
 import { type DatabaseOptions, databaseOptions } from './options.ts';
 import { type DeadlockRules, soundRules } from './row-locks.ts';
 import { type DatabaseWire, databaseServer } from './server.ts';
-import { withReplaced } from '../../building-blocks/replaced-rules.ts';
 
 /** Creates a client that retries transactions that were rolled back. */
 function bankClient(

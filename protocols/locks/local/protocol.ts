@@ -1,8 +1,8 @@
+import { withReplaced } from '../../building-blocks/replaced-rules.ts';
 import type { Protocol } from '../../protocol.ts';
 import { type LocalOptions, localOptions, nodePrefix } from '../options.ts';
 import { type LockRules, soundRules } from '../rules.ts';
 import { sectionClient, sectionsHost } from './sections.ts';
-import { withReplaced } from '../../building-blocks/replaced-rules.ts';
 
 /** Locks between tasks with some rules replaced, for tests and known-bad protocols. */
 export function localLockWith(replaced: Partial<LockRules>) {

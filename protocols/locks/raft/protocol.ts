@@ -1,3 +1,4 @@
+import { withReplaced } from '../../building-blocks/replaced-rules.ts';
 import type { Host, HostId } from '../../host.ts';
 import type { Protocol } from '../../protocol.ts';
 import { createService, paperRules, type RaftWire, type Rules, raftServer } from '../../raft/index.ts';
@@ -15,7 +16,6 @@ import { guardedResource } from '../resource.ts';
 import { type LockRules, soundRules } from '../rules.ts';
 import { raftLocks } from './backend.ts';
 import { LockMachine } from './machine.ts';
-import { withReplaced } from '../../building-blocks/replaced-rules.ts';
 
 /** Locks on Raft with some rules of locks or of Raft replaced, for tests and known-bad protocols. */
 export function raftLockWith(replaced: Partial<LockRules>, replacedOfRaft: Partial<Rules> = {}) {

@@ -1,3 +1,4 @@
+import { withReplaced } from '../../building-blocks/replaced-rules.ts';
 import type { Host, HostId } from '../../host.ts';
 import type { Protocol } from '../../protocol.ts';
 import { createLockClients } from '../clients.ts';
@@ -17,7 +18,6 @@ import { replicatedLocks } from './backend.ts';
 import type { ReplicatedWire } from './messages.ts';
 import { sentinel } from './sentinel.ts';
 import { replicatedServer } from './server.ts';
-import { withReplaced } from '../../building-blocks/replaced-rules.ts';
 
 /** Locks on a primary with replicas with some rules replaced, for tests and known-bad protocols. */
 export function replicatedLockWith(replaced: Partial<LockRules>) {

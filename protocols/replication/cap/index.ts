@@ -1,4 +1,6 @@
 /** One store, and a choice of what it gives up during a partition. */
+
+import { withReplaced } from '../../building-blocks/replaced-rules.ts';
 import type { Host, HostId } from '../../host.ts';
 import { settled } from '../../options.ts';
 import type { Protocol } from '../../protocol.ts';
@@ -14,7 +16,6 @@ import {
 import type { CapWire } from './messages.ts';
 import { type CapOptions, capOptions } from './options.ts';
 import { capServer } from './server.ts';
-import { withReplaced } from '../../building-blocks/replaced-rules.ts';
 
 /** The store with some rules of its clients replaced, for known-bad protocols. */
 export function capWith(replaced: Partial<ClientRules>) {

@@ -1,4 +1,5 @@
 import { membersClient } from '../../building-blocks/log/members.ts';
+import { withReplaced } from '../../building-blocks/replaced-rules.ts';
 import { statusOf } from '../../building-blocks/status.ts';
 import type { Host, HostId } from '../../host.ts';
 import { settled } from '../../options.ts';
@@ -11,7 +12,6 @@ import type { LeaderlessWire } from './messages.ts';
 import { type LeaderlessOptions, leaderlessOptions } from './options.ts';
 import { type Rules, soundRules } from './rules.ts';
 import { leaderlessServer } from './server.ts';
-import { withReplaced } from '../../building-blocks/replaced-rules.ts';
 
 /**
  * A leaderless store with a conflict resolution of the application, or with some rules replaced.

@@ -1,3 +1,4 @@
+import { withReplaced } from '../../building-blocks/replaced-rules.ts';
 import type { Host, HostId } from '../../host.ts';
 import type { Protocol } from '../../protocol.ts';
 import type { Merge } from '../conflicts/siblings.ts';
@@ -9,7 +10,6 @@ import { type MultiPrimaryOptions, multiPrimaryOptions } from './options.ts';
 import type { Choose } from './parts.ts';
 import { primary } from './primary.ts';
 import { type Rules, soundRules } from './rules.ts';
-import { withReplaced } from '../../building-blocks/replaced-rules.ts';
 
 /**
  * Creates a multi-primary protocol with custom conflict resolution or modified rules.

@@ -1,6 +1,7 @@
 /** A map on a primary and its secondaries, with automatic failover. */
 
 import { membersClient } from '../../building-blocks/log/members.ts';
+import { withReplaced } from '../../building-blocks/replaced-rules.ts';
 import type { Host, HostId } from '../../host.ts';
 import type { Protocol } from '../../protocol.ts';
 import { primarySecondaryClient } from './client.ts';
@@ -8,7 +9,6 @@ import type { PrimarySecondaryWire } from './messages.ts';
 import { effective, type PrimarySecondaryOptions, primarySecondaryOptions } from './options.ts';
 import { type Rules, soundRules } from './rules.ts';
 import { primarySecondaryServer } from './server.ts';
-import { withReplaced } from '../../building-blocks/replaced-rules.ts';
 
 /** A primary and its secondaries with some of the rules replaced. */
 export function primarySecondaryWith(replaced: Partial<Rules>) {

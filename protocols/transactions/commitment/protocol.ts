@@ -1,3 +1,4 @@
+import { withReplaced } from '../../building-blocks/replaced-rules.ts';
 import type { Clients } from '../../clients.ts';
 import type { Host } from '../../host.ts';
 import type { OptionsOf, OptionTable } from '../../options.ts';
@@ -10,7 +11,6 @@ import { type CommitOptions, commitOptions } from './options.ts';
 import { participant } from './participant.ts';
 import { paperRules, type Rules } from './rules.ts';
 import type { ParticipantState } from './state.ts';
-import { withReplaced } from '../../building-blocks/replaced-rules.ts';
 
 /** Defines a group of participants of the same kind. */
 export type ParticipantRole<Options> = StatefulRole<Options, ParticipantState>;

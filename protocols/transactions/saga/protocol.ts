@@ -1,3 +1,4 @@
+import { withReplaced } from '../../building-blocks/replaced-rules.ts';
 import type { Clients } from '../../clients.ts';
 import type { Host } from '../../host.ts';
 import type { OptionsOf, OptionTable } from '../../options.ts';
@@ -10,7 +11,6 @@ import { orchestrator } from './orchestrator.ts';
 import { paperRules, type Rules } from './rules.ts';
 import { service } from './service.ts';
 import type { ServiceState } from './state.ts';
-import { withReplaced } from '../../building-blocks/replaced-rules.ts';
 
 /** Defines a group of services of the same kind. */
 export type ServiceRole<Options> = StatefulRole<Options, ServiceState>;

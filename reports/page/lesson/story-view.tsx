@@ -2,6 +2,7 @@
 import { useEffect, useMemo } from 'preact/hooks';
 import { spoken } from '../../style.ts';
 import { faultName } from '../../words/faults.ts';
+import { neededFaultTexts } from '../../words/necessity.ts';
 import { plainViolation } from '../../words/plain.ts';
 import { capitalized } from '../../words/sentences.ts';
 import { neededSettingTexts } from '../../words/settings.ts';
@@ -120,10 +121,7 @@ function Sentence({ text, names }: { readonly text: string; readonly names: read
 /** What shrinking has shown the failure to need. */
 function neededTexts(run: PageRun): string[] {
   const faults = (run.shrunk?.necessity ?? []).filter(({ isNeeded }) => isNeeded);
-  return [
-    ...faults.map(({ line }) => `without ${faultName(line)}, the check passes`),
-    ...neededSettingTexts(run),
-  ];
+  return [...neededFaultTexts(faults.map(({ line }) => faultName(line))), ...neededSettingTexts(run)];
 }
 
 function EarlierSteps({

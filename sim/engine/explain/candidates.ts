@@ -404,9 +404,7 @@ function packetsOf(trace: readonly TraceEvent[]): TracedPacket[] {
   for (const event of trace) {
     if (!atUsOf.has(event.event)) atUsOf.set(event.event, event.atUs);
     if (!isPacketEvent(event)) continue;
-    // A link loses and duplicates packets when they are sent; everything else happens on arrival.
-    const isAtOnce = event.type === 'duplicated' || (event.type === 'lost' && event.why === 'lost');
-    const sent = isAtOnce ? event.event : event.cause;
+    const sent = event.sentIn;
     const underWayUs = event.atUs - (atUsOf.get(sent) ?? event.atUs);
     const link = `${event.from} ${event.to} ${event.message}`;
     addTo(links, link, { event, sent, underWayUs });

@@ -8,9 +8,11 @@ import { withSidesOfDeadlock } from './deadlock.ts';
 import { isFileCall, isStackFrame } from './notes.ts';
 import type { Explainer } from './plugin.ts';
 import { rowSteps } from './rows.ts';
-import { type CounterexampleOptions, Scene } from './scene.ts';
+import { type CounterexampleOptions, isAboutWaiting, Scene } from './scene.ts';
 import { asProtocolTrace } from './slice/program-trace.ts';
 import { type Slice, sliceOf } from './slice/slice.ts';
+import { stallSteps } from './slice/stall.ts';
+import { withAnswers, withReadMessages } from './socket-messages.ts';
 import { statementsAround } from './statements.ts';
 import { withEventsInStores } from './stores.ts';
 import { failingCalls, withFailingStatements } from './stuck.ts';
@@ -167,10 +169,22 @@ function stepsOfService(scene: Scene, explainer: Explainer | undefined): Counter
   ];
   const injected =
     explainer?.faultsIn(record.trace).filter((fault) => chosen.every(({ seq }) => seq !== fault.seq)) ?? [];
-  return withEventsInStores([...chosen, ...injected], scene).map(({ step }) => {
-    const where = step.type === 'operation' && record.responseLines?.[step.operation.id ?? ''];
-    return where ? { ...step, where } : step;
-  });
+  return withEventsInStores([...chosen, ...injected, ...stallCandidates(chosen, scene)], scene).map(
+    ({ step }) => {
+      const where = step.type === 'operation' && record.responseLines?.[step.operation.id ?? ''];
+      return where ? { ...step, where } : step;
+    },
+  );
+}
+
+/** What has stopped, if there are no requests that could show it. */
+function stallCandidates(chosen: readonly Candidate[], scene: Scene): Candidate[] {
+  const { trace, record, options } = scene;
+  if (!isAboutWaiting(options) || record.history.length > 0 || options.messageReader === undefined) return [];
+  const shown = new Set(chosen.flatMap(({ step }) => (step.type === 'event' ? [step.event, step.boot] : [])));
+  return stallSteps(scene, withAnswers(withReadMessages(trace, options.messageReader)))
+    .filter((step) => step.type !== 'event' || !shown.has(step.event))
+    .map((step, at) => ({ step, seq: trace.length + at, score: 0 }));
 }
 
 /** Chooses one candidate after the other, so that repetitions make room for something else. */

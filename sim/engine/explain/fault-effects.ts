@@ -39,8 +39,8 @@ export function packetHitBy(
   if (event === undefined) return undefined;
   taken.add(event);
   const arrival = packets.find(
-    ({ type, cause, atUs }) =>
-      fate !== 'lost' && type === 'deliver' && cause === event.cause && atUs > event.atUs,
+    ({ type, packet, atUs }) =>
+      fate !== 'lost' && type === 'deliver' && packet === event.packet && atUs > event.atUs,
   );
   return { event, arrival };
 }

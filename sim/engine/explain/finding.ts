@@ -68,7 +68,11 @@ export function buildFinding(
       isClusterOfPrograms: isClusterOfPrograms(scenario),
       sharesDisk: entriesOf(scenario.machines, 'program').some(([, { disk }]) => disk !== 'own'),
       messageReader: catalogue.messageReader,
-      ...(check !== undefined && { guarantee: check.about, isMissing: check.kind === 'eventually' }),
+      ...(check !== undefined && {
+        guarantee: check.about,
+        isMissing: check.kind === 'eventually',
+        isOfEnd: check.kind === 'finally',
+      }),
     },
     explainerOf(catalogue),
   );

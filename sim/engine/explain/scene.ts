@@ -18,12 +18,18 @@ export interface CounterexampleOptions {
   readonly draws?: Tape;
   /** Whether the check expects something to happen, such as an answer: then what matters is when it began to be missing. */
   readonly isMissing?: boolean;
+  /** Whether the check judges the state in which the run has ended: then something may have stopped too early. */
+  readonly isOfEnd?: boolean;
   /** Whether the machines are replicas that run ordinary programs: then their messages tell the story, rather than their statements. */
   readonly isClusterOfPrograms?: boolean;
   /** Whether several programs use one disk: then their calls of the file system are shown. */
   readonly sharesDisk?: boolean;
   readonly messageReader?: MessageReader | undefined;
 }
+
+/** Whether the check may have failed because something has stopped. */
+export const isAboutWaiting = ({ isMissing, isOfEnd }: CounterexampleOptions): boolean =>
+  isMissing === true || isOfEnd === true;
 
 /** At most this many of the operations that contradict each other are shown. */
 const operationsMax = 5;

@@ -19,11 +19,16 @@ export const isPacket = (event: ReadEvent): event is PacketEnd =>
 export const isSignal = ({ ports, content }: PacketEnd): boolean =>
   ports !== undefined && content === undefined;
 
-export const directionOf = ({ from, to, ports }: PacketEnd) => `${from} ${to} ${ports}`;
-export const oppositeOf = ({ from, to, ports }: PacketEnd) => `${to} ${from} ${ports?.toReversed()}`;
+type Endpoints = Pick<PacketEnd, 'from' | 'to' | 'ports'>;
 
-/** The same for all attempts to send one segment of a connection. */
-export const segmentOf = (packet: PacketEnd) => `${directionOf(packet)} ${packet.sequence ?? packet.message}`;
+export const directionOf = ({ from, to, ports }: Endpoints) => `${from} ${to} ${ports}`;
+export const oppositeOf = ({ from, to, ports }: Endpoints) => `${to} ${from} ${ports?.toReversed()}`;
+/** The same for both directions. */
+export const connectionOf = (ends: Endpoints) => (ends.from < ends.to ? directionOf(ends) : oppositeOf(ends));
+
+/** The same for all attempts to send one segment of a connection. Each attempt to connect is a packet of its own. */
+const segmentOf = (packet: PacketEnd) =>
+  packet.isStream ? `${packet.packet}` : `${directionOf(packet)} ${packet.message}`;
 
 /** A chunked request or response goes on in the segments that follow it within this time. Later ones, as of a stream, are messages of their own. */
 const partUsMax = 10_000;
@@ -182,9 +187,9 @@ export function withAnswers(trace: readonly ReadEvent[]): ReadEvent[] {
 
   const answered = new Set(requests.values());
   const occasions = occasionsIn(trace);
-  const reactions = groupBy(sends, (packet) => `${sendingOf(packet)} ${packet.from} ${packet.message}`);
+  const reactions = groupBy(sends, (packet) => `${packet.sentIn} ${packet.from} ${packet.message}`);
   for (const [packet, ...others] of reactions.values()) {
-    const request = occasions.get(sendingOf(packet!));
+    const request = occasions.get(packet!.sentIn);
     if (request?.role !== 'send' || request.content === undefined || request.from !== packet!.to) continue;
     if (others.some(({ to }) => to !== packet!.to) || request.message === packet!.message) continue;
     if ([request, packet!].some((either) => requests.has(either) || answered.has(either))) continue;
@@ -208,10 +213,6 @@ export function withAnswers(trace: readonly ReadEvent[]): ReadEvent[] {
     return isCall ? { ...event, body, role: 'call' as const, call: event.seq } : { ...event, body };
   });
 }
-
-/** A link loses packets when they are sent; everything else happens on arrival. */
-const sendingOf = ({ type, event, cause, sentUs, atUs }: PacketEnd): number =>
-  type === 'lost' && (sentUs ?? atUs) === atUs ? event : cause;
 
 /** By event: the message to which a machine reacts in it. */
 function occasionsIn(trace: readonly ReadEvent[]): Map<number, PacketEnd> {

@@ -1,4 +1,6 @@
 /** The kinds of steps that only a causal slice has. */
+
+import type { TraceEventOf } from '../world/events.ts';
 import type { LossReason, PacketRole } from '../world/network/packet.ts';
 
 /** A point of a run. Points with the same `event` happened in one turn of one machine. */
@@ -51,6 +53,29 @@ export interface Repetition {
   readonly varies?: true;
 }
 
+/** What a machine has not done from `sinceUs` until the violation. */
+export type Silence = { readonly host: string; readonly sinceUs: number } & (
+  | {
+      /** It has neither sent nor logged anything. */
+      readonly of: 'machine';
+      /** How many messages have reached it meanwhile. */
+      readonly received: number;
+      /** Its last request, if that has had neither an answer nor a timeout. */
+      readonly awaited?: { readonly message: string; readonly from: string };
+    }
+  | {
+      /** It has not sent this request again, which it had sent so many `times`. */
+      readonly of: 'request';
+      readonly to: string;
+      readonly message: string;
+      /** How the paths begin that these requests have named. */
+      readonly path?: string;
+      readonly times: number;
+      /** Whether the last one has had neither an answer nor a timeout. */
+      readonly isAwaited: boolean;
+    }
+);
+
 export type SliceStep = RunPoint &
   (
     | {
@@ -76,6 +101,20 @@ export type SliceStep = RunPoint &
         readonly message: string;
         readonly awaited: readonly string[];
       }
+    | {
+        /** Some of what a machine exposes at this point, although it has not just changed. */
+        readonly type: 'state';
+        readonly host: string;
+        readonly fields: Readonly<Record<string, unknown>>;
+      }
+    | {
+        /** A connection of `host` has failed. */
+        readonly type: 'disconnection';
+        readonly host: string;
+        readonly peer: string;
+        readonly failure: TraceEventOf<'reset'>['failure'];
+      }
+    | ({ readonly type: 'silence' } & Silence)
     | { readonly type: 'timer'; readonly host: string; readonly setUs: number }
     | {
         /** A write that had not been synced when the machine lost power. */

@@ -97,7 +97,7 @@ export function failingCalls(scene: Scene, servers: ReadonlySet<string>, reader:
   const { gists } = readRun(scene, trace);
   const shown = (end: PacketEnd) =>
     passageOf(
-      { end, sent: { event: end.cause, atUs: end.sentUs ?? end.atUs } },
+      { end, sent: { event: end.sentIn, atUs: end.sentUs ?? end.atUs } },
       gists.ofMessage({ end }, [], room),
     );
   return series.map((alike) => {

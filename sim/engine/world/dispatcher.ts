@@ -153,9 +153,9 @@ export class Dispatcher implements EventHandler, PacketDispatcher {
     const { queue, nowUs } = this.#world.loop;
     const { journeys } = this.#world.observers;
     if (journeys?.has(packet) === false) {
-journeys.set(packet, { sentUs: nowUs, dueUs: nowUs + delayUs });
-this.#world.observers.identities?.identify(packet, cause);
-}
+      journeys.set(packet, { sentUs: nowUs, dueUs: nowUs + delayUs });
+      this.#world.observers.identities?.identify(packet, cause);
+    }
     return queue.push(nowUs + delayUs, tie, eventKind.deliver, packet.to, cause, packet);
   }
 

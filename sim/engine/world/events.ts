@@ -3,10 +3,10 @@
 import type { DiskErrorCode, HostId } from '../../../protocols/host.ts';
 import type { SourceLocation } from '../source-location.ts';
 import type { LostName } from './disk/directory.ts';
-import type { LossReason, PacketRole, SocketFacts } from './network/packet.ts';
+import type { LossReason, PacketRole, SocketFacts, TcpFailure } from './network/packet.ts';
+import type { PacketIdentity } from './network/packet-identities.ts';
 import type { StatementFootprint, Task } from './programs/accesses.ts';
 import type { Fault, Storage, TimedFault } from './spec.ts';
-import { type PacketIdentity } from './network/packet-identities.ts';
 
 export type { SourceLocation };
 
@@ -173,7 +173,7 @@ interface HostEvents {
   /** A packet waits until a fault ends. */
   readonly held: PacketFacts;
   /** The connection of `from` with `to` was reset or refused, or has timed out. */
-  readonly reset: { readonly from: HostId; readonly to: HostId };
+  readonly reset: Pick<PacketFacts, 'from' | 'to' | 'ports'> & { readonly failure: TcpFailure };
 }
 
 /** A fault as it happened. */

@@ -8,17 +8,25 @@ import { type GuiltMark, markOf, writeMarks } from './marks.ts';
 import { drawingOf, gradeAll, scoreOf } from './score.ts';
 
 export async function causes(args: string[]): Promise<void> {
-  const { values, positionals: words } = parseArgs({ args, allowPositionals: true, options: { mark: { type: 'boolean' } } });
+  const { values, positionals: words } = parseArgs({
+    args,
+    allowPositionals: true,
+    options: { mark: { type: 'boolean' } },
+  });
   if (values.mark) await markAll();
   if (words.length === 0) return printScore();
-  for (const name of frozenNames()) if (words.some((word) => name.includes(word))) await printGuiltyTurn(name);
+  for (const name of frozenNames())
+    if (words.some((word) => name.includes(word))) await printGuiltyTurn(name);
 }
 
 async function printScore(): Promise<void> {
   const graded = await gradeAll();
-  for (const { name, grade, lines } of graded) console.log(`${name.padEnd(48)}${grade.padEnd(8)}${String(lines).padStart(3)} lines`);
+  for (const { name, grade, lines } of graded)
+    console.log(`${name.padEnd(48)}${grade.padEnd(8)}${String(lines).padStart(3)} lines`);
   const { shown, linesMean } = scoreOf(graded);
-  console.log(`${shown} of ${graded.length} show their guilty turn, in ${linesMean.toFixed(1)} lines on average.`);
+  console.log(
+    `${shown} of ${graded.length} show their guilty turn, in ${linesMean.toFixed(1)} lines on average.`,
+  );
 }
 
 async function markAll(): Promise<void> {

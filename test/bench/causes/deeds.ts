@@ -40,13 +40,15 @@ export function turnsOf({ record }: Outcome, untilUs = Number.POSITIVE_INFINITY)
     if ('role' in event) continue;
     const { deeds } = turnAt(event, event.type);
     if (event.type === 'log') deeds.push({ kind: `logs ${event.name}`, details: textOf(event.fields) });
-    if (event.type === 'fact') deeds.push({ kind: `reports ${event.fact.type}`, details: textOf(event.fact) });
+    if (event.type === 'fact')
+      deeds.push({ kind: `reports ${event.fact.type}`, details: textOf(event.fact) });
     if (event.type === 'operation')
       deeds.push({ kind: 'operation', details: `${event.stage} ${event.f} ${textOf(event.value)}` });
   }
   for (const change of record!.states) {
     const { fields, files } = change;
-    if (Object.keys(fields ?? {}).length > 0) turnAt(change).deeds.push({ kind: 'state', details: textOf(fields) });
+    if (Object.keys(fields ?? {}).length > 0)
+      turnAt(change).deeds.push({ kind: 'state', details: textOf(fields) });
     if (files !== undefined) turnAt(change).deeds.push({ kind: 'files', details: textOf(files) });
   }
   return [...turns.values()].sort((left, right) => left.event - right.event);
@@ -56,7 +58,9 @@ export function turnsOf({ record }: Outcome, untilUs = Number.POSITIVE_INFINITY)
 export function deviationsOf(faulty: Outcome, correct: Outcome): Deviation[] {
   const identityOf = ({ host, atUs, start }: TurnWithDeeds) => `${host} ${atUs} ${start}`;
   const without = (deeds: readonly Deed[], others: readonly Deed[]) =>
-    deeds.filter((deed) => !others.some(({ kind, details }) => kind === deed.kind && details === deed.details));
+    deeds.filter(
+      (deed) => !others.some(({ kind, details }) => kind === deed.kind && details === deed.details),
+    );
   // A message is only in the trace once it has arrived, so both runs must be cut at the same time.
   const endUs = Math.min(faulty.virtualUs, correct.virtualUs);
   const twins = groupBy(turnsOf(correct, endUs), identityOf);

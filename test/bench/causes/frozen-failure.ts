@@ -16,7 +16,10 @@ export interface FrozenFailure extends Pick<Loaded, 'scenario' | 'catalogue'> {
   readonly isStall: boolean;
 }
 
-export const frozenNames = (): string[] => readdirSync(folder).map((file) => basename(file, '.yaml')).sort();
+export const frozenNames = (): string[] =>
+  readdirSync(folder)
+    .map((file) => basename(file, '.yaml'))
+    .sort();
 
 /** @returns undefined if the run no longer fails */
 export async function runFrozen(name: string): Promise<FrozenFailure | undefined> {
@@ -27,8 +30,13 @@ export async function runFrozen(name: string): Promise<FrozenFailure | undefined
   const violation = whole.violations.find(({ check }) => check === scenario.regression);
   if (violation === undefined) return undefined;
   const outcome = focusedOn(whole, violation);
-  const isStall = catalogue.checks.get(violation.check)?.kind === 'eventually';
+  const { kind } = catalogue.checks.get(violation.check) ?? {};
+  const isStall = kind === 'eventually';
   const necessity = scenario.faults.map((line) => ({ line, isNeeded: true }));
-  const counterexample = buildCounterexample(outcome, { necessity, isMissing: isStall })!;
+  const counterexample = buildCounterexample(outcome, {
+    necessity,
+    isMissing: isStall,
+    isOfEnd: kind === 'finally',
+  })!;
   return { scenario, catalogue, outcome, counterexample, isStall };
 }

@@ -16,12 +16,22 @@ interface Glimpse {
 /** One step may stand for the same change on several machines within this time. */
 const foldedUs = 20_000;
 
-export function gradeOf(steps: readonly CounterexampleStep[], trace: readonly TraceEvent[], { host, atUs, wrong }: GuiltMark): Grade {
+export function gradeOf(
+  steps: readonly CounterexampleStep[],
+  trace: readonly TraceEvent[],
+  { host, atUs, wrong }: GuiltMark,
+): Grade {
   // A reader cannot tell apart the turns that a machine has in one instant.
-  const events = new Set(trace.filter((each) => each.host === host && each.atUs === atUs).map(({ event }) => event));
-  const glimpses = steps.flatMap((step) => glimpsesIn(step, trace)).filter((glimpse) => glimpse.host === host && events.has(glimpse.event));
+  const events = new Set(
+    trace.filter((each) => each.host === host && each.atUs === atUs).map(({ event }) => event),
+  );
+  const glimpses = steps
+    .flatMap((step) => glimpsesIn(step, trace))
+    .filter((glimpse) => glimpse.host === host && events.has(glimpse.event));
   if (glimpses.length === 0) return 'absent';
-  return wrong.length === 0 || wrong.some((kind) => glimpses.some(({ of }) => of === kind)) ? 'shown' : 'touched';
+  return wrong.length === 0 || wrong.some((kind) => glimpses.some(({ of }) => of === kind))
+    ? 'shown'
+    : 'touched';
 }
 
 function glimpsesIn(step: CounterexampleStep, trace: readonly TraceEvent[]): Glimpse[] {
@@ -35,18 +45,28 @@ function glimpsesIn(step: CounterexampleStep, trace: readonly TraceEvent[]): Gli
       ]);
     case 'operation': {
       const { client, callUs, returnUs } = step.operation;
-      const ends = trace.filter(({ type, host, atUs }) => type === 'operation' && host === client && (atUs === callUs || atUs === returnUs));
+      const ends = trace.filter(
+        ({ type, host, atUs }) =>
+          type === 'operation' && host === client && (atUs === callUs || atUs === returnUs),
+      );
       return glimpsesAt(ends, 'operation');
     }
     case 'event': {
       const { event, others = [] } = step;
-      const alike = trace.filter((each) => each.seq < event.seq && each.type === event.type && kindOf(each) === kindOf(event));
-      return glimpsesAt([event, ...others.flatMap((other) => alike.findLast(({ host }) => host === other) ?? [])], kindOf(event));
+      const alike = trace.filter(
+        (each) => each.seq < event.seq && each.type === event.type && kindOf(each) === kindOf(event),
+      );
+      return glimpsesAt(
+        [event, ...others.flatMap((other) => alike.findLast(({ host }) => host === other) ?? [])],
+        kindOf(event),
+      );
     }
     case 'change':
     case 'restart': {
       const others = step.hosts.slice(0, -1);
-      const folded = trace.filter(({ host = '', atUs }) => others.includes(host) && atUs <= step.atUs && atUs >= step.atUs - foldedUs);
+      const folded = trace.filter(
+        ({ host = '', atUs }) => others.includes(host) && atUs <= step.atUs && atUs >= step.atUs - foldedUs,
+      );
       return glimpsesAt([{ event: step.event, host: step.hosts.at(-1) }, ...folded], 'state');
     }
     default:
@@ -55,11 +75,19 @@ function glimpsesIn(step: CounterexampleStep, trace: readonly TraceEvent[]): Gli
 }
 
 const kindOf = (event: TraceEvent): Glimpse['of'] =>
-  event.type === 'log' ? `logs ${event.name}` : event.type === 'fact' ? `reports ${event.fact.type}` : 'start';
+  event.type === 'log'
+    ? `logs ${event.name}`
+    : event.type === 'fact'
+      ? `reports ${event.fact.type}`
+      : 'start';
 
 /** The packets that an exchange shows. "3 times from … to …" stands for all three. */
-function packetsOf({ requests, answers, repetition }: Extract<CounterexampleStep, { type: 'exchange' }>, trace: readonly TraceEvent[]) {
-  const isRepeated = (sentUs: number) => repetition !== undefined && sentUs >= repetition.fromUs && sentUs <= repetition.untilUs;
+function packetsOf(
+  { requests, answers, repetition }: Extract<CounterexampleStep, { type: 'exchange' }>,
+  trace: readonly TraceEvent[],
+) {
+  const isRepeated = (sentUs: number) =>
+    repetition !== undefined && sentUs >= repetition.fromUs && sentUs <= repetition.untilUs;
   const packets = trace.filter((event) => event.type === 'deliver' || event.type === 'lost');
   return [...requests, ...answers].flatMap(({ message, from, to, ended }) =>
     packets

@@ -20,7 +20,9 @@ export async function guiltyTurnOf(failure: FrozenFailure): Promise<Deviation | 
     faultyEvents.add(event);
     return true;
   });
-  const suspects = turnsOf(outcome, seenUs).filter(({ event, atUs }) => faultyEvents.has(event) && atUs <= seenUs);
+  const suspects = turnsOf(outcome, seenUs).filter(
+    ({ event, atUs }) => faultyEvents.has(event) && atUs <= seenUs,
+  );
   if (suspects.length === 0 || (await failsWithBugUntil(-1))) return undefined;
   let [curable, incurable] = [-1, suspects.length - 1];
   while (incurable - curable > 1) {
@@ -42,7 +44,10 @@ export async function guiltyTurnOf(failure: FrozenFailure): Promise<Deviation | 
 }
 
 /** @param isFaultyIn whether the faulty code runs in the event with this number, which is -1 before the first one */
-function runSwitched({ scenario, catalogue }: FrozenFailure, isFaultyIn: (event: number) => boolean): Promise<Outcome> {
+function runSwitched(
+  { scenario, catalogue }: FrozenFailure,
+  isFaultyIn: (event: number) => boolean,
+): Promise<Outcome> {
   let now: (() => Moment) | undefined;
   const probe: Probe = (_, moment) => {
     now = moment;
@@ -58,7 +63,10 @@ async function withMoreTime(failure: FrozenFailure): Promise<Scenario> {
   const { scenario, outcome, isStall } = failure;
   if (isStall) return scenario;
   const phase = scenario.recoveryUs > 0 ? 'recoveryUs' : 'durationUs';
-  const longer = { ...scenario, [phase]: scenario[phase] + Math.max(1_000_000, Math.round(outcome.virtualUs / 4)) };
+  const longer = {
+    ...scenario,
+    [phase]: scenario[phase] + Math.max(1_000_000, Math.round(outcome.virtualUs / 4)),
+  };
   const { violations } = await runSwitched({ ...failure, scenario: longer }, () => true);
   const { atUs, message } = outcome.violations[0]!;
   return violations.some((other) => other.atUs === atUs && other.message === message) ? longer : scenario;

@@ -19,9 +19,12 @@ export const markOf = ({ turn: { host, atUs }, wrong }: Deviation): GuiltMark =>
 });
 
 /** By the name of the failure. */
-export const readMarks = (): Map<string, GuiltMark> => new Map(Object.entries(parse(readFileSync(file, 'utf8'))));
+export const readMarks = (): Map<string, GuiltMark> =>
+  new Map(Object.entries(parse(readFileSync(file, 'utf8'))));
 
 export function writeMarks(marks: ReadonlyMap<string, GuiltMark>): void {
-  const lines = [...marks].map(([name, mark]) => `${name}: ${stringify(mark, { collectionStyle: 'flow', lineWidth: 0 })}`);
+  const lines = [...marks].map(
+    ([name, mark]) => `${name}: ${stringify(mark, { collectionStyle: 'flow', lineWidth: 0 })}`,
+  );
   writeFileSync(file, `# Written by npm run bench -- causes --mark\n${lines.join('')}`);
 }

@@ -14,7 +14,10 @@ export interface GradedFailure {
 }
 
 /** The counterexample as a terminal shows it. */
-export const drawingOf = ({ outcome, counterexample }: Pick<FrozenFailure, 'outcome' | 'counterexample'>): string[] =>
+export const drawingOf = ({
+  outcome,
+  counterexample,
+}: Pick<FrozenFailure, 'outcome' | 'counterexample'>): string[] =>
   diagramLines(diagramOfSteps(outcome.record!, counterexample), { palette: plainPalette, nameWidth: 0 });
 
 export async function gradeAll(): Promise<GradedFailure[]> {
@@ -24,7 +27,11 @@ export async function gradeAll(): Promise<GradedFailure[]> {
     const [mark, failure] = [marks.get(name), await runFrozen(name)];
     const trace = failure?.outcome.record?.trace ?? [];
     if (failure && mark && trace.some(({ host, atUs }) => host === mark.host && atUs === mark.atUs))
-      graded.push({ name, grade: gradeOf(failure.counterexample.steps, trace, mark), lines: drawingOf(failure).length });
+      graded.push({
+        name,
+        grade: gradeOf(failure.counterexample.steps, trace, mark),
+        lines: drawingOf(failure).length,
+      });
     else graded.push({ name, grade: 'stale', lines: 0 });
   }
   return graded;

@@ -11,7 +11,10 @@ export const isPlanted = <Bug extends string>(chosen: Bug, name: NoInfer<Bug>): 
   chosen === name && isBugOn();
 
 /** @param isOn is asked whenever a machine is about to run faulty code */
-export async function withBugSwitch<Result>(isOn: () => boolean, run: () => Promise<Result>): Promise<Result> {
+export async function withBugSwitch<Result>(
+  isOn: () => boolean,
+  run: () => Promise<Result>,
+): Promise<Result> {
   shared.isKnownBugOn = isOn;
   try {
     return await run();

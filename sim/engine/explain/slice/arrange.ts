@@ -3,7 +3,7 @@
 import type { Operation } from '../../../check/index.ts';
 import type { CounterexampleStep } from '../candidates.ts';
 import { fieldsOf } from '../notes.ts';
-import { directionOf, isSignal, oppositeOf, type PacketEnd } from '../socket-messages.ts';
+import { connectionOf, isSignal } from '../socket-messages.ts';
 import type { MessagePassage } from '../steps.ts';
 import { textOf } from '../values.ts';
 import { lengthOf } from './gist.ts';
@@ -16,6 +16,8 @@ import type { TracedMessage, Turn } from './turns.ts';
 const lateFactor = 4;
 /** About as many characters fit beside the lanes of a diagram. */
 const lineLength = 62;
+/** About as many say that a message was lost, late or not answered. */
+const fateLength = 20;
 
 /** Rows that are further apart than this stay apart. */
 const foldRowsMax = 16;
@@ -136,16 +138,13 @@ function isAbandoned(
     turn.events.some(({ type }) => type === 'kill' || type === 'halt') ||
     (turn.received !== undefined &&
       isSignal(turn.received.end) &&
-      isOnConnectionOf(turn.received.end, request.end));
+      connectionOf(turn.received.end) === connectionOf(request.end));
   return (
     typeof begun?.operation.returnUs === 'number' ||
     turns.on(from).some((turn) => turn.atUs >= request.sent.atUs && endsIt(turn)) ||
     turns.on(to).some((turn) => turn.atUs >= atUs && endsIt(turn))
   );
 }
-
-const isOnConnectionOf = (packet: PacketEnd, other: PacketEnd): boolean =>
-  [directionOf(other), oppositeOf(other)].includes(directionOf(packet));
 
 function isTooLate(message: TracedMessage, contentsOf: (answer: TracedMessage) => string): boolean {
   const { request, end, lost } = message;
@@ -280,9 +279,12 @@ function linesOf({ step }: Row): number {
     case 'exchange': {
       const { requests, answers, repetition } = step;
       const passages = [...requests, ...answers];
-      const texts = new Set(passages.map(({ gist, lost, isLate }) => textOf([gist, lost, isLate])));
-      const length = [...texts].reduce(
-        (sum, text) => sum + lengthOf(text) - 8,
+      const distinct = new Map(
+        passages.map((passage) => [textOf([passage.gist, passage.lost, passage.isLate]), passage]),
+      );
+      const length = [...distinct.values()].reduce(
+        (sum, { gist, lost, isLate, isUnanswered }) =>
+          sum + lengthOf(gist) + (lost || isLate || isUnanswered ? fateLength : 0),
         12 + 3 * passages.length + (repetition ? 32 : 0),
       );
       // It shares a line with its operation.
@@ -294,7 +296,14 @@ function linesOf({ step }: Row): number {
         : 1;
     case 'change':
     case 'restart':
-      return lines(lengthOf(step.differences.map(Object.values)) + 4 * step.hosts.length);
+      return lines(
+        lengthOf(step.differences.map(({ type: _, ...shown }) => Object.values(shown))) +
+          4 * step.hosts.length,
+      );
+    case 'state':
+      return lines(16 + lengthOf(step.fields));
+    case 'silence':
+      return 2;
     default:
       return 1;
   }

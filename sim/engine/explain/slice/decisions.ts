@@ -7,25 +7,8 @@ import { type Part, stepPart } from './part.ts';
 import type { ReadableRun } from './reading.ts';
 import { isOnTopic } from './topic.ts';
 import type { Turn } from './turns.ts';
+import { commonness, weights } from './weights.ts';
 
-/**
- * The distance of a decision that is made only once. Each doubling of that number adds `perDoubling`, but half as much for the last one,
- * and for those in the epoch of the violation.
- */
-const guess = { once: 11, perDoubling: 6, perSecondMax: 10 };
-/** The distance of the state in which a server has remained, if the system has stalled. */
-const final = 16;
-/** What is added to a distance. */
-const extras = {
-  /** For the causes of a decision that is only a guess. */
-  cause: 20,
-  /** Facts are reported for checks, at every step of a protocol. Log events are written for people. */
-  fact: 9,
-  routine: 20,
-  otherTopic: 40,
-  /** For a second note in a turn, which often says the same in other words. */
-  second: 12,
-};
 /** What a machine logs or reports more often than this is routine. */
 const notesMax = 10;
 /** What a program prints this soon after it has started is rare, but no decision. */
@@ -33,7 +16,7 @@ const bannerUs = 100_000;
 
 const kindOf = (note: ProgramNote) => `${note.host} ${nameOf(note)}`;
 
-const isStanding = (note: ProgramNote): boolean => note.type === 'fact' && note.isStanding === true;
+export const isStanding = (note: ProgramNote): boolean => note.type === 'fact' && note.isStanding === true;
 
 /** For each note, the last one of its kind on its machine. */
 function predecessorsOf(notes: readonly ProgramNote[]): Map<ProgramNote, ProgramNote | undefined> {
@@ -78,18 +61,17 @@ export function startAtNotes(
   for (const alike of groupBy(notes, (note) => `${nameOf(note)} ${raisedBy(note)}`).values()) {
     for (const note of alike) {
       const isDecision = note.type === 'log' || raisedBy(note) !== undefined;
-      const doublings =
-        Math.log2(alike.length) /
-        (isDecision && (note === alike.at(-1) || isOfEpoch(fieldsOf(note), scene.about)) ? 2 : 1);
+      // The last one, and those in the epoch of the violation, count as if they were much rarer.
+      const isFavoured = isDecision && (note === alike.at(-1) || isOfEpoch(fieldsOf(note), scene.about));
       // Each second between a decision and the moment at which things went wrong makes it a worse guess.
-      const seconds = Math.min(
-        guess.perSecondMax,
-        Math.floor(Math.abs(scene.stallUs - note.atUs) / 1_000_000),
-      );
+      const seconds = Math.floor(Math.abs(scene.stallUs - note.atUs) / 1_000_000);
       const distance =
-        guess.once + Math.round(guess.perDoubling * doublings) + seconds + (isDecision ? 0 : extras.fact);
+        weights.related +
+        commonness(isFavoured ? Math.sqrt(alike.length) : alike.length) +
+        Math.min(seconds, weights.detail) +
+        (isDecision ? 0 : weights.detail);
       guesses.set(note, distance);
-      distances.put(turns.at(note.event, note.host), distance + extras.cause);
+      distances.put(turns.at(note.event, note.host), distance);
     }
   }
   return guesses;
@@ -112,9 +94,9 @@ export function noteParts(
   );
   const extraOf = (note: ProgramNote): number => {
     const bearing = topic.bearingOf(fieldsOf(note));
-    if (bearing !== 'none') return isOnTopic(bearing) ? 0 : extras.otherTopic;
-    if (kinds.get(kindOf(note))!.length > notesMax) return extras.routine;
-    return note.type === 'fact' ? extras.fact : 0;
+    if (bearing !== 'none') return isOnTopic(bearing) ? 0 : weights.detour;
+    if (kinds.get(kindOf(note))!.length > notesMax) return weights.obvious;
+    return note.type === 'fact' ? weights.detail : 0;
   };
   /** Of the notes of one turn, a fact about an event says most, and a standing fact least. */
   const rankOf = (note: ProgramNote) =>
@@ -129,7 +111,7 @@ export function noteParts(
       const distance = Math.min(
         distances.of(turn) + (isNamed ? 0 : extraOf(note)),
         guesses.get(note) ?? Number.POSITIVE_INFINITY,
-        finals.has(note) ? final : Number.POSITIVE_INFINITY,
+        finals.has(note) ? weights.related : Number.POSITIVE_INFINITY,
       );
       const brief = named.has(turn) || finals.has(note) ? note : abridged(note, before);
       const event = brief.type === 'fact' ? { ...brief, fact: gists.ofFact(brief.fact) } : brief;
@@ -137,7 +119,7 @@ export function noteParts(
         { type: 'event', atUs: note.atUs, event },
         note,
         [note.host],
-        distance + (isSecond ? extras.second : 0),
+        distance + (isSecond ? weights.obvious : 0),
       );
     });
   });

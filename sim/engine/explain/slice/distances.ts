@@ -10,20 +10,8 @@ import { eachLeaf, textOf } from '../values.ts';
 import type { Gists } from './gist.ts';
 import { type Bearing, isOnTopic, type Topic } from './topic.ts';
 import type { TracedMessage, Turn, Turns } from './turns.ts';
+import { weights } from './weights.ts';
 
-/** The length of each kind of link. */
-const links = {
-  /** From a turn to the message that has started it, and from there to the turn that has sent it. */
-  message: 4,
-  /** From a turn to the one that has set its timer. */
-  timer: 10,
-  /** From a turn to the last decision of its machine, on which it may depend. */
-  memory: 20,
-  /** From a turn to what it has sent, and from there to its arrival. Effects explain less than causes. */
-  effect: 14,
-  /** Added for a message about another key or transaction. */
-  detour: 30,
-};
 /** What is further away than this has nothing to do with the violation. */
 const distanceMax = 90;
 /** The votes of a quorum are looked for among this many turns of the machine that counts them. */
@@ -49,7 +37,7 @@ export class Distances {
       if (last.has(host)) this.#decisions.set(turn, last.get(host)!);
       const hasDecided =
         notes.some((note) => topic.bearingOf(fieldsOf(note)) !== 'other') ||
-        differences.some((difference) => gists.weightOf(difference, host) > 0);
+        gists.relevanceOfAll(differences, host) > 0;
       if (hasDecided) last.set(host, turn);
     }
   }
@@ -88,32 +76,34 @@ export class Distances {
   /** Like `put`, but a message about something else is further away. */
   link(message: TracedMessage | undefined, distance: number): void {
     if (message !== undefined)
-      this.put(message, distance + (this.bearingOf(message) === 'other' ? links.detour : 0));
+      this.put(message, distance + (this.bearingOf(message) === 'other' ? weights.detour : 0));
   }
 
   #followTurn(turn: Turn, distance: number): void {
     const { first, cause, received } = turn;
     if (received !== undefined) {
       for (const vote of [received, ...turn.alsoReceived, ...this.#votesBefore(turn, received)])
-        this.link(vote, distance + links.message);
-    } else if (isContinuing(first)) this.put(cause, distance + (isCalling(cause) ? links.detour : 0));
-    else if (first.type === 'timeout') this.link(this.#turns.timedOutIn(turn), distance + links.message);
+        this.link(vote, distance + weights.message);
+    } else if (isContinuing(first)) this.put(cause, distance + (isCalling(cause) ? weights.detour : 0));
+    else if (first.type === 'timeout') this.link(this.#turns.timedOutIn(turn), distance + weights.message);
     // Most timers only keep a loop going.
-    else if (cause !== undefined && this.isAboutTopic(cause)) this.put(cause, distance + links.timer);
-    this.put(this.#decisions.get(turn), distance + links.memory);
+    else if (cause !== undefined && this.isAboutTopic(cause)) this.put(cause, distance + weights.timer);
+    this.put(this.#decisions.get(turn), distance + weights.memory);
     for (const next of turn.continuations)
-      this.put(next, distance + (next.host === turn.host ? links.message : links.effect));
-    for (const message of turn.sent) if (!isSignal(message.end)) this.link(message, distance + links.effect);
+      this.put(next, distance + (next.host === turn.host ? weights.message : weights.effect));
+    for (const message of turn.sent)
+      if (!isSignal(message.end) && !isEcho(message)) this.link(message, distance + weights.effect);
   }
 
   #followMessage(message: TracedMessage, distance: number): void {
     const { sender, receiver, request, round, answers } = message;
-    this.put(sender, distance + (isCalling(sender) ? links.detour : links.message));
-    this.put(receiver, distance + links.effect);
+    this.put(sender, distance + (isCalling(sender) ? weights.detour : weights.message));
+    this.put(receiver, distance + weights.effect);
     // TCP sends a lost segment again, and a reader must not think that it never arrived.
     this.put(message.retransmission, distance);
     // A request is never shown without its answer, nor a vote without the others.
-    for (const other of [request, ...round, ...answers]) this.put(other, distance);
+    for (const other of [request, ...round, ...answers])
+      if (other && (other === request || !isEcho(other))) this.put(other, distance);
   }
 
   isAboutTopic({ received, notes, differences }: Turn): boolean {
@@ -140,6 +130,20 @@ export class Distances {
     }
     return [...votes.values()].slice(1);
   }
+}
+
+/** Whether a message only repeats an earlier one, and has had no effect besides another answer. */
+export function isEcho(message: TracedMessage): boolean {
+  const { isCopy, receiver, request, end } = message;
+  const answers = request?.isCopy ? request.round.flatMap((each) => each.answers) : [];
+  const isRepeated =
+    isCopy || answers.some((other) => !other.lost && other.end.call === end.call && other.end.seq < end.seq);
+  if (!isRepeated || receiver === undefined) return isRepeated;
+  return (
+    receiver.events.length === 1 &&
+    receiver.differences.length === 0 &&
+    receiver.sent.every((sent) => sent.request?.end.packet === end.packet)
+  );
 }
 
 /** An operation is not caused by the one before it, even if it is called in the turn in which that one returns. */

@@ -27,17 +27,22 @@ export class Gists {
   readonly #topic: Topic;
   /** By kind of message and field, and also by sender: its first value, or undefined once it has had another. */
   readonly #constants = new Map<string, string | undefined>();
-  /** How often each machine has sent each kind of message, and each large number in a field of it. */
+  /** How often each machine has sent each kind of message, and each large number in a field of it; and how often a field was null. */
   readonly #counts = new Map<string, number>();
   readonly #gists = new Map<string, unknown>();
   /** By machine and path: how often it has changed. */
   readonly #changes = new Map<string, number>();
+  readonly #setbacks: ReadonlySet<StateDifference>;
+  /** Each field that a running machine has rolled back, with its new value. */
+  readonly #rolledBack = new Set<string>();
 
-  constructor(turns: Turns, topic: Topic) {
+  constructor(turns: Turns, topic: Topic, setbacks: ReadonlySet<StateDifference>) {
+    this.#setbacks = setbacks;
     this.#topic = topic;
     for (const { end } of turns.messages) {
       count(this.#counts, `${end.from} ${end.message}`);
       for (const [field, value] of isMap(end.body) ? Object.entries(end.body) : []) {
+        count(this.#counts, `${end.message} ${field} is ${value === null ? 'null' : 'set'}`);
         if (typeof value === 'number' && value > readableMax)
           count(this.#counts, `${end.from} ${end.message} ${field} ${value}`);
         for (const key of [`${end.message} ${field}`, `${end.from} ${end.message} ${field}`]) {
@@ -50,6 +55,9 @@ export class Gists {
     for (const { host, differences } of turns.all) {
       for (const path of new Set(differences.map((difference) => `${host} ${difference.path}`)))
         count(this.#changes, path);
+      for (const difference of differences)
+        if (setbacks.has(difference) && difference.type === 'set')
+          this.#rolledBack.add(`${difference.path.split('.').at(-1)} ${difference.to}`);
     }
   }
 
@@ -78,6 +86,11 @@ export class Gists {
       this.#constants.get(`${from} ${message} ${field}`) !== undefined;
     const isConstant = (field: string) =>
       this.#constants.get(`${message} ${field}`) !== undefined || isHabit(field);
+    // Where at least as many messages of its kind have a value, the lack of one is news.
+    const countOf = (field: string, state: string) =>
+      this.#counts.get(`${message} ${field} is ${state}`) ?? 0;
+    const isMissing = (field: string) =>
+      body[field] === null && countOf(field, 'null') <= countOf(field, 'set');
     // Such a number only identifies the sender, and would keep equal votes from looking equal.
     const isSignature = (field: string, value: unknown) =>
       typeof value === 'number' &&
@@ -94,7 +107,7 @@ export class Gists {
     // The rest of a program's response would look like all that it has said.
     const isPart = role === 'reply' && content !== undefined && news.length > 0;
     const fields = isBare || isPart ? all : news;
-    return this.#shortened(Object.fromEntries(fields), room, isConstant);
+    return this.#shortened(Object.fromEntries(fields), room, isConstant, isMissing);
   }
 
   /** A fact keeps its fields, but writes long identifiers as messages do. */
@@ -107,10 +120,10 @@ export class Gists {
   }
 
   /**
-   * How much a change says: 3 if the violation shows its field, 2 if it is about the same thing, 1 for a rare change of a plain field,
+   * How much a change says: 3 if the violation shows its field, 2 if it is about the same thing or rolls back a counter, 1 for a rare change of a plain field,
    * such as a role, and 0 otherwise.
    */
-  weightOf(difference: StateDifference, host: string): number {
+  relevanceOf(difference: StateDifference, host: string): number {
     const bearing = this.#topic.bearingOfDifference(difference);
     if (bearing === 'other') return 0;
     if (this.#topic.shows(difference)) return 3;
@@ -119,16 +132,25 @@ export class Gists {
     const isRare = (this.#changes.get(`${host} ${difference.path}`) ?? 0) <= changesMax;
     if (isNumber && (!Number.isInteger(difference.to) || Math.abs(Number(difference.to)) > readableMax))
       return 0;
-    if (isOnTopic(bearing)) return 2;
+    if (isOnTopic(bearing) || this.#setbacks.has(difference)) return 2;
     return isRare && !difference.path.includes('.') ? 1 : 0;
   }
 
-  /** The weightiest differences that fit. Empty if none has that much weight. */
-  ofDifferences(differences: readonly StateDifference[], host: string, weightMin: number): StateDifference[] {
+  /** That of the most relevant one. */
+  relevanceOfAll(differences: readonly StateDifference[], host: string): number {
+    return differences.reduce((most, difference) => Math.max(most, this.relevanceOf(difference, host)), 0);
+  }
+
+  /** The most relevant differences that fit. Empty if none is relevant enough. */
+  ofDifferences(
+    differences: readonly StateDifference[],
+    host: string,
+    relevanceMin: number,
+  ): StateDifference[] {
     const rankOf = (difference: StateDifference) =>
-      2 * this.weightOf(difference, host) + Number(epochFields.includes(difference.path));
+      2 * this.relevanceOf(difference, host) + Number(epochFields.includes(difference.path));
     const ranked = differences
-      .filter((difference) => this.weightOf(difference, host) >= weightMin)
+      .filter((difference) => this.relevanceOf(difference, host) >= relevanceMin)
       .sort((left, right) => rankOf(right) - rankOf(left));
     let room = differencesRoom;
     return ranked.flatMap((whole, index) => {
@@ -144,7 +166,12 @@ export class Gists {
     });
   }
 
-  #shortened(value: unknown, room: number, isConstant = (_field: string) => false): unknown {
+  #shortened(
+    value: unknown,
+    room: number,
+    isConstant = (_field: string) => false,
+    isMissing = (_field: string) => false,
+  ): unknown {
     // A secret is only masked in a report if it is whole, or looks like a random identifier. So addresses stay as they are.
     if (typeof value === 'string' && !/[\s"@]|:\/\//.test(value) && this.#topic.bearingOf(value) !== 'id') {
       const short = (word: string) =>
@@ -157,6 +184,8 @@ export class Gists {
       if (isOnTopic(this.#topic.bearingOf({ [field]: part })) || this.#topic.showsValue(field, part))
         return isObject(part) ? 7 : 8;
       if (isList) return 0;
+      if (typeof part === 'number' && this.#rolledBack.has(`${field} ${part}`)) return 8;
+      if (isMissing(field)) return 7;
       if (isConstant(field)) return isBlank(part) ? 1 : isObject(part) ? 2 : 3;
       if (typeof part === 'boolean' || epochFields.includes(field)) return 6;
       if (typeof part === 'string') return /\d{5}/.test(part) || part.length > wordMax ? 0 : 6;

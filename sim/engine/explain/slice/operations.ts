@@ -10,17 +10,13 @@ import type { Part } from './part.ts';
 import type { ReadableRun } from './reading.ts';
 import { isOnTopic } from './topic.ts';
 import type { TracedMessage, Turn } from './turns.ts';
+import { weights } from './weights.ts';
 
-/** The distance of an operation of a shrunk run that concerns the same key or machines, and of one that may only matter for its timing. */
-export const closeOperation = 20;
-const farOperation = 56;
-/** From an operation to its requests. `context` is added if the violation does not name the operation. */
-const links = { firstRequest: 14, laterRequest: 30, context: 14 };
 /** With at most this many operations, those of a shrunk run are all known to be needed. */
 const fewOperations = 20;
 
 /** An operation, and where it is in the trace. */
-interface Call {
+export interface TracedCall {
   readonly operation: Operation;
   readonly begin: TraceEventOf<'operation'>;
   /** Absent if its outcome was unknown when the violation became visible. */
@@ -29,7 +25,7 @@ interface Call {
   readonly distance: number;
 }
 
-export function callsOf({ scene, turns, topic }: ReadableRun): Call[] {
+export function callsOf({ scene, turns, topic }: ReadableRun): TracedCall[] {
   const { record, trace, evidence, about, hosts, isShrunk } = scene;
   const events = groupBy(
     trace.filter((event) => event.type === 'operation'),
@@ -47,16 +43,21 @@ export function callsOf({ scene, turns, topic }: ReadableRun): Call[] {
     const others = alike.get(likenessOf(operation)) ?? [];
     return others.length > 2 && others[0] !== operation;
   };
+  const lastWrite = record.history.findLast(
+    ({ key, value }) => key !== undefined && value !== undefined && topic.showsKey(key),
+  );
+  // Such an operation may only matter for its timing.
+  const farAway = weights.background + weights.detour;
   const distanceOf = (operation: Operation): number => {
     // Operations that have all got stuck say the same.
     if (isAmong(evidence, operation))
-      return isStall && !isAmong(evidence.slice(0, 2), operation) ? farOperation : 0;
-    if (isAmong(about.operations ?? [], operation)) return closeOperation;
+      return isStall && !isAmong(evidence.slice(0, 2), operation) ? farAway : 0;
+    if (operation === lastWrite || isAmong(about.operations ?? [], operation)) return weights.related;
     if (!isNeeded || isRepeated(operation)) return Number.POSITIVE_INFINITY;
     const isClose = hosts.has(operation.client ?? '') || isOnTopic(topic.bearingOfOperation(operation));
-    return isClose || record.history.length <= 3 ? closeOperation : farOperation;
+    return isClose || record.history.length <= 3 ? weights.related : farAway;
   };
-  return record.history.flatMap((listed): Call[] => {
+  return record.history.flatMap((listed): TracedCall[] => {
     // Reports tell the operations in evidence by their identity.
     const operation = evidence.find((cited) => isAmong([cited], listed) && cited.f === listed.f) ?? listed;
     const { client = '', callUs, returnUs, f, type } = operation;
@@ -88,23 +89,29 @@ function ownTurns(during: readonly Turn[], hasEnded: boolean): readonly Turn[] {
 const callerOf = ({ host, cause }: Turn): Turn | undefined => (cause?.host === host ? cause : cause?.cause);
 
 /** An answer is followed back to its causes. Where there is none, the requests are followed forward. */
-export function startAtOperation({ end, turns, distance }: Call, distances: Distances): void {
-  const step = distance === 0 ? 0 : links.context;
+export function startAtOperation({ end, turns, distance }: TracedCall, distances: Distances): void {
+  const step = distance === 0 ? 0 : weights.effect;
   if (end !== undefined) distances.put(turns.at(-1), distance + step);
   const calling = turns.slice(0, end === undefined || turns.length === 1 ? undefined : -1);
-  distances.put(servingTurns(calling).at(-1), distance + step + links.firstRequest);
+  distances.put(servingTurns(calling).at(-1), distance + step + weights.effect);
   const requests = calling
     .flatMap(({ sent }) => sent)
-    .filter((request) => request.lost || !isSignal(request.end));
-  for (const [index, request] of requests.entries())
-    distances.put(
-      request,
-      distance +
-        step +
-        (index === 0 && (requests.length <= 2 || end === undefined)
-          ? links.firstRequest
-          : links.laterRequest),
-    );
+    .filter((request) => !request.isCopy && (request.lost || !isSignal(request.end)));
+  distances.put(requests[0], distance + step + weights.effect);
+}
+
+/** The requests of a successful operation that have had no effect, as when a client looks for the leader. */
+export function futileAttempts({ operation, turns }: TracedCall): TracedMessage[] {
+  const isFutile = ({ lost, answers, retransmission }: TracedMessage) =>
+    lost
+      ? lost !== 'lost' && !retransmission
+      : answers.length > 0 && answers.every(({ end }) => end.role === 'refusal');
+  const requests = turns.slice(0, -1).flatMap(({ sent }) => sent);
+  const isRetried = ({ end, sent }: TracedMessage) =>
+    requests.some((next) => next.end.message === end.message && next.sent.event > sent.event);
+  return operation.type === 'ok'
+    ? requests.filter((request) => request.round.length === 1 && isFutile(request) && isRetried(request))
+    : [];
 }
 
 /** Where clients call the functions of programs instead of sending messages: the turns in which those were called. */
@@ -113,7 +120,7 @@ const servingTurns = (turns: readonly Turn[]): Turn[] =>
 
 /** @param distances of the messages that stand for themselves alone */
 export function operationPart(
-  { operation, begin, end, turns, distance: start }: Call,
+  { operation, begin, end, turns, distance: start }: TracedCall,
   distances: ReadonlyMap<TracedMessage, number>,
 ): Part {
   // The last turn of an operation may be the first of the next one.

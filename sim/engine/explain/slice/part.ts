@@ -1,6 +1,7 @@
 import type { Operation } from '../../../check/index.ts';
 import type { TraceEventOf } from '../../world/events.ts';
 import type { CounterexampleStep } from '../candidates.ts';
+import type { Scene } from '../scene.ts';
 import type { Repetition } from '../steps.ts';
 import type { TracedMessage, Turn } from './turns.ts';
 
@@ -39,4 +40,10 @@ export const stepPart = (
 export const endOf = ({ event, first, events }: Turn): TracePlace => ({
   event,
   seq: (events.findLast(({ type }) => type !== 'kill' && type !== 'halt') ?? first).seq + 0.5,
+});
+
+/** After everything that has happened before the violation. */
+export const endOfScene = ({ trace }: Scene): TracePlace => ({
+  event: trace.at(-1)?.event ?? 0,
+  seq: Number.MAX_SAFE_INTEGER,
 });

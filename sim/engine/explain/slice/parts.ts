@@ -1,60 +1,67 @@
 /** Everything that a slice could show, each with its distance from the violation. */
 
 import { countWhile, groupBy } from '../../../check/collections.ts';
+import { isObject } from '../../../check/plain.ts';
 import type { CounterexampleStep } from '../candidates.ts';
 import { fieldsOf } from '../notes.ts';
 import { isSignal } from '../socket-messages.ts';
 import { leavesOf } from '../values.ts';
-import { noteParts, startAtNotes } from './decisions.ts';
-import { Distances } from './distances.ts';
-import { faultParts } from './faults.ts';
-import { callsOf, closeOperation, operationPart, startAtOperation } from './operations.ts';
-import { endOf, type Part, stepPart } from './part.ts';
+import { isStanding, noteParts, startAtNotes } from './decisions.ts';
+import { Distances, isEcho } from './distances.ts';
+import { faultParts, startAtFaults } from './faults.ts';
+import { arrearsParts, startAtLastWrite } from './last-writes.ts';
+import { callsOf, futileAttempts, operationPart, startAtOperation, type TracedCall } from './operations.ts';
+import { endOf, endOfScene, type Part, stepPart } from './part.ts';
 import type { ReadableRun } from './reading.ts';
 import { withoutRepetitions } from './repetitions.ts';
+import { type Stop, stopParts, stopsIn } from './stops.ts';
 import { isOnTopic } from './topic.ts';
+import { startAtTurningPoints } from './turning-points.ts';
 import type { Turn } from './turns.ts';
-
-/** How far from the violation something is at most, whether or not a chain of causes leads there. */
-const starts = {
-  /** What names an identifier, a value or the key of the violation. */
-  id: 16,
-  key: 26,
-  /** A kind of message that is sent only once. Each doubling of that number adds `perDoubling`. */
-  message: 28,
-  perDoubling: 6,
-};
+import { commonness, weights } from './weights.ts';
 
 export function partsOf(reading: ReadableRun): Part[] {
   const { scene, turns, topic, gists } = reading;
   const distances = new Distances(turns, topic, gists);
-  const named = namedTurns(reading);
+  const stops = stopsIn(reading);
+  const named = namedTurns(reading, stops.length > 0);
   for (const turn of named.keys()) distances.put(turn, 0);
   const calls = callsOf(reading);
   for (const call of calls) startAtOperation(call, distances);
   topic.adopt(
-    calls.flatMap(({ operation, distance }) => (distance <= closeOperation ? [operation] : [])),
+    calls.flatMap(({ operation, distance }) => (distance <= weights.related ? [operation] : [])),
     turns,
   );
-  startAtRareMessages(distances, reading);
+  if (stops.length === 0) startAtRareMessages(distances, reading);
   startAtTopic([...named.keys()], distances, reading);
   const guesses = startAtNotes(distances, reading);
-  const faults = faultParts(scene, turns, distances);
-  const talkative = new Set(
-    turns.all.flatMap(({ host, notes }) =>
-      notes.some((note) => isOnTopic(topic.bearingOf(fieldsOf(note)))) ? [host] : [],
-    ),
+  const read = calls.findLast(({ distance, operation }) => distance === 0 && operation.output !== undefined);
+  if (read !== undefined) startAtLastWrite(read, distances, reading);
+  const turningPoints = startAtTurningPoints(distances, reading);
+  for (const { turn } of stops) distances.put(turn, weights.related);
+  startAtFaults(distances, reading);
+  distances.spread();
+
+  const faults = faultParts(
+    stops.flatMap(({ outages }) => outages),
+    distances,
+    reading,
   );
   const parts = [
     ...faults,
-    ...turns.messages.map((message): Part => ({ type: 'message', message, distance: distances.of(message) })),
+    ...messageParts(calls, stops, distances, reading),
     ...turns.all.flatMap((turn) =>
-      partsOfTurn(turn, named.get(turn), talkative.has(turn.host), distances, reading),
+      partsOfTurn(turn, named.get(turn), turningPoints.has(turn), distances, reading),
     ),
     ...noteParts(new Set(named.keys()), guesses, distances, reading),
     ...restartParts(faults, distances, reading),
+    ...(read === undefined ? [] : arrearsParts(read, reading)),
+    ...finalStateParts(reading),
   ];
-  const rest = withoutRepetitions(parts, scene, distances);
+  const rest = [
+    ...withoutRepetitions(parts, [...turningPoints], scene, distances),
+    ...stopParts(stops, reading),
+  ];
   const single = new Map(
     rest.flatMap((part) =>
       part.type === 'message' && !part.repetition ? [[part.message, part.distance] as const] : [],
@@ -65,20 +72,27 @@ export function partsOf(reading: ReadableRun): Part[] {
   );
 }
 
-/** Added to the distance of a turn for what else can be said about it. */
-const extras = {
-  timeout: 24,
-  timer: 26,
-  /** A change of state, by its weight. */
-  change: [0, 22, 8, 6],
-  /** If the turn has a log event or an operation, or if its machine logs such things in other turns. */
-  saidInTurn: 26,
-  saidElsewhere: 18,
-  /** What a restart has changed, if that has nothing to do with the violation. */
-  restart: 10,
-};
-/** A restart is at most this far away, even if the machine does nothing afterwards: that may be the bug. */
-const restartDistanceMax = 40;
+/** All messages but those that the stops show. */
+function messageParts(
+  calls: readonly TracedCall[],
+  stops: readonly Stop[],
+  distances: Distances,
+  { scene, turns }: ReadableRun,
+): Part[] {
+  const ofStops = new Set(stops.flatMap(({ messages }) => messages));
+  const futile = new Set(calls.flatMap(futileAttempts));
+  // Until the first fault or operation, a system starts as it always does.
+  const openingUs = scene.trace.find(({ type }) => type === 'fault' || type === 'operation')?.atUs ?? 0;
+  return turns.messages
+    .filter((message) => !ofStops.has(message))
+    .map((message) => {
+      const distance = distances.of(message);
+      const isObvious =
+        futile.has(message.request ?? message) ||
+        (message.end.atUs < openingUs && distance > weights.suspect);
+      return { type: 'message', message, distance: distance + (isObvious ? weights.obvious : 0) };
+    });
+}
 
 /** A violation may name every machine of a large cluster. So many of them say enough. */
 const namedMax = 12;
@@ -86,7 +100,7 @@ const namedMax = 12;
 type Shown = Readonly<Record<string, unknown>>;
 
 /** The turns in which the machines of the violation got into their states, and that in which it became visible. */
-function namedTurns({ scene, turns, topic }: ReadableRun): Map<Turn, Shown> {
+function namedTurns({ scene, turns, topic }: ReadableRun, hasStop: boolean): Map<Turn, Shown> {
   const { about, violation, hosts, seenUs } = scene;
   const stated = violation.evidence?.type === 'states' ? violation.evidence.states : undefined;
   const moments = [
@@ -105,11 +119,18 @@ function namedTurns({ scene, turns, topic }: ReadableRun): Map<Turn, Shown> {
     const turn =
       then.findLast(({ differences }) => differences.some((difference) => topic.shows(difference))) ??
       then.findLast(({ notes, differences }) => notes.length + differences.length > 0) ??
-      then.at(-1);
+      then.at(-1) ??
+      // A check of the final state does not know when the state came about.
+      turns
+        .on(host)
+        .findLast(
+          ({ atUs, differences }) =>
+            atUs < sinceUs && differences.some((difference) => topic.shows(difference)),
+        );
     if (turn !== undefined) named.set(turn, shows);
   }
-  // A check of the final state may only name machines.
-  if (named.size === 0 && scene.evidence.length === 0) {
+  // A check of the final state may only name machines. If something has stopped, what they did last is beside the point.
+  if (named.size === 0 && scene.evidence.length === 0 && !hasStop) {
     for (const host of [...hosts].slice(0, namedMax)) {
       const last = turns.on(host).findLast(({ notes, differences }) => notes.length + differences.length > 0);
       if (last !== undefined) named.set(last, {});
@@ -125,7 +146,9 @@ function startAtTopic(
   { scene, turns, topic }: ReadableRun,
 ): void {
   const mentions = [
-    ...turns.messages.map((node) => ({ node, atUs: node.end.atUs, bearings: [distances.bearingOf(node)] })),
+    ...turns.messages
+      .filter((message) => !isEcho(message))
+      .map((node) => ({ node, atUs: node.end.atUs, bearings: [distances.bearingOf(node)] })),
     ...turns.all.map((node) => ({
       node,
       atUs: node.atUs,
@@ -144,7 +167,10 @@ function startAtTopic(
   ].map((momentUs) => countWhile(mentions, ({ atUs }) => atUs <= momentUs));
   for (const [index, { node, bearings }] of mentions.entries()) {
     const between = Math.min(...ranks.map((rank) => Math.abs(rank - index)));
-    distances.put(node, (bearings.includes('id') ? starts.id : starts.key) + Math.floor(between / 3));
+    distances.put(
+      node,
+      (bearings.includes('id') ? weights.related : weights.background) + Math.floor(between / 3),
+    );
   }
 }
 
@@ -155,19 +181,15 @@ function startAtRareMessages(distances: Distances, { turns, scene }: ReadableRun
     (message) => message.round[0] === message && !isSignal(message.end) && !clients.has(message.end.from),
   );
   for (const alike of groupBy(requests, ({ end }) => end.message).values()) {
-    for (const request of alike)
-      distances.link(request, starts.message + Math.round(starts.perDoubling * Math.log2(alike.length)));
+    for (const request of alike) distances.link(request, weights.background + commonness(alike.length));
   }
 }
 
-/**
- * @param shown what the violation says about this turn, if it names it
- * @param isTalkative whether its machine logs or reports what it does about the violation, which its state would only repeat
- */
+/** @param shown what the violation says about this turn, if it names it */
 function partsOfTurn(
   turn: Turn,
   shown: Shown | undefined,
-  isTalkative: boolean,
+  isTurningPoint: boolean,
   distances: Distances,
   reading: ReadableRun,
 ): Part[] {
@@ -183,25 +205,25 @@ function partsOfTurn(
     add(
       { type: 'timeout', event, atUs, host, message: request.end.message, awaited: [request.end.to] },
       first.seq,
-      extras.timeout,
+      weights.obvious,
     );
   const isSaid = notes.length > 0 || turn.events.some(({ type }) => type === 'operation');
-  const differences = gists.ofDifferences(turn.differences, host, 1);
-  const weight = differences.length === 0 ? 0 : gists.weightOf(differences[0]!, host);
+  const relevance = gists.relevanceOfAll(turn.differences, host);
   const last = endOf(turn).seq;
   const isReported = notes.some((note) => note.type === 'fact' && topic.showsPartOf(note.fact));
-  const isNamed = shown !== undefined && weight === 3 && !isReported;
+  const isNamed = shown !== undefined && relevance === 3 && !isReported;
+  const isEssential = isNamed || isTurningPoint;
   const change = { type: 'change', event, atUs, hosts: [host] } as const;
-  if (shown !== undefined && !isSaid && weight < 2 && leavesOf(shown).length > 0) {
+  if (shown !== undefined && !isSaid && relevance < 2 && leavesOf(shown).length > 0) {
     const fields = Object.entries(shown).filter(([, value]) => value !== host);
     add({ ...change, differences: fields.map(([path, to]) => ({ type: 'set', path, to })) }, last, 0);
-  } else if (weight > (isSaid ? 1 : 0) && (isNamed || notes.every(({ type }) => type !== 'fact'))) {
+  } else if (relevance > (isSaid ? 1 : 0) && (isEssential || notes.every(({ type }) => type !== 'fact'))) {
     const extra =
-      isNamed || (shown !== undefined && !isSaid)
+      isEssential || (shown !== undefined && !isSaid)
         ? 0
-        : extras.change[weight]! + (isSaid ? extras.saidInTurn : isTalkative ? extras.saidElsewhere : 0);
+        : (relevance > 1 ? weights.detail : weights.obvious) + (isSaid ? weights.obvious : 0);
     add(
-      { ...change, differences: gists.ofDifferences(turn.differences, host, Math.min(weight, 2)) },
+      { ...change, differences: gists.ofDifferences(turn.differences, host, Math.min(relevance, 2)) },
       last,
       extra,
     );
@@ -211,10 +233,33 @@ function partsOfTurn(
     isSpontaneous &&
     cause !== undefined &&
     distances.isAboutTopic(cause) &&
-    (notes.length > 0 || weight > 1)
+    (notes.length > 0 || relevance > 1)
   )
-    add({ type: 'timer', event, atUs, host, setUs: cause.atUs }, first.seq, extras.timer);
+    add({ type: 'timer', event, atUs, host, setUs: cause.atUs }, first.seq, weights.obvious);
   return parts;
+}
+
+/** The plain fields with which the servers of a stalled system have remained, unless they report their state as a fact. */
+function finalStateParts({ scene, turns, gists }: ReadableRun): Part[] {
+  const stalled = scene.options.isMissing ? scene.record.hosts.filter(({ isServer }) => isServer) : [];
+  const changing = new Set(turns.all.flatMap(({ differences }) => differences.map(({ path }) => path)));
+  return stalled.flatMap(({ host }) => {
+    const last = turns.on(host).at(-1);
+    if (last === undefined || turns.on(host).some(({ notes }) => notes.some(isStanding))) return [];
+    const plain = Object.entries(turns.stateAfter(last)).filter(
+      ([path, value]) => changing.has(path) && !isObject(value),
+    );
+    if (plain.length === 0) return [];
+    const end = endOfScene(scene);
+    const step = {
+      type: 'state',
+      event: end.event,
+      atUs: scene.seenUs,
+      host,
+      fields: gists.ofFact(Object.fromEntries(plain)),
+    } as const;
+    return stepPart(step, end, [host], weights.related);
+  });
 }
 
 /** What a machine no longer knows after a restart. */
@@ -225,12 +270,16 @@ function restartParts(faults: readonly Part[], distances: Distances, { turns, gi
     if (differences.length === 0) return [];
     const { event, atUs } = ready;
     const later = turns.on(host).filter((turn) => turn.event >= event);
-    const closest = later.reduce((least, turn) => Math.min(least, distances.of(turn)), restartDistanceMax);
-    const isTelling = gists.weightOf(differences[0]!, host) > 1;
+    // A restart counts even if the machine does nothing afterwards: that may be the bug.
+    const closest = later.reduce<number>(
+      (least, turn) => Math.min(least, distances.of(turn)),
+      weights.background,
+    );
+    const isTelling = gists.relevanceOfAll(all, host) > 1;
     const ofBoot =
       faults.find((part) => part.type === 'step' && part.place.seq === boot.seq)?.distance ??
       Number.POSITIVE_INFINITY;
-    const distance = Math.max(ofBoot, closest + (isTelling ? 0 : extras.restart));
+    const distance = Math.max(ofBoot, closest + (isTelling ? 0 : weights.detail));
     const step = { type: 'restart', event, atUs, hosts: [host], differences } as const;
     return [stepPart(step, { event, seq: ready.first.seq + 0.5 }, [host], distance)];
   });

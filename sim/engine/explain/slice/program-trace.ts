@@ -107,6 +107,7 @@ function withWholeReactions(trace: readonly ReadEvent[]): ReadEvent[] {
   return trace.flatMap((original): ReadEvent[] => {
     const cause = known.get(original.cause);
     const event = { ...original, cause: cause?.shownAs ?? original.cause };
+    if (isPacket(event)) event.sentIn = known.get(event.sentIn)?.shownAs ?? event.sentIn;
     const { type, host, atUs } = event;
     const begun = known.get(event.event);
     if (begun !== undefined) return [{ ...event, event: begun.shownAs }];

@@ -1,6 +1,9 @@
 import type { ReadEvent } from '../continuation.ts';
 import type { Scene } from '../scene.ts';
+import type { StateDifference } from '../steps.ts';
 import { Gists } from './gist.ts';
+import { type Outage, outagesIn } from './outages.ts';
+import { setbacksIn } from './setbacks.ts';
 import { Topic } from './topic.ts';
 import { Turns } from './turns.ts';
 
@@ -10,10 +13,21 @@ export interface ReadableRun {
   readonly turns: Turns;
   readonly topic: Topic;
   readonly gists: Gists;
+  readonly outages: readonly Outage[];
+  /** The changes of state that roll back a counter. */
+  readonly setbacks: ReadonlySet<StateDifference>;
 }
 
 export function readRun(scene: Scene, trace: readonly ReadEvent[]): ReadableRun {
   const turns = new Turns(trace, scene.record.states);
   const topic = new Topic(scene.violation, scene.evidence, turns);
-  return { scene, turns, topic, gists: new Gists(turns, topic) };
+  const setbacks = setbacksIn(turns);
+  return {
+    scene,
+    turns,
+    topic,
+    gists: new Gists(turns, topic, setbacks),
+    outages: outagesIn(scene.trace),
+    setbacks,
+  };
 }

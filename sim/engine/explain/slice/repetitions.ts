@@ -8,18 +8,11 @@ import type { Repetition } from '../steps.ts';
 import { leavesOf, textOf } from '../values.ts';
 import type { Distances } from './distances.ts';
 import type { Part } from './part.ts';
-import type { TracedMessage } from './turns.ts';
+import type { TracedMessage, Turn } from './turns.ts';
+import { commonness, weights } from './weights.ts';
 
 /** Twice may be the very bug. */
 const timesMin = 3;
-/** What is at most this far from the violation is never left out for a repetition. */
-const essential = 8;
-/** The distances of what is still being tried when a check has given up waiting: in vain, or with no sign of failure. */
-const stuck = { failing: 9, other: 19 };
-/** Added for each series that is stuck in the same way, and has been repeated more often. */
-const perRank = 6;
-/** Added for routine. */
-const routine = 20;
 
 /** One attempt: a request to one or more machines with its answers, or a log event. */
 interface Attempt {
@@ -36,16 +29,27 @@ interface Attempt {
   readonly isRoutine: boolean;
 }
 
-export function withoutRepetitions(parts: readonly Part[], scene: Scene, distances: Distances): Part[] {
+/** @param unique the turns that are unlike any other, whatever their messages and notes look like */
+export function withoutRepetitions(
+  parts: readonly Part[],
+  unique: readonly Turn[],
+  scene: Scene,
+  distances: Distances,
+): Part[] {
+  const events = new Set(unique.map(({ event }) => event));
+  const isUnique = (part: Part) =>
+    part.type !== 'operation' && events.has(part.type === 'step' ? part.place.event : part.message.end.event);
   const replaced = new Map<Part, Part | undefined>();
   const breaks = scene.trace.filter(({ type }) => type === 'heal' || type === 'boot' || type === 'fault');
-  const attempts = attemptsIn(parts, scene, distances, breaks.at(-1)?.atUs ?? 0).sort(
-    (left, right) => left.atUs - right.atUs,
-  );
+  const attempts = attemptsIn(parts, scene, distances, breaks.at(-1)?.atUs ?? 0)
+    .filter((attempt) => !attempt.parts.some(isUnique))
+    .sort((left, right) => left.atUs - right.atUs);
   const all = [...groupBy(attempts, ({ kind }) => kind).values()]
     .flatMap((ofKind) => seriesIn(ofKind, breaks))
     .filter((series) => series.length >= timesMin)
     .sort((left, right) => right.length - left.length);
+  // What is still being tried when a check gives up waiting: in vain, or with no sign of failure.
+  const stuck = { failing: weights.suspect, other: weights.background };
   const ranks = { failing: 0, other: 0 };
   for (const series of all) {
     const repetition: Repetition = {
@@ -59,11 +63,12 @@ export function withoutRepetitions(parts: readonly Part[], scene: Scene, distanc
       isWaiting(scene) && scene.seenUs - repetition.untilUs <= (repetition.untilUs - repetition.fromUs) / 2;
     const way = closest.isFailing ? 'failing' : 'other';
     const distance = isStuck
-      ? stuck[way] + perRank * ranks[way]++
-      : distanceOf(closest) + (closest.isRoutine && distanceOf(closest) > essential ? routine : 0);
-    const shown = isStuck || distance > essential ? series[0]! : closest;
+      ? stuck[way] + commonness(++ranks[way])
+      : distanceOf(closest) +
+        (closest.isRoutine && distanceOf(closest) > weights.suspect ? weights.obvious : 0);
+    const shown = isStuck || distance > weights.suspect ? series[0]! : closest;
     for (const attempt of series) {
-      if (attempt !== shown && !isStuck && distanceOf(attempt) <= essential) continue;
+      if (attempt !== shown && !isStuck && distanceOf(attempt) <= weights.suspect) continue;
       for (const part of attempt.parts)
         replaced.set(part, attempt === shown ? repeated({ ...part, distance }, repetition) : undefined);
     }

@@ -12,6 +12,7 @@ import { arranged } from './arrange.ts';
 import type { Part } from './part.ts';
 import { partsOf } from './parts.ts';
 import { readRun } from './reading.ts';
+import { weights } from './weights.ts';
 
 /** How much a slice may show: about so many lines, and nothing that is further from the violation than `distance`. */
 interface Extent {
@@ -23,8 +24,8 @@ interface Extent {
 
 /** A slice has the closest causes even if they need a few more lines. */
 const extents = {
-  core: { lines: 30, distance: 20, printed: 0 },
-  usual: { lines: 23, distance: 50, printed: 4 },
+  core: { lines: 25, distance: 20, printed: 0 },
+  usual: { lines: 22, distance: 50, printed: 4 },
   wide: { lines: 90, distance: Number.POSITIVE_INFINITY, printed: 30 },
 } satisfies Record<string, Extent>;
 
@@ -35,8 +36,6 @@ const faultLinesUsual = 5;
 const rooms = [140, 100, 75, 50];
 /** Longer messages are not worth a slice that is longer than its extent less this many lines. */
 const margin = 3;
-/** When something does not fit, a smaller part may take its place if it is at most this much further away. */
-const slack = 10;
 /** Bounds the work for a long run. No slice has room for more. */
 const groupsMax = 200;
 
@@ -66,7 +65,8 @@ export function sliceOf(scene: Scene, trace: readonly ReadEvent[] = scene.trace)
       const next = group[0]!.distance;
       if (next > distanceMax) break;
       if (next > 0 && linesOf([...shown, ...group], rooms.at(-1)!) > lines) {
-        distanceMax = Math.min(distanceMax, next + slack);
+        // A smaller part may take its place, if that is not much further away.
+        distanceMax = Math.min(distanceMax, next + weights.detail);
         continue;
       }
       shown.push(...group);

@@ -84,6 +84,15 @@ export class Topic {
     return this.#coined.size > 0 && leavesOf(value).some((leaf) => this.#coined.has(leaf));
   }
 
+  /** Whether contents have this value of an operation, in a field in which clients have sent or received it. */
+  hasValue(contents: unknown, value: unknown): boolean {
+    let isFound = false;
+    eachLeaf(contents, (field, leaf) => {
+      isFound ||= leaf === value && this.#values.has(`${field} ${String(leaf)}`);
+    });
+    return isFound;
+  }
+
   bearingOf(value: unknown): Bearing {
     if (!isObject(value)) return this.#bearingOf(value);
     if (!this.#bearings.has(value)) this.#bearings.set(value, this.#bearingOf(value));
@@ -124,6 +133,11 @@ export class Topic {
   /** Whether the violation shows this field. */
   shows({ path }: StateDifference): boolean {
     return this.#shown.some(([field]) => path === field || path.endsWith(`.${field}`));
+  }
+
+  /** Whether the violation shows the entry of a map that has this key. */
+  showsKey(key: string): boolean {
+    return this.#shown.some(([field]) => field.endsWith(`.${key}`));
   }
 
   /** Whether the violation shows this value of this field. */

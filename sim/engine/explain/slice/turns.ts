@@ -1,11 +1,10 @@
 /** A run as a graph: the turns of its machines, and the messages, timers and file operations that lead from one to another. */
 
-import { addTo, countWhile, getOrCreate, upperMedian } from '../../../check/collections.ts';
+import { addTo, getOrCreate, upperMedian } from '../../../check/collections.ts';
 import type { StateChange } from '../../run/outcome.ts';
 import type { TraceEvent, TraceEventOf } from '../../world/events.ts';
 import { isContinuing, type ReadEvent } from '../continuation.ts';
 import type { ProgramNote } from '../notes.ts';
-import { segmentOf } from '../socket-messages.ts';
 import type { RunPoint, StateDifference } from '../steps.ts';
 import { differencesOf } from '../values.ts';
 
@@ -63,14 +62,14 @@ export class Turns {
   /** In the order of their ends. */
   readonly messages: TracedMessage[] = [];
   readonly restarts: Restart[] = [];
-  /** For each start of a machine: its turn, and those in which it has read its disk. */
-  readonly starts: Map<TraceEventOf<'boot'>, readonly Turn[]> = new Map();
   readonly #latencies = new Map<TracedMessage, number>();
   readonly #byHost = new Map<string, Turn[]>();
   readonly #byEvent = new Map<number, Turn[]>();
   readonly #calls = new Map<number, TracedMessage>();
+  readonly #states: readonly StateChange[];
 
   constructor(trace: readonly ReadEvent[], states: readonly StateChange[]) {
+    this.#states = states;
     for (const event of trace) this.#add(event);
     this.#connect(trace);
     this.#compare(states);
@@ -104,12 +103,11 @@ export class Turns {
     return first.type === 'timeout' ? this.#calls.get(first.call ?? -1) : undefined;
   }
 
-  /** What had to wait for a paused or busy machine has lost its cause, but not the time at which it was sent. */
-  #senderOf({ cause, from, sentUs }: TraceEventOf<'deliver' | 'lost'>): Turn | undefined {
-    const turns = this.on(from);
-    const then =
-      sentUs === undefined ? undefined : turns[countWhile(turns, ({ atUs }) => atUs <= sentUs) - 1];
-    return this.at(cause, from) ?? (then?.atUs === sentUs ? then : undefined);
+  /** What a machine has exposed at the end of a turn. */
+  stateAfter({ host, event }: Turn): State {
+    const changes = this.#states.filter((change) => change.host === host && change.event <= event);
+    const sinceStart = changes.slice(changes.findLastIndex(({ fields }) => fields === null) + 1);
+    return Object.fromEntries(sinceStart.flatMap(({ fields }) => Object.entries(fields ?? {})));
   }
 
   #add(event: ReadEvent): void {
@@ -135,43 +133,37 @@ export class Turns {
   #connect(trace: readonly ReadEvent[]): void {
     const down = new Set<string>();
     const bounces = new Set<number>();
-    const losses = new Map<string, TracedMessage>();
-    const duplicated = new Set<string>();
-    const arrived = new Set<string>();
+    const losses = new Map<number, TracedMessage>();
+    const arrived = new Set<number>();
     const broadcasts = new Map<string, TracedMessage[][]>();
     const requestsTo = new Map<string, number>();
     for (const end of trace) {
       if (end.type === 'kill' || end.type === 'halt') down.add(end.host);
       if (end.type === 'boot') down.delete(end.host);
-      if (end.type === 'duplicated') duplicated.add(`${end.from} ${end.to} ${end.message}`);
       if (end.type !== 'deliver' && end.type !== 'lost') continue;
-      const { from, to, message: kind, role, call, atUs, sentUs = atUs } = end;
-      const current = this.at(end.event, from);
-      // A link loses packets when they are sent; everything else happens on arrival.
-      const sender =
-        end.type === 'lost' && current !== undefined && sentUs === atUs ? current : this.#senderOf(end);
+      const { from, to, message: kind, role, call, packet, sentIn, atUs, sentUs = atUs } = end;
+      const sender = this.at(sentIn, from);
       // The kernel of a machine that is down refuses a call. The loss of that call says so already.
       if (from === to || bounces.has(sender?.event ?? -1)) continue;
       const lost = end.type === 'lost' ? end.why : down.has(to) ? 'killed' : undefined;
       if (end.type === 'deliver' && lost) bounces.add(end.event);
       const link = `${from} ${to} ${kind}`;
-      const identity = duplicated.has(link) && `${link} ${call ?? `${sentUs} ${JSON.stringify(end.body)}`}`;
       const isRequest = role === 'send' || role === 'call';
       const message: TracedMessage = {
         end,
-        sent: { event: sender?.event ?? end.cause, atUs: sender?.atUs ?? sentUs },
+        sent: { event: sentIn, atUs: sender?.atUs ?? sentUs },
         sender,
         receiver: lost ? undefined : this.at(end.event, to),
         lost,
-        isCopy: identity !== false && !lost && arrived.has(identity),
+        isCopy: !lost && arrived.has(packet),
         answers: [],
         round: [],
       };
-      if (identity !== false && !lost) arrived.add(identity);
+      if (!lost) arrived.add(packet);
       this.messages.push(message);
-      const earlier = end.isStream && losses.get(segmentOf(end));
+      const earlier = end.isStream && losses.get(packet);
       if (earlier) [earlier.retransmission, message.loss] = [message, earlier];
-      if (end.isStream && end.type === 'lost') losses.set(segmentOf(end), message);
+      if (end.isStream && end.type === 'lost') losses.set(packet, message);
       sender?.sent.push(message);
       if (message.receiver?.received !== undefined)
         message.receiver.alsoReceived.push(message.receiver.received);
@@ -202,7 +194,6 @@ export class Turns {
       for (const { continuations } of turns)
         turns.push(...continuations.filter(({ host }) => host === turn.host));
       const ready = turns.reduce((last, next) => (next.event > last.event ? next : last));
-      this.starts.set(boot, turns);
       for (const part of turns) starts.set(part, { boot, ready });
     }
     const states = new Map<string, State>();

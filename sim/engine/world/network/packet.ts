@@ -13,6 +13,9 @@ export type PacketRole =
 /** Why a packet did not arrive. */
 export type LossReason = 'lost' | 'cut' | 'killed' | 'corrupted' | 'overflowed' | 'reset';
 
+/** `refused`: RST answered the attempt to connect. `timeout`: nothing got through for too long. */
+export type TcpFailure = 'refused' | 'reset' | 'timeout';
+
 /** What the trace says about a packet of a socket. */
 export interface SocketFacts {
   /** The ports of the sender and of the receiver. */

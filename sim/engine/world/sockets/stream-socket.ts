@@ -2,7 +2,7 @@
  * A TCP connection that carries bytes. It keeps no boundaries between writes: those of one turn may share a segment, long ones are cut
  * at multiples of the segment size, and the program reads all that has arrived at once.
  */
-import type { MessageKind, Packet, SocketFacts } from '../network/packet.ts';
+import type { MessageKind, Packet, SocketFacts, TcpFailure } from '../network/packet.ts';
 import type { PendingResult, SocketNotes } from '../programs/accesses.ts';
 import {
   type Endpoint,
@@ -15,7 +15,7 @@ import { ByteQueue, describeData, hashOf, joined } from './bytes.ts';
 import { KeepAlive, WindowProbes } from './probes.ts';
 import { packetOf, type SegmentPath } from './segment-path.ts';
 import type { SocketOwner } from './stack.ts';
-import { type ConnectAnswer, Tcp, type TcpFailure } from './tcp.ts';
+import { type ConnectAnswer, Tcp } from './tcp.ts';
 
 /** The data in a full Ethernet frame. Network cards hand over up to `burstMax` of them as one piece. */
 const segmentBytes = 1448;
@@ -232,6 +232,10 @@ export class TcpSocket extends Tcp implements StreamSocket {
     if (idleMs === undefined || this.isLocal || !this.#isHeld) return;
     const settings = { idleUs: Math.round(idleMs * 1000), intervalUs: Math.round(intervalMs * 1000), probes };
     this.#keepAlive = new KeepAlive(this, this.path.context, this.stack, settings);
+  }
+
+  protected override describeEnds(): Pick<SocketFacts, 'ports'> {
+    return { ports: [this.local.port, this.remote.port] };
   }
 
   describe({ from, body }: Packet): SocketFacts {

@@ -13,7 +13,7 @@
  * 1. What one end has received is a prefix of what the other end has sent.
  * 2. A segment is in transit, or acknowledged, or the timer of its sender is set.
  */
-import type { Packet, SocketFacts, Waiter } from '../network/packet.ts';
+import type { Packet, SocketFacts, TcpFailure, Waiter } from '../network/packet.ts';
 import type { TransitStage } from '../observers.ts';
 import { packetOf, type SegmentPath } from './segment-path.ts';
 import { Segment, type SegmentSender, UnacknowledgedSegments } from './segments.ts';
@@ -32,9 +32,6 @@ export const localUs = 2;
 /** The time before the next attempt, after this many have failed. */
 export const backedOffUs = (firstUs: number, failures: number): number =>
   Math.min(firstUs * (1 << Math.min(failures, 10)), timeoutUsMax);
-
-/** `refused`: RST answered the attempt to connect. `timeout`: nothing got through for too long. */
-export type TcpFailure = 'refused' | 'reset' | 'timeout';
 
 /** What a machine does with an attempt to connect. */
 export type ConnectAnswer = Tcp | 'refuse' | 'ignore';
@@ -103,6 +100,11 @@ export abstract class Tcp implements SegmentSender, Waiter {
   protected abstract notify(): boolean;
   /** Undefined for the messages of a `Host`, which are traced when the program gets them. */
   abstract describe(packet: Packet): SocketFacts | undefined;
+
+  /** The ports of this end and of the other one, if the connection has any. */
+  protected describeEnds(): Pick<SocketFacts, 'ports'> | undefined {
+    return undefined;
+  }
 
   get isLocal(): boolean {
     return this.from === this.to;
@@ -396,7 +398,7 @@ export abstract class Tcp implements SegmentSender, Waiter {
       const [from, to] = [context.names[this.from]!, context.names[this.to]!];
       wire.counters.resets += 1;
       if (this.state === 'open' && !this.isOrphan) this.#report('broken');
-      context.observers.trace('reset', this.from, () => ({ from, to }));
+      context.observers.trace('reset', this.from, () => ({ from, to, failure, ...this.describeEnds() }));
     }
     this.abort(false);
     this.failed(failure);

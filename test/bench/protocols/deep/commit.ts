@@ -2,8 +2,8 @@
 import type { OptionsOf, OptionTable, Protocol } from 'skerry';
 import { commitContract } from 'skerry/contracts';
 import { type Host, Refused, TimedOut } from 'skerry/host';
-import { attempt, bugOption, openLog } from './common.ts';
 import { isPlanted } from '../bug-switch.ts';
+import { attempt, bugOption, openLog } from './common.ts';
 
 type Decision = 'commit' | 'abort';
 type Change = { account: string; amount: number };

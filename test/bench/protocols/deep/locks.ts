@@ -2,8 +2,8 @@
 import type { OptionsOf, OptionTable, Protocol } from 'skerry';
 import { type Lease, lockContract } from 'skerry/contracts';
 import { type Host, Refused, TimedOut } from 'skerry/host';
-import { attempt, bugOption, conditions, openLog } from './common.ts';
 import { isPlanted } from '../bug-switch.ts';
+import { attempt, bugOption, conditions, openLog } from './common.ts';
 
 type Claim = { key: string; owner: string };
 type Fenced = Claim & { token: number };

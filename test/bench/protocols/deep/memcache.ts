@@ -2,8 +2,8 @@
 import type { OptionsOf, OptionTable, Protocol } from 'skerry';
 import { cacheContract } from 'skerry/contracts';
 import { type Host, TimedOut } from 'skerry/host';
-import { attempt, bugOption, conditions, openLog } from './common.ts';
 import { isPlanted } from '../bug-switch.ts';
+import { attempt, bugOption, conditions, openLog } from './common.ts';
 
 type Value = string | number | null;
 type Wire = {

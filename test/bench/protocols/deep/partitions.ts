@@ -2,8 +2,8 @@
 import type { OptionsOf, OptionTable, Protocol } from 'skerry';
 import { eventLogContract } from 'skerry/contracts';
 import { type Host, TimedOut } from 'skerry/host';
-import { attempt, bugOption, conditions, openLog } from './common.ts';
 import { isPlanted } from '../bug-switch.ts';
+import { attempt, bugOption, conditions, openLog } from './common.ts';
 
 type Entry = { epoch: number; id: string; event: number };
 /** `boot` counts the leader's restarts, because each of them needs a new epoch. */
@@ -98,7 +98,9 @@ const broker =
       if (!leads(epoch)) return;
       matched.set(replica, Math.max(length, matched.get(replica) ?? 0));
       // The mark does not wait for a replica that the controller may already have added to the ISR.
-      const required = isPlanted(bug, 'joining-replica-ignored') ? view.isr : [...view.isr, ...(proposed ?? [])];
+      const required = isPlanted(bug, 'joining-replica-ignored')
+        ? view.isr
+        : [...view.isr, ...(proposed ?? [])];
       mark = Math.max(mark, Math.min(...required.map((id) => matched.get(id) ?? 0)));
       notify();
     }

@@ -2,8 +2,8 @@
 import type { OptionsOf, OptionTable, Protocol } from 'skerry';
 import { logContract } from 'skerry/contracts';
 import { type Host, type HostId, TimedOut } from 'skerry/host';
-import { attempt, bugOption, conditions, openLog } from './common.ts';
 import { isPlanted } from '../bug-switch.ts';
+import { attempt, bugOption, conditions, openLog } from './common.ts';
 
 type Value = string | number | null;
 type Write = { op: 'put' | 'cas'; id: string; key: string; value: Value; from: Value };
@@ -256,7 +256,8 @@ const server =
       match.set(id, Math.max(index, match.get(id) ?? 0));
       const sorted = config.voters.map((voter) => match.get(voter) ?? 0).sort((a, b) => b - a);
       const stored = sorted[Math.floor(sorted.length / 2)]!;
-      if (stored > commitIndex && (termAt(stored) === term || isPlanted(bug, 'old-term-commit'))) commitTo(stored);
+      if (stored > commitIndex && (termAt(stored) === term || isPlanted(bug, 'old-term-commit')))
+        commitTo(stored);
       if (!config.voters.includes(host.id) && config.index <= commitIndex) stepDown();
     }
     async function replicate(id: string, next: number) {
@@ -362,7 +363,11 @@ const server =
     });
     host.on('change', async ({ server, add }) => {
       const mine = term;
-      if (!leads(mine) || config.index > commitIndex || (!isSettled() && !isPlanted(bug, 'change-before-noop')))
+      if (
+        !leads(mine) ||
+        config.index > commitIndex ||
+        (!isSettled() && !isPlanted(bug, 'change-before-noop'))
+      )
         return redirect();
       const voters = config.voters
         .filter((id) => id !== server)

@@ -2,8 +2,8 @@
 import type { OptionsOf, OptionTable, Protocol } from 'skerry';
 import { sagaContract } from 'skerry/contracts';
 import { type Host, Refused, TimedOut } from 'skerry/host';
-import { attempt, bugOption, openLog } from './common.ts';
 import { isPlanted } from '../bug-switch.ts';
+import { attempt, bugOption, openLog } from './common.ts';
 
 type Steps = readonly (readonly [service: string, item: number])[];
 type Action = { saga: string; step: number; item: number };

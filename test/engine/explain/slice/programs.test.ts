@@ -71,7 +71,7 @@ test('a lost segment is shown with its arrival, if TCP has sent it again', () =>
   const story = new Story();
   for (let round = 0; round < 40; round += 1) story.write(story.timer('n8'), 'n9', { type: 'release' });
   const release = story.operate('c1', { f: 'release' }, (called) => {
-    const segment = { isStream: true, sequence: 0 };
+    const segment = { isStream: true, sequence: 0, packet: 999 };
     story.write(called, 'n1', { type: 'release' }, 'tcp', {
       ...segment,
       type: 'lost',
@@ -84,6 +84,7 @@ test('a lost segment is shown with its arrival, if TCP has sent it again', () =>
   story.write({ ...story.timer('n7'), host: 'c1' }, 'n1', { type: 'release' }, 'tcp', {
     isStream: true,
     sequence: 0,
+    packet: 999,
   });
   const lines = story.lines({ about: { operations: [{ ...release, type: 'info' }] } }, options);
   expect(lines.filter((line) => line.startsWith('c1 → n1: release'))).toHaveLength(2);

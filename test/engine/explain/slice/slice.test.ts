@@ -33,7 +33,7 @@ describe('causes', () => {
       from: 'n1',
       to: 'n2',
       message: 'stop',
-      sentUs: sender.atUs,
+      sentIn: sender.event,
     });
     expect(story.lines(shownIn([last]))).toEqual(['n3 → n1: go', 'n1 → n2: stop']);
   });

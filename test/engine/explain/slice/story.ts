@@ -56,7 +56,17 @@ export class Story {
   }
 
   send(sender: Turn, to: string, message: string, body: unknown = null, more: object = {}): Turn {
-    const packet = { role: 'send', from: sender.host, to, message, body, sentUs: sender.atUs, ...more };
+    const identity = { packet: this.#trace.length, sentIn: sender.event };
+    const packet = {
+      ...identity,
+      role: 'send',
+      from: sender.host,
+      to,
+      message,
+      body,
+      sentUs: sender.atUs,
+      ...more,
+    };
     return this.turn(to, 'deliver', sender, packet);
   }
 
@@ -115,12 +125,25 @@ export class Story {
     this.expose(null);
   }
 
+  /** Returns a function that heals it. */
+  partition(...groups: string[][]): () => void {
+    const fault = { kind: 'partition', shape: 'groups', groups };
+    const facts = {
+      fault,
+      hosts: groups.flat(),
+      label: `fault ${this.#faults.push({ fault })}`,
+      host: undefined,
+    };
+    this.turn('', 'fault', undefined, facts);
+    return () => this.turn('', 'heal', undefined, facts);
+  }
+
   boot = (host: string, incarnation = 2) => this.turn(host, 'boot', undefined, { incarnation });
 
   counterexample(violation: Pick<Violation, 'about' | 'evidence'>, options?: CounterexampleOptions) {
-    const hosts = [...new Set(this.#trace.map(({ host }) => host))].map((host) => ({
+    const hosts = [...new Set(this.#trace.flatMap(({ host }) => host ?? []))].map((host) => ({
       host,
-      isServer: !host?.startsWith('c'),
+      isServer: !host.startsWith('c'),
     }));
     const record = {
       trace: this.#trace,

@@ -102,7 +102,9 @@ async function replica(host: Host<Wire>, { bug }: Options) {
 }
 
 function client(host: Host<Wire>, replicas: readonly HostId[], { bug, resend, timeout }: Options): KvClient {
-  const quorum = isPlanted(bug, 'half-quorum') ? Math.ceil(replicas.length / 2) : Math.floor(replicas.length / 2) + 1;
+  const quorum = isPlanted(bug, 'half-quorum')
+    ? Math.ceil(replicas.length / 2)
+    : Math.floor(replicas.length / 2) + 1;
   /** A client that restarts has forgotten its tags, so it becomes another writer. */
   const writer = `${host.id}/${host.random.below(2 ** 32, 'writer')}`;
   let lastCounter = 0;

@@ -222,7 +222,10 @@ async function server(host: Host<Wire>, { bug, heartbeat, lease }: Options) {
     try {
       const latest = await host.call(masterId, 'heartbeat', { snapshotEpoch }, { timeoutMs: lease });
       if (latest.epoch < config.epoch) return;
-      leaseEnd = Math.max(leaseEnd, (isPlanted(bug, 'lease-from-reply') ? host.clock.elapsed() : askedAt) + lease);
+      leaseEnd = Math.max(
+        leaseEnd,
+        (isPlanted(bug, 'lease-from-reply') ? host.clock.elapsed() : askedAt) + lease,
+      );
       if (latest.epoch === config.epoch) return;
       config = latest;
       if (!isHead()) waiting = [];

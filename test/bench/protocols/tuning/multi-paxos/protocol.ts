@@ -231,7 +231,8 @@ async function server(host: Host<Wire>, { electionTimeout, heartbeat, snapshotEv
     const ok = follow(ballot);
     while (ok && store.next < next) {
       const proposal = state.accepted[store.next];
-      if (proposal === undefined || (proposal.ballot !== ballot && !isPlanted(bug, 'learns-any-ballot'))) break;
+      if (proposal === undefined || (proposal.ballot !== ballot && !isPlanted(bug, 'learns-any-ballot')))
+        break;
       learn(proposal.slot, proposal.command);
     }
     return { ok, promised: state.promised, next: store.next };

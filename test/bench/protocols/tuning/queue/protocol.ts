@@ -176,7 +176,10 @@ async function broker(host: Host<Wire>, { replicaTimeout, heartbeat, batchMax, b
   async function expand(current: Reign): Promise<boolean> {
     const { inSync } = current.config;
     const ready = [...current.confirmed]
-      .filter(([peer, end]) => !inSync.includes(peer) && (end >= current.watermark || isPlanted(bug, 'joins-behind')))
+      .filter(
+        ([peer, end]) =>
+          !inSync.includes(peer) && (end >= current.watermark || isPlanted(bug, 'joins-behind')),
+      )
       .map(([peer]) => peer);
     return ready.length === 0 || setInSync(current, [...inSync, ...ready]);
   }

@@ -1,0 +1,95 @@
+/** Where a wrong answer has come from. Messages only lead to the machine that gave it, which may have stored it long before. */
+
+import { isMap } from '../../../check/plain.ts';
+import { isContinuing } from '../continuation.ts';
+import { printedLine } from '../notes.ts';
+import { textOf } from '../values.ts';
+import { type Distances, isEcho } from './distances.ts';
+import type { TracedCall } from './operations.ts';
+import { endOf, type Part, stepPart } from './part.ts';
+import type { ReadableRun } from './reading.ts';
+import { isOnTopic } from './topic.ts';
+import type { TracedMessage, Turn } from './turns.ts';
+import { weights } from './weights.ts';
+
+/** The turn in which another machine has answered an operation. */
+function answeringTurn({ turns, end }: TracedCall): Turn | undefined {
+  let turn = end && turns.at(-1);
+  while (turn !== undefined && turn.host === end?.host)
+    turn = turn.received?.sender ?? (isContinuing(turn.first) ? turn.cause : undefined);
+  return turn;
+}
+
+/**
+ * Starts at the last change of the key on the machine that has answered, and at the messages that have brought the value there. If that
+ * machine shows no such change, its last decision, such as to lead, is what has made its data count.
+ */
+export function startAtLastWrite(
+  read: TracedCall,
+  distances: Distances,
+  { turns, topic }: ReadableRun,
+): void {
+  const upTo = ({ host, event }: Turn) => turns.on(host).filter((turn) => turn.event <= event);
+  const answering = answeringTurn(read);
+  if (answering === undefined) return;
+  const earlier = upTo(answering).filter(({ event }) => event < read.begin.event);
+  const write = earlier.findLast(({ differences }) =>
+    differences.some((difference) => isOnTopic(topic.bearingOfDifference(difference))),
+  );
+  const decision = earlier.findLast(({ notes }) =>
+    notes.some(
+      (note) =>
+        note.type === 'log' &&
+        printedLine(note.fields) === undefined &&
+        topic.bearingOf(note.fields) !== 'other',
+    ),
+  );
+  distances.put(write ?? decision, weights.suspect);
+
+  const carriesValue = (message: TracedMessage) =>
+    !isEcho(message) &&
+    distances.bearingOf(message) === 'id' &&
+    topic.hasValue(message.end.body, read.operation.output);
+  const carrier = upTo(answering)
+    .flatMap(({ received }) => received ?? [])
+    .findLast(carriesValue);
+  if (carrier === undefined) return;
+  distances.put(carrier, weights.message);
+  // A write often quotes its permission, such as a token or a version, which its receiver has handed out before.
+  const quoted = numbersIn(carrier)
+    .filter(([, number]) => number !== read.operation.output)
+    .map(textOf);
+  const isPermission = (answer: TracedMessage) =>
+    answer.request !== undefined &&
+    answer.sender !== carrier.receiver &&
+    !isEcho(answer) &&
+    isOnTopic(distances.bearingOf(answer)) &&
+    numbersIn(answer).some((field) => quoted.includes(textOf(field)));
+  distances.put(
+    upTo(carrier.receiver!)
+      .flatMap(({ sent }) => sent)
+      .findLast(isPermission),
+    weights.suspect,
+  );
+}
+
+const numbersIn = ({ end: { body } }: TracedMessage) =>
+  Object.entries(isMap(body) ? body : {}).filter(([, value]) => typeof value === 'number');
+
+/** The counters that the machine which has answered had lost by then, and not made up for. */
+export function arrearsParts(read: TracedCall, { turns, setbacks }: ReadableRun): Part[] {
+  const answering = answeringTurn(read);
+  if (answering === undefined) return [];
+  const { event, atUs, host } = answering;
+  const state = turns.stateAfter(answering);
+  const paths = turns.restarts
+    .filter(({ ready }) => ready.host === host && ready.event < event)
+    .flatMap(({ differences }) => differences)
+    .filter(
+      (loss) => setbacks.has(loss) && loss.type === 'set' && Number(state[loss.path]) < Number(loss.from),
+    )
+    .map(({ path }) => path);
+  if (paths.length === 0) return [];
+  const fields = Object.fromEntries(paths.map((path) => [path, state[path]]));
+  return [stepPart({ type: 'state', event, atUs, host, fields }, endOf(answering), [host], weights.message)];
+}

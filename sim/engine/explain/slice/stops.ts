@@ -1,0 +1,212 @@
+/**
+ * What has stopped, if a check has waited in vain: a machine that no longer does anything, or one that no longer sends some kind of request.
+ * The end of such a run only shows what still works.
+ */
+import { groupBy, upperMedian } from '../../../check/collections.ts';
+import { isMap } from '../../../check/plain.ts';
+import type { TraceEventOf } from '../../world/events.ts';
+import { isAboutWaiting } from '../scene.ts';
+import { connectionOf, isSignal } from '../socket-messages.ts';
+import type { Silence } from '../steps.ts';
+import { affects, hasLost, isDeath, isDuring, type Outage } from './outages.ts';
+import { endOfScene, type Part, stepPart } from './part.ts';
+import type { ReadableRun } from './reading.ts';
+import type { TracedMessage, Turn } from './turns.ts';
+
+export interface Stop {
+  readonly silence: Silence;
+  /** The last turn of a machine that has fallen silent. */
+  readonly turn: Turn | undefined;
+  /** The last messages before it. */
+  readonly messages: readonly TracedMessage[];
+  /** The faults that have met them. */
+  readonly outages: readonly Outage[];
+  /** The failures of their connections. */
+  readonly resets: readonly TraceEventOf<'reset'>[];
+}
+
+/** Most further stops only follow from these. */
+const stopsMax = 2;
+/** Something has stopped if it has not happened for this many of its usual intervals, and for `silenceUsMin`. */
+const intervalsMin = 4;
+const silenceUsMin = 1_000_000;
+
+/** Those of the machines that the violation names come first, and then the earlier ones. */
+export function stopsIn(reading: ReadableRun): Stop[] {
+  const { scene } = reading;
+  if (!isAboutWaiting(scene.options)) return [];
+  // At the end of a run, it is normal for a machine to have nothing to do.
+  const machines = scene.options.isMissing ? silentMachines(reading) : [];
+  const requests = abandonedRequests(reading).filter(({ silence }) =>
+    machines.every((machine) => machine.silence.host !== silence.host),
+  );
+  const rankOf = ({ silence }: Stop) => (scene.hosts.has(silence.host) ? 0 : 1);
+  const all = [...machines, ...requests].sort(
+    (left, right) => rankOf(left) - rankOf(right) || left.silence.sinceUs - right.silence.sinceUs,
+  );
+  return all.slice(0, stopsMax);
+}
+
+/** The last messages, the end of their connection, and what has not happened since. */
+export function stopParts(stops: readonly Stop[], { scene }: ReadableRun): Part[] {
+  const end = endOfScene(scene);
+  return [
+    ...[...new Set(stops.flatMap(({ messages }) => messages))].map(
+      (message): Part => ({ type: 'message', message, distance: 0 }),
+    ),
+    ...stops
+      .flatMap(({ resets }) => resets)
+      .map((reset) => {
+        const { event, atUs, host, to, failure } = reset;
+        return stepPart({ type: 'disconnection', event, atUs, host, peer: to, failure }, reset, [host], 0);
+      }),
+    ...stops.map(({ silence }) =>
+      stepPart({ type: 'silence', event: end.event, atUs: scene.seenUs, ...silence }, end, [silence.host], 0),
+    ),
+  ];
+}
+
+/** The machines that are up in the end. Clients do not count, because it is the workload that makes them stop. */
+function survivors({ scene, outages }: ReadableRun): string[] {
+  const isDown = (host: string) =>
+    outages.some((outage) => isDeath(outage) && affects(outage, host) && !outage.end);
+  return scene.record.hosts.flatMap(({ host, isServer }) => (isServer && !isDown(host) ? host : []));
+}
+
+/** By when something that has happened at these times should have happened again. */
+function overdueUs(timesUs: readonly number[]): number {
+  const intervalsUs = timesUs.slice(1).map((atUs, at) => atUs - timesUs[at]!);
+  return (
+    timesUs.at(-1)! + Math.max(silenceUsMin, intervalsUs.length && intervalsMin * upperMedian(intervalsUs))
+  );
+}
+
+function silentMachines(reading: ReadableRun): Stop[] {
+  const { scene, turns, outages } = reading;
+  return survivors(reading).flatMap((host): Stop[] => {
+    const saidIn = ({ sent }: Turn) => sent.filter(({ end }) => !isSignal(end));
+    const active = turns.on(host).filter((turn) => turn.notes.length > 0 || saidIn(turn).length > 0);
+    const turn = active.at(-1);
+    if (turn === undefined) return [];
+    const dueUs = overdueUs(active.map(({ atUs }) => atUs));
+    if (dueUs > scene.seenUs) return [];
+    const last = active.flatMap(saidIn).at(-1);
+    const fate = last && fateOf(last, dueUs, reading);
+    const received = turns
+      .on(host)
+      .filter(({ event, received }) => event > turn.event && received && !isSignal(received.end)).length;
+    // A machine that only ever answers is silent because nobody asks.
+    if (received === 0 && last?.request !== undefined && !scene.hosts.has(host)) return [];
+    const own = outages.filter((outage) => affects(outage, host) && isDuring(outage, turn.atUs, dueUs));
+    const awaited = last &&
+      isAwaited(last, reading) && { awaited: { message: last.end.message, from: last.end.to } };
+    return [
+      {
+        silence: { of: 'machine', host, sinceUs: turn.atUs, received, ...awaited },
+        turn,
+        messages: fate?.messages ?? [],
+        outages: fate?.outages.length ? fate.outages : own.slice(0, 1),
+        resets: fate?.resets ?? [],
+      },
+    ];
+  });
+}
+
+/** The kinds of requests whose last one has come to grief, and which their senders have not made again, although they could have. */
+function abandonedRequests(reading: ReadableRun): Stop[] {
+  const { scene, turns } = reading;
+  const up = survivors(reading);
+  const requests = turns.messages
+    .filter(({ end, round, isCopy, loss }) => round.length > 0 && !isSignal(end) && !isCopy && !loss)
+    .filter(({ end }) => up.includes(end.from) && up.includes(end.to))
+    .sort((left, right) => left.sent.event - right.sent.event);
+  // The later parts of a streamed answer look like messages of their own.
+  const answering = new Set(
+    turns.messages.flatMap(({ end, request }) =>
+      request && end.isStream ? `${end.from} ${connectionOf(end)}` : [],
+    ),
+  );
+  const kinds = groupBy(
+    requests.filter(({ end }) => end.role === 'call' || !answering.has(`${end.from} ${connectionOf(end)}`)),
+    (request) => `${request.end.from} ${request.end.to} ${request.end.message} ${pathOf(request)}`,
+  );
+  return [...kinds.values()].flatMap((alike): Stop[] => {
+    const last = alike.at(-1)!;
+    const dueUs = overdueUs(alike.map(({ sent }) => sent.atUs));
+    // A round of votes does not need every answer.
+    if (
+      dueUs > scene.seenUs ||
+      last.round.some((other) => other !== last && other.answers.some(({ lost }) => !lost))
+    )
+      return [];
+    const { hasFailed, ...fate } = fateOf(last, dueUs, reading);
+    if (!hasFailed) return [];
+    const { from: host, to, message } = last.end;
+    const path = pathOf(last);
+    const request = {
+      to,
+      message,
+      ...(path !== undefined && { path }),
+      times: alike.length,
+      isAwaited: isAwaited(last, reading),
+    };
+    return [
+      { silence: { of: 'request', host, sinceUs: last.sent.atUs, ...request }, turn: undefined, ...fate },
+    ];
+  });
+}
+
+/** Requests with one name may ask for quite different things, which a path among their fields tells apart. */
+function pathOf({ end: { body } }: TracedMessage): string | undefined {
+  const texts = Object.values(isMap(body) ? body : {}).filter((value) => typeof value === 'string');
+  return texts.find((text) => text.startsWith('/'))?.split(/[?\d]/)[0];
+}
+
+/** Whether a call has had neither an answer nor a timeout, and its caller has been up ever since. */
+function isAwaited(request: TracedMessage, { turns }: ReadableRun): boolean {
+  const { end, answers, sent } = request.retransmission ?? request;
+  const endsWait = (turn: Turn) =>
+    turns.timedOutIn(turn) === request ||
+    (turn.event > sent.event && turn.events.some(({ type }) => type === 'boot'));
+  return end.role === 'call' && answers.every(({ lost }) => lost) && !turns.on(end.from).some(endsWait);
+}
+
+/**
+ * What has become of a message, its answers and its connection.
+ * @param dueUs when the next one would have been sent
+ */
+function fateOf(message: TracedMessage, dueUs: number, reading: ReadableRun) {
+  const { scene, turns, outages } = reading;
+  const { end, sent, answers } = message;
+  const connection = end.isStream && connectionOf(end);
+  const onConnection = connection
+    ? turns.messages.filter(
+        (other) => other.sent.event > sent.event && connectionOf(other.end) === connection,
+      )
+    : [];
+  // Once another request has used the connection, its fate belongs to that one.
+  const isReused = onConnection.some((other) => other.end.from === end.from && !isSignal(other.end));
+  const sequel = isReused ? [] : onConnection;
+  const loss = [message, ...answers, ...sequel].find(
+    (each) => each.lost && !each.retransmission?.receiver && !isSignal(each.end),
+  );
+  const closing = sequel.find((each) => isSignal(each.end) && !each.lost);
+  const reset = scene.trace
+    .filter((event) => event.type === 'reset')
+    .find(
+      (event) =>
+        !isReused && event.host === end.from && event.atUs >= sent.atUs && connectionOf(event) === connection,
+    );
+  const openUntilUs = connection && !isReused ? (reset?.atUs ?? closing?.sent.atUs ?? scene.seenUs) : dueUs;
+  const death = outages.find(
+    (outage) => isDeath(outage) && affects(outage, end.to) && isDuring(outage, end.atUs, openUntilUs),
+  );
+  const cause = (loss && outages.find((outage) => hasLost(outage, loss))) ?? death;
+  const isBroken = Boolean(connection) && !isReused && (reset ?? death) !== undefined;
+  return {
+    hasFailed: loss !== undefined || isBroken || isAwaited(message, reading),
+    messages: [message, ...answers, loss, reset ? undefined : closing].filter((each) => each !== undefined),
+    outages: cause === undefined ? [] : [cause],
+    resets: reset === undefined ? [] : [reset],
+  };
+}

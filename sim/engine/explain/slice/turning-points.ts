@@ -1,0 +1,58 @@
+/** The changes of state that deserve a look, whether or not a chain of causes leads from them to the violation. */
+import type { Distances } from './distances.ts';
+import { hasLost, type Outage } from './outages.ts';
+import type { ReadableRun } from './reading.ts';
+import type { Turn } from './turns.ts';
+import { commonness, weights } from './weights.ts';
+
+/** Of each kind, the later turns are more suspect. Returns all of them. */
+export function startAtTurningPoints(distances: Distances, reading: ReadableRun): Set<Turn> {
+  const forgotten = forgottenTurns(reading);
+  const kinds = [rollbacks(reading), reunions(reading), forgotten];
+  for (const alike of kinds) {
+    const latestFirst = [...new Set(alike)].sort((left, right) => right.event - left.event);
+    for (const [later, turn] of latestFirst.entries())
+      distances.put(turn, weights.suspect + commonness(1 + later));
+  }
+  // Others may rely on what a machine has told them and then forgotten.
+  for (const turn of forgotten)
+    for (const message of turn.sent) distances.put(message, distances.of(turn) + weights.message);
+  return new Set(kinds.flat());
+}
+
+/** The turns in which running machines have rolled back a counter. */
+const rollbacks = ({ turns, setbacks, gists }: ReadableRun): Turn[] =>
+  turns.all.filter(({ host, differences }) =>
+    differences.some((difference) => setbacks.has(difference) && gists.relevanceOf(difference, host) > 0),
+  );
+
+/** For each fault of a shrunk run, the first message that has changed a machine which it had kept in the dark. There, two pasts are merged. */
+function reunions({ scene, turns, outages, gists }: ReadableRun): Turn[] {
+  const servers = new Set(scene.record.hosts.flatMap(({ host, isServer }) => (isServer ? host : [])));
+  const changes = turns.all.filter(
+    ({ host, received, differences }) =>
+      servers.has(received?.end.from ?? '') && gists.relevanceOfAll(differences, host) > 0,
+  );
+  const reunionAfter = (outage: Outage) => {
+    const missed = turns.messages.filter((message) => hasLost(outage, message)).map(({ end }) => end);
+    const wasApart = (from: string, to: string) =>
+      outage.hosts.includes(to) ||
+      outage.hosts.includes(from) ||
+      missed.some((end) => end.from === from && end.to === to);
+    return changes.find(
+      ({ atUs, host, received }) => atUs >= outage.untilUs && wasApart(received!.end.from, host),
+    );
+  };
+  return scene.isShrunk ? outages.flatMap((outage) => reunionAfter(outage) ?? []) : [];
+}
+
+/** The turns of a shrunk run in which a machine last raised a counter that a crash has then set back. */
+function forgottenTurns({ scene, turns, setbacks }: ReadableRun): Turn[] {
+  return (scene.isShrunk ? turns.restarts : []).flatMap(({ boot, differences }) => {
+    const paths = differences.filter((difference) => setbacks.has(difference)).map(({ path }) => path);
+    const last = turns
+      .on(boot.host)
+      .findLast((turn) => turn.event < boot.event && turn.differences.length > 0);
+    return last?.differences.some(({ path }) => paths.includes(path)) ? last : [];
+  });
+}
