@@ -24,7 +24,7 @@ const programs = [
   'test/init/learn/',
   'test/packages/',
   'test/cli/',
-  ...testsIn('zoo', 'known-bad correct shrunk minimal regressions planted'),
+  ...testsIn('zoo', 'known-bad correct causes shrunk minimal regressions planted'),
   ...testsIn('zoo', 'faults pins saved-failures swarm syncs'),
   'test/web/http/verdicts/',
   'test/web/http/servers/',

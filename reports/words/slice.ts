@@ -51,7 +51,7 @@ function silenceText(silence: Extract<SliceStep, { type: 'silence' }>): string {
   const { host, awaited, received } = silence;
   const meanwhile =
     awaited !== undefined
-      ? `waiting for ${awaited.from} to answer its ${messageName(awaited.message, {})}`
+      ? `and still lacked ${awaited.from}'s answer to its ${messageName(awaited.message, {})}`
       : received > 0
         ? `although it had received ${counted(received, 'message')}`
         : 'and no message had reached it';

@@ -8,11 +8,10 @@ import { withSidesOfDeadlock } from './deadlock.ts';
 import { isFileCall, isStackFrame } from './notes.ts';
 import type { Explainer } from './plugin.ts';
 import { rowSteps } from './rows.ts';
-import { type CounterexampleOptions, isAboutWaiting, Scene } from './scene.ts';
+import { type CounterexampleOptions, Scene } from './scene.ts';
 import { asProtocolTrace } from './slice/program-trace.ts';
 import { type Slice, sliceOf } from './slice/slice.ts';
 import { stallSteps } from './slice/stall.ts';
-import { withAnswers, withReadMessages } from './socket-messages.ts';
 import { statementsAround } from './statements.ts';
 import { withEventsInStores } from './stores.ts';
 import { failingCalls, withFailingStatements } from './stuck.ts';
@@ -180,9 +179,10 @@ function stepsOfService(scene: Scene, explainer: Explainer | undefined): Counter
 /** What has stopped, if there are no requests that could show it. */
 function stallCandidates(chosen: readonly Candidate[], scene: Scene): Candidate[] {
   const { trace, record, options } = scene;
-  if (!isAboutWaiting(options) || record.history.length > 0 || options.messageReader === undefined) return [];
+  if (record.history.length > 0 || record.faults.length === 0 || options.messageReader === undefined)
+    return [];
   const shown = new Set(chosen.flatMap(({ step }) => (step.type === 'event' ? [step.event, step.boot] : [])));
-  return stallSteps(scene, withAnswers(withReadMessages(trace, options.messageReader)))
+  return stallSteps(scene, options.messageReader)
     .filter((step) => step.type !== 'event' || !shown.has(step.event))
     .map((step, at) => ({ step, seq: trace.length + at, score: 0 }));
 }

@@ -27,10 +27,6 @@ export interface CounterexampleOptions {
   readonly messageReader?: MessageReader | undefined;
 }
 
-/** Whether the check may have failed because something has stopped. */
-export const isAboutWaiting = ({ isMissing, isOfEnd }: CounterexampleOptions): boolean =>
-  isMissing === true || isOfEnd === true;
-
 /** At most this many of the operations that contradict each other are shown. */
 const operationsMax = 5;
 /** Events further away than this from every moment that matters count for little. */

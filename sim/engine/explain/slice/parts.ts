@@ -239,6 +239,9 @@ function partsOfTurn(
   return parts;
 }
 
+/** So many fields fit on a line. */
+const fieldsMax = 6;
+
 /** The plain fields with which the servers of a stalled system have remained, unless they report their state as a fact. */
 function finalStateParts({ scene, turns, gists }: ReadableRun): Part[] {
   const stalled = scene.options.isMissing ? scene.record.hosts.filter(({ isServer }) => isServer) : [];
@@ -247,7 +250,7 @@ function finalStateParts({ scene, turns, gists }: ReadableRun): Part[] {
     const last = turns.on(host).at(-1);
     if (last === undefined || turns.on(host).some(({ notes }) => notes.some(isStanding))) return [];
     const plain = Object.entries(turns.stateAfter(last)).filter(
-      ([path, value]) => changing.has(path) && !isObject(value),
+      ([path, value]) => typeof value === 'number' || (changing.has(path) && !isObject(value)),
     );
     if (plain.length === 0) return [];
     const end = endOfScene(scene);
@@ -256,7 +259,7 @@ function finalStateParts({ scene, turns, gists }: ReadableRun): Part[] {
       event: end.event,
       atUs: scene.seenUs,
       host,
-      fields: gists.ofFact(Object.fromEntries(plain)),
+      fields: gists.ofFact(Object.fromEntries(plain.slice(0, fieldsMax))),
     } as const;
     return stepPart(step, end, [host], weights.related);
   });

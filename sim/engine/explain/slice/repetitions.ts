@@ -9,7 +9,7 @@ import { leavesOf, textOf } from '../values.ts';
 import type { Distances } from './distances.ts';
 import type { Part } from './part.ts';
 import type { TracedMessage, Turn } from './turns.ts';
-import { commonness, weights } from './weights.ts';
+import { weights } from './weights.ts';
 
 /** Twice may be the very bug. */
 const timesMin = 3;
@@ -63,7 +63,7 @@ export function withoutRepetitions(
       isWaiting(scene) && scene.seenUs - repetition.untilUs <= (repetition.untilUs - repetition.fromUs) / 2;
     const way = closest.isFailing ? 'failing' : 'other';
     const distance = isStuck
-      ? stuck[way] + commonness(++ranks[way])
+      ? stuck[way] + weights.detail * ranks[way]++
       : distanceOf(closest) +
         (closest.isRoutine && distanceOf(closest) > weights.suspect ? weights.obvious : 0);
     const shown = isStuck || distance > weights.suspect ? series[0]! : closest;

@@ -1,7 +1,10 @@
 /** The steps that say what has stopped, for programs that get no slice. */
+
+import type { TraceEvent } from '../../world/events.ts';
+import type { MessageReader } from '../../world/sockets/bytes.ts';
 import type { CounterexampleStep } from '../candidates.ts';
-import type { ReadEvent } from '../continuation.ts';
 import type { Scene } from '../scene.ts';
+import { isPacket, withAnswers, withReadMessages } from '../socket-messages.ts';
 import { arranged } from './arrange.ts';
 import { partsOfOutage } from './faults.ts';
 import { readRun } from './reading.ts';
@@ -10,9 +13,8 @@ import { stopParts, stopsIn } from './stops.ts';
 /** The room for the contents of a message, in characters. */
 const room = 75;
 
-/** @param trace that of the scene, with its messages read */
-export function stallSteps(scene: Scene, trace: readonly ReadEvent[]): CounterexampleStep[] {
-  const reading = readRun(scene, trace);
+export function stallSteps(scene: Scene, reader: MessageReader): CounterexampleStep[] {
+  const reading = readRun(scene, withAnswers(withStatementsAsCalls(withReadMessages(scene.trace, reader))));
   const stops = stopsIn(reading);
   const outages = [...new Set(stops.flatMap((stop) => stop.outages))];
   const parts = [
@@ -20,4 +22,29 @@ export function stallSteps(scene: Scene, trace: readonly ReadEvent[]): Counterex
     ...outages.flatMap((outage) => partsOfOutage(outage, 0, reading)),
   ];
   return arranged(parts, reading, room).steps;
+}
+
+/**
+ * The bytes between a program and its database say nothing to a reader. What the program sends is named after the first word of the statement
+ * that follows it, and what the database sends is an answer.
+ */
+function withStatementsAsCalls(trace: readonly TraceEvent[]): TraceEvent[] {
+  const databases = new Set<string>();
+  const unnamed = new Map<string, TraceEvent>();
+  const verbs = new Map<TraceEvent | undefined, string>();
+  for (const event of trace) {
+    if (event.type === 'deliver' && event.isStream) unnamed.set(`${event.from} ${event.to}`, event);
+    if (event.type !== 'statement' || event.connection === undefined) continue;
+    const link = `${event.client} ${event.host}`;
+    databases.add(event.host);
+    verbs.set(unnamed.get(link), event.text.split(/\s/)[0]!);
+    unnamed.delete(link);
+  }
+  return trace.map((event) => {
+    if (!isPacket(event) || !event.isStream) return event;
+    if (databases.has(event.from)) return { ...event, role: 'reply', message: 'tcp/answer', body: undefined };
+    return databases.has(event.to)
+      ? { ...event, role: 'call', message: `tcp/${verbs.get(event) ?? 'request'}`, body: undefined }
+      : event;
+  });
 }

@@ -5,7 +5,6 @@
 import { groupBy, upperMedian } from '../../../check/collections.ts';
 import { isMap } from '../../../check/plain.ts';
 import type { TraceEventOf } from '../../world/events.ts';
-import { isAboutWaiting } from '../scene.ts';
 import { connectionOf, isSignal } from '../socket-messages.ts';
 import type { Silence } from '../steps.ts';
 import { affects, hasLost, isDeath, isDuring, type Outage } from './outages.ts';
@@ -19,6 +18,8 @@ export interface Stop {
   readonly turn: Turn | undefined;
   /** The last messages before it. */
   readonly messages: readonly TracedMessage[];
+  /** Whether they were lost or never answered, or their connection has broken. */
+  readonly hasFailed: boolean;
   /** The faults that have met them. */
   readonly outages: readonly Outage[];
   /** The failures of their connections. */
@@ -34,11 +35,18 @@ const silenceUsMin = 1_000_000;
 /** Those of the machines that the violation names come first, and then the earlier ones. */
 export function stopsIn(reading: ReadableRun): Stop[] {
   const { scene } = reading;
-  if (!isAboutWaiting(scene.options)) return [];
-  // At the end of a run, it is normal for a machine to have nothing to do.
-  const machines = scene.options.isMissing ? silentMachines(reading) : [];
-  const requests = abandonedRequests(reading).filter(({ silence }) =>
-    machines.every((machine) => machine.silence.host !== silence.host),
+  const { isMissing, isOfEnd } = scene.options;
+  // Programs without requests judge themselves, and an assertion does not say whether it has waited for something.
+  const isSelfJudged = scene.record.history.length === 0 && scene.violation.evidence?.type === 'assertion';
+  if (!isMissing && !isOfEnd && !isSelfJudged) return [];
+  // Unless something is missing, a machine may simply have nothing to do.
+  const machines = silentMachines(reading).filter(
+    ({ hasFailed, silence }) => isMissing || (hasFailed && scene.hosts.has(silence.host)),
+  );
+  const requests = abandonedRequests(reading).filter(({ silence, messages }) =>
+    machines.every(
+      (machine) => machine.silence.host !== silence.host && machine.silence.host !== messages[0]!.end.to,
+    ),
   );
   const rankOf = ({ silence }: Stop) => (scene.hosts.has(silence.host) ? 0 : 1);
   const all = [...machines, ...requests].sort(
@@ -96,7 +104,7 @@ function silentMachines(reading: ReadableRun): Stop[] {
       .on(host)
       .filter(({ event, received }) => event > turn.event && received && !isSignal(received.end)).length;
     // A machine that only ever answers is silent because nobody asks.
-    if (received === 0 && last?.request !== undefined && !scene.hosts.has(host)) return [];
+    if (received === 0 && last?.round.length === 0 && !scene.hosts.has(host)) return [];
     const own = outages.filter((outage) => affects(outage, host) && isDuring(outage, turn.atUs, dueUs));
     const awaited = last &&
       isAwaited(last, reading) && { awaited: { message: last.end.message, from: last.end.to } };
@@ -104,6 +112,7 @@ function silentMachines(reading: ReadableRun): Stop[] {
       {
         silence: { of: 'machine', host, sinceUs: turn.atUs, received, ...awaited },
         turn,
+        hasFailed: fate?.hasFailed ?? false,
         messages: fate?.messages ?? [],
         outages: fate?.outages.length ? fate.outages : own.slice(0, 1),
         resets: fate?.resets ?? [],
@@ -139,8 +148,8 @@ function abandonedRequests(reading: ReadableRun): Stop[] {
       last.round.some((other) => other !== last && other.answers.some(({ lost }) => !lost))
     )
       return [];
-    const { hasFailed, ...fate } = fateOf(last, dueUs, reading);
-    if (!hasFailed) return [];
+    const fate = fateOf(last, dueUs, reading);
+    if (!fate.hasFailed) return [];
     const { from: host, to, message } = last.end;
     const path = pathOf(last);
     const request = {
@@ -199,9 +208,16 @@ function fateOf(message: TracedMessage, dueUs: number, reading: ReadableRun) {
     );
   const openUntilUs = connection && !isReused ? (reset?.atUs ?? closing?.sent.atUs ?? scene.seenUs) : dueUs;
   const death = outages.find(
-    (outage) => isDeath(outage) && affects(outage, end.to) && isDuring(outage, end.atUs, openUntilUs),
+    (outage) => isDeath(outage) && affects(outage, end.to) && isDuring(outage, sent.atUs, openUntilUs),
   );
-  const cause = (loss && outages.find((outage) => hasLost(outage, loss))) ?? death;
+  const cause =
+    (loss && outages.find((outage) => hasLost(outage, loss))) ??
+    death ??
+    (reset &&
+      outages.findLast(
+        (outage) =>
+          isDuring(outage, sent.atUs, reset.atUs) && (affects(outage, end.from) || affects(outage, end.to)),
+      ));
   const isBroken = Boolean(connection) && !isReused && (reset ?? death) !== undefined;
   return {
     hasFailed: loss !== undefined || isBroken || isAwaited(message, reading),

@@ -7,17 +7,18 @@ import { commonness, weights } from './weights.ts';
 
 /** Of each kind, the later turns are more suspect. Returns all of them. */
 export function startAtTurningPoints(distances: Distances, reading: ReadableRun): Set<Turn> {
-  const forgotten = forgottenTurns(reading);
-  const kinds = [rollbacks(reading), reunions(reading), forgotten];
-  for (const alike of kinds) {
-    const latestFirst = [...new Set(alike)].sort((left, right) => right.event - left.event);
-    for (const [later, turn] of latestFirst.entries())
-      distances.put(turn, weights.suspect + commonness(1 + later));
-  }
+  const startAt = (turns: readonly Turn[], distance: number) => {
+    const latestFirst = [...new Set(turns)].sort((left, right) => right.event - left.event);
+    for (const [later, turn] of latestFirst.entries()) distances.put(turn, distance + commonness(1 + later));
+    return latestFirst;
+  };
+  const rolledBack = startAt(rollbacks(reading), weights.message);
+  const reunited = startAt(reunions(reading), weights.suspect);
+  const forgotten = startAt(forgottenTurns(reading), weights.suspect);
   // Others may rely on what a machine has told them and then forgotten.
   for (const turn of forgotten)
     for (const message of turn.sent) distances.put(message, distances.of(turn) + weights.message);
-  return new Set(kinds.flat());
+  return new Set([...rolledBack, ...reunited, ...forgotten]);
 }
 
 /** The turns in which running machines have rolled back a counter. */

@@ -1,11 +1,6 @@
 /** What a causal slice shows of a run, and what it leaves out. */
 import { describe, expect, test } from 'vitest';
-import { Story, shownIn, type Turn } from './story.ts';
-
-/** Makes a kind of message common, so that it is not shown for being rare. */
-function chatter(story: Story, message: string, body: (round: number) => unknown = () => null): void {
-  for (let round = 0; round < 40; round += 1) story.send(story.timer('n8'), 'n9', message, body(round));
-}
+import { chatter, Story, shownIn, type Turn } from './story.ts';
 
 describe('causes', () => {
   test('a state is followed back through the disk and the messages that have led to it', () => {

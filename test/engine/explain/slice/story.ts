@@ -182,3 +182,8 @@ export function shownIn(
     evidence: { type: 'states', states: turns.map(({ host, atUs }) => ({ host, sinceUs: atUs, shows })) },
   };
 }
+
+/** Makes a kind of message common, so that it is not shown for being rare. */
+export function chatter(story: Story, message: string, body: (round: number) => unknown = () => null): void {
+  for (let round = 0; round < 40; round += 1) story.send(story.timer('n8'), 'n9', message, body(round));
+}

@@ -1,0 +1,130 @@
+/** A stall is explained by what has stopped. None of these runs has a client. */
+import { describe, expect, test } from 'vitest';
+import { messageReader } from '../../../../sim/sweep/load/message-reader.ts';
+import { Story } from './story.ts';
+
+const lostInPartition = { type: 'lost', why: 'cut' };
+
+/** Ends a run with so many faults that none is shown without a reason. */
+function goOn(story: Story): void {
+  for (let crash = 0; crash < 5; crash += 1) {
+    story.wait(5000);
+    story.kill('n9');
+    story.boot('n9');
+  }
+}
+
+describe('a silent machine', () => {
+  const linesOf = (story: Story) => {
+    story.wait(5000);
+    story.timer('n9');
+    return story.lines({ about: {} }, { isMissing: true });
+  };
+
+  test('is shown with its last request, the fault that met it, and what it waits for', () => {
+    const story = new Story();
+    const heal = story.partition(['n1'], ['n2']);
+    story.call(story.timer('n1'), 'n2', 'join', null, lostInPartition);
+    heal();
+    expect(linesOf(story)).toEqual([
+      expect.stringContaining('partitioned'),
+      'n1 → n2: join: lost in the partition',
+      expect.stringContaining('healed'),
+      "n1 had been silent since 0.002s, and still lacked n2's answer to its join",
+    ]);
+  });
+
+  test('may have ignored what it was sent', () => {
+    const story = new Story();
+    story.timer('n1');
+    story.log('draining');
+    story.send(story.timer('c1'), 'n1', 'work');
+    expect(linesOf(story)).toContain('n1 had been silent since 0.001s, although it had received 1 message');
+  });
+
+  test('is not one that is down, or that nobody has asked', () => {
+    const story = new Story();
+    story.answer(story.call(story.timer('n1'), 'n2', 'ping'), null);
+    story.kill('n1');
+    expect(linesOf(story).join()).not.toContain('silent');
+  });
+});
+
+test('the servers of a stalled system show the state in which they have remained', () => {
+  const story = new Story();
+  story.timer('n1');
+  story.expose({ applied: 0, peers: ['n2'], name: 'one' });
+  expect(story.lines({ about: {} }, { isMissing: true })).toEqual(['n1 still had applied 0']);
+});
+
+describe('a request whose connection has broken', () => {
+  function linesOf(nextPath: string, isOfEnd = true): string[] {
+    const story = new Story();
+    const ask = (path: string, port: number) => {
+      const asked = story.write(story.timer('n1'), 'n2', `GET ${path} HTTP/1.1\r\n\r\n`, 'tcp', {
+        isStream: true,
+        ports: [port, 80],
+      });
+      story.write(asked, 'n1', 'HTTP/1.1 200 OK\r\n\r\n', 'tcp', { isStream: true, ports: [80, port] });
+    };
+    ask('/db/changes?since=1', 5000);
+    const heal = story.partition(['n1'], ['n2']);
+    story.write(story.timer('n2'), 'n1', 'rest', 'tcp', {
+      isStream: true,
+      ports: [80, 5000],
+      ...lostInPartition,
+    });
+    story.turn('n1', 'reset', undefined, { from: 'n1', to: 'n2', ports: [5000, 80], failure: 'timeout' });
+    heal();
+    goOn(story);
+    ask(nextPath, 5001);
+    return story.lines({ about: { hosts: ['n3'] } }, { isOfEnd, isClusterOfPrograms: true, messageReader });
+  }
+
+  test('is shown with its fault if it is never made again, although other requests succeed', () => {
+    expect(linesOf('/db/other')).toEqual([
+      expect.stringContaining('/db/changes?since=1'),
+      expect.stringContaining('partitioned'),
+      expect.stringContaining('lost in the partition'),
+      "n1's connection to n2 timed out",
+      expect.stringContaining('healed'),
+      expect.stringMatching(/^n1 had sent no GET .*\/db\/changes.* to n2 since 0.001s$/),
+    ]);
+  });
+
+  test('has not stopped if it is made again', () => {
+    expect(linesOf('/db/changes?since=2').join()).not.toContain('had sent no');
+  });
+
+  test('explains nothing if the check has not waited for anything', () => {
+    expect(linesOf('/db/other', false).join()).not.toContain('had sent no');
+  });
+});
+
+test('a failed assertion of a worker shows the command that it has not sent since its database crashed', () => {
+  const story = new Story();
+  const command = (text: string, port: number) => {
+    const sent = story.write(story.timer('app'), 'db', '\x01', 'tcp', { isStream: true, ports: [port, 80] });
+    story.add('statement', {
+      client: 'app',
+      connection: port,
+      stage: 'done',
+      text,
+      task: {},
+      reads: [],
+      writes: [],
+    });
+    return sent;
+  };
+  command('BLPOP jobs', 5000);
+  story.kill('db');
+  story.boot('db');
+  story.wait(5000);
+  command('RPUSH jobs 1', 5001);
+  const lines = story.lines(
+    { about: { hosts: ['app'] }, evidence: { type: 'assertion' } },
+    { messageReader },
+  );
+  expect(lines.filter((line) => line.includes('killed'))).toHaveLength(1);
+  expect(lines.at(-1)).toBe('app had sent no BLPOP to db since 0.001s; the last one was never answered');
+});

@@ -1,0 +1,17 @@
+import { expect, test } from 'vitest';
+import { doubtfulFaultTexts, neededFaultTexts } from '../../reports/words/necessity.ts';
+
+const kills = (count: number) => Array.from({ length: count }, (_, at) => `the kill of n${at + 1}`);
+
+test.each([
+  [0, []],
+  [1, ['without the kill of n1, the check passes']],
+  [2, ['without any one of these faults, the check passes: the kill of n1 and the kill of n2']],
+  [7, ['without any one of 7 faults, the check passes']],
+])('%i needed faults take one sentence at most', (count, texts) => {
+  expect(neededFaultTexts(kills(count))).toEqual(texts);
+});
+
+test('so do the faults that may not be needed', () => {
+  expect(doubtfulFaultTexts(kills(2))).toEqual(['the kill of n1 and the kill of n2 may not be needed']);
+});
