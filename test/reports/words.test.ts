@@ -249,7 +249,7 @@ describe('steps of a counterexample', () => {
       type: 'lost',
       host: 'c3',
       role: 'call',
-      message: 'expire',
+      message: 'expire', packet: 0, sentIn: 0,
       from: 'c3',
       to: 'n1',
       why: 'lost',

@@ -191,3 +191,8 @@ describe('without all final reads', () => {
     expect(shrunk!.scenario.readBack).toBe('reads');
   });
 });
+
+test("a wrong balance is reported under the name of the client's method", async () => {
+  const { violations } = await runOf({ onRead: nothing }, 'promises-kept');
+  expect(violations[0]!.message).toContain('balance "b"');
+});

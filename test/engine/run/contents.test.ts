@@ -64,6 +64,10 @@ test.each([
   const sentTogether = writes(record!.trace).filter((event) => event.sentUs === sentUs);
   expect(sentTogether.map((event) => [event.type, event.atUs - atUs])).toEqual(expected);
   expect(record!.history.map(({ type }) => type)).toEqual(['ok']);
+  // Whatever becomes of the packet, it keeps its number, which no other has, and leads to the turn that has sent it.
+  const { packet, sentIn } = sentTogether.at(-1)!;
+  expect(record!.trace.filter((event) => 'packet' in event && event.packet === packet)).toEqual(sentTogether);
+  expect(record!.trace.find(({ event }) => event === sentIn)).toMatchObject({ host: 'c1', atUs: sentUs });
 });
 
 test('such a fault is removed together with the sender that it names', async () => {

@@ -40,7 +40,7 @@ function withStatementsAsCalls(trace: readonly TraceEvent[]): TraceEvent[] {
     verbs.set(unnamed.get(link), event.text.split(/\s/)[0]!);
     unnamed.delete(link);
   }
-  return trace.map((event) => {
+  return trace.map((event): TraceEvent => {
     if (!isPacket(event) || !event.isStream) return event;
     if (databases.has(event.from)) return { ...event, role: 'reply', message: 'tcp/answer', body: undefined };
     return databases.has(event.to)

@@ -19,6 +19,7 @@ function count(story: Story, field: string, values: readonly number[]): void {
 
 /** Fills a slice with messages about the key `a`, so that nothing is shown only because there is room. */
 function crowd(story: Story): void {
+  story.operate('c2', { f: 'ping' }, () => {});
   for (let number = 0; number < 90; number += 1)
     story.send(story.timer('n8'), 'n9', `note${number}`, { key: 'a', value: 7 });
 }
@@ -197,6 +198,7 @@ describe('a message', () => {
     const story = new Story();
     const sender = story.timer('n2');
     const [first] = [1, 1].map((packet) => story.send(sender, 'n1', 'add', null, { packet }));
+    story.timer('n7');
     expect(story.lines(shownIn([first!]))).toEqual(['n2 → n1: add']);
   });
 
