@@ -8,7 +8,7 @@ const namedMax = 6;
 export function neededFaultTexts(names: readonly string[]): string[] {
   if (names.length <= 1) return names.map((name) => `without ${name}, the check passes`);
   if (names.length > namedMax) return [`without any one of ${names.length} faults, the check passes`];
-  return [`without any one of these faults, the check passes: ${listed(names)}`];
+  return [`without any one of these faults, the check passes: ${names.join('; ')}`];
 }
 
 export function doubtfulFaultTexts(names: readonly string[]): string[] {

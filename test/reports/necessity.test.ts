@@ -6,7 +6,7 @@ const kills = (count: number) => Array.from({ length: count }, (_, at) => `the k
 test.each([
   [0, []],
   [1, ['without the kill of n1, the check passes']],
-  [2, ['without any one of these faults, the check passes: the kill of n1 and the kill of n2']],
+  [2, ['without any one of these faults, the check passes: the kill of n1; the kill of n2']],
   [7, ['without any one of 7 faults, the check passes']],
 ])('%i needed faults take one sentence at most', (count, texts) => {
   expect(neededFaultTexts(kills(count))).toEqual(texts);

@@ -89,7 +89,7 @@ function messageParts(
       const distance = distances.of(message);
       const isObvious =
         futile.has(message.request ?? message) ||
-        (message.end.atUs < openingUs && distance > weights.suspect);
+        (message.end.atUs < openingUs && distance >= weights.related);
       return { type: 'message', message, distance: distance + (isObvious ? weights.obvious : 0) };
     });
 }
