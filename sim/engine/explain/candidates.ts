@@ -236,7 +236,7 @@ function eventCandidates(scene: Scene): Candidate[] {
 }
 
 /** Whether a kill is part of a restart fault, whose step then covers it. */
-export const isPartOfRestart = (
+const isPartOfRestart = (
   { hosts, atUs, forUs = Number.POSITIVE_INFINITY }: TraceEventOf<'fault'>,
   kill: TraceEventOf<'kill'>,
 ) => hosts.includes(kill.host) && kill.atUs >= atUs && kill.atUs <= atUs + forUs;

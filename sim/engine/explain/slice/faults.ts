@@ -1,13 +1,12 @@
 import { groupBy } from '../../../check/collections.ts';
 import type { TraceEvent } from '../../world/events.ts';
-import { decisivePackets, isPartOfRestart, unhealedAt } from '../candidates.ts';
+import { decisivePackets, unhealedAt } from '../candidates.ts';
 import { packetHitBy, packetStep } from '../fault-effects.ts';
 import type { Scene } from '../scene.ts';
 import type { Distances } from './distances.ts';
 import { affects, hasLost, isDeath, isForOnePacket, type Outage } from './outages.ts';
 import { endOf, type Part, stepPart } from './part.ts';
 import type { ReadableRun } from './reading.ts';
-import { isOnTopic } from './topic.ts';
 import type { Turn, Turns } from './turns.ts';
 import { commonness, weights } from './weights.ts';
 
@@ -38,13 +37,11 @@ function hitsIn(scene: Scene) {
 
 /** Starts at the packets that needed faults and random choices have hit, and at the writes that crashes have undone. */
 export function startAtFaults(distances: Distances, { scene, turns, outages }: ReadableRun): void {
-  const { trace, record, options, isShrunk } = scene;
+  const { trace, record, options } = scene;
   const ofFaults = new Set(hitsIn(scene).map(({ arrival, event }) => (arrival ?? event).seq));
   const ofDraws = new Set(decisivePackets(trace, options.draws ?? new Map()).map(({ event }) => event.seq));
   for (const message of turns.messages) {
     const bearing = distances.bearingOf(message);
-    // What TCP delivers after a fault may be long out of date.
-    if (isShrunk && message.loss !== undefined && isOnTopic(bearing)) distances.put(message, weights.related);
     const isHit = ofFaults.has(message.end.seq);
     const isNeeded = isHit && record.faults.length <= fewFaults.shrunk;
     if (isNeeded || (ofDraws.has(message.end.seq) && bearing !== 'other'))
@@ -118,17 +115,9 @@ function erasures({ scene, outages }: ReadableRun): Outage[] {
 /** Its beginning, its end, and the writes that it has undone. */
 export function partsOfOutage(
   { begin, end, hosts }: Outage,
-  closest: number,
-  { scene, turns, outages }: ReadableRun,
+  distance: number,
+  { scene, turns }: ReadableRun,
 ): Part[] {
-  const isImplied =
-    begin.type === 'kill' &&
-    begin.changesLost === 0 &&
-    outages.some(
-      ({ begin: other }) =>
-        other.type === 'fault' && other.fault.kind === 'restart' && isPartOfRestart(other, begin),
-    );
-  const distance = closest + (isImplied ? weights.obvious : 0);
   // The step of a pause says how long it lasts, and a change of the members has no end.
   const hidesEnd = begin.type === 'fault' && ['pause', 'members', 'restart'].includes(begin.fault.kind);
   return [

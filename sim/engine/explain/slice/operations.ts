@@ -4,7 +4,6 @@ import { countWhile, groupBy } from '../../../check/collections.ts';
 import type { Operation } from '../../../check/index.ts';
 import type { TraceEventOf } from '../../world/events.ts';
 import { isSignal } from '../socket-messages.ts';
-import { textOf } from '../values.ts';
 import type { Distances } from './distances.ts';
 import type { Part } from './part.ts';
 import type { ReadableRun } from './reading.ts';
@@ -35,14 +34,6 @@ export function callsOf({ scene, turns, topic }: ReadableRun): TracedCall[] {
   const isNeeded = isShrunk && record.history.length <= fewOperations;
   const isAmong = (operations: readonly Operation[], { client, callUs }: Operation) =>
     operations.some((other) => other.client === client && other.callUs === callUs);
-  // A check that waits for the system to settle asks again and again.
-  const likenessOf = ({ client, f, key, value, type, output }: Operation) =>
-    textOf([client, f, key, value, type, output]);
-  const alike = groupBy(isNeeded ? record.history : [], likenessOf);
-  const isRepeated = (operation: Operation) => {
-    const others = alike.get(likenessOf(operation)) ?? [];
-    return others.length > 2 && others[0] !== operation;
-  };
   const lastWrite = record.history.findLast(
     ({ key, value }) => key !== undefined && value !== undefined && topic.showsKey(key),
   );
@@ -53,9 +44,9 @@ export function callsOf({ scene, turns, topic }: ReadableRun): TracedCall[] {
     if (isAmong(evidence, operation))
       return isStall && !isAmong(evidence.slice(0, 2), operation) ? farAway : 0;
     if (operation === lastWrite || isAmong(about.operations ?? [], operation)) return weights.related;
-    if (!isNeeded || isRepeated(operation)) return Number.POSITIVE_INFINITY;
+    if (!isNeeded) return Number.POSITIVE_INFINITY;
     const isClose = hosts.has(operation.client ?? '') || isOnTopic(topic.bearingOfOperation(operation));
-    return isClose || record.history.length <= 3 ? weights.related : farAway;
+    return isClose ? weights.related : farAway;
   };
   return record.history.flatMap((listed): TracedCall[] => {
     // Reports tell the operations in evidence by their identity.

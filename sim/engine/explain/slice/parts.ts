@@ -77,20 +77,15 @@ function messageParts(
   calls: readonly TracedCall[],
   stops: readonly Stop[],
   distances: Distances,
-  { scene, turns }: ReadableRun,
+  { turns }: ReadableRun,
 ): Part[] {
   const ofStops = new Set(stops.flatMap(({ messages }) => messages));
   const futile = new Set(calls.flatMap(futileAttempts));
-  // Until the first fault or operation, a system starts as it always does.
-  const openingUs = scene.trace.find(({ type }) => type === 'fault' || type === 'operation')?.atUs ?? 0;
   return turns.messages
     .filter((message) => !ofStops.has(message))
     .map((message) => {
-      const distance = distances.of(message);
-      const isObvious =
-        futile.has(message.request ?? message) ||
-        (message.end.atUs < openingUs && distance >= weights.related);
-      return { type: 'message', message, distance: distance + (isObvious ? weights.obvious : 0) };
+      const extra = futile.has(message.request ?? message) ? weights.obvious : 0;
+      return { type: 'message', message, distance: distances.of(message) + extra };
     });
 }
 
@@ -278,11 +273,10 @@ function restartParts(faults: readonly Part[], distances: Distances, { turns, gi
       (least, turn) => Math.min(least, distances.of(turn)),
       weights.background,
     );
-    const isTelling = gists.relevanceOfAll(all, host) > 1;
     const ofBoot =
       faults.find((part) => part.type === 'step' && part.place.seq === boot.seq)?.distance ??
       Number.POSITIVE_INFINITY;
-    const distance = Math.max(ofBoot, closest + (isTelling ? 0 : weights.detail));
+    const distance = Math.max(ofBoot, closest);
     const step = { type: 'restart', event, atUs, hosts: [host], differences } as const;
     return [stepPart(step, { event, seq: ready.first.seq + 0.5 }, [host], distance)];
   });

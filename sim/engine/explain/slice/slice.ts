@@ -29,9 +29,6 @@ const extents = {
   wide: { lines: 90, distance: Number.POSITIVE_INFINITY, printed: 30 },
 } satisfies Record<string, Extent>;
 
-/** If faults take more lines than this, a slice gets up to as many more, so that there is room for what they have led to. */
-const faultLinesUsual = 5;
-
 /** The room for the contents of a message, in characters. A short slice can afford more. */
 const rooms = [140, 100, 75, 50];
 /** Longer messages are not worth a slice that is longer than its extent less this many lines. */
@@ -80,12 +77,7 @@ export function sliceOf(scene: Scene, trace: readonly ReadEvent[] = scene.trace)
     return arranged([...shown, ...output], reading, room).steps;
   };
   widenTo(extents.core);
-  const faultLines = shown.filter(isFault).length;
-  const extra = Math.min(Math.max(0, faultLines - faultLinesUsual), faultLinesUsual);
-  return {
-    steps: widenTo({ ...extents.usual, lines: extents.usual.lines + extra }),
-    wider: widenTo(extents.wide),
-  };
+  return { steps: widenTo(extents.usual), wider: widenTo(extents.wide) };
 }
 
 const isPrinted = (part: Part): boolean =>
@@ -93,9 +85,6 @@ const isPrinted = (part: Part): boolean =>
   part.step.type === 'event' &&
   part.step.event.type === 'log' &&
   printedLine(part.step.event.fields) !== undefined;
-
-const isFault = (part: Part): boolean =>
-  part.type === 'step' && part.step.type === 'event' && ['fault', 'heal'].includes(part.step.event.type);
 
 /** What is shown together or not at all: a request with all of its votes and retransmissions, a fault with its end, and other parts at the same distance. */
 function groupOf(part: Part): unknown {

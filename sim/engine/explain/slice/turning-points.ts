@@ -44,7 +44,9 @@ function reunions({ scene, turns, outages, gists }: ReadableRun): Turn[] {
       ({ atUs, host, received }) => atUs >= outage.untilUs && wasApart(received!.end.from, host),
     );
   };
-  return scene.isShrunk ? outages.filter((outage) => !isDeath(outage)).flatMap((outage) => reunionAfter(outage) ?? []) : [];
+  return scene.isShrunk
+    ? outages.filter((outage) => !isDeath(outage)).flatMap((outage) => reunionAfter(outage) ?? [])
+    : [];
 }
 
 /** The turns of a shrunk run in which a machine last raised a counter that a crash has then set back. */

@@ -19,7 +19,6 @@ function count(story: Story, field: string, values: readonly number[]): void {
 
 /** Fills a slice with messages about the key `a`, so that nothing is shown only because there is room. */
 function crowd(story: Story): void {
-  story.operate('c2', { f: 'ping' }, () => {});
   for (let number = 0; number < 90; number += 1)
     story.send(story.timer('n8'), 'n9', `note${number}`, { key: 'a', value: 7 });
 }

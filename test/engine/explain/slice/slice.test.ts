@@ -119,6 +119,18 @@ describe('causes', () => {
     expect(lines).not.toContain('n1: elected (term 8)');
   });
 
+  test('of equally rare decisions, the recent ones are shown', () => {
+    const story = new Story();
+    for (let number = 1; number <= 40; number += 1) {
+      story.wait(1000);
+      story.timer('n1');
+      story.log(`decision ${number}`);
+    }
+    const lines = story.lines(shownIn([story.timer('n1')]));
+    expect(lines).toContain('n1: decision 35');
+    expect(lines).not.toContain('n1: decision 1');
+  });
+
   test('a rare message is shown although no chain of causes leads to it', () => {
     const story = new Story();
     chatter(story, 'ping');
@@ -299,6 +311,17 @@ describe('facts', () => {
       'n1: state (term 1, lastIndex 1)',
       'n1: state (term 1, commitIndex 1, lastIndex 1)',
     ]);
+  });
+
+  test('that raise a flag are shown, however many others there are', () => {
+    const story = new Story();
+    for (let lastIndex = 1; lastIndex <= 100; lastIndex += 1) {
+      story.timer('n1');
+      state(story, { lastIndex, isLeader: lastIndex >= 10 });
+    }
+    expect(story.lines(shownIn([story.timer('n1')]))).toContain(
+      'n1: state (term 1, lastIndex 10, isLeader true)',
+    );
   });
 
   test('that only say that there is nothing yet are left out', () => {
