@@ -9,6 +9,8 @@ import { isOnTopic } from './topic.ts';
 import type { Turn } from './turns.ts';
 import { commonness, weights } from './weights.ts';
 
+/** What a machine logs or reports more often than this is routine. */
+const notesMax = 10;
 /** What a program prints this soon after it has started is rare, but no decision. */
 const bannerUs = 100_000;
 
@@ -83,6 +85,7 @@ export function noteParts(
   { scene, turns, topic, gists }: ReadableRun,
 ): Part[] {
   const all = turns.all.flatMap(({ notes }) => notes);
+  const kinds = groupBy(all, kindOf);
   const predecessors = predecessorsOf(all);
   const stalled =
     scene.options.isMissing === true ? scene.record.hosts.filter(({ isServer }) => isServer) : [];
@@ -92,6 +95,7 @@ export function noteParts(
   const extraOf = (note: ProgramNote): number => {
     const bearing = topic.bearingOf(fieldsOf(note));
     if (bearing !== 'none') return isOnTopic(bearing) ? 0 : weights.detour;
+    if (kinds.get(kindOf(note))!.length > notesMax) return weights.obvious;
     return note.type === 'fact' ? weights.detail : 0;
   };
   /** Of the notes of one turn, a fact about an event says most, and a standing fact least. */

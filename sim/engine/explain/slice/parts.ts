@@ -120,7 +120,7 @@ function namedTurns({ scene, turns, topic }: ReadableRun, hasStop: boolean): Map
         .on(host)
         .findLast(
           ({ atUs, differences }) =>
-            atUs < sinceUs && differences.some((difference) => topic.shows(difference)),
+            atUs < sinceUs && differences.some(({ path }) => Object.hasOwn(shows, path)),
         );
     if (turn !== undefined) named.set(turn, shows);
   }
@@ -269,10 +269,8 @@ function restartParts(faults: readonly Part[], distances: Distances, { turns, gi
     const { event, atUs } = ready;
     const later = turns.on(host).filter((turn) => turn.event >= event);
     // A restart counts even if the machine does nothing afterwards: that may be the bug.
-    const closest = later.reduce<number>(
-      (least, turn) => Math.min(least, distances.of(turn)),
-      weights.background,
-    );
+    const atMost: number = gists.relevanceOfAll(all, host) > 1 ? weights.suspect : weights.background;
+    const closest = later.reduce((least, turn) => Math.min(least, distances.of(turn)), atMost);
     const ofBoot =
       faults.find((part) => part.type === 'step' && part.place.seq === boot.seq)?.distance ??
       Number.POSITIVE_INFINITY;
