@@ -1,18 +1,21 @@
 /** Counterexamples of known bugs show the turn in which the faulty code did its harm. See `test/bench/causes/README.md`. */
 import { expect, test } from 'vitest';
-import { runFrozen } from '../bench/causes/frozen-failure.ts';
+import { frozenNames, runFrozen } from '../bench/causes/frozen-failure.ts';
 import { gradeOf } from '../bench/causes/grade.ts';
 import { guiltyTurnOf } from '../bench/causes/guilty-turn.ts';
 import { markOf, readMarks } from '../bench/causes/marks.ts';
 import { drawingOf, gradeAll, scoreOf } from '../bench/causes/score.ts';
 
+/** These runs are long, and their counterexamples have no point to lose. */
+const tooLong = ['zoo-shipping-committed-first', 'zoo-shards-without-sessions', 'zoo-events-start-at-end'];
+
 test('no fewer counterexamples show their guilty turn than before, and they are no longer', async () => {
-  const graded = await gradeAll();
+  const graded = await gradeAll(frozenNames().filter((name) => !tooLong.includes(name)));
   const namesOf = (wanted: string) => graded.filter(({ grade }) => grade === wanted).map(({ name }) => name);
   expect(namesOf('stale'), 'These runs have changed. Run: npm run bench -- causes --mark').toEqual([]);
   const { shown, linesMean } = scoreOf(graded);
   expect(shown).toBeGreaterThanOrEqual(79);
-  expect(linesMean).toBeLessThanOrEqual(21.2);
+  expect(linesMean).toBeLessThanOrEqual(21);
   const rollbacks = [
     'bench-chain-late-snapshot',
     'bench-lease-late-copy-adopted',

@@ -20,7 +20,7 @@ export async function causes(args: string[]): Promise<void> {
 }
 
 async function printScore(): Promise<void> {
-  const graded = await gradeAll();
+  const graded = await gradeAll(frozenNames());
   for (const { name, grade, lines } of graded)
     console.log(`${name.padEnd(48)}${grade.padEnd(8)}${String(lines).padStart(3)} lines`);
   const { shown, linesMean } = scoreOf(graded);

@@ -2,7 +2,7 @@
 import { diagramOfSteps } from '../../../reports/diagram.ts';
 import { plainPalette } from '../../../reports/palette.ts';
 import { diagramLines } from '../../../reports/terminal/diagram-text.ts';
-import { type FrozenFailure, frozenNames, runFrozen } from './frozen-failure.ts';
+import { type FrozenFailure, runFrozen } from './frozen-failure.ts';
 import { type Grade, gradeOf } from './grade.ts';
 import { readMarks } from './marks.ts';
 
@@ -20,10 +20,10 @@ export const drawingOf = ({
 }: Pick<FrozenFailure, 'outcome' | 'counterexample'>): string[] =>
   diagramLines(diagramOfSteps(outcome.record!, counterexample), { palette: plainPalette, nameWidth: 0 });
 
-export async function gradeAll(): Promise<GradedFailure[]> {
+export async function gradeAll(names: readonly string[]): Promise<GradedFailure[]> {
   const marks = readMarks();
   const graded: GradedFailure[] = [];
-  for (const name of frozenNames()) {
+  for (const name of names) {
     const [mark, failure] = [marks.get(name), await runFrozen(name)];
     const trace = failure?.outcome.record?.trace ?? [];
     if (failure && mark && trace.some(({ host, atUs }) => host === mark.host && atUs === mark.atUs))

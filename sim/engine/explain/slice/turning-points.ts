@@ -1,6 +1,6 @@
 /** The changes of state that deserve a look, whether or not a chain of causes leads from them to the violation. */
 import type { Distances } from './distances.ts';
-import { hasLost, isDeath, type Outage } from './outages.ts';
+import { hasLost, type Outage } from './outages.ts';
 import type { ReadableRun } from './reading.ts';
 import type { Turn } from './turns.ts';
 import { commonness, weights } from './weights.ts';
@@ -27,7 +27,7 @@ const rollbacks = ({ turns, setbacks, gists }: ReadableRun): Turn[] =>
     differences.some((difference) => setbacks.has(difference) && gists.relevanceOf(difference, host) > 0),
   );
 
-/** For each fault of a shrunk run that has kept running machines apart, the first message that has changed one afterwards. It merges two pasts. */
+/** For each fault of a shrunk run that has kept machines apart, the first message that has changed one afterwards. It merges two pasts. */
 function reunions({ scene, turns, outages, gists }: ReadableRun): Turn[] {
   const servers = new Set(scene.record.hosts.flatMap(({ host, isServer }) => (isServer ? host : [])));
   const changes = turns.all.filter(
@@ -44,9 +44,7 @@ function reunions({ scene, turns, outages, gists }: ReadableRun): Turn[] {
       ({ atUs, host, received }) => atUs >= outage.untilUs && wasApart(received!.end.from, host),
     );
   };
-  return scene.isShrunk
-    ? outages.filter((outage) => !isDeath(outage)).flatMap((outage) => reunionAfter(outage) ?? [])
-    : [];
+  return scene.isShrunk ? outages.flatMap((outage) => reunionAfter(outage) ?? []) : [];
 }
 
 /** The turns of a shrunk run in which a machine last raised a counter that a crash has then set back. */
