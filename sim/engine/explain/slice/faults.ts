@@ -22,7 +22,7 @@ const stallMarginUs = 500_000;
 const aftermathUs = 100_000;
 
 /** Whether a run has so few faults that each of them is shown. */
-const showsAll = ({ record: { faults }, isShrunk }: Scene): boolean =>
+export const showsAll = ({ record: { faults }, isShrunk }: Scene): boolean =>
   isShrunk
     ? faults.filter(({ fault }) => !isForOnePacket(fault)).length <= fewFaults.shrunk
     : faults.length <= fewFaults.original;
@@ -107,7 +107,7 @@ function erasures({ scene, outages }: ReadableRun): Outage[] {
   return [...deaths].flatMap(([host, all]) => {
     const amid = all.filter(({ begin, end }) => begin.atUs > firstUs && end !== undefined);
     // A violation may not say since when a machine should have had what it lacks.
-    const earlier = scene.hosts.has(host) ? all.findLast(hasLostData) : undefined;
+    const earlier = firstUs >= seenUs && scene.hosts.has(host) ? all.findLast(hasLostData) : undefined;
     return amid.find(hasLostData) ?? earlier ?? amid.at(-1) ?? [];
   });
 }

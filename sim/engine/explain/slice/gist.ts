@@ -57,7 +57,7 @@ export class Gists {
         count(this.#changes, path);
       for (const difference of differences)
         if (setbacks.has(difference) && difference.type === 'set')
-          this.#rolledBack.add(`${difference.path.split('.').at(-1)} ${difference.to}`);
+          this.#rolledBack.add(`${difference.path} ${difference.to}`);
     }
   }
 

@@ -14,6 +14,8 @@ export function setbacksIn(turns: Turns): Set<StateDifference> {
   const ofTurns = turns.all.flatMap(({ differences }) => differences);
   const counters = new Set<string>();
   for (const [path, changes] of groupBy(ofTurns, ({ path }) => path)) {
+    // Nested numbers are mostly a machine's guesses about others, which it often corrects.
+    if (path.includes('.')) continue;
     const growths = changes.map(growthOf);
     const rises = growths.filter((growth) => growth > 0);
     const falls = growths.filter((growth) => growth < 0);

@@ -1,5 +1,8 @@
 /** The changes of state that deserve a look, whether or not a chain of causes leads from them to the violation. */
+
+import type { Scene } from '../scene.ts';
 import type { Distances } from './distances.ts';
+import { showsAll } from './faults.ts';
 import { hasLost, type Outage } from './outages.ts';
 import type { ReadableRun } from './reading.ts';
 import type { Turn } from './turns.ts';
@@ -20,6 +23,9 @@ export function startAtTurningPoints(distances: Distances, reading: ReadableRun)
     for (const message of turn.sent) distances.put(message, distances.of(turn) + weights.message);
   return new Set([...rolledBack, ...reunited, ...forgotten]);
 }
+
+/** Where shrinking has left many faults, most of them only matter for the timing. */
+const needsEachFault = (scene: Scene): boolean => scene.isShrunk && showsAll(scene);
 
 /** The turns in which running machines have rolled back a counter. */
 const rollbacks = ({ turns, setbacks, gists }: ReadableRun): Turn[] =>
@@ -44,12 +50,12 @@ function reunions({ scene, turns, outages, gists }: ReadableRun): Turn[] {
       ({ atUs, host, received }) => atUs >= outage.untilUs && wasApart(received!.end.from, host),
     );
   };
-  return scene.isShrunk ? outages.flatMap((outage) => reunionAfter(outage) ?? []) : [];
+  return needsEachFault(scene) ? outages.flatMap((outage) => reunionAfter(outage) ?? []) : [];
 }
 
 /** The turns of a shrunk run in which a machine last raised a counter that a crash has then set back. */
 function forgottenTurns({ scene, turns, setbacks }: ReadableRun): Turn[] {
-  return (scene.isShrunk ? turns.restarts : []).flatMap(({ boot, differences }) => {
+  return (needsEachFault(scene) ? turns.restarts : []).flatMap(({ boot, differences }) => {
     const paths = differences.filter((difference) => setbacks.has(difference)).map(({ path }) => path);
     const last = turns
       .on(boot.host)

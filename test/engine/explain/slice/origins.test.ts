@@ -44,6 +44,12 @@ describe('a counter that is rolled back', () => {
     expect(linesOfBystander(story)).toEqual([]);
   });
 
+  test('is not the same as a corrected guess about another machine', () => {
+    const story = new Story();
+    count(story, 'followers.n2.nextIndex', [0, 1, 2, 3, 4, 3]);
+    expect(linesOfBystander(story)).toEqual([]);
+  });
+
   test('is not folded into the harmless steps that look the same', () => {
     const story = new Story();
     const install = () => {
@@ -151,6 +157,16 @@ describe('a wrong read leads to', () => {
       'n2 was killed by a power failure and lost 3 unsynced writes',
     ]);
   });
+});
+
+test('a violation that only names a machine leads to the last crash in which that has lost data', () => {
+  const story = new Story();
+  for (let crash = 0; crash < 9; crash += 1) {
+    story.kill('n2', crash === 2 ? { storage: 'wipe' } : {});
+    story.boot('n2');
+    story.wait(60_000);
+  }
+  expect(story.lines(shownIn([story.timer('n2')]))).toContain('n2 was killed and lost its disk');
 });
 
 test('a wrong final state leads to the last operation and the last change that have written it', () => {
