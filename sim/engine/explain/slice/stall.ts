@@ -42,9 +42,10 @@ function withStatementsAsCalls(trace: readonly TraceEvent[]): TraceEvent[] {
   }
   return trace.map((event): TraceEvent => {
     if (!isPacket(event) || !event.isStream) return event;
-    if (databases.has(event.from)) return { ...event, role: 'reply', message: 'tcp/answer', body: undefined };
+    if (databases.has(event.from))
+      return { ...event, role: 'reply' as const, message: 'tcp/answer', body: undefined };
     return databases.has(event.to)
-      ? { ...event, role: 'call', message: `tcp/${verbs.get(event) ?? 'request'}`, body: undefined }
+      ? { ...event, role: 'call' as const, message: `tcp/${verbs.get(event) ?? 'request'}`, body: undefined }
       : event;
   });
 }
