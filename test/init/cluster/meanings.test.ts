@@ -17,6 +17,7 @@ test.each([
   [{ data: { value: '7' } }, 'data.value'],
   [{ store: { k1: 7 } }, 'store.{key}'],
   [{ result: '"7"' }, 'result'],
+  [{ history: [7], data: { latest: { value: 7 } } }, 'data.latest.value'],
   [{ kvs: [{ value: 'Nw==' }] }, 'kvs.0.value'],
   [{ log: [{ value: 6 }, { value: 7 }] }, undefined],
 ])('the value in %j is at %j', (body, place) => {
@@ -56,4 +57,11 @@ test.each([
   [200, { key: 'k0' }, { status: 200, '$.value': null, '$.error': null }],
 ])('%i %j for a key without a value needs the condition %j', (status, body, condition) => {
   expect(absenceIn(response(status, body), 'value')).toEqual(condition);
+});
+
+test('a refusal without words does not fit the errors of a leader', () => {
+  const refusal = refusalIn(response(200, { success: false, result: '', leaderId: 'n2' }))!;
+  const fits = (result: string) =>
+    meets(response(200, { success: false, result, leaderId: 'n1' }), [refusal]);
+  expect([fits(''), fits('timed out')]).toEqual([true, false]);
 });
