@@ -5,7 +5,7 @@ import type { Outcome } from '../../../sim/engine/index.ts';
 
 export type DeedKind = `${'sends' | 'logs' | 'reports'} ${string}` | 'operation' | 'state' | 'files';
 
-export interface Deed {
+interface Deed {
   readonly kind: DeedKind;
   readonly details: string;
 }
