@@ -54,7 +54,7 @@ export interface Repetition {
 }
 
 /** What a machine has not done from `sinceUs` until the violation. */
-export type Silence = { readonly host: string; readonly sinceUs: number } & (
+export type LastingSilence = { readonly host: string; readonly sinceUs: number } & (
   | {
       /** It has neither sent nor logged anything. */
       readonly of: 'machine';
@@ -114,7 +114,7 @@ export type SliceStep = RunPoint &
         readonly peer: string;
         readonly failure: TraceEventOf<'reset'>['failure'];
       }
-    | ({ readonly type: 'silence' } & Silence)
+    | ({ readonly type: 'silence' } & LastingSilence)
     | { readonly type: 'timer'; readonly host: string; readonly setUs: number }
     | {
         /** A write that had not been synced when the machine lost power. */

@@ -4,7 +4,7 @@ import { decisivePackets, unhealedAt } from '../candidates.ts';
 import { packetHitBy, packetStep } from '../fault-effects.ts';
 import type { Scene } from '../scene.ts';
 import type { Distances } from './distances.ts';
-import { affects, hasLost, isDeath, isForOnePacket, type Outage } from './outages.ts';
+import { affects, type FaultSpan, hasLost, isDeath, isForOnePacket } from './outages.ts';
 import { endOf, type Part, stepPart } from './part.ts';
 import type { ReadableRun } from './reading.ts';
 import type { Turn, Turns } from './turns.ts';
@@ -58,13 +58,17 @@ export function startAtFaults(distances: Distances, { scene, turns, outages }: R
  * @param certain outages that are known to matter
  * @param distances after they have been spread
  */
-export function faultParts(certain: readonly Outage[], distances: Distances, reading: ReadableRun): Part[] {
+export function faultParts(
+  certain: readonly FaultSpan[],
+  distances: Distances,
+  reading: ReadableRun,
+): Part[] {
   const { scene, turns, outages } = reading;
   const sure = new Set(showsAll(scene) ? outages : [...certain, ...erasures(reading)]);
   const close = turns.all.filter((turn) => Number.isFinite(distances.of(turn)));
   const losses = turns.messages.filter((message) => message.lost && Number.isFinite(distances.of(message)));
   /** A fault matters to the turns during it, and less and less to those after it. A crash may also undo those just before it. */
-  const distanceOf = (outage: Outage): number => {
+  const distanceOf = (outage: FaultSpan): number => {
     if (sure.has(outage)) return 0;
     const { begin, untilUs } = outage;
     // Any fault may be the reason why nothing happens, unless the system was seen to work after it.
@@ -97,11 +101,11 @@ export function faultParts(certain: readonly Outage[], distances: Distances, rea
  * The crashes that may have erased what the violation is about, since nothing leads from missing data to them. For each machine, that is
  * the first one that has lost data after the evidence began. If there is none, it is the last one, which has cleared its memory.
  */
-function erasures({ scene, outages }: ReadableRun): Outage[] {
+function erasures({ scene, outages }: ReadableRun): FaultSpan[] {
   const { evidence, about, seenUs, options } = scene;
   if (options.isMissing) return [];
   const firstUs = Math.min(...evidence.map(({ callUs = seenUs }) => callUs), ...(about.sinceUs ?? []));
-  const hasLostData = ({ begin }: Outage) =>
+  const hasLostData = ({ begin }: FaultSpan) =>
     begin.type === 'kill' && (begin.storage === 'wipe' || begin.changesLost > 0);
   const deaths = groupBy(outages.filter(isDeath), ({ begin }) => begin.host ?? '');
   return [...deaths].flatMap(([host, all]) => {
@@ -114,7 +118,7 @@ function erasures({ scene, outages }: ReadableRun): Outage[] {
 
 /** Its beginning, its end, and the writes that it has undone. */
 export function partsOfOutage(
-  { begin, end, hosts }: Outage,
+  { begin, end, hosts }: FaultSpan,
   distance: number,
   { scene, turns }: ReadableRun,
 ): Part[] {
@@ -139,7 +143,11 @@ export function partsOfOutage(
 }
 
 /** For each file that a power failure has set back, the turn with the first write that had not been synced. */
-function lostWrites(death: Outage['begin'], { record }: Scene, turns: Turns): { turn: Turn; file: string }[] {
+function lostWrites(
+  death: FaultSpan['begin'],
+  { record }: Scene,
+  turns: Turns,
+): { turn: Turn; file: string }[] {
   if (death.type !== 'kill') return [];
   return (death.writesLost ?? []).flatMap(({ file }) => {
     const changes = record.states.filter(

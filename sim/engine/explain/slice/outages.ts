@@ -2,7 +2,7 @@
 import type { TraceEvent, TraceEventOf } from '../../world/events.ts';
 import type { TracedMessage } from './turns.ts';
 
-export interface Outage {
+export interface FaultSpan {
   readonly begin: TraceEventOf<'fault' | 'kill' | 'halt'>;
   readonly end: TraceEventOf<'heal' | 'boot'> | undefined;
   /** Empty if it concerns the whole network. */
@@ -13,13 +13,13 @@ export interface Outage {
 export const isForOnePacket = (fault: TraceEventOf<'fault'>['fault']): boolean =>
   fault.kind === 'packet' && fault.once === true;
 
-export function outagesIn(trace: readonly TraceEvent[]): Outage[] {
+export function outagesIn(trace: readonly TraceEvent[]): FaultSpan[] {
   const ends = trace.filter((event) => event.type === 'heal' || event.type === 'boot');
   const outage = (
-    begin: Outage['begin'],
+    begin: FaultSpan['begin'],
     hosts: readonly string[],
     isEnd: (end: (typeof ends)[number]) => boolean,
-  ): Outage => {
+  ): FaultSpan => {
     const end = ends.find((other) => other.seq > begin.seq && isEnd(other));
     return { begin, end, hosts, untilUs: end?.atUs ?? Number.POSITIVE_INFINITY };
   };
@@ -33,17 +33,17 @@ export function outagesIn(trace: readonly TraceEvent[]): Outage[] {
   });
 }
 
-export const isDeath = ({ begin }: Outage): boolean => begin.type !== 'fault';
+export const isDeath = ({ begin }: FaultSpan): boolean => begin.type !== 'fault';
 
-export const affects = ({ hosts }: Outage, host: string): boolean =>
+export const affects = ({ hosts }: FaultSpan, host: string): boolean =>
   hosts.length === 0 || hosts.includes(host);
 
 /** Whether it was in force at some moment between these times. */
-export const isDuring = (outage: Outage, fromUs: number, untilUs = fromUs): boolean =>
+export const isDuring = (outage: FaultSpan, fromUs: number, untilUs = fromUs): boolean =>
   outage.begin.atUs <= untilUs && fromUs <= outage.untilUs;
 
 /** Whether it may be the reason why a message was lost. */
-export function hasLost(outage: Outage, { lost, end: { atUs, from, to } }: TracedMessage): boolean {
+export function hasLost(outage: FaultSpan, { lost, end: { atUs, from, to } }: TracedMessage): boolean {
   const { begin } = outage;
   if (!isDuring(outage, atUs)) return false;
   if (begin.type !== 'fault') return lost === 'killed' && begin.host === to;

@@ -14,7 +14,7 @@ import { callsOf, futileAttempts, operationPart, startAtOperation, type TracedCa
 import { endOf, endOfScene, type Part, stepPart } from './part.ts';
 import type { ReadableRun } from './reading.ts';
 import { withoutRepetitions } from './repetitions.ts';
-import { type Stop, stopParts, stopsIn } from './stops.ts';
+import { type Stoppage, stopParts, stopsIn } from './stops.ts';
 import { isOnTopic } from './topic.ts';
 import { startAtTurningPoints } from './turning-points.ts';
 import type { Turn } from './turns.ts';
@@ -75,7 +75,7 @@ export function partsOf(reading: ReadableRun): Part[] {
 /** All messages but those that the stops show. */
 function messageParts(
   calls: readonly TracedCall[],
-  stops: readonly Stop[],
+  stops: readonly Stoppage[],
   distances: Distances,
   { turns }: ReadableRun,
 ): Part[] {

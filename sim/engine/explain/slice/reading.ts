@@ -2,7 +2,7 @@ import type { ReadEvent } from '../continuation.ts';
 import type { Scene } from '../scene.ts';
 import type { StateDifference } from '../steps.ts';
 import { Gists } from './gist.ts';
-import { type Outage, outagesIn } from './outages.ts';
+import { type FaultSpan, outagesIn } from './outages.ts';
 import { setbacksIn } from './setbacks.ts';
 import { Topic } from './topic.ts';
 import { Turns } from './turns.ts';
@@ -13,7 +13,7 @@ export interface ReadableRun {
   readonly turns: Turns;
   readonly topic: Topic;
   readonly gists: Gists;
-  readonly outages: readonly Outage[];
+  readonly outages: readonly FaultSpan[];
   /** The changes of state that roll back a counter. */
   readonly setbacks: ReadonlySet<StateDifference>;
 }

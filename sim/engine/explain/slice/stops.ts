@@ -6,14 +6,14 @@ import { groupBy, upperMedian } from '../../../check/collections.ts';
 import { isMap } from '../../../check/plain.ts';
 import type { TraceEventOf } from '../../world/events.ts';
 import { connectionOf, isSignal } from '../socket-messages.ts';
-import type { Silence } from '../steps.ts';
-import { affects, hasLost, isDeath, isDuring, type Outage } from './outages.ts';
+import type { LastingSilence } from '../steps.ts';
+import { affects, type FaultSpan, hasLost, isDeath, isDuring } from './outages.ts';
 import { endOfScene, type Part, stepPart } from './part.ts';
 import type { ReadableRun } from './reading.ts';
 import type { TracedMessage, Turn } from './turns.ts';
 
-export interface Stop {
-  readonly silence: Silence;
+export interface Stoppage {
+  readonly silence: LastingSilence;
   /** The last turn of a machine that has fallen silent. */
   readonly turn: Turn | undefined;
   /** The last messages before it. */
@@ -21,7 +21,7 @@ export interface Stop {
   /** Whether they were lost or never answered, or their connection has broken. */
   readonly hasFailed: boolean;
   /** The faults that have met them. */
-  readonly outages: readonly Outage[];
+  readonly outages: readonly FaultSpan[];
   /** The failures of their connections. */
   readonly resets: readonly TraceEventOf<'reset'>[];
 }
@@ -33,7 +33,7 @@ const intervalsMin = 4;
 const silenceUsMin = 1_000_000;
 
 /** Those of the machines that the violation names come first, and then the earlier ones. */
-export function stopsIn(reading: ReadableRun): Stop[] {
+export function stopsIn(reading: ReadableRun): Stoppage[] {
   const { scene } = reading;
   const { isMissing, isOfEnd } = scene.options;
   // Programs without requests judge themselves, and an assertion does not say whether it has waited for something.
@@ -48,7 +48,7 @@ export function stopsIn(reading: ReadableRun): Stop[] {
       (machine) => machine.silence.host !== silence.host && machine.silence.host !== messages[0]!.end.to,
     ),
   );
-  const rankOf = ({ silence }: Stop) => (scene.hosts.has(silence.host) ? 0 : 1);
+  const rankOf = ({ silence }: Stoppage) => (scene.hosts.has(silence.host) ? 0 : 1);
   const all = [...machines, ...requests].sort(
     (left, right) => rankOf(left) - rankOf(right) || left.silence.sinceUs - right.silence.sinceUs,
   );
@@ -56,7 +56,7 @@ export function stopsIn(reading: ReadableRun): Stop[] {
 }
 
 /** The last messages, the end of their connection, and what has not happened since. */
-export function stopParts(stops: readonly Stop[], { scene }: ReadableRun): Part[] {
+export function stopParts(stops: readonly Stoppage[], { scene }: ReadableRun): Part[] {
   const end = endOfScene(scene);
   return [
     ...[...new Set(stops.flatMap(({ messages }) => messages))].map(
@@ -89,9 +89,9 @@ function overdueUs(timesUs: readonly number[]): number {
   );
 }
 
-function silentMachines(reading: ReadableRun): Stop[] {
+function silentMachines(reading: ReadableRun): Stoppage[] {
   const { scene, turns, outages } = reading;
-  return survivors(reading).flatMap((host): Stop[] => {
+  return survivors(reading).flatMap((host): Stoppage[] => {
     const saidIn = ({ sent }: Turn) => sent.filter(({ end }) => !isSignal(end));
     const active = turns.on(host).filter((turn) => turn.notes.length > 0 || saidIn(turn).length > 0);
     const turn = active.at(-1);
@@ -105,7 +105,7 @@ function silentMachines(reading: ReadableRun): Stop[] {
       .filter(({ event, received }) => event > turn.event && received && !isSignal(received.end)).length;
     // A machine that only ever answers is silent because nobody asks.
     if (received === 0 && last?.round.length === 0 && !scene.hosts.has(host)) return [];
-    const own = outages.filter((outage) => affects(outage, host) && isDuring(outage, turn.atUs, dueUs));
+    const nearby = outages.filter((outage) => affects(outage, host) && isDuring(outage, turn.atUs, dueUs));
     const awaited = last &&
       isAwaited(last, reading) && { awaited: { message: last.end.message, from: last.end.to } };
     return [
@@ -114,7 +114,7 @@ function silentMachines(reading: ReadableRun): Stop[] {
         turn,
         hasFailed: fate?.hasFailed ?? false,
         messages: fate?.messages ?? [],
-        outages: fate?.outages.length ? fate.outages : own.slice(0, 1),
+        outages: fate?.outages.length ? fate.outages : nearby.slice(0, 1),
         resets: fate?.resets ?? [],
       },
     ];
@@ -122,7 +122,7 @@ function silentMachines(reading: ReadableRun): Stop[] {
 }
 
 /** The kinds of requests whose last one has come to grief, and which their senders have not made again, although they could have. */
-function abandonedRequests(reading: ReadableRun): Stop[] {
+function abandonedRequests(reading: ReadableRun): Stoppage[] {
   const { scene, turns } = reading;
   const up = survivors(reading);
   const requests = turns.messages
@@ -139,7 +139,7 @@ function abandonedRequests(reading: ReadableRun): Stop[] {
     requests.filter(({ end }) => end.role === 'call' || !answering.has(`${end.from} ${connectionOf(end)}`)),
     (request) => `${request.end.from} ${request.end.to} ${request.end.message} ${pathOf(request)}`,
   );
-  return [...kinds.values()].flatMap((alike): Stop[] => {
+  return [...kinds.values()].flatMap((alike): Stoppage[] => {
     const last = alike.at(-1)!;
     const dueUs = overdueUs(alike.map(({ sent }) => sent.atUs));
     // A round of votes does not need every answer.

@@ -3,7 +3,7 @@
 import type { Scene } from '../scene.ts';
 import type { Distances } from './distances.ts';
 import { showsAll } from './faults.ts';
-import { hasLost, type Outage } from './outages.ts';
+import { type FaultSpan, hasLost } from './outages.ts';
 import type { ReadableRun } from './reading.ts';
 import type { Turn } from './turns.ts';
 import { commonness, weights } from './weights.ts';
@@ -40,7 +40,7 @@ function reunions({ scene, turns, outages, gists }: ReadableRun): Turn[] {
     ({ host, received, differences }) =>
       servers.has(received?.end.from ?? '') && gists.relevanceOfAll(differences, host) > 0,
   );
-  const reunionAfter = (outage: Outage) => {
+  const reunionAfter = (outage: FaultSpan) => {
     const missed = turns.messages.filter((message) => hasLost(outage, message)).map(({ end }) => end);
     const wasApart = (from: string, to: string) =>
       outage.hosts.includes(to) ||
