@@ -25,19 +25,22 @@ export function stallSteps(scene: Scene, reader: MessageReader): CounterexampleS
 }
 
 /**
- * The bytes between a program and its database say nothing to a reader. What the program sends is named after the first word of the statement
+ * The bytes between a program and its database say nothing to a reader. What the program sends is named after the tables or keys of the statement
  * that follows it, and what the database sends is an answer.
  */
 function withStatementsAsCalls(trace: readonly TraceEvent[]): TraceEvent[] {
   const databases = new Set<string>();
   const unnamed = new Map<string, TraceEvent>();
-  const verbs = new Map<TraceEvent | undefined, string>();
+  const names = new Map<TraceEvent | undefined, string>();
   for (const event of trace) {
     if (event.type === 'deliver' && event.isStream) unnamed.set(`${event.from} ${event.to}`, event);
     if (event.type !== 'statement' || event.connection === undefined) continue;
     const link = `${event.client} ${event.host}`;
     databases.add(event.host);
-    verbs.set(unnamed.get(link), event.text.split(/\s/)[0]!);
+    const places = [...new Set([...event.reads, ...event.writes])].map((place) =>
+      place.slice(event.host.length + 1),
+    );
+    if (places.length > 0) names.set(unnamed.get(link), `request for ${places.join(', ')}`);
     unnamed.delete(link);
   }
   return trace.map((event): TraceEvent => {
@@ -45,7 +48,7 @@ function withStatementsAsCalls(trace: readonly TraceEvent[]): TraceEvent[] {
     if (databases.has(event.from))
       return { ...event, role: 'reply' as const, message: 'tcp/answer', body: undefined };
     return databases.has(event.to)
-      ? { ...event, role: 'call' as const, message: `tcp/${verbs.get(event) ?? 'request'}`, body: undefined }
+      ? { ...event, role: 'call' as const, message: `tcp/${names.get(event) ?? 'request'}`, body: undefined }
       : event;
   });
 }

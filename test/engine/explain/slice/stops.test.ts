@@ -103,28 +103,30 @@ describe('a request whose connection has broken', () => {
 
 test('a failed assertion of a worker shows the command that it has not sent since its database crashed', () => {
   const story = new Story();
-  const command = (text: string, port: number) => {
+  const command = (key: string, port: number) => {
     const sent = story.write(story.timer('app'), 'db', '\x01', 'tcp', { isStream: true, ports: [port, 80] });
     story.add('statement', {
       client: 'app',
       connection: port,
       stage: 'done',
-      text,
+      text: `BLPOP ${key}`,
       task: {},
-      reads: [],
+      reads: [`db/${key}`],
       writes: [],
     });
     return sent;
   };
-  command('BLPOP jobs', 5000);
+  command('jobs', 5000);
   story.kill('db');
   story.boot('db');
   story.wait(5000);
-  command('RPUSH jobs 1', 5001);
+  command('mails', 5001);
   const lines = story.lines(
     { about: { hosts: ['app'] }, evidence: { type: 'assertion' } },
     { messageReader },
   );
   expect(lines.filter((line) => line.includes('killed'))).toHaveLength(1);
-  expect(lines.at(-1)).toBe('app had sent no BLPOP to db since 0.001s; the last one was never answered');
+  expect(lines.at(-1)).toBe(
+    'app had sent no request for jobs to db since 0.001s; the last one was never answered',
+  );
 });
