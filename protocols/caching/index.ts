@@ -1,4 +1,6 @@
 /** A cluster of caches on a consistent-hash ring, in front of a store. */
+
+import { withReplaced } from '../building-blocks/replaced-rules.ts';
 import type { Host, HostId } from '../host.ts';
 import { directory, directoryMembers } from '../placement/directory.ts';
 import { weightsFor } from '../placement/view.ts';
@@ -28,7 +30,7 @@ const storeProgram =
 
 /** The cache cluster with some of its rules replaced, to show why they are needed. */
 export function cachingWith(replaced: Partial<CachingRules>) {
-  const rules = { ...soundRules, ...replaced };
+  const rules = withReplaced(soundRules, replaced);
   return {
     name: 'caching',
     about: 'Caches on a ring in front of a store: cache-aside, read-through or write-through, with leases.',

@@ -2,6 +2,7 @@
 
 import { learnersClient, membersClient } from '../building-blocks/log/members.ts';
 import type { Service } from '../building-blocks/log/state.ts';
+import { withReplaced } from '../building-blocks/replaced-rules.ts';
 import type { Host, HostId } from '../host.ts';
 import type { Protocol } from '../protocol.ts';
 import {
@@ -35,7 +36,7 @@ export function coordinationWith(
   replaced: Partial<CoordinationRules>,
   replacedOfRaft: Partial<RaftRules> = {},
 ) {
-  const rules = { ...soundRules, ...replaced };
+  const rules = withReplaced(soundRules, replaced);
   const connect = (host: Host<RaftWire>, servers: readonly HostId[], options: CoordinationOptions) =>
     new StoreClient(host, servers, options, rules);
   return {
@@ -57,7 +58,7 @@ export function coordinationWith(
         prefix: 'n',
         count: 3,
         program: (options: CoordinationOptions) =>
-          coordinationServer(options, { ...paperRules, ...replacedOfRaft }),
+          coordinationServer(options, withReplaced(paperRules, replacedOfRaft)),
       },
     },
     clients: {

@@ -1,4 +1,6 @@
 /** Service discovery. */
+
+import { withReplaced } from '../building-blocks/replaced-rules.ts';
 import { coordination, coordinationServer } from '../coordination/index.ts';
 import type { Host, HostId } from '../host.ts';
 import type { Protocol } from '../protocol.ts';
@@ -44,7 +46,7 @@ function discoveryBy<W extends InstanceWire, O extends RegistryOptions>(
 
 /** Service discovery by gossip with some rules replaced, for tests and known-bad protocols. */
 export function gossipDiscoveryWith(replaced: Partial<DiscoveryRules>) {
-  const rules = { ...soundRules, ...replaced };
+  const rules = withReplaced(soundRules, replaced);
   const { instance, clients } = discoveryBy(
     (host: Host<GossipRegistryWire & InstanceWire>, servers, options: GossipDiscoveryOptions) =>
       registryClient(host, gossipBackend(host, servers.filter(isNode), options), options, rules),

@@ -6,6 +6,7 @@
 import { answerOf, callAnyServer, retryOptions } from '../building-blocks/calls.ts';
 import { DurableValue, writeJson } from '../building-blocks/durable-value.ts';
 import { majority } from '../building-blocks/quorum.ts';
+import { withReplaced } from '../building-blocks/replaced-rules.ts';
 import { count, nothing, object } from '../building-blocks/shape.ts';
 import { viewKind } from '../building-blocks/view-kind.ts';
 import { clientKind } from '../clients.ts';
@@ -172,7 +173,7 @@ async function electionServer(
 
 /** Leader election with some of its rules replaced, to show why they are needed. */
 export function electionWith(replaced: Partial<ElectionRules>) {
-  const rules = { ...soundRules, ...replaced };
+  const rules = withReplaced(soundRules, replaced);
   return {
     name: 'election',
     about: 'Leader election by majority votes, without a log.',

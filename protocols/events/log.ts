@@ -1,6 +1,7 @@
 /** A partitioned log of events with consumer groups. */
 
 import { learnersClient, membersClient } from '../building-blocks/log/members.ts';
+import { withReplaced } from '../building-blocks/replaced-rules.ts';
 import type { Host, HostId } from '../host.ts';
 import type { Protocol } from '../protocol.ts';
 import { createService, paperRules, type RaftWire, type Rules, raftServer } from '../raft/index.ts';
@@ -14,8 +15,8 @@ export const isNode = (id: HostId): boolean => /^n\d+$/.test(id);
 
 /** The event log with some rules of its own, or of Raft, replaced. */
 export function eventLogWith(replaced: Partial<EventRules>, replacedOfRaft: Partial<Rules> = {}) {
-  const rules = { ...soundRules, ...replaced };
-  const raftRules = { ...paperRules, ...replacedOfRaft };
+  const rules = withReplaced(soundRules, replaced);
+  const raftRules = withReplaced(paperRules, replacedOfRaft);
   const service = (options: EventOptions) =>
     createService(
       () => new EventMachine(options, rules),

@@ -1,4 +1,6 @@
 /** A replicated map that is synchronized by gossip: servers exchange entries with randomly chosen peers. */
+
+import { withReplaced } from '../building-blocks/replaced-rules.ts';
 import type { Protocol } from '../protocol.ts';
 import { mapClient } from './map.ts';
 import { type GossipOptions, gossipOptions } from './options.ts';
@@ -20,7 +22,7 @@ export function gossipWith(rules: Partial<TombstoneRules>) {
       node: {
         prefix: 'n',
         count: 5,
-        program: (options: GossipOptions) => gossipServer(options, { ...soundRules, ...rules }),
+        program: (options: GossipOptions) => gossipServer(options, withReplaced(soundRules, rules)),
       },
     },
     clients: { map: mapClient },

@@ -1,5 +1,6 @@
 /** Unique ids. */
 import { callAnyServer } from '../building-blocks/calls.ts';
+import { withReplaced } from '../building-blocks/replaced-rules.ts';
 import type { Host, HostId } from '../host.ts';
 import type { Protocol } from '../protocol.ts';
 import { allocator } from './allocator.ts';
@@ -27,7 +28,7 @@ export function snowflakeWith(rules: Partial<Rules>) {
       node: {
         prefix: 'n',
         count: 3,
-        program: (options: IdOptions) => idWorker(options, { ...soundRules, ...rules }),
+        program: (options: IdOptions) => idWorker(options, withReplaced(soundRules, rules)),
       },
     },
     clients: {

@@ -2,6 +2,7 @@
 import { AtomicFile } from '../building-blocks/atomic-file.ts';
 import { callAnyServer, retryOptions, retryUntilAnswered } from '../building-blocks/calls.ts';
 import { decodeJson, encodeJson } from '../building-blocks/json.ts';
+import { withReplaced } from '../building-blocks/replaced-rules.ts';
 import { integer as integerShape, nothing, object } from '../building-blocks/shape.ts';
 import type { Host, HostId } from '../host.ts';
 import { integer, type OptionsOf, type OptionTable } from '../options.ts';
@@ -54,7 +55,7 @@ export function counterWith(replaced: Partial<CounterRules>) {
         prefix: prefixes.counter,
         count: 1,
         countMax: 1,
-        program: () => counterProgram({ ...soundRules, ...replaced }),
+        program: () => counterProgram(withReplaced(soundRules, replaced)),
       },
     },
     clients: {

@@ -1,4 +1,6 @@
 /** Locks with a time to live, and a resource that they guard. */
+
+import { withReplaced } from '../building-blocks/replaced-rules.ts';
 import type { Host, HostId } from '../host.ts';
 import type { Protocol } from '../protocol.ts';
 import { createLockClients } from './clients.ts';
@@ -30,7 +32,7 @@ const createRoles = (nodes: number, nodesMin: number, rules: LockRules) => ({
 
 /** Locks on one server with some rules replaced, for tests and known-bad protocols. */
 export function singleServerLockWith(replaced: Partial<LockRules>) {
-  const rules = { ...soundRules, ...replaced };
+  const rules = withReplaced(soundRules, replaced);
   return {
     name: 'locks/single-node',
     about: 'Locks on a single server that survive its restarts, with fencing tokens.',
@@ -65,7 +67,7 @@ export const singleServerLock = singleServerLockWith({});
 
 /** Redlock with some rules replaced, for tests and known-bad protocols. */
 export function redlockWith(replaced: Partial<LockRules>) {
-  const rules = { ...soundRules, ...replaced };
+  const rules = withReplaced(soundRules, replaced);
   const roles = createRoles(5, redlockServersMin, rules);
   const program = (options: NodeOptions) => lockServer(options, rules, redlockQuorums);
   return {

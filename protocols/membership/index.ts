@@ -1,5 +1,6 @@
 /** Group membership and failure detection, as in SWIM. */
 import { callAnyServer } from '../building-blocks/calls.ts';
+import { withReplaced } from '../building-blocks/replaced-rules.ts';
 import { clientKind, type MembersClient } from '../clients.ts';
 import type { Host, HostId } from '../host.ts';
 import type { Protocol } from '../protocol.ts';
@@ -36,7 +37,7 @@ export function swimWith(rules: Partial<Rules>) {
       node: {
         prefix: 'n',
         count: 5,
-        program: (options: SwimOptions) => swimMember(options, { ...soundRules, ...rules }),
+        program: (options: SwimOptions) => swimMember(options, withReplaced(soundRules, rules)),
       },
     },
     clients: {

@@ -1,6 +1,7 @@
 /** PBFT: a replicated map that tolerates servers which lie. */
 
 import { keyValues } from '../building-blocks/log/kv.ts';
+import { withReplaced } from '../building-blocks/replaced-rules.ts';
 import type { Host, HostId } from '../host.ts';
 import type { Protocol } from '../protocol.ts';
 import { pbftClient } from './client.ts';
@@ -11,7 +12,7 @@ import { paperRules, type Rules } from './rules.ts';
 
 /** PBFT with some of its rules replaced. */
 export function pbftWith(replaced: Partial<Rules>) {
-  const rules = { ...paperRules, ...replaced };
+  const rules = withReplaced(paperRules, replaced);
   return {
     name: 'pbft',
     about:

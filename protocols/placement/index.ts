@@ -1,4 +1,6 @@
 /** A key-value store whose keys are shared among servers by hashing, and move when servers join or leave. */
+
+import { withReplaced } from '../building-blocks/replaced-rules.ts';
 import type { Host, HostId } from '../host.ts';
 import type { OptionTable } from '../options.ts';
 import type { Protocol } from '../protocol.ts';
@@ -74,7 +76,7 @@ export const ringPlacementWith = (
       options: ringOptions,
       scheme: ({ points }) => replaced.scheme ?? ring(points),
     },
-    { ...soundRules, ...replaced },
+    withReplaced(soundRules, replaced),
   );
 
 /**

@@ -1,5 +1,6 @@
 /** Raft, as in the extended paper and the thesis: with pre-vote, membership changes, snapshots, client sessions and ReadIndex reads. */
 import { learnersClient, membersClient } from '../building-blocks/log/members.ts';
+import { withReplaced } from '../building-blocks/replaced-rules.ts';
 import type { Protocol } from '../protocol.ts';
 import { raftClient } from './client.ts';
 import { type RaftOptions, raftMapOptions } from './options.ts';
@@ -23,7 +24,7 @@ export function raftWith(rules: Partial<Rules>) {
       node: {
         prefix: 'n',
         count: 3,
-        program: (options: RaftOptions) => raftServer(options, { ...paperRules, ...rules }),
+        program: (options: RaftOptions) => raftServer(options, withReplaced(paperRules, rules)),
       },
     },
     clients: { kv: raftClient, versioned: raftClient, members: membersClient, learners: learnersClient },

@@ -1,5 +1,6 @@
 /** A key-value store that is divided among several Raft groups, with transactions across them. */
 import { inBackground } from '../building-blocks/background.ts';
+import { withReplaced } from '../building-blocks/replaced-rules.ts';
 import { coordinationServer } from '../coordination/index.ts';
 import type { Host, HostId } from '../host.ts';
 import type { Protocol } from '../protocol.ts';
@@ -37,7 +38,7 @@ async function server(host: Host, options: ShardOptions, rules: ShardRules): Pro
 
 /** The store with some of its rules replaced, for tests and known-bad protocols. */
 export function shardsWith(replaced: Partial<ShardRules>) {
-  const rules = { ...soundRules, ...replaced };
+  const rules = withReplaced(soundRules, replaced);
   const connect = (host: Host, servers: readonly HostId[], options: ShardOptions) =>
     new ShardClient(host, servers, options, rules);
   return {

@@ -1,5 +1,6 @@
 /** A service with limited capacity, and clients that use every policy of this folder. */
 
+import { withReplaced } from '../building-blocks/replaced-rules.ts';
 import { nullable, number, object } from '../building-blocks/shape.ts';
 import { clientKind } from '../clients.ts';
 import type { Host, HostId, Sketch } from '../host.ts';
@@ -119,7 +120,7 @@ function client(
 }
 
 export function trafficWith(replaced: Partial<TrafficRules>) {
-  const rules = { ...soundRules, ...replaced };
+  const rules = withReplaced(soundRules, replaced);
   return {
     name: 'traffic/service',
     about: 'Servers with limited capacity, and clients that balance, limit, retry and hedge their requests.',

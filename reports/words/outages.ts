@@ -1,7 +1,7 @@
 /** What the outages of a sweep did to clients, in words. */
 import { groupBy } from '../../sim/check/collections.ts';
 import { type OutageEffect, totalUsOf } from '../../sim/check/outages.ts';
-import type { Outage, OutageSubject } from '../../sim/engine/run/observing/outages.ts';
+import type { Outage, OutageSubject } from '../../sim/engine/index.ts';
 import { listed } from './faults.ts';
 
 /** One line for each server or kind of server, such as `while redis was down, all requests waited`. */

@@ -10,8 +10,7 @@ import {
   type Selector,
   type Watcher,
 } from '../../sim/check/index.ts';
-import type { Check, Danger, FactReader } from '../../sim/engine/index.ts';
-import type { ReportedFact } from '../../sim/engine/world/machines/reports.ts';
+import type { Check, Danger, FactReader, ReportedFact } from '../../sim/engine/index.ts';
 
 /** A reader with the selector for what it makes of a turn. */
 export interface Reading<State> extends FactReader<State> {

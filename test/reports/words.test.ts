@@ -250,6 +250,8 @@ describe('steps of a counterexample', () => {
       host: 'c3',
       role: 'call',
       message: 'expire',
+      packet: 0,
+      sentIn: 0,
       from: 'c3',
       to: 'n1',
       why: 'lost',

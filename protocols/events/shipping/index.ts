@@ -1,5 +1,6 @@
 /** Orders that are shipped: one service reacts to the events of another. */
 import { retryUntilAnswered } from '../../building-blocks/calls.ts';
+import { withReplaced } from '../../building-blocks/replaced-rules.ts';
 import { clientKind } from '../../clients.ts';
 import type { Host, HostId } from '../../host.ts';
 import { duration, integer, type OptionsOf, type OptionTable } from '../../options.ts';
@@ -52,7 +53,7 @@ const hostOf = (role: keyof typeof prefixes, servers: readonly HostId[]): HostId
   servers.find((id) => id.replace(/\d+$/, '') === prefixes[role])!;
 
 export function shippingWith(replaced: Partial<ShippingRules>) {
-  const rules: ShippingRules = { ...soundRules, ...replaced };
+  const rules: ShippingRules = withReplaced(soundRules, replaced);
   const logFor = (host: Host<never>, options: ShippingOptions) => {
     const given = { ...options, delivery: 'at-least-once' };
     return eventClient(host as unknown as Host<RaftWire>, host.peers.filter(isNode), given, rules);

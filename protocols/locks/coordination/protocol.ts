@@ -1,3 +1,4 @@
+import { withReplaced } from '../../building-blocks/replaced-rules.ts';
 import { StoreClient } from '../../coordination/client.ts';
 import { coordinationServer } from '../../coordination/index.ts';
 import { soundRules as storeRules } from '../../coordination/rules.ts';
@@ -21,7 +22,7 @@ import { blockerOf } from './queue.ts';
 
 /** Locks in a coordination service with some rules replaced, for tests and known-bad protocols. */
 export function coordinationLockWith(replaced: Partial<LockRules & QueueRules>) {
-  const rules = { ...soundRules, blocker: blockerOf, ...replaced };
+  const rules = withReplaced({ ...soundRules, blocker: blockerOf }, replaced);
   return {
     name: 'locks/coordination',
     about: 'Locks, read-write locks and semaphores in a coordination service, with fencing tokens.',

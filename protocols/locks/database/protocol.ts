@@ -1,4 +1,5 @@
 import { answerOf, retryPauseMs } from '../../building-blocks/calls.ts';
+import { withReplaced } from '../../building-blocks/replaced-rules.ts';
 import type { BankClient } from '../../contracts/commit.ts';
 import { type Host, type HostId, isRefused, Refused } from '../../host.ts';
 import type { Protocol } from '../../protocol.ts';
@@ -56,7 +57,7 @@ function bankClient(
 
 /** Row locks with some rules replaced, for tests and known-bad protocols. */
 export function databaseLockWith(replaced: Partial<DeadlockRules>) {
-  const rules = { ...soundRules, ...replaced };
+  const rules = withReplaced(soundRules, replaced);
   return {
     name: 'locks/database',
     about: 'Row locks in a single-server database that detects and resolves deadlocks.',

@@ -1,3 +1,4 @@
+import { withReplaced } from '../../building-blocks/replaced-rules.ts';
 import type { Host, HostId } from '../../host.ts';
 import type { Protocol } from '../../protocol.ts';
 import { createService, paperRules, type RaftWire, type Rules, raftServer } from '../../raft/index.ts';
@@ -18,8 +19,8 @@ import { LockMachine } from './machine.ts';
 
 /** Locks on Raft with some rules of locks or of Raft replaced, for tests and known-bad protocols. */
 export function raftLockWith(replaced: Partial<LockRules>, replacedOfRaft: Partial<Rules> = {}) {
-  const rules = { ...soundRules, ...replaced };
-  const raftRules = { ...paperRules, ...replacedOfRaft };
+  const rules = withReplaced(soundRules, replaced);
+  const raftRules = withReplaced(paperRules, replacedOfRaft);
   const service = createService(
     () => new LockMachine(rules),
     (servers) => servers.filter(isNode),

@@ -1,3 +1,4 @@
+import { withReplaced } from '../../building-blocks/replaced-rules.ts';
 import type { Host, HostId } from '../../host.ts';
 import type { Protocol } from '../../protocol.ts';
 import { createLockClients } from '../clients.ts';
@@ -20,7 +21,7 @@ import { replicatedServer } from './server.ts';
 
 /** Locks on a primary with replicas with some rules replaced, for tests and known-bad protocols. */
 export function replicatedLockWith(replaced: Partial<LockRules>) {
-  const rules = { ...soundRules, ...replaced };
+  const rules = withReplaced(soundRules, replaced);
   return {
     name: 'locks/replicated',
     about:

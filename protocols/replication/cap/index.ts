@@ -1,4 +1,6 @@
 /** One store, and a choice of what it gives up during a partition. */
+
+import { withReplaced } from '../../building-blocks/replaced-rules.ts';
 import type { Host, HostId } from '../../host.ts';
 import { settled } from '../../options.ts';
 import type { Protocol } from '../../protocol.ts';
@@ -17,7 +19,7 @@ import { capServer } from './server.ts';
 
 /** The store with some rules of its clients replaced, for known-bad protocols. */
 export function capWith(replaced: Partial<ClientRules>) {
-  const rules = { ...soundClientRules, ...replaced };
+  const rules = withReplaced(soundClientRules, replaced);
   const connecting =
     <T>(client: Connect<T>) =>
     (host: Host<CapWire>, servers: readonly HostId[], options: CapOptions) =>

@@ -1,4 +1,5 @@
 import { membersClient } from '../../building-blocks/log/members.ts';
+import { withReplaced } from '../../building-blocks/replaced-rules.ts';
 import { statusOf } from '../../building-blocks/status.ts';
 import type { Host, HostId } from '../../host.ts';
 import { settled } from '../../options.ts';
@@ -24,7 +25,7 @@ export function leaderlessWith({
   readonly rules?: Partial<Rules>;
   readonly resolution?: Resolution;
 }) {
-  const rules = { ...soundRules, ...replaced };
+  const rules = withReplaced(soundRules, replaced);
   const resolutionOf = ({ conflict }: LeaderlessOptions): Resolution => {
     if (resolution !== undefined) return resolution;
     switch (conflict) {

@@ -1,3 +1,4 @@
+import { withReplaced } from '../../building-blocks/replaced-rules.ts';
 import type { Host, HostId } from '../../host.ts';
 import type { Protocol } from '../../protocol.ts';
 import type { Merge } from '../conflicts/siblings.ts';
@@ -48,7 +49,7 @@ export function multiPrimaryWith({
       node: {
         prefix: 'n',
         count: 3,
-        program: (options: MultiPrimaryOptions) => primary(options, { ...soundRules, ...rules }),
+        program: (options: MultiPrimaryOptions) => primary(options, withReplaced(soundRules, rules)),
       },
     },
     clients: {

@@ -1,6 +1,7 @@
 /** A map on a primary and its secondaries, with automatic failover. */
 
 import { membersClient } from '../../building-blocks/log/members.ts';
+import { withReplaced } from '../../building-blocks/replaced-rules.ts';
 import type { Host, HostId } from '../../host.ts';
 import type { Protocol } from '../../protocol.ts';
 import { primarySecondaryClient } from './client.ts';
@@ -11,7 +12,7 @@ import { primarySecondaryServer } from './server.ts';
 
 /** A primary and its secondaries with some of the rules replaced. */
 export function primarySecondaryWith(replaced: Partial<Rules>) {
-  const rules = { ...soundRules, ...replaced };
+  const rules = withReplaced(soundRules, replaced);
   const connect = (
     host: Host<PrimarySecondaryWire>,
     servers: readonly HostId[],

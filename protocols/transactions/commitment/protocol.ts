@@ -1,3 +1,4 @@
+import { withReplaced } from '../../building-blocks/replaced-rules.ts';
 import type { Clients } from '../../clients.ts';
 import type { Host } from '../../host.ts';
 import type { OptionsOf, OptionTable } from '../../options.ts';
@@ -36,7 +37,7 @@ export function createTransactions<Table extends OptionTable, Name extends strin
   guarantee: string,
   replaced: Partial<Rules>,
 ) {
-  const rules = { ...paperRules, ...replaced };
+  const rules = withReplaced(paperRules, replaced);
   type Options = OptionsOf<Table> & CommitOptions;
   const roleOf = ([role, { prefix = role, count = 1, state }]: [string, ParticipantRole<Options>]) => {
     const program = (values: Options) => (host: Host<CommitWire>) =>

@@ -1,3 +1,4 @@
+import { withReplaced } from '../../building-blocks/replaced-rules.ts';
 import type { Clients } from '../../clients.ts';
 import type { Host } from '../../host.ts';
 import type { OptionsOf, OptionTable } from '../../options.ts';
@@ -76,7 +77,7 @@ export function createSaga<Table extends OptionTable, Name extends string, Kinds
   { name, about, services, orchestrators = 1, options, clients }: SagasDefinition<Table, Name, Kinds>,
   replaced: Partial<Rules> = {},
 ) {
-  const rules = { ...paperRules, ...replaced };
+  const rules = withReplaced(paperRules, replaced);
   type Options = OptionsOf<Table> & SagaOptions;
   const roleOf = ([role, { prefix = role, count = 1, state }]: [string, ServiceRole<Options>]) => {
     const program = (values: Options) => (host: Host<SagaWire>) =>

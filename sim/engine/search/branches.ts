@@ -17,7 +17,7 @@ export const gainsFromBranches = (scenario: Scenario): boolean =>
   scenario.nemesis !== undefined && hasShortRuns(scenario);
 
 /** A near miss of a run, as plain data. */
-export interface Sighting extends Pick<NearMiss, 'name' | 'source'> {
+export interface NotedNearMiss extends Pick<NearMiss, 'name' | 'source'> {
   readonly atUs: number;
   /** The number of events until then, which each branch must repeat. */
   readonly events: number;
@@ -31,7 +31,7 @@ const cheapEventsMax = 4000;
 
 /** Notes one near miss of each kind in the safety phase; in a branch, only from where that begins. */
 export const observeNearMisses: Observer = ({ world, phases, seed, nemesis, nearMisses }) => {
-  const sightings = new Map<string, Sighting>();
+  const sightings = new Map<string, NotedNearMiss>();
   const fromUs = seed.redraws.at(-1)?.atUs ?? 0;
   // The first one is the cheapest to return to, and a later one has more history.
   const prefersLater = hashText(seed.text) % 2 === 0;
@@ -94,7 +94,7 @@ export class Branches {
     if (verdict === 'failed' || isAborted) return;
     const root = rootOf(seed);
     const keys = this.#seen.get(root) ?? new Set<string>();
-    for (const { name, source, atUs, events } of observed as Sighting[]) {
+    for (const { name, source, atUs, events } of observed as NotedNearMiss[]) {
       const key = `${source} ${name}`;
       if (!this.#kinds.has(key) && this.#kinds.size >= kindsMax.sweep) continue;
       const kind = getOrCreate(this.#kinds, key, () => ({ source, seeds: 0, branches: 0, leads: new Map() }));

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { sometimes } from '../../../protocols/assert.ts';
-import { Branches, type Sighting } from '../../../sim/engine/search/branches.ts';
+import { Branches, type NotedNearMiss } from '../../../sim/engine/search/branches.ts';
 import { nearMissOf, rootOf } from '../../../sim/engine/search/seed.ts';
 import { runOf, type Setup } from '../run/fixture.ts';
 
@@ -13,7 +13,7 @@ describe('the near misses of a run', () => {
   const sightingsOf = async (act: (host: Server) => void, ms = 1000) => {
     const server = (host: Server) => void host.clock.after(ms, () => act(host));
     const buggify = 'buggify: { active: 100%, fires: 100% }';
-    return (await runOf({ server, options, lines: [...lines, buggify] })).observed as Sighting[];
+    return (await runOf({ server, options, lines: [...lines, buggify] })).observed as NotedNearMiss[];
   };
   const hint = (name: string) => [
     { name, source: 'hint', atUs: expect.closeTo(1_000_000, -5), events: expect.any(Number) },
@@ -53,14 +53,14 @@ describe('the near misses of a run', () => {
 });
 
 describe('branches', () => {
-  const sighting = (name: string, source: Sighting['source'], atUs = 100): Sighting => ({
+  const sighting = (name: string, source: NotedNearMiss['source'], atUs = 100): NotedNearMiss => ({
     name,
     source,
     atUs,
     events: 1000,
   });
   /** A sweep in which each of 48 seeds has passed with these near misses. */
-  const sweepWith = (...observed: Sighting[]) => {
+  const sweepWith = (...observed: NotedNearMiss[]) => {
     const branches = new Branches();
     for (let seed = 1; seed <= 48; seed += 1) branches.add({ seed: `${seed}`, verdict: 'passed', observed });
     return branches;

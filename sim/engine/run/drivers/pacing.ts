@@ -8,7 +8,7 @@ import type { Incarnation } from '../../world/machines/incarnation.ts';
 import type { Machine } from '../../world/machines/machine.ts';
 
 /** Which operations are reads is a guess, so it may direct the search, but must not decide a verdict. */
-export type Access = 'read' | 'write';
+export type ReadOrWrite = 'read' | 'write';
 
 /** Runs a task on a client, after so many milliseconds by its clock. */
 type After = (ms: number, task: () => void) => void;
@@ -19,13 +19,13 @@ const releaseUs = 5;
 /** What all generators of a run have shown about their operations. */
 class Accesses {
   /** By the name that `choose` has returned. */
-  readonly ofChoice = new Map<string, Access>();
+  readonly ofChoice = new Map<string, ReadOrWrite>();
   usesFreshValues = false;
   /** The functions that have succeeded with neither an argument nor a result, such as `delete`. */
   readonly #silent = new Set<string>();
 
   /** @param isFresh whether a fresh value was drawn for the command */
-  of({ f, value }: ClientCommand, isFresh: boolean): Access {
+  of({ f, value }: ClientCommand, isFresh: boolean): ReadOrWrite {
     const hasData = this.usesFreshValues ? isFresh : value !== undefined;
     return hasData || this.#silent.has(f) ? 'write' : 'read';
   }
@@ -41,7 +41,7 @@ export class Pacing {
   /** Whether a client also waits between the operations of a group, for example while it has a lock. Returns for how long at most. */
   holdUsMax: ((client: Machine) => number) | undefined;
   /** What clients that are not directed choose, if they can. */
-  preferred: Access | undefined;
+  preferred: ReadOrWrite | undefined;
   /** Is called when an operation has ended. */
   onEnd: ((generator: PacedGenerator, isOk: boolean) => void) | undefined;
   readonly accesses = new Accesses();
@@ -82,7 +82,7 @@ export class Pacing {
 export class PacedGenerator {
   readonly client: Machine;
   /** That of its latest operation, while that is under way. */
-  access: Access | undefined;
+  access: ReadOrWrite | undefined;
   readonly #pacing: Pacing;
   readonly #incarnation: Incarnation;
   readonly #after: After;
@@ -90,7 +90,7 @@ export class PacedGenerator {
   readonly #thinking: (() => void)[] = [];
   /** An operation that it has asked for, and that has not begun. */
   #held: { isReleased: boolean; begin(): void } | undefined;
-  #wanted: Access | undefined;
+  #wanted: ReadOrWrite | undefined;
   /** What has happened since the last `think`. */
   #choice: string | undefined;
   #isFresh = false;
@@ -112,7 +112,7 @@ export class PacedGenerator {
   }
 
   /** Lets it go on. It performs an operation of the wanted kind if its workload chooses operations with `choose`. */
-  release(wanted?: Access): void {
+  release(wanted?: ReadOrWrite): void {
     const held = this.#held?.isReleased === false ? this.#held : undefined;
     if (held !== undefined) held.isReleased = true;
     const resume = held?.begin ?? this.#thinking.shift();
@@ -146,7 +146,7 @@ export class PacedGenerator {
     return choice;
   }
 
-  #fitting<Name extends string>(weights: Readonly<Record<Name, number>>, wanted: Access) {
+  #fitting<Name extends string>(weights: Readonly<Record<Name, number>>, wanted: ReadOrWrite) {
     const { ofChoice } = this.#pacing.accesses;
     const fitting = Object.entries<number>(weights).filter(
       ([name, weight]) => weight !== 0 && (ofChoice.get(name) ?? wanted) === wanted,

@@ -1,11 +1,6 @@
 /** What a causal slice shows of a run, and what it leaves out. */
 import { describe, expect, test } from 'vitest';
-import { Story, shownIn, type Turn } from './story.ts';
-
-/** Makes a kind of message common, so that it is not shown for being rare. */
-function chatter(story: Story, message: string, body: (round: number) => unknown = () => null): void {
-  for (let round = 0; round < 40; round += 1) story.send(story.timer('n8'), 'n9', message, body(round));
-}
+import { chatter, Story, shownIn, type Turn } from './story.ts';
 
 describe('causes', () => {
   test('a state is followed back through the disk and the messages that have led to it', () => {
@@ -33,7 +28,7 @@ describe('causes', () => {
       from: 'n1',
       to: 'n2',
       message: 'stop',
-      sentUs: sender.atUs,
+      sentIn: sender.event,
     });
     expect(story.lines(shownIn([last]))).toEqual(['n3 → n1: go', 'n1 → n2: stop']);
   });
@@ -122,6 +117,18 @@ describe('causes', () => {
     const lines = story.lines({ about: { hosts: ['n2'], epoch: 7 } });
     expect(lines).toEqual(expect.arrayContaining(['n1: elected (term 7)', 'n1: elected (term 200)']));
     expect(lines).not.toContain('n1: elected (term 8)');
+  });
+
+  test('of equally rare decisions, the recent ones are shown', () => {
+    const story = new Story();
+    for (let number = 1; number <= 40; number += 1) {
+      story.wait(1000);
+      story.timer('n1');
+      story.log(`decision ${number}`);
+    }
+    const lines = story.lines(shownIn([story.timer('n1')]));
+    expect(lines).toContain('n1: decision 35');
+    expect(lines).not.toContain('n1: decision 1');
   });
 
   test('a rare message is shown although no chain of causes leads to it', () => {
@@ -304,6 +311,17 @@ describe('facts', () => {
       'n1: state (term 1, lastIndex 1)',
       'n1: state (term 1, commitIndex 1, lastIndex 1)',
     ]);
+  });
+
+  test('that raise a flag are shown, however many others there are', () => {
+    const story = new Story();
+    for (let lastIndex = 1; lastIndex <= 100; lastIndex += 1) {
+      story.timer('n1');
+      state(story, { lastIndex, isLeader: lastIndex >= 10 });
+    }
+    expect(story.lines(shownIn([story.timer('n1')]))).toContain(
+      'n1: state (term 1, lastIndex 10, isLeader true)',
+    );
   });
 
   test('that only say that there is nothing yet are left out', () => {

@@ -1,6 +1,6 @@
 /** How a strategy decides when clients act, shown with made-up clients whose timers fire at once. */
 import { expect, test } from 'vitest';
-import { type Access, Pacing } from '../../../../sim/engine/run/drivers/pacing.ts';
+import { Pacing, type ReadOrWrite } from '../../../../sim/engine/run/drivers/pacing.ts';
 import type { ClientCommand, Reply } from '../../../../sim/engine/scenario/catalogue/session.ts';
 import type { Incarnation } from '../../../../sim/engine/world/machines/incarnation.ts';
 import type { Machine } from '../../../../sim/engine/world/machines/machine.ts';
@@ -27,7 +27,11 @@ function setUp() {
       return operations[name]![1];
     });
   /** The names among which it chooses when it is released. It then takes `name`. */
-  async function round(wanted: Access | undefined, name: string, weights = { look: 1, store: 1, clear: 1 }) {
+  async function round(
+    wanted: ReadOrWrite | undefined,
+    name: string,
+    weights = { look: 1, store: 1, clear: 1 },
+  ) {
     const thought = generator.think(100);
     generator.release(wanted);
     await thought;

@@ -15,7 +15,7 @@ import type { World } from '../../../world/world.ts';
 export const exchangeableIn = ({ serverMachines }: World): Machine[] =>
   serverMachines.filter(({ entry }) => entry === serverMachines[0]!.entry);
 
-export class Changes {
+export class MemberChanges {
   readonly #world: World;
   readonly #faults: Faults;
   readonly #nemesis: Nemesis;
@@ -24,10 +24,10 @@ export class Changes {
   readonly #begun: StartedFault[] = [];
 
   /** Undefined unless the nemesis may change the members. */
-  static of({ world, faults }: Stage, nemesis: Nemesis): Changes | undefined {
+  static of({ world, faults }: Stage, nemesis: Nemesis): MemberChanges | undefined {
     const { membership } = world;
     return membership && nemesis.permissions.allows('members')
-      ? new Changes(world, faults, nemesis, membership)
+      ? new MemberChanges(world, faults, nemesis, membership)
       : undefined;
   }
 

@@ -6,15 +6,15 @@
  * The steps are generators that yield what they wait for.
  */
 import type { RandomStream } from '../../../kernel/choices.ts';
-import type { Access, PacedGenerator } from '../../../run/drivers/pacing.ts';
+import type { PacedGenerator, ReadOrWrite } from '../../../run/drivers/pacing.ts';
 import type { Stage } from '../../../run/strategy.ts';
 import type { Nemesis } from '../../../world/faults/nemesis.ts';
 import type { Machine } from '../../../world/machines/machine.ts';
 import type { Timeouts } from '../../../world/machines/timeouts.ts';
 import { listens } from '../aim.ts';
 import { allowedFates, MessageFaults } from '../message-faults.ts';
-import { Changes } from './changes.ts';
-import type { Moment, Moments } from './moments.ts';
+import { MemberChanges } from './changes.ts';
+import type { Moments, StepMoment } from './moments.ts';
 import { Strikes } from './strikes.ts';
 
 /** A wait ends with the first of these, or when the director loses patience. */
@@ -28,7 +28,7 @@ interface Wait {
 }
 
 /** A wait results in the moment that has ended it, if any. */
-type Steps<Result = void> = Generator<Wait, Result, Moment | undefined>;
+type Steps<Result = void> = Generator<Wait, Result, StepMoment | undefined>;
 
 /**
  * What a step strikes:
@@ -56,7 +56,7 @@ const failedReadsMax = 4;
 const timeoutUsDefault = 300_000;
 
 /** What a director needs to know of its run. Both must have watched it from its beginning. */
-export interface Knowledge {
+export interface RunKnowledge {
   readonly timeouts: Timeouts;
   readonly moments: Moments;
 }
@@ -67,7 +67,7 @@ export class Director {
   readonly #timeouts: Timeouts;
   readonly #moments: Moments;
   readonly #strikes: Strikes;
-  readonly #changes: Changes | undefined;
+  readonly #changes: MemberChanges | undefined;
   readonly #lateMessages: MessageFaults;
   readonly #random: RandomStream;
   readonly #aims: readonly Aim[];
@@ -87,7 +87,7 @@ export class Director {
   #wait: Wait | undefined;
 
   /** @param label names its random choices */
-  constructor(stage: Stage, nemesis: Nemesis, { timeouts, moments }: Knowledge, label: string) {
+  constructor(stage: Stage, nemesis: Nemesis, { timeouts, moments }: RunKnowledge, label: string) {
     const { world, pacing } = stage;
     const random = world.choices.stream(label);
     this.#stage = stage;
@@ -96,7 +96,7 @@ export class Director {
     this.#random = random;
     this.#moments = moments;
     this.#strikes = new Strikes(stage, nemesis, timeouts, random);
-    this.#changes = Changes.of(stage, nemesis);
+    this.#changes = MemberChanges.of(stage, nemesis);
     const aims = random.pick(aimMixes);
     this.#aims = this.#changes ? ['change', 'change', 'change', 'recovery', ...aims.slice(0, 2)] : aims;
     this.#abandonQuarters = random.pick([0, 2, 4, 4]);
@@ -188,7 +188,7 @@ export class Director {
     yield* this.#remainingSteps();
   }
 
-  *#anyOperation(oneIn: number | undefined): Steps<Moment | undefined> {
+  *#anyOperation(oneIn: number | undefined): Steps<StepMoment | undefined> {
     const random = this.#random;
     const until = random.below(4) > 0 ? this.#changes?.begin(random) : undefined;
     if (until !== undefined) return yield { until, oneIn };
@@ -220,7 +220,7 @@ export class Director {
   }
 
   /** Returns the moment to strike at. */
-  *#step(aim: Aim): Steps<Moment | undefined> {
+  *#step(aim: Aim): Steps<StepMoment | undefined> {
     const random = this.#random;
     if (aim === 'recovery') {
       if (random.below(4) === 0) this.#release('write');
@@ -245,7 +245,7 @@ export class Director {
     return yield { oneIn: random.pick(aim === 'overlap' ? [2, 4, 8] : [1, 2, 4, 8]), endsWith };
   }
 
-  *#change(): Steps<Moment | undefined> {
+  *#change(): Steps<StepMoment | undefined> {
     const random = this.#random;
     const until = this.#changes!.begin(random);
     if (until === undefined) return undefined;
@@ -320,7 +320,7 @@ export class Director {
   }
 
   /** Lets a random client go on, if any is waiting. */
-  #release(wanted: Access): PacedGenerator | undefined {
+  #release(wanted: ReadOrWrite): PacedGenerator | undefined {
     const all = this.#stage.pacing.waiting;
     const others = all.filter(({ client }) => client !== this.#bystander);
     const waiting = others.length > 0 ? others : all;
@@ -351,7 +351,7 @@ export class Director {
     this.#advance(steps, undefined);
   }
 
-  #advance(steps: Steps, moment: Moment | undefined): void {
+  #advance(steps: Steps, moment: StepMoment | undefined): void {
     const { world } = this.#stage;
     if (steps !== this.#steps || world.nowUs >= this.#nemesis.untilUs - 1) return;
     const { done, value: wait } = steps.next(moment);
@@ -385,7 +385,7 @@ export class Director {
   }
 
   /** The next step begins a microsecond later, because a script could not repeat a fault in the middle of an instant. */
-  #endWait(moment?: Moment): void {
+  #endWait(moment?: StepMoment): void {
     const { world } = this.#stage;
     const steps = this.#steps!;
     this.#wait = undefined;

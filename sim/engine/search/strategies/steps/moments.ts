@@ -7,7 +7,7 @@ import type { Machine } from '../../../world/machines/machine.ts';
 import type { Packet } from '../../../world/network/packet.ts';
 import type { World } from '../../../world/world.ts';
 
-export interface Moment {
+export interface StepMoment {
   readonly actor: Machine;
   /** What it has just sent. */
   readonly packets: readonly Packet[];
@@ -30,7 +30,7 @@ export class Moments {
   readonly #routine = new Set<number>();
   #arrival: { readonly event: number; readonly packet: Packet } | undefined;
   #sent: Packet[] = [];
-  #listener: ((kind: number, moment: Moment) => void) | undefined;
+  #listener: ((kind: number, moment: StepMoment) => void) | undefined;
 
   constructor(world: World) {
     this.#world = world;
@@ -65,7 +65,7 @@ export class Moments {
     oneIn: number,
     random: RandomStream,
     isActor: (machine: Machine) => boolean,
-    task: (moment: Moment) => void,
+    task: (moment: StepMoment) => void,
   ): void {
     const counts = new Map<number, number>();
     this.#listener = (kind, moment) => {

@@ -12,7 +12,7 @@ import type { Machine } from '../../../world/machines/machine.ts';
 import { watchTimeouts } from '../aim.ts';
 import { includingClients, overstaying } from '../client-faults.ts';
 import { planStop, stoppingKinds } from '../stops.ts';
-import { Director, type Knowledge } from './director.ts';
+import { Director, type RunKnowledge } from './director.ts';
 import { Moments } from './moments.ts';
 
 /** The safety phase ends after so many timeouts or events, even if steps are left. */
@@ -108,7 +108,7 @@ export const members: Strategy = {
   },
 };
 
-const watch = (stage: Stage): Knowledge => ({
+const watch = (stage: Stage): RunKnowledge => ({
   timeouts: watchTimeouts(stage),
   moments: new Moments(stage.world),
 });
@@ -127,7 +127,7 @@ export function strikeAtBranches(stage: Stage): void {
     actor = machine;
   });
   phases.atLastMoment(() => pacing.free());
-  const branch = (label: string, knowledge: Knowledge) => {
+  const branch = (label: string, knowledge: RunKnowledge) => {
     if (actor === undefined || world.nowUs >= nemesis!.untilUs - 1) return;
     const random = world.choices.stream(label);
     if (!mayDirect(stage)) {
