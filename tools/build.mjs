@@ -288,6 +288,7 @@ function writeDeclarations() {
 /** The benchmarks, the generated services and the generator of the reference import the sources, which expect package.json one folder up. */
 async function bundleTools() {
   if (!existsSync('test/bench/main.ts')) return;
+  // In the benchmarks, a known bug can be switched off in the middle of a run.
   const switchableBugs = {
     name: 'switchable-bugs',
     setup: ({ onResolve }) =>

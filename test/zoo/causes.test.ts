@@ -6,7 +6,7 @@ import { guiltyTurnOf } from '../bench/causes/guilty-turn.ts';
 import { markOf, readMarks } from '../bench/causes/marks.ts';
 import { drawingOf, gradeAll, scoreOf } from '../bench/causes/score.ts';
 
-/** These runs are long, and their counterexamples have no point to lose. */
+/** These runs are long, and their counterexamples do not show their guilty turns today. */
 const tooLong = ['zoo-shipping-committed-first', 'zoo-shards-without-sessions', 'zoo-events-start-at-end'];
 
 test('no fewer counterexamples show their guilty turn than before, and they are no longer', async () => {

@@ -60,6 +60,8 @@ async function examine(name: string) {
   const failure = await runFrozen(name);
   const guilty = failure && (await guiltyTurnOf(failure));
   if (failure && guilty) return { failure, guilty };
-  console.log(`${name} ${failure ? 'also fails when its bug is switched off' : 'no longer fails'}`);
+  console.log(
+    `${name} ${failure ? 'has no switch for its bug, or also fails when that is off' : 'no longer fails'}`,
+  );
   return undefined;
 }

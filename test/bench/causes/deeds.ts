@@ -1,4 +1,4 @@
-/** What each machine has done in each of its turns, in a form in which two runs can be compared. It shares no code with the slicer. */
+/** What each machine has done in each of its turns, in a form in which two runs can be compared. */
 import { getOrCreate, groupBy } from '../../../sim/check/collections.ts';
 import { textOf } from '../../../sim/engine/explain/values.ts';
 import type { Outcome } from '../../../sim/engine/index.ts';

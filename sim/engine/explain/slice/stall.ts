@@ -8,12 +8,13 @@ import { isPacket, withAnswers, withReadMessages } from '../socket-messages.ts';
 import { arranged } from './arrange.ts';
 import { partsOfOutage } from './faults.ts';
 import { readRun } from './reading.ts';
-import { stopParts, stopsIn } from './stops.ts';
+import { mayHaveStalled, stopParts, stopsIn } from './stops.ts';
 
 /** The room for the contents of a message, in characters. */
 const room = 75;
 
 export function stallSteps(scene: Scene, reader: MessageReader): CounterexampleStep[] {
+  if (!mayHaveStalled(scene)) return [];
   const reading = readRun(scene, withAnswers(withStatementsAsCalls(withReadMessages(scene.trace, reader))));
   const stops = stopsIn(reading);
   const outages = [...new Set(stops.flatMap((stop) => stop.outages))];
@@ -30,10 +31,11 @@ export function stallSteps(scene: Scene, reader: MessageReader): CounterexampleS
  */
 function withStatementsAsCalls(trace: readonly TraceEvent[]): TraceEvent[] {
   const databases = new Set<string>();
-  const unnamed = new Map<string, TraceEvent>();
-  const names = new Map<TraceEvent | undefined, string>();
+  const unnamed = new Map<string, number>();
+  /** By the number of a packet, which its lost attempts have, too. */
+  const names = new Map<number | undefined, string>();
   for (const event of trace) {
-    if (event.type === 'deliver' && event.isStream) unnamed.set(`${event.from} ${event.to}`, event);
+    if (event.type === 'deliver' && event.isStream) unnamed.set(`${event.from} ${event.to}`, event.packet);
     if (event.type !== 'statement' || event.connection === undefined) continue;
     const link = `${event.client} ${event.host}`;
     databases.add(event.host);
@@ -48,7 +50,12 @@ function withStatementsAsCalls(trace: readonly TraceEvent[]): TraceEvent[] {
     if (databases.has(event.from))
       return { ...event, role: 'reply' as const, message: 'tcp/answer', body: undefined };
     return databases.has(event.to)
-      ? { ...event, role: 'call' as const, message: `tcp/${names.get(event) ?? 'request'}`, body: undefined }
+      ? {
+          ...event,
+          role: 'call' as const,
+          message: `tcp/${names.get(event.packet) ?? 'request'}`,
+          body: undefined,
+        }
       : event;
   });
 }

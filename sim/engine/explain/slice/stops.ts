@@ -5,7 +5,8 @@
 import { groupBy, upperMedian } from '../../../check/collections.ts';
 import { isMap } from '../../../check/plain.ts';
 import type { TraceEventOf } from '../../world/events.ts';
-import { connectionOf, isSignal } from '../socket-messages.ts';
+import type { Scene } from '../scene.ts';
+import { connectionOf, isPacket, isSignal } from '../socket-messages.ts';
 import type { LastingSilence } from '../steps.ts';
 import { affects, hasLost, isDeath, isDuring, type TracedFault } from './outages.ts';
 import { endOfScene, type Part, stepPart } from './part.ts';
@@ -32,13 +33,31 @@ const stopsMax = 2;
 const intervalsMin = 4;
 const silenceUsMin = 1_000_000;
 
-/** Those of the machines that the violation names come first, and then the earlier ones. */
-export function stopsIn(reading: ReadableRun): Stoppage[] {
-  const { scene } = reading;
-  const { isMissing, isOfEnd } = scene.options;
-  // Programs without requests judge themselves, and an assertion does not say whether it has waited for something.
-  const isSelfJudged = scene.record.history.length === 0 && scene.violation.evidence?.type === 'assertion';
-  if (!isMissing && !isOfEnd && !isSelfJudged) return [];
+/** Programs without requests judge themselves, and an assertion does not say whether it has waited for something. */
+export const mayHaveStalled = ({ options, record, violation }: Scene): boolean =>
+  options.isMissing === true ||
+  options.isOfEnd === true ||
+  (record.history.length === 0 && violation.evidence?.type === 'assertion');
+
+/** A run whose messages and resets can be looked up by their connection. */
+interface IndexedRun extends ReadableRun {
+  readonly messagesOn: ReadonlyMap<unknown, readonly TracedMessage[]>;
+  readonly resetsOf: ReadonlyMap<unknown, readonly TraceEventOf<'reset'>[]>;
+}
+
+/** Those of the machines that the violation names come first, and then the earlier ones. A request that was only needed once comes last. */
+export function stopsIn(run: ReadableRun): Stoppage[] {
+  const { scene } = run;
+  const { isMissing } = scene.options;
+  if (!mayHaveStalled(scene)) return [];
+  const reading: IndexedRun = {
+    messagesOn: groupBy(run.turns.messages, ({ end }) => end.isStream && connectionOf(end)),
+    resetsOf: groupBy(
+      scene.trace.filter((event) => event.type === 'reset'),
+      connectionOf,
+    ),
+    ...run,
+  };
   // Unless something is missing, a machine may simply have nothing to do.
   const machines = silentMachines(reading).filter(
     ({ hasFailed, silence }) => isMissing || (hasFailed && scene.hosts.has(silence.host)),
@@ -48,7 +67,9 @@ export function stopsIn(reading: ReadableRun): Stoppage[] {
       (machine) => machine.silence.host !== silence.host && machine.silence.host !== messages[0]!.end.to,
     ),
   );
-  const rankOf = ({ silence }: Stoppage) => (scene.hosts.has(silence.host) ? 0 : 1);
+  const rankOf = ({ silence }: Stoppage) =>
+    (silence.of === 'request' && silence.times === 1 && !silence.isAwaited ? 2 : 0) +
+    (scene.hosts.has(silence.host) ? 0 : 1);
   const all = [...machines, ...requests].sort(
     (left, right) => rankOf(left) - rankOf(right) || left.silence.sinceUs - right.silence.sinceUs,
   );
@@ -89,13 +110,24 @@ function overdueUs(timesUs: readonly number[]): number {
   );
 }
 
-function silentMachines(reading: ReadableRun): Stoppage[] {
+/** By machine: when it has last sent something that is no message of the slice, such as a statement or a packet that is still held. */
+function lastUnseenSendsUs({ scene, turns }: ReadableRun): Map<string, number> {
+  const seen = new Set(turns.messages.map(({ end }) => end.packet));
+  const lastUs = new Map<string, number>();
+  for (const event of scene.trace)
+    if ((event.type === 'held' || (isPacket(event) && !isSignal(event))) && !seen.has(event.packet))
+      lastUs.set(event.from, Math.max(lastUs.get(event.from) ?? 0, event.sentUs ?? event.atUs));
+  return lastUs;
+}
+
+function silentMachines(reading: IndexedRun): Stoppage[] {
   const { scene, turns, outages } = reading;
+  const unseenUs = lastUnseenSendsUs(reading);
   return survivors(reading).flatMap((host): Stoppage[] => {
     const saidIn = ({ sent }: Turn) => sent.filter(({ end }) => !isSignal(end));
     const active = turns.on(host).filter((turn) => turn.notes.length > 0 || saidIn(turn).length > 0);
     const turn = active.at(-1);
-    if (turn === undefined) return [];
+    if (turn === undefined || (unseenUs.get(host) ?? 0) > turn.atUs + silenceUsMin) return [];
     const dueUs = overdueUs(active.map(({ atUs }) => atUs));
     if (dueUs > scene.seenUs) return [];
     const last = active.flatMap(saidIn).at(-1);
@@ -122,7 +154,7 @@ function silentMachines(reading: ReadableRun): Stoppage[] {
 }
 
 /** The kinds of requests whose last one has come to grief, and which their senders have not made again, although they could have. */
-function abandonedRequests(reading: ReadableRun): Stoppage[] {
+function abandonedRequests(reading: IndexedRun): Stoppage[] {
   const { scene, turns } = reading;
   const up = survivors(reading);
   const requests = turns.messages
@@ -151,6 +183,13 @@ function abandonedRequests(reading: ReadableRun): Stoppage[] {
     const fate = fateOf(last, dueUs, reading);
     if (!fate.hasFailed) return [];
     const { from: host, to, message } = last.end;
+    // A plain `request` could not be named, so a later `request for jobs` may well be the same.
+    const isRepeat = ({ end, sent }: TracedMessage) =>
+      sent.event > last.sent.event &&
+      end.from === host &&
+      end.to === to &&
+      end.message.startsWith(`${message} `);
+    if (requests.some(isRepeat)) return [];
     const path = pathOf(last);
     const request = {
       to,
@@ -165,47 +204,53 @@ function abandonedRequests(reading: ReadableRun): Stoppage[] {
   });
 }
 
-/** Requests with one name may ask for quite different things, which a path among their fields tells apart. */
+/** Requests with one name may ask for quite different things, which a path among their fields tells apart. Its ids become `*`. */
 function pathOf({ end: { body } }: TracedMessage): string | undefined {
   const texts = Object.values(isMap(body) ? body : {}).filter((value) => typeof value === 'string');
-  return texts.find((text) => text.startsWith('/'))?.split(/[?\d]/)[0];
+  return texts
+    .find((text) => text.startsWith('/'))
+    ?.replace(/\?.*/, '')
+    .replace(/(?<=\/)(?!v\d\b)[^/]*\d[^/]*/g, '*');
 }
 
 /** Whether a call has had neither an answer nor a timeout, and its caller has been up ever since. */
-function isAwaited(request: TracedMessage, { turns }: ReadableRun): boolean {
-  const { end, answers, sent } = request.retransmission ?? request;
+function isAwaited({ end, sent, answers }: TracedMessage, { turns }: ReadableRun): boolean {
+  const hasArrived = ({ lost }: TracedMessage) => !lost;
+  if (end.role !== 'call' || answers.some(hasArrived)) return false;
+  // The answer may belong to a duplicate or a retransmission.
+  const isSame = (other: TracedMessage | undefined) => other?.end.packet === end.packet;
   const endsWait = (turn: Turn) =>
-    turns.timedOutIn(turn) === request ||
+    isSame(turns.timedOutIn(turn)) ||
     (turn.event > sent.event && turn.events.some(({ type }) => type === 'boot'));
-  return end.role === 'call' && answers.every(({ lost }) => lost) && !turns.on(end.from).some(endsWait);
+  return (
+    !turns.messages.some((answer) => isSame(answer.request) && hasArrived(answer)) &&
+    !turns.on(end.from).some(endsWait)
+  );
 }
 
 /**
  * What has become of a message, its answers and its connection.
  * @param dueUs when the next one would have been sent
  */
-function fateOf(message: TracedMessage, dueUs: number, reading: ReadableRun) {
-  const { scene, turns, outages } = reading;
+function fateOf(message: TracedMessage, dueUs: number, reading: IndexedRun) {
+  const { scene, outages, messagesOn, resetsOf } = reading;
   const { end, sent, answers } = message;
   const connection = end.isStream && connectionOf(end);
-  const onConnection = connection
-    ? turns.messages.filter(
-        (other) => other.sent.event > sent.event && connectionOf(other.end) === connection,
-      )
-    : [];
+  const onConnection = (connection && messagesOn.get(connection)) || [];
+  const isLater = (other: TracedMessage) => other.sent.event > sent.event;
   // Once another request has used the connection, its fate belongs to that one.
-  const isReused = onConnection.some((other) => other.end.from === end.from && !isSignal(other.end));
-  const sequel = isReused ? [] : onConnection;
+  const isReused =
+    onConnection.findLast(
+      (other) => isLater(other) && other.end.from === end.from && !isSignal(other.end),
+    ) !== undefined;
+  const sequel = isReused ? [] : onConnection.filter(isLater);
   const loss = [message, ...answers, ...sequel].find(
     (each) => each.lost && !each.retransmission?.receiver && !isSignal(each.end),
   );
   const closing = sequel.find((each) => isSignal(each.end) && !each.lost);
-  const reset = scene.trace
-    .filter((event) => event.type === 'reset')
-    .find(
-      (event) =>
-        !isReused && event.host === end.from && event.atUs >= sent.atUs && connectionOf(event) === connection,
-    );
+  const reset = resetsOf
+    .get(connection)
+    ?.find((event) => !isReused && event.host === end.from && event.atUs >= sent.atUs);
   const openUntilUs = connection && !isReused ? (reset?.atUs ?? closing?.sent.atUs ?? scene.seenUs) : dueUs;
   const death = outages.find(
     (outage) => isDeath(outage) && affects(outage, end.to) && isDuring(outage, sent.atUs, openUntilUs),

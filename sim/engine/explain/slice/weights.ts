@@ -1,5 +1,5 @@
 /**
- * All that decides how far something is from a violation. Before you change a weight or add a rule, read `test/bench/causes/README.md`,
+ * The weights that decide how far something is from a violation. Before you change a weight or add a rule, read `test/bench/causes/README.md`,
  * which says how to measure the effect.
  */
 export const weights = {
@@ -18,7 +18,7 @@ export const weights = {
 
   // How far something is at most, even if no link leads to it.
 
-  /** What is seldom harmless, such as state that is rolled back or a packet that a needed fault has hit, must not lose against routine. */
+  /** What is seldom harmless, such as the last write of a wrong value or a packet that a needed fault has hit, must not lose against routine. */
   suspect: 8,
   /** What shares an identifier or a value with the violation is usually a part of its story. */
   related: 16,

@@ -29,6 +29,7 @@ class MessageConnection extends Tcp implements CallConnection {
     const cause = this.path.context.loop.event;
     if (this.maySend && this.#unsent.length === 0) this.send(packet, 0, cause);
     else {
+      this.path.context.observers.identities?.identify(packet, cause);
       this.path.wire.enterOutbox(packet);
       this.#unsent.push({ packet, cause });
     }

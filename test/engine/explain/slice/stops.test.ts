@@ -42,6 +42,22 @@ describe('a silent machine', () => {
     expect(linesOf(story)).toContain('n1 had been silent since 0.001s, although it had received 1 message');
   });
 
+  test('is not one whose messages are being held', () => {
+    const story = new Story();
+    story.call(story.timer('n1'), 'n2', 'join', null, lostInPartition);
+    story.wait(3000);
+    story.send(story.timer('n1'), 'n2', 'join', null, { type: 'held' });
+    expect(linesOf(story).join()).not.toContain('silent');
+  });
+
+  test('does not wait for an answer just because a copy of its request was lost', () => {
+    const story = new Story();
+    const sender = story.timer('n1');
+    story.answer(story.call(sender, 'n2', 'join', null, { packet: 99 }), null);
+    story.call(sender, 'n2', 'join', null, { packet: 99, ...lostInPartition });
+    expect(linesOf(story).join()).not.toContain('still lacked');
+  });
+
   test('is not one that is down, or that nobody has asked', () => {
     const story = new Story();
     story.answer(story.call(story.timer('n1'), 'n2', 'ping'), null);
@@ -58,7 +74,7 @@ test('the servers of a stalled system show the state in which they have remained
 });
 
 describe('a request whose connection has broken', () => {
-  function linesOf(nextPath: string, isOfEnd = true): string[] {
+  function linesOf(nextPath: string, isOfEnd = true, firstPath = '/db/changes?since=1'): string[] {
     const story = new Story();
     const ask = (path: string, port: number) => {
       const asked = story.write(story.timer('n1'), 'n2', `GET ${path} HTTP/1.1\r\n\r\n`, 'tcp', {
@@ -67,7 +83,7 @@ describe('a request whose connection has broken', () => {
       });
       story.write(asked, 'n1', 'HTTP/1.1 200 OK\r\n\r\n', 'tcp', { isStream: true, ports: [80, port] });
     };
-    ask('/db/changes?since=1', 5000);
+    ask(firstPath, 5000);
     const heal = story.partition(['n1'], ['n2']);
     story.write(story.timer('n2'), 'n1', 'rest', 'tcp', {
       isStream: true,
@@ -94,6 +110,11 @@ describe('a request whose connection has broken', () => {
 
   test('has not stopped if it is made again', () => {
     expect(linesOf('/db/changes?since=2').join()).not.toContain('had sent no');
+  });
+
+  test('is the same request if only an id in its path differs', () => {
+    expect(linesOf('/db/af3', true, '/db/3fa').join()).not.toContain('had sent no');
+    expect(linesOf('/db/v1/other', true, '/db/v1/changes').join()).toContain('had sent no');
   });
 
   test('explains nothing if the check has not waited for anything', () => {
@@ -129,4 +150,29 @@ test('a failed assertion of a worker shows the command that it has not sent sinc
   expect(lines.at(-1)).toBe(
     'app had sent no request for jobs to db since 0.001s; the last one was never answered',
   );
+});
+
+test('a worker has not stopped asking its database if it goes on after a command was lost', () => {
+  const story = new Story();
+  const write = (port: number, more = {}) =>
+    story.write(story.timer('app'), 'db', '\x01', 'tcp', { isStream: true, ports: [port, 80], ...more });
+  const heal = story.partition(['app'], ['db']);
+  write(5000, lostInPartition);
+  heal();
+  story.wait(5000);
+  write(5001);
+  story.add('statement', {
+    client: 'app',
+    connection: 5001,
+    stage: 'done',
+    text: 'BLPOP jobs',
+    task: {},
+    reads: ['db/jobs'],
+    writes: [],
+  });
+  const lines = story.lines(
+    { about: { hosts: ['app'] }, evidence: { type: 'assertion' } },
+    { messageReader },
+  );
+  expect(lines.join()).not.toContain('had sent no');
 });
