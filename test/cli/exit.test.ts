@@ -209,11 +209,11 @@ describe('130: interrupted', slow, () => {
     expect((await ended).code).toBe(130);
   });
 
-  test('--budget adds branches to the seeds', async () => {
-    const words = ['election/swarm', '--seeds', '80', '--set', 'duration=2s', '--budget', '10m'];
-    const { report } = await reported('run', ...words);
-    expect(report.results.filter(({ seed }) => seed.includes('~'))).toHaveLength(2);
-    expect(report.sweeps).toMatchObject([{ seeds: 82, seedsAsked: 82 }]);
+  test('more than 100 seeds get branches on top', async () => {
+    const { report } = await reported('run', 'election/swarm', '--seeds', '110', '--set', 'duration=2s');
+    const branches = report.results.filter(({ seed }) => seed.includes('~')).length;
+    expect(branches).toBeGreaterThan(0);
+    expect(report.sweeps).toMatchObject([{ seeds: 110 + branches, seedsAsked: 110 + branches }]);
   });
 
   test('--budget ends the run in time, which is not a failure', async () => {

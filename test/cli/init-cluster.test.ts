@@ -206,9 +206,9 @@ test('a store of bytes gets its keys and values in Base64, and may answer with a
       const [port, store] = [process.argv[2], {}];
       createServer(async (request, response) => {
         const body = await json(request).catch(() => ({}));
+        if (request.method !== 'POST' || !['/set', '/query'].includes(request.url)) return response.writeHead(404).end();
         if (port === '4002')
           return response.end(await (await fetch('http://localhost:4001' + request.url, { method: 'POST', body: JSON.stringify(body) })).text());
-        if (request.method !== 'POST' || !['/set', '/query'].includes(request.url)) return response.writeHead(404).end();
         if (request.url === '/set') store[Buffer.from(body.key ?? '', 'base64')] = body.value;
         response.end(JSON.stringify({ values: body.keys?.map((key) => store[Buffer.from(key, 'base64')]) }));
       }).listen(port);`,

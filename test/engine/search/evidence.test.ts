@@ -107,10 +107,10 @@ describe('short runs', () => {
     expect(additions.filter((name) => drawn.includes(name))).toEqual([]);
   });
 
-  test('take turns with ten strategies, and most often with bare majorities', async () => {
-    const names = seedsBetween(1, 19, (await load({})).scenario).map((seed) => seed.split('+')[1]);
-    expect(new Set(names).size).toBe(10);
-    expect(names.filter((name) => name === 'majorities')).toHaveLength(5);
+  test('take turns with twelve strategies, and direct the clients in a fifth of the seeds or more', async () => {
+    const names = seedsBetween(1, 100, (await load({})).scenario).map((seed) => seed.split('+')[1]);
+    expect(new Set(names).size).toBe(12);
+    expect(names.filter((name) => name === 'steps').length).toBeGreaterThanOrEqual(20);
   });
 });
 

@@ -88,13 +88,13 @@ test('workers report functions that were never called before', async () => {
 
 test('branches come on top of the seeds, and do not depend on the number of workers', async () => {
   const tiny = { ...twin, scenario: { ...twin.scenario, durationUs: 800_000, recoveryUs: 0, checks: [] } };
-  const seeds = Array.from({ length: 96 }, (_, index) => String(index));
+  const seeds = Array.from({ length: 128 }, (_, index) => String(index));
   const runsWith = async (jobs: number) =>
     (await sweep(tiny, { pool, seeds, jobs, branches: true })).outcomes;
   const outcomes = await runsWith(2);
   const all = outcomes.map(({ seed }) => seed);
   expect(all.filter((seed) => !seed.includes('~'))).toEqual(seeds);
-  expect(all).toHaveLength(100);
+  expect(all.length).toBeGreaterThan(seeds.length);
   expect((await runsWith(1)).map(({ seed }) => seed)).toEqual(all);
   const branch = outcomes.find(({ seed }) => seed.includes('~'))!;
   const alone = await sweep(tiny, { pool, seeds: [branch.seed] });

@@ -86,9 +86,10 @@ const inconclusiveFor = (reason: RunReason, outcome: Outcome): Outcome => ({
 });
 
 /** Detects a client file that crashes before any client has loaded it, and before anything else has gone wrong. */
-function unloadedClient({ world, checks }: Run): RunReason | undefined {
+function unloadedClient({ world, checks, scenario }: Run): RunReason | undefined {
   const { areCalled, byMachine } = world.programs.exported;
-  if (!areCalled || world.clientMachines.some(({ id }) => byMachine.has(id))) return undefined;
+  if (!areCalled || scenario.workload.settings?.run === undefined) return undefined;
+  if (world.clientMachines.some(({ id }) => byMachine.has(id))) return undefined;
   const [crash] = world.clientMachines.flatMap(({ id }) => crashOf(id, checks.violations.slice(0, 1)) ?? []);
   const message = 'the client file cannot be loaded';
   return crash && { type: 'set-up', failure: { path: ['workload', 'run'], message, notes: [crash.message] } };

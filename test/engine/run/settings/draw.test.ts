@@ -179,7 +179,7 @@ vary: { workload.keys: [7] }`;
   });
 
   test('a short run most of the time, and at times a long one', async () => {
-    const { outcomes } = await runsOf('checks: [progress]\nreadBack: reads', {}, 120);
+    const { outcomes } = await runsOf('checks: [progress]\nreadBack: reads', {}, 240);
     expect(median(outcomes.map(({ virtualUs }) => virtualUs))).toBeLessThan(5_000_000);
     expect(outcomes.some(({ drawn }) => drawn?.duration === undefined)).toBe(true);
     expect(outcomes.filter(({ verdict }) => verdict !== 'passed')).toEqual([]);
