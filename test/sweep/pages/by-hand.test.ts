@@ -39,7 +39,7 @@ const story = ({ run }: Playback, untilUs = Number.POSITIVE_INFINITY) =>
       ({ type, atUs }) =>
         atUs <= untilUs && ['deliver', 'log', 'operation', 'kill', 'boot', 'pause'].includes(type),
     )
-    .map(({ seq: _, event: __, cause: ___, ...facts }) => JSON.stringify(facts));
+    .map(({ seq: _, event: __, cause: ___, ...facts }) => JSON.stringify({ ...facts, sentIn: undefined }));
 
 const raft = (rest: string) =>
   parsed(`{ schema: 1, name: test, protocol: raft, nodes: 3, duration: 2s, recovery: 300ms, core: all, checks: [linearizable],
