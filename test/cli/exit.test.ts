@@ -210,7 +210,11 @@ describe('130: interrupted', slow, () => {
   });
 
   test('more than 100 seeds get branches on top', async () => {
-    const { report } = await reported('run', 'election/swarm', '--seeds', '110', '--set', 'duration=2s');
+    const file = write(
+      'branches.yaml',
+      'protocol: raft\nnodes: 3\nduration: 1s\nrecovery: 1s\nnemesis: { every: 200ms }',
+    );
+    const { report } = await reported('run', file, '--seeds', '110');
     const branches = report.results.filter(({ seed }) => seed.includes('~')).length;
     expect(branches).toBeGreaterThan(0);
     expect(report.sweeps).toMatchObject([{ seeds: 110 + branches, seedsAsked: 110 + branches }]);

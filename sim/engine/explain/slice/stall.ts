@@ -8,7 +8,7 @@ import { isPacket, withAnswers, withReadMessages } from '../socket-messages.ts';
 import { arranged } from './arrange.ts';
 import { partsOfOutage } from './faults.ts';
 import { readRun } from './reading.ts';
-import { mayHaveStalled, stopParts, stopsIn } from './stops.ts';
+import { mayHaveStalled, stopParts, stopsIn, unnamedRequest } from './stops.ts';
 
 /** The room for the contents of a message, in characters. */
 const room = 75;
@@ -42,7 +42,7 @@ function withStatementsAsCalls(trace: readonly TraceEvent[]): TraceEvent[] {
     const places = [...new Set([...event.reads, ...event.writes])].map((place) =>
       place.slice(event.host.length + 1),
     );
-    if (places.length > 0) names.set(unnamed.get(link), `request for ${places.join(', ')}`);
+    if (places.length > 0) names.set(unnamed.get(link), `${unnamedRequest} for ${places.join(', ')}`);
     unnamed.delete(link);
   }
   return trace.map((event): TraceEvent => {
@@ -53,7 +53,7 @@ function withStatementsAsCalls(trace: readonly TraceEvent[]): TraceEvent[] {
       ? {
           ...event,
           role: 'call' as const,
-          message: `tcp/${names.get(event.packet) ?? 'request'}`,
+          message: names.get(event.packet) ?? unnamedRequest,
           body: undefined,
         }
       : event;

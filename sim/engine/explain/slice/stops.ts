@@ -27,6 +27,9 @@ export interface Stoppage {
   readonly resets: readonly TraceEventOf<'reset'>[];
 }
 
+/** The kind of a request to a database of which nothing more is known. Any later request may be the same one. */
+export const unnamedRequest = 'tcp/request';
+
 /** Most further stops only follow from these. */
 const stopsMax = 2;
 /** Something has stopped if it has not happened for this many of its usual intervals, and for `silenceUsMin`. */
@@ -183,13 +186,9 @@ function abandonedRequests(reading: IndexedRun): Stoppage[] {
     const fate = fateOf(last, dueUs, reading);
     if (!fate.hasFailed) return [];
     const { from: host, to, message } = last.end;
-    // A plain `request` could not be named, so a later `request for jobs` may well be the same.
-    const isRepeat = ({ end, sent }: TracedMessage) =>
-      sent.event > last.sent.event &&
-      end.from === host &&
-      end.to === to &&
-      end.message.startsWith(`${message} `);
-    if (requests.some(isRepeat)) return [];
+    const isLater = ({ end, sent }: TracedMessage) =>
+      sent.event > last.sent.event && end.from === host && end.to === to;
+    if (message === unnamedRequest && requests.some(isLater)) return [];
     const path = pathOf(last);
     const request = {
       to,

@@ -48,11 +48,6 @@ export class Pacing {
   #generators: PacedGenerator[] = [];
   #lastReleaseUs = 0;
 
-  /** Whether the search has ever decided when a client acts. */
-  get hasDirected(): boolean {
-    return this.#lastReleaseUs > 0;
-  }
-
   /** The generators that wait to be released. */
   get waiting(): PacedGenerator[] {
     return this.#generators.filter(({ isWaiting, isAlive }) => isWaiting && isAlive);

@@ -305,17 +305,14 @@ export class CheckRunner implements FactReaders {
     return isSettled;
   }
 
-  /**
-   * Applies the checks that need the finished run, and adds their violations. Returns why checks could not decide.
-   * @param wasDirected whether the search chose what clients did. They may then never have got to the operation that leads to a fact.
-   */
-  finish(run: FinishedRun, wasDirected: boolean): (UndecidedCheck | MissingFacts)[] {
+  /** Applies the checks that need the finished run, and adds their violations. Returns why checks could not decide. */
+  finish(run: FinishedRun): (UndecidedCheck | MissingFacts)[] {
     const reasons: (UndecidedCheck | MissingFacts)[] = [];
     for (const { name, options } of this.applied) {
       const check = this.#check(name);
       const lack = this.#lackOf(name);
       if (lack !== undefined) {
-        const isCertain = !wasDirected && hasDoneEverything(run);
+        const isCertain = hasDoneEverything(run);
         const isWanted = options.optional
           ? lack.isPartial && isCertain
           : check.kind !== 'sometimes' || isCertain;

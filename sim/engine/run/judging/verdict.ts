@@ -59,7 +59,7 @@ export function judge(run: Run, stop: Stop, { unsupported, nondeterminismSource 
   if (unfinished !== undefined) return failed([{ check: testCheck, message: unfinished, about: {}, atUs }]);
   const data = run.invariants.finish();
   checks.violations.push(...data.violations);
-  const undecided = [...data.undecided, ...checks.finish(finishedRun(run), run.pacing.hasDirected)];
+  const undecided = [...data.undecided, ...checks.finish(finishedRun(run))];
   const unanswered = checks.violations.length > 0 ? undefined : unansweredReads(run);
   if (unanswered !== undefined && 'type' in unanswered) return passedUnless([unanswered]);
   if (unanswered !== undefined) checks.violations.push(unanswered);

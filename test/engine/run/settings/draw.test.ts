@@ -182,7 +182,9 @@ vary: { workload.keys: [7] }`;
     const { outcomes } = await runsOf('checks: [progress]\nreadBack: reads', {}, 240);
     expect(median(outcomes.map(({ virtualUs }) => virtualUs))).toBeLessThan(5_000_000);
     expect(outcomes.some(({ drawn }) => drawn?.duration === undefined)).toBe(true);
-    expect(outcomes.filter(({ verdict }) => verdict !== 'passed')).toEqual([]);
+    // At the lowest rates, a run may end without any operation.
+    const busy = outcomes.filter(({ operations }) => operations.invoked > 0);
+    expect(busy.filter(({ verdict }) => verdict !== 'passed')).toEqual([]);
   });
 });
 
