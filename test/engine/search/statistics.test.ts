@@ -4,7 +4,7 @@ import { combinedAvailability } from '../../../sim/engine/search/statistics.ts';
 
 test('the clients of a sweep are listed in numerical order', () => {
   const clients = ['c2', 'c10', 'c1', 'c11', 'c9'].map((client) => ({ client }));
-  const availability = { withinUs: 1, overall: {}, clients, longestGap: { fromUs: 0, toUs: 1 } };
+  const availability = { withinUs: 1, overall: {}, clients, outages: [], longestGap: { fromUs: 0, toUs: 1 } };
   const combined = combinedAvailability([{ seed: '1', availability } as unknown as Outcome]);
   expect(combined?.clients.map(({ client }) => client)).toEqual(['c1', 'c2', 'c9', 'c10', 'c11']);
 });
