@@ -96,8 +96,12 @@ export function reasonText(reason: RunReason | SweepReason): string {
     case 'aborted-seeds':
     case 'inconclusive-seeds': {
       const { inconclusive, seeds, first } = reason;
-      // Every seed would end in the same way.
-      if (first.reasons.some(({ type }) => type === 'missing-method' || type === 'missing-facts'))
+      // Any seed would do as an example.
+      if (
+        first.reasons.some(
+          ({ type }) => type === 'missing-method' || (type === 'missing-facts' && 2 * inconclusive > seeds),
+        )
+      )
         return reasonsText(first.reasons);
       const what = reason.type === 'aborted-seeds' ? 'were aborted' : 'are inconclusive';
       return `${inconclusive} of ${seeds} seeds ${what}; seed ${first.seed}: ${reasonsText(first.reasons)}`;

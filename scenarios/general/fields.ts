@@ -1,5 +1,5 @@
 /** Checks that one line of a scenario applies to fields of the exposed state: `never-decreases: term`. */
-import type { Option } from '../../protocols/options.ts';
+import { flag, type Option } from '../../protocols/options.ts';
 import {
   agrees,
   converges,
@@ -50,11 +50,26 @@ export const fieldChecks: readonly Check[] = [
   {
     name: 'converges',
     about:
-      'Once faults are over and clients have stopped, all machines expose the same values of these fields.',
+      'Once faults are over and clients have stopped, all machines expose the same values of these fields, and lack no acknowledged write.',
     kind: 'finally',
     needsQuiet: true,
-    options: { fields, ...settlingOptions({ settleMs: 100_000, afterReads: false }) },
+    options: {
+      fields,
+      ...settlingOptions({ settleMs: 100_000, afterReads: false }),
+      lossy: flag(false, 'The copies may drop data, as a cache does, so they only have to agree.'),
+      endsWith: {
+        type: 'text',
+        default: '',
+        about:
+          'It is a warning if all copies have dropped one of these paths, such as `cursors.n1, cursors.n2`. Default: those that fault-free runs end with, up to 100 for each field.',
+      },
+    },
+    learns: 'endsWith',
     shorthand: 'fields',
-    start: (options) => converges('converges', String(options.fields)),
+    start: (options) =>
+      converges('converges', String(options.fields), {
+        isLossy: options.lossy === true,
+        endsWith: options.endsWith ? String(options.endsWith).split(/, */) : [],
+      }),
   },
 ];

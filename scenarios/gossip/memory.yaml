@@ -32,6 +32,6 @@ vary:
   workload.keys: [6, 60]
 checks:
   - clock-ahead
-  - converges: { fields: entries.*.value, settle: 0s }
+  - converges: { fields: entries.*.value, settle: 0s, lossy: true }
   - progress: { within: 3s }
 atLeast: { operations: 100, faults: 3 }

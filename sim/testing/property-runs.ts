@@ -1,6 +1,7 @@
 /** Decides which runs of a property count as passed. */
 import { judgeSweep, type Outcome, type SweepReason } from '../engine/index.ts';
 import type { Searchable } from '../engine/search/method.ts';
+import { reportedIn } from '../engine/search/offers.ts';
 import { lacksEvidence, mayHideViolation, wasStruck } from '../engine/search/sweep.ts';
 
 /** Fewer runs cannot tell bad luck from a scenario that shows too little. */
@@ -9,10 +10,6 @@ const runsMin = 20;
 const discardedMax = 100;
 /** After this many runs that have passed together, a further pass cannot change the verdict much, and is not worth judging them again. */
 const settledRuns = 200;
-
-/** Whether a run is inconclusive for a reason that other seeds will not cure: it could hide a violation, or the scenario has a mistake. */
-export const endsProperty = (outcome: Outcome): boolean =>
-  mayHideViolation(outcome) || outcome.reasons.some(({ type }) => type === 'set-up');
 
 /**
  * A predicate is not told which run is the last. So a run only counts if all runs so far would pass as one sweep. Otherwise it is
@@ -26,6 +23,15 @@ export class PropertyRuns {
   /** The first run in which a scripted fault had no effect. */
   #idle: Outcome | undefined;
   #hasFaultStruck = false;
+
+  /** Whether a run is inconclusive for a reason that other seeds will not cure: it could hide a violation, or the scenario has a mistake. */
+  endAt(outcome: Outcome): boolean {
+    if (outcome.verdict !== 'inconclusive') return false;
+    return (
+      mayHideViolation(outcome, reportedIn(this.#outcomes)) ||
+      outcome.reasons.some(({ type }) => type === 'set-up')
+    );
+  }
 
   /** Takes a run that has neither failed nor ended the property. Returns reasons if the property has no hope of passing. */
   add(searched: Searchable, outcome: Outcome): 'passed' | 'discarded' | readonly SweepReason[] {

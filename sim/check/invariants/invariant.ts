@@ -96,6 +96,8 @@ interface Ending {
   readonly faultsEndUs?: number | undefined;
   /** The operations of all clients so far. */
   readonly history?: History;
+  /** When the wall clocks that had stayed wrong throughout the recovery phase were corrected. */
+  readonly clocksCorrectedUs?: number | undefined;
 }
 
 /** Holds at the end of the recovery phase, when the system is quiet. */
@@ -109,6 +111,8 @@ export interface FinalInvariant extends Named {
     observe(observation: Observation): void;
     judge(healed?: ReadonlySet<string>, ending?: Ending): Verdict;
     figures?(): Readonly<Record<string, number>>;
+    /** Names what the machines hold for good, to compare runs with faults with those without. */
+    holdings?(): readonly string[];
     readonly coverage?: Coverage;
   };
 }

@@ -198,7 +198,7 @@ export function settingsOf(
   options: BuildOptions,
   choices = createChoices(seed),
 ): ChosenSetting[] {
-  const { contention = [1, 3], allowsIncidents, undrawn = [] } = seed.strategy;
+  const { contention = [1, 3], allowsIncidents, hasSingleFault, undrawn = [] } = seed.strategy;
   const varying = drawsSettings(seed, options) ? scenario : withoutOpenSettings(scenario);
   const { timescales, driver } = options;
   const settings = drawSettings(varying, choices, { catalogue, timescales, contention });
@@ -207,7 +207,7 @@ export function settingsOf(
       .settings({ given: scenario, scenario: withSettings(scenario, settings), choices, timescales })
       .filter(({ path }) => isOpen(scenario, path));
     const isKept = ({ path }: ChosenSetting) =>
-      wanted.length > 0 &&
+      (wanted.length > 0 || hasSingleFault) &&
       undrawn.some((part) => `${path}.`.startsWith(`${part}.`)) &&
       isOpen(scenario, path);
     return replacing(
@@ -250,6 +250,7 @@ export function finishedRun(run: Run): FinishedRun {
     hasRecovered: run.recovery.hasEndedEarly,
     finalReadsUs,
     finalFaultsUs,
+    clocksCorrectedUs: run.recovery.clocksCorrectedUs,
     doubt,
     faultsEndUs: Math.max(durationUs, run.recovery.settledUs),
     retransmittedUs: run.recovery.settledUs,

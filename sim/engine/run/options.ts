@@ -1,4 +1,5 @@
 /** What the caller of a run can ask for. */
+import type { Scenario } from '../scenario/index.ts';
 import type { BuildOptions } from './build.ts';
 import type { TrialInspection } from './drivers/trial.ts';
 import type { TimescalesCache } from './fault-free-run.ts';
@@ -22,6 +23,8 @@ export interface RunHooks extends Pick<BuildOptions, 'driver' | 'watchTrace'>, G
 
   /** Saves the fault-free run that the settings of all seeds are scaled to. It must only be shared by runs of the same programs. */
   readonly timescalesCache?: TimescalesCache;
+  /** Likewise saves the scenario with what its checks have learnt from fault-free runs. */
+  readonly endingsCache?: WeakMap<Scenario, Scenario>;
   /** For a trial. */
   readonly inspection?: TrialInspection;
   /** Is called with everything that affects the run. */

@@ -5,6 +5,7 @@ import { faultFreeScenario } from '../scenario/fault-free.ts';
 import type { Scenario } from '../scenario/index.ts';
 import { type BuildOptions, buildRun, drawsSettings, type Run } from './build.ts';
 import type { Driver } from './driver.ts';
+import { withLearntEndings } from './fault-free-endings.ts';
 import { measuredScenario, observeTimescales } from './fault-free-run.ts';
 import { withCause } from './judging/causes.ts';
 import { guardHooksOf, watchGuards } from './judging/guard-reports.ts';
@@ -26,7 +27,7 @@ export async function runScenario(
   pump: Pump,
   options: RunControls & RunHooks,
 ): Promise<Outcome> {
-  const { timescalesCache } = options;
+  const { timescalesCache, endingsCache } = options;
   const runAside = (other: Scenario, base: string, more: SingleRunOptions) => {
     const hooks = { ...more, ...guardHooksOf(options) };
     return runOnce(other, plainSeed(base), catalogue, pump, hooks);
@@ -49,7 +50,17 @@ export async function runScenario(
     if (outcome.unsupported === undefined) timescalesCache?.set(scenario, timescales);
   }
 
-  return (await runOnce(scenario, seed, catalogue, pump, { timescales, ...options })).outcome;
+  let learnt = options.driver?.controlsRun ? scenario : endingsCache?.get(scenario);
+  if (learnt === undefined) {
+    let isReady = true;
+    learnt = await withLearntEndings(scenario, catalogue, async (other, base, atEnd) => {
+      const { outcome } = await runAside(other, base, { observer: (run) => () => atEnd(run) });
+      isReady &&= outcome.unsupported === undefined;
+    });
+    if (isReady) endingsCache?.set(scenario, learnt);
+  }
+
+  return (await runOnce(learnt, seed, catalogue, pump, { timescales, ...options })).outcome;
 }
 
 type SingleRunOptions = RunControls &

@@ -25,6 +25,8 @@ export interface Strategy {
   settings?(drawn: DrawnSeed): ChosenSetting[];
   /** The open settings, or sections of them, that its seeds do not draw. */
   readonly undrawn?: readonly string[];
+  /** Whether its one fault must not meet any other, so that its runs get no branches. */
+  readonly hasSingleFault?: boolean;
   /** Whether it leaves faults to chance, so that its seeds may have an incident instead; see `settings/incidents.ts`. */
   readonly allowsIncidents?: boolean;
   /** The odds that its seeds draw a contended run: a few clients that keep using one key. Default: one in three. */

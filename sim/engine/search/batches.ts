@@ -1,6 +1,6 @@
 /** Decides which seeds a sweep runs next. The choice depends only on the batches before, and so never on the workers. */
 
-import { hasLostDatabase, lacksPart } from '../run/judging/reason.ts';
+import { hasLostDatabase, lacksMethod } from '../run/judging/reason.ts';
 import type { Outcome } from '../run/outcome.ts';
 import type { Scenario } from '../scenario/index.ts';
 import type { Branches } from './branches.ts';
@@ -51,7 +51,7 @@ const runsPerBatchSeed = 8;
 
 /** Whether a sweep with this plan stops at an outcome. */
 export function endsSweep(scenario: Scenario, plan: Omit<SeedPlan, 'seeds'>, outcome: Outcome): boolean {
-  if (hasLostDatabase(outcome.reasons) || lacksPart(outcome.reasons)) return true;
+  if (hasLostDatabase(outcome.reasons) || lacksMethod(outcome.reasons)) return true;
   if (plan.bail && (outcome.nondeterminismSource ?? outcome.unsupported) !== undefined) return true;
   const stopsAtFailure = plan.bail === true || plan.untilFailure === true;
   return stopsAtFailure && outcome.verdict === 'failed' && !isTolerated(scenario, plan, outcome);

@@ -35,7 +35,7 @@ export const observeNearMisses: Observer = ({ world, phases, seed, nemesis, near
   const fromUs = seed.redraws.at(-1)?.atUs ?? 0;
   // The first one is the cheapest to return to, and a later one has more history.
   const prefersLater = hashText(seed.text) % 2 === 0;
-  if (nemesis !== undefined)
+  if (nemesis !== undefined && !seed.strategy.hasSingleFault)
     nearMisses.subscribe(({ name, source }) => {
       const [atUs, events] = [world.nowUs, world.loop.event];
       if (atUs < fromUs || atUs >= phases.safetyEndUs) return;

@@ -65,5 +65,6 @@ export function unobserved(
   return lack === undefined ? [] : [{ type: 'missing-facts', check, facts: lack.facts, isCertain: true }];
 }
 
-const reportedIn = (outcomes: readonly Outcome[]) =>
+/** The ids of the kinds of facts that any of these runs has reported. */
+export const reportedIn = (outcomes: readonly Outcome[]) =>
   new Set(outcomes.flatMap(({ reportedFacts = [] }) => reportedFacts));

@@ -11,7 +11,7 @@ import { isMaelstromNode, protocolsOf } from '../scenario/machines/spec.ts';
 import { isOpen } from '../scenario/open.ts';
 import type { Searchable } from './method.ts';
 import { methodOf } from './method.ts';
-import { neverJudged, unusedChecks } from './offers.ts';
+import { neverJudged, reportedIn, unusedChecks } from './offers.ts';
 import { combinedAvailability, median, metricsOf } from './statistics.ts';
 import type { Medians, Sweep, SweepFacts, SweepReason } from './sweep-result.ts';
 import { unproven } from './unproven.ts';
@@ -96,9 +96,10 @@ export function lacksEvidence(
   facts: SweepFacts = {},
 ): boolean {
   const { verdict, reasons } = judgeSweep(searched, outcomes, facts);
+  const reported = reportedIn(outcomes);
   const mayBeChance = ({ type }: SweepReason) =>
     type === 'inconclusive-seeds'
-      ? outcomes.every((outcome) => isUneventful(outcome) || hasSeenTooLittle(outcome))
+      ? outcomes.every((outcome) => isUneventful(outcome) || hasSeenTooLittle(outcome, reported))
       : [
           'too-few',
           'never-true',
@@ -149,7 +150,10 @@ function inconclusiveReasons(
   if (seeds === 0) return [{ type: 'no-seeds' }];
   const inconclusive = outcomes.filter((outcome) => outcome.verdict === 'inconclusive');
   const notShown = unproven(searched, outcomes);
-  const unjudged = inconclusive.find((outcome) => mayHideViolation(outcome) || method.isShare(outcome.seed));
+  const reported = reportedIn(outcomes);
+  const unjudged = inconclusive.find(
+    (outcome) => mayHideViolation(outcome, reported) || method.isShare(outcome.seed),
+  );
   const isFew = seeds < rareSeedsMin;
   if (unjudged !== undefined || haveSeenTooLittle(inconclusive, seeds, scenario)) {
     const { seed, reasons } = unjudged ?? inconclusive[0]!;
@@ -202,20 +206,23 @@ function haveSeenTooLittle(inconclusive: readonly Outcome[], seeds: number, scen
   return inconclusive.length === seeds || eventful.length * (isOpen(scenario, 'duration') ? 2 : 10) > seeds;
 }
 
-/** Whether an inconclusive run has done things that were not judged: it exceeded a limit, or a check gave up or could not be evaluated. */
-export const mayHideViolation = ({ reasons }: Outcome): boolean =>
+/**
+ * Whether an inconclusive run has done things that were not judged: it exceeded a limit, or a check gave up or could not be evaluated.
+ * @param reported the kinds of facts that other runs have reported. A run that lacks only those has had no occasion for them.
+ */
+export const mayHideViolation = ({ reasons }: Outcome, reported?: ReadonlySet<string>): boolean =>
   reasons.some((reason) =>
     reason.type === 'check'
       ? reason.budget !== undefined || reason.isUnreadable || reason.path !== undefined
       : reason.type === 'missing-facts'
-        ? reason.isCertain
+        ? reason.isCertain && (reason.hasSuspicion || !reason.facts.every(({ id }) => reported?.has(id)))
         : !['idle-fault', 'no-operations', 'set-up'].includes(reason.type),
   );
 
 /** Whether a run is inconclusive only because a check had too little to judge. */
-const hasSeenTooLittle = (outcome: Outcome): boolean =>
+const hasSeenTooLittle = (outcome: Outcome, reported: ReadonlySet<string>): boolean =>
   outcome.reasons.every(({ type }) => type === 'check' || type === 'missing-facts') &&
-  !mayHideViolation(outcome);
+  !mayHideViolation(outcome, reported);
 
 const isUneventful = ({ reasons }: Outcome): boolean =>
   reasons.every(({ type }) => type === 'idle-fault' || type === 'no-operations');

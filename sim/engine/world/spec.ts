@@ -293,7 +293,10 @@ export type Fault =
    * `bound` is `broken`.
    */
   | ({ readonly kind: 'clock'; readonly targets: Targets; readonly bound?: 'kept' | 'broken' } & (
-      | /** The wall clock jumps. */ { readonly offsetUs: number }
+      | /** The wall clock jumps. With `outlastsRecovery`, the system must recover while it is still wrong. */ {
+          readonly offsetUs: number;
+          readonly outlastsRecovery?: true;
+        }
       /** Both clocks run fast or slow. */
       | { readonly driftPpm: number }
       /** The monotonic clock skips ahead for good, so pending timers and timeouts fire this much earlier. */

@@ -11,10 +11,11 @@ const failuresMax = 8;
 const keyOf = (scenario: Scenario, seed: string): string => JSON.stringify([seed, scenario]);
 
 export class RunMemory {
-  /** The seeds of a sweep, and the attempts of shrinking, share their agenda and their fault-free run. */
+  /** The seeds of a sweep, and the attempts of shrinking, share their agenda and their fault-free runs. */
   readonly caches = {
     agendas: new WeakMap(),
     timescalesCache: new WeakMap(),
+    endingsCache: new WeakMap(),
   } satisfies RunOptions;
   readonly #failures = new Map<string, JobResult>();
 

@@ -1,9 +1,11 @@
 import { describe, expect, test } from 'vitest';
+import { lockContract } from '../../../protocols/contracts/index.ts';
 import type { RunReason } from '../../../sim/engine/run/judging/reason.ts';
 import type { Outcome } from '../../../sim/engine/run/outcome.ts';
 import { createCatalogue } from '../../../sim/engine/scenario/catalogue/catalogue.ts';
 import type { AtLeast, Expectation } from '../../../sim/engine/scenario/index.ts';
 import type { Scenario } from '../../../sim/engine/scenario/scenario.ts';
+import { endsSweep } from '../../../sim/engine/search/batches.ts';
 import { judgeSweep } from '../../../sim/engine/search/sweep.ts';
 import type { SweepReason } from '../../../sim/engine/search/sweep-result.ts';
 import type { NemesisSpec } from '../../../sim/engine/world/spec.ts';
@@ -308,4 +310,20 @@ describe('medians', () => {
     const idle = { invoked: 3, ok: 0, fail: 3, info: 0, overlapping: 0 };
     expect(judged(scenario, [outcome(1, { operations: idle })]).medians.overlapping).toBe(0);
   });
+});
+
+test('a busy run may lack a fact that other runs report, unless that keeps a violation from being judged', () => {
+  const { accepted } = lockContract.facts;
+  const lack = { type: 'missing-facts', check: 'fencing', facts: [accepted], isCertain: true } as const;
+  const verdictWith = (reason: RunReason, reportedFacts: string[]) =>
+    judged(scenario, [
+      outcome(0, { verdict: 'inconclusive', reasons: [reason] }),
+      ...held(30, { reportedFacts }),
+    ]).verdict;
+  expect(verdictWith(lack, [accepted.id])).toBe('passed');
+  expect(verdictWith(lack, [])).toBe('inconclusive');
+  expect(verdictWith({ ...lack, hasSuspicion: true }, [accepted.id])).toBe('inconclusive');
+  expect(endsSweep(scenario, { bail: true }, outcome(0, { verdict: 'inconclusive', reasons: [lack] }))).toBe(
+    false,
+  );
 });

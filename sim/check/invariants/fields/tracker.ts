@@ -141,7 +141,7 @@ export const isAtRest = (activity: Observation['activity']): boolean =>
   activity === undefined || (activity.alive && activity.diskOperationsBegun === activity.diskOperationsEnded);
 
 /** The tracker of the incarnation that an observation shows. */
-function trackersOf(field: StateField): (observation: Observation) => Tracker {
+export function trackersOf(field: StateField): (observation: Observation) => Tracker {
   const trackers = new Map<string, Tracker>();
   return ({ host, incarnation }) => {
     const known = trackers.get(host);

@@ -25,6 +25,7 @@ import type { Machine } from '../../world/machines/machine.ts';
 import type { World } from '../../world/world.ts';
 import { qualified, type ReadsSoFar, settleMsDefault } from './after-reads.ts';
 import { type FactSource, FactWatch } from './fact-watch.ts';
+import { asOverdue } from './overdue.ts';
 import type { MissingFacts, UndecidedCheck } from './reason.ts';
 
 interface Watched<Fold> {
@@ -72,6 +73,8 @@ export class CheckRunner implements FactReaders {
   #world: World | undefined;
   /** The verdicts that were reached before the end of the run, by the name of the check. */
   readonly #concluded = new Map<string, Verdict>();
+  /** By the name of their check: the violations that a wall clock which is behind may explain. */
+  readonly #overdue = new Map<string, readonly Violation[]>();
   /** Reused for all observations. Invariants may not keep it. */
   readonly #observation = {
     seq: 0,
@@ -253,17 +256,34 @@ export class CheckRunner implements FactReaders {
 
   /** Whether there are checks for `settle`. */
   get needsQuiet(): boolean {
-    return this.applied.some(({ name }) => this.#check(name).needsQuiet && !this.#lackOf(name));
+    return this.applied.some(({ name }) => this.#needsQuiet(name) && !this.#lackOf(name));
+  }
+
+  #needsQuiet(name: string): boolean {
+    return this.#check(name).needsQuiet === true || this.#overdue.has(name);
+  }
+
+  /** To be called before a wall clock that has stayed wrong is corrected. `settle` then judges the failed checks of the end once more. */
+  reopenOverdue(): void {
+    for (const spec of this.applied) {
+      const verdict = this.#concluded.get(spec.name);
+      if (verdict?.verdict !== 'failed' || !this.#finally.has(spec.name) || this.#awaitsReads(spec)) continue;
+      this.#concluded.delete(spec.name);
+      this.#overdue.set(spec.name, verdict.violations);
+    }
   }
 
   /** Judges the checks that need quiet. Returns false while one fails that may still pass. */
   settle(run: FinishedRun, quietUs: number): boolean {
     return this.applied.every((spec) => {
       const { name, options } = spec;
-      if (!this.#check(name).needsQuiet || this.#concluded.has(name)) return true;
+      if (!this.#needsQuiet(name) || this.#concluded.has(name)) return true;
       const verdict = this.#final(name, run);
-      if (verdict.verdict === 'failed' && quietUs < Number(options.settle ?? 0) * 1000) return false;
-      this.#concludeBeforeReads(spec, verdict);
+      const overdue = this.#overdue.get(name);
+      const settleMs = Math.max(Number(options.settle ?? 0), overdue === undefined ? 0 : settleMsDefault);
+      if (verdict.verdict === 'failed' && quietUs < settleMs * 1000) return false;
+      const isCured = overdue !== undefined && verdict.verdict === 'passed';
+      this.#concludeBeforeReads(spec, isCured ? failed(...overdue.map(asOverdue)) : verdict);
       return true;
     });
   }
@@ -284,9 +304,14 @@ export class CheckRunner implements FactReaders {
     return this.applied.some((spec) => this.#awaitsReads(spec));
   }
 
-  /** Whether a check has failed, and the final reads could not change the verdict of any that has. */
+  /** Whether a check has failed with more than a warning, and the final reads could not change the verdict of any that has. */
   get hasFailedForGood(): boolean {
-    const failing = this.applied.filter(({ name }) => this.#concluded.get(name)?.verdict === 'failed');
+    const failing = this.applied.filter(({ name }) => {
+      const verdict = this.#concluded.get(name);
+      return (
+        verdict?.verdict === 'failed' && verdict.violations.some(({ cause }) => cause?.severity !== 'warning')
+      );
+    });
     return failing.length > 0 && !failing.some((spec) => this.#awaitsReads(spec));
   }
 
@@ -316,8 +341,9 @@ export class CheckRunner implements FactReaders {
         const isWanted = options.optional
           ? lack.isPartial && isCertain
           : check.kind !== 'sometimes' || isCertain;
-        if (isWanted || this.#premature.has(name))
-          reasons.push({ type: 'missing-facts', check: name, facts: lack.facts, isCertain });
+        const reason = { type: 'missing-facts', check: name, facts: lack.facts, isCertain } as const;
+        if (this.#premature.has(name)) reasons.push({ ...reason, hasSuspicion: true });
+        else if (isWanted) reasons.push(reason);
         continue;
       }
       if (check.kind === 'sometimes') continue;
@@ -446,6 +472,11 @@ export class CheckRunner implements FactReaders {
     return points;
   }
 
+  /** What the machines hold for good, as a check of the end sees it. */
+  holdingsOf(check: string): readonly string[] {
+    return this.#finally.get(check)?.fold.holdings?.() ?? [];
+  }
+
   /** What checks have measured, by name. */
   figures(finished: () => FinishedRun): Record<string, number> {
     const judges = this.applied.flatMap(({ name }) => {
@@ -483,7 +514,7 @@ export class CheckRunner implements FactReaders {
 
   #final(
     name: string,
-    { recoveryUs, healed, faultTimeline, plannedEndUs, faultsEndUs, history }: FinishedRun,
+    { recoveryUs, healed, faultTimeline, plannedEndUs, faultsEndUs, history, clocksCorrectedUs }: FinishedRun,
   ): Verdict {
     // `finish` names the facts that are missing.
     if (this.#lackOf(name) !== undefined) return passed;
@@ -491,7 +522,7 @@ export class CheckRunner implements FactReaders {
     const nowUs = faultTimeline.endUs ?? recoveryUs.to;
     const { fold, source } = this.#finally.get(name)!;
     if (source !== undefined) this.#readStandingFacts();
-    const ending = { nowUs, plannedEndUs: plannedEndUs ?? nowUs, faultsEndUs, history };
+    const ending = { nowUs, plannedEndUs: plannedEndUs ?? nowUs, faultsEndUs, history, clocksCorrectedUs };
     return this.#excusingIdleness(name, fold.judge(healed, ending));
   }
 

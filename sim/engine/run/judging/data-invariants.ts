@@ -13,6 +13,7 @@ import type { Machine } from '../../world/machines/machine.ts';
 import type { World } from '../../world/world.ts';
 import { toJson } from '../observing/exposed.ts';
 import { formatThrown } from './assertions.ts';
+import { asOverdue } from './overdue.ts';
 import type { UndecidedCheck } from './reason.ts';
 
 const check = 'invariants';
@@ -50,6 +51,8 @@ interface Watched {
   /** The result of the last evaluation. */
   violation: Violation | undefined;
   undecidedBy: UndecidedReason | undefined;
+  /** The violation while a wall clock was still behind. */
+  overdue?: Violation | undefined;
 }
 
 export class DataInvariants {
@@ -102,6 +105,12 @@ export class DataInvariants {
     return this.#pending().length > 0 && nowUs < this.#settledByUs ? nowUs + settleStepUs : undefined;
   }
 
+  /** To be called before a wall clock that has stayed wrong is corrected. `settle` then gives the data its time once more. */
+  reopenOverdue(): void {
+    this.#settledByUs = undefined;
+    for (const watched of this.#pending()) watched.overdue = watched.violation;
+  }
+
   /** The names of the invariants that are violated at the moment. This has no part in the verdict of the run. */
   violatedNow(): string[] {
     return this.#all.flatMap((watched) => {
@@ -115,7 +124,9 @@ export class DataInvariants {
   /** The violations at the end of the run, and why invariants could not be judged. */
   finish(): { readonly violations: Violation[]; readonly undecided: UndecidedCheck[] } {
     for (const watched of this.#pending()) this.#evaluate(watched);
-    const violations = this.#all.flatMap(({ violation }) => violation ?? []);
+    const violations = this.#all.flatMap(
+      ({ violation, overdue }) => violation ?? (overdue ? asOverdue(overdue) : []),
+    );
     const undecided = this.#all.flatMap(({ name, hasHeld, undecidedBy }): UndecidedCheck[] =>
       undecidedBy !== undefined && (undecidedBy.isMistake || !hasHeld)
         ? [

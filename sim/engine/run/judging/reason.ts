@@ -27,8 +27,10 @@ export interface MissingFacts {
   readonly type: 'missing-facts';
   readonly check: string;
   readonly facts: readonly FactDescription[];
-  /** Whether so much has happened in the run that further seeds would not bring them either. */
+  /** Whether so much has happened in the run that the system is taken never to report them, unless another run shows that it does. */
   readonly isCertain: boolean;
+  /** Set if the check has seen what would be a violation, had the facts been reported. */
+  readonly hasSuspicion?: true;
 }
 
 /** Why a run is inconclusive. */
@@ -85,8 +87,6 @@ export type RunReason =
 export const hasLostDatabase = (reasons: readonly RunReason[]): boolean =>
   reasons.some(({ type }) => type === 'service');
 
-/** Whether the system lacks a method or a fact, as it would with every further seed. */
-export const lacksPart = (reasons: readonly RunReason[]): boolean =>
-  reasons.some(
-    (reason) => reason.type === 'missing-method' || (reason.type === 'missing-facts' && reason.isCertain),
-  );
+/** Whether the protocol's client lacks a method, as it would with every further seed. */
+export const lacksMethod = (reasons: readonly RunReason[]): boolean =>
+  reasons.some(({ type }) => type === 'missing-method');

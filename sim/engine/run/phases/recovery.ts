@@ -18,6 +18,8 @@ export class Recovery {
   settledUs = 0;
   /** Whether the phase was cut short, because the system had recovered. */
   hasEndedEarly = false;
+  /** When the wall clocks that had stayed wrong throughout the phase were corrected. Undefined if there were none. */
+  clocksCorrectedUs: number | undefined;
   readonly usualUs: number;
   /** What was chosen, for reports. */
   readonly drawn: Record<string, string> = {};
@@ -91,6 +93,11 @@ export class Recovery {
     }
     this.settledUs = world.network.retransmitsAtUs(core.map(({ index }) => index)) ?? 0;
     world.observers.traceWorld('recovery', () => ({ core: core.map(({ id }) => id) }));
+  }
+
+  correctClocks(): void {
+    this.clocksCorrectedUs = this.#world.nowUs;
+    for (const fault of this.#faults.lasting) this.#faults.end(fault);
   }
 
   endEarly(): void {

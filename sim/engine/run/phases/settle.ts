@@ -31,31 +31,38 @@ export async function settle(run: Run, pump: Pump, safetyEnd: Stop, onRecovered:
 /** The run is paused whenever this code executes, and goes on at each `yield`. */
 function* stepsOf(run: Run, onRecovered: () => void): Generator<Step> {
   const { world, checks, recorder, invariants } = run;
-  const waitUntil = (atUs: number) => () => world.at(atUs, () => world.loop.stop({ reason: 'paused' }));
 
   if (!run.driver.controlsRun) {
     // Recovery phase: the core is healed, and must make progress again. It gets more time while that is undecided.
     yield () => beginRecovery(run);
     endAsPlanned(run);
     const extension = new Extension(run);
-    for (let endUs = extension.next(); endUs !== undefined; endUs = extension.next()) yield waitUntil(endUs);
+    for (let endUs = extension.next(); endUs !== undefined; endUs = extension.next())
+      yield waitUntil(run, endUs);
 
     // What follows does not count for checks of time and load.
     checks.conclude(finishedRun(run));
     onRecovered();
 
-    // Give replicas that must converge the time to do so, without new operations.
-    // TCP may still be waiting to retransmit what the faults made it lose.
-    const quietFromUs = Math.max(world.nowUs, run.recovery.settledUs);
-    while (checks.needsQuiet && !checks.settle(finishedRun(run), world.nowUs - quietFromUs)) {
+    yield* untilChecksSettle(run);
+
+    // An expiry comes late while a clock is behind. What does not hold yet gets a second chance, as if those hours had passed.
+    if (run.faults.lasting.length > 0) {
+      yield* untilDataSettles(run);
+      checks.reopenOverdue();
+      invariants.reopenOverdue();
       recorder.close();
-      yield waitUntil(world.nowUs + Math.max(quietStepUs, Math.floor((world.nowUs - quietFromUs) / 16)));
+      yield () => {
+        run.recovery.correctClocks();
+        waitUntil(run, world.nowUs + 1)();
+      };
+      yield* untilChecksSettle(run);
     }
 
     // A client that has lost its lock may still be waiting to be told.
     for (let step = 0; step < noticeStepsMax && run.locks?.holds.some(isGoingOn); step += 1) {
       recorder.close();
-      yield waitUntil(world.nowUs + Math.ceil(run.locks.terms.noticeUs / 10));
+      yield waitUntil(run, world.nowUs + Math.ceil(run.locks.terms.noticeUs / 10));
     }
 
     // The reads replace the verdicts of checks that allow a reader to finish what is pending.
@@ -63,10 +70,30 @@ function* stepsOf(run: Run, onRecovered: () => void): Generator<Step> {
     if (finalReads !== undefined) yield finalReads;
   }
 
-  // Give the data time to settle for the invariants that must hold at the end, again without new operations.
-  for (let nextUs = invariants.settle(); nextUs !== undefined; nextUs = invariants.settle()) {
+  yield* untilDataSettles(run);
+}
+
+const waitUntil =
+  ({ world }: Run, atUs: number) =>
+  () =>
+    world.at(atUs, () => world.loop.stop({ reason: 'paused' }));
+
+/** Gives replicas that must converge the time to do so, without new operations. */
+function* untilChecksSettle(run: Run): Generator<Step> {
+  const { world, checks, recorder, recovery } = run;
+  // TCP may still be waiting to retransmit what the faults made it lose.
+  const quietFromUs = Math.max(world.nowUs, recovery.settledUs);
+  while (checks.needsQuiet && !checks.settle(finishedRun(run), world.nowUs - quietFromUs)) {
     recorder.close();
-    yield waitUntil(nextUs);
+    yield waitUntil(run, world.nowUs + Math.max(quietStepUs, Math.floor((world.nowUs - quietFromUs) / 16)));
+  }
+}
+
+/** Gives the data time to settle for the invariants that must hold at the end, without new operations. */
+function* untilDataSettles(run: Run): Generator<Step> {
+  for (let nextUs = run.invariants.settle(); nextUs !== undefined; nextUs = run.invariants.settle()) {
+    run.recorder.close();
+    yield waitUntil(run, nextUs);
   }
 }
 

@@ -41,6 +41,11 @@ interface CheckInfo {
    * repeated while it fails, for up to its option `settle` or else 100 seconds. An option `afterReads` takes precedence.
    */
   readonly afterReads?: boolean;
+  /**
+   * For the kind `finally`: an option that lists what fault-free runs end with. If a scenario with random faults leaves it empty, it gets
+   * the `holdings` that all such runs have in common, separated by commas.
+   */
+  readonly learns?: string;
   /** Applies to every run, even if the scenario does not list it. */
   readonly everywhere?: boolean;
   /** Whether it judges rates or proportions, which are meaningless for a few operations. Shrinking then removes only faults. */
@@ -109,6 +114,8 @@ export interface FinishedRun {
   readonly finalReadsUs?: number;
   /** When servers were first restarted or cut off for the final reads; undefined if they were not. */
   readonly finalFaultsUs?: number;
+  /** When the wall clocks that had stayed wrong throughout the recovery phase were corrected; undefined if there were none. */
+  readonly clocksCorrectedUs?: number | undefined;
   /** When the recovery phase ends unless a check with `grace` extends it. */
   readonly plannedEndUs?: number;
   /** When the faults were over, including the retransmissions that they caused. */

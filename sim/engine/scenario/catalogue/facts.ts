@@ -43,10 +43,11 @@ export interface FactUse {
 /** A fact as messages describe it. */
 export type FactDescription = Pick<
   FactKind,
-  'contract' | 'exportName' | 'type' | 'about' | 'signature' | 'example' | 'isState'
+  'id' | 'contract' | 'exportName' | 'type' | 'about' | 'signature' | 'example' | 'isState'
 >;
 
 export const described = ({
+  id,
   contract,
   exportName,
   type,
@@ -54,7 +55,7 @@ export const described = ({
   signature,
   example,
   isState = false,
-}: FactKind): FactDescription => ({ contract, exportName, type, about, signature, example, isState });
+}: FactKind): FactDescription => ({ id, contract, exportName, type, about, signature, example, isState });
 
 /** What a check still needs. */
 export interface Lack {

@@ -9,7 +9,11 @@ const ways = ['offset', 'drift', 'freeze', 'skip'] as const;
 
 /** Limits for the clock faults of a nemesis. */
 export const clockLimits = {
-  offset: duration.optional().describe('For `clock`: the largest jump, forward or back. Default `1m`.'),
+  offset: duration
+    .optional()
+    .describe(
+      'For `clock`: the largest jump, forward or back. Default `1m`, and hours in the seeds of `step-back`.',
+    ),
   drift: ppm.optional().describe('For `clock`: the largest drift, fast or slow. Default `200000ppm`.'),
 };
 
@@ -28,6 +32,7 @@ export const clock = notation({
     '`freeze`, because a frozen clock falls behind for as long as the fault lasts.',
   examples: [
     '{ at: 2s, for: 3s, clock: { targets: one, offset: -30s } }',
+    '{ at: 2s, clock: { targets: one, offset: -3h, outlastsRecovery: true } }',
     '{ at: 2s, for: 3s, clock: { targets: leader, drift: 200000ppm } }',
     '{ at: 2s, for: 3s, clock: { targets: [n1], freeze: true } }',
     '{ at: 2s, clock: { targets: [n1], skip: 300ms } }',
@@ -36,6 +41,12 @@ export const clock = notation({
   schema: map({
     targets,
     offset: signedDuration.optional().describe('How far the wall clock jumps.'),
+    outlastsRecovery: z
+      .literal(true)
+      .optional()
+      .describe(
+        'For `offset`: the clock stays wrong in the recovery phase, so clients must be served in spite of it.',
+      ),
     drift: ppm.optional().describe('How much faster or slower the clocks run.'),
     freeze: z.literal(true).optional().describe('Stops the wall clock.'),
     skip: duration.optional().describe('How much earlier the pending timers fire.'),
@@ -48,15 +59,22 @@ export const clock = notation({
     .transform(
       whenValid((value, context): FaultOf<'clock'> => {
         const way = exactlyOne(value, ways, 'clock error', context);
-        const { targets, offset, drift, skip, bound } = value;
+        const { targets, offset, drift, skip, bound, outlastsRecovery } = value;
         const common = { kind: 'clock', targets, ...(bound === 'broken' && { bound }) } as const;
         if (way === undefined) return z.NEVER;
+        if (outlastsRecovery && way !== 'offset') {
+          return reject(context, { code: 'no-effect', message: 'this only applies to an offset' }, [
+            'outlastsRecovery',
+          ]);
+        }
         if (way === 'freeze') return { ...common, freeze: true };
         if (value[way] === 0) {
           return reject(context, { code: 'no-effect', message: 'this clock fault has no effect' }, [way]);
         }
         if (way === 'skip') return { ...common, skipUs: skip! };
-        return way === 'offset' ? { ...common, offsetUs: offset! } : { ...common, driftPpm: drift! };
+        return way === 'offset'
+          ? { ...common, offsetUs: offset!, ...(outlastsRecovery && { outlastsRecovery }) }
+          : { ...common, driftPpm: drift! };
       }),
     )
     .describe('Makes the clocks of the targets wrong until the fault ends.'),
@@ -65,7 +83,12 @@ export const clock = notation({
       targets: writeTargets(fault.targets),
       ...(fault.bound === 'broken' && { bound: fault.bound }),
     };
-    if ('offsetUs' in fault) return { ...common, offset: formatDuration(fault.offsetUs) };
+    if ('offsetUs' in fault)
+      return {
+        ...common,
+        offset: formatDuration(fault.offsetUs),
+        ...(fault.outlastsRecovery && { outlastsRecovery: true as const }),
+      };
     if ('skipUs' in fault) return { ...common, skip: formatDuration(fault.skipUs) };
     return 'driftPpm' in fault
       ? { ...common, drift: formatPpm(fault.driftPpm) }

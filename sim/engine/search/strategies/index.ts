@@ -15,6 +15,7 @@ import { priorities } from './priorities.ts';
 import { quorums } from './quorums.ts';
 import { random } from './random.ts';
 import { resets } from './resets.ts';
+import { stepBack } from './step-back.ts';
 import { members, steps } from './steps/steps.ts';
 
 /** The order in which the seeds of a sweep use the strategies that apply. Those that find more bugs get more turns. */
@@ -37,11 +38,12 @@ export const rotations: Readonly<Record<'longRuns' | 'shortRuns', readonly Strat
     resets,
     background,
     background,
+    stepBack,
   ],
   // These have no use for `priorities`: they draw uneven latencies anyway, and `quorums` starves messages, too.
   shortRuns: [
     ...[random, leases, events, leases, majorities, leases, messages, overlaps, leases, quorums],
-    ...[clients, outages, clocks, crashes, resets],
+    ...[clients, outages, clocks, crashes, resets, stepBack],
     ...[steps, steps, leases, events, steps, majorities, members, leases, messages, steps, overlaps],
     ...[quorums, steps, clients, events, outages, steps, majorities, resets, background, background],
   ],

@@ -119,25 +119,31 @@ export class Faults implements SharedFaultState {
     }
   }
 
-  /** Ends all faults and boots every machine that is down. */
+  /** The faults in force that the recovery phase does not end: wall clocks that stay wrong. */
+  get lasting(): StartedFault[] {
+    return [...this.#inForce.keys()].filter(outlastsRecovery);
+  }
+
+  /** Ends all faults but the `lasting` ones, and boots every machine that is down. */
   endAll(): void {
-    for (const started of [...this.#inForce.keys()]) this.end(started);
+    for (const started of [...this.#inForce.keys()]) if (!outlastsRecovery(started)) this.end(started);
     for (const machine of this.#world.machines) if (!machine.up) this.#world.restart(machine);
   }
 
   /**
-   * Ends all faults for the recovery core: boots its machines, and heals the links between them. Everything else that
+   * Ends all faults but the `lasting` ones for the recovery core: boots its machines, and heals the links between them. Everything else that
    * is broken stays broken until the end of the run.
    */
   heal(core: readonly Machine[]): void {
     const members = new Set(core);
     for (const [started, injection] of this.#inForce) {
+      if (outlastsRecovery(started)) continue;
       injection.heal?.(members);
       if (started.hosts.every((host) => members.has(this.#world.machine(host)))) {
         started.endedUs = this.#world.nowUs;
       }
+      this.#inForce.delete(started);
     }
-    this.#inForce.clear();
     this.#world.network.path.heal(core.map(({ index }) => index));
     for (const machine of core) if (!machine.up) this.#world.restart(machine);
   }
@@ -153,6 +159,8 @@ export class Faults implements SharedFaultState {
     return counts;
   }
 }
+
+const outlastsRecovery = ({ line }: StartedFault): boolean => 'outlastsRecovery' in line.fault;
 
 export const factsOf = ({ line: { label, fault, forUs }, hosts }: StartedFault): FaultFacts => ({
   label,

@@ -1,0 +1,56 @@
+/**
+ * Sets a wall clock back by hours, as happens when a machine gets its time zone wrong. A program that waits for the clock to catch up then
+ * stalls for longer than any check waits. Nothing else goes wrong in such a run, and databases keep their time: otherwise, a correct system
+ * could be left waiting for the expiry of a lock whose holder has crashed.
+ */
+import type { Strategy } from '../../run/strategy.ts';
+import { isOpen } from '../../scenario/open.ts';
+import { isComparedSerially } from '../../scenario/self-model.ts';
+import { allowsFault } from '../../world/faults/permissions.ts';
+import { includingClients } from './client-faults.ts';
+
+const offsetUs = -6 * 3_600_000_000;
+/** After how many successful operations the step comes. By then, programs have noted the time, and most of the run is still ahead. */
+const successesChoices = [2, 4, 8];
+
+export const stepBack: Strategy = {
+  name: 'step-back',
+  about: 'Wall clocks step back by hours, and stay behind while the system must go on serving.',
+  appliesTo: ({ nemesis, varied, workload }) =>
+    nemesis !== undefined &&
+    allowsFault(nemesis, 'clock', 'offset') &&
+    nemesis.faults.every(({ offsetUsMax }) => offsetUsMax === undefined) &&
+    // Neither an assumption nor the scenario may have said how long faults last.
+    nemesis.outageUsMax === undefined &&
+    (isOpen({ varied }, 'nemesis.lasts') || nemesis.incidents !== undefined) &&
+    !isComparedSerially(workload ?? {}),
+  hasSingleFault: true,
+  settings: ({ scenario }) => includingClients(scenario),
+  undrawn: ['network', 'disk', 'nemesis.faults', 'nemesis.lasts'],
+  install({ given, world, nemesis, faults, phases }) {
+    if (nemesis === undefined || !stepBack.appliesTo(given)) return;
+    const random = world.choices.stream('step back');
+    const isForAll = random.below(3) > 0;
+    let successesLeft = random.pick(successesChoices);
+    let hasStepped = false;
+    const step = () => {
+      if (hasStepped || world.nowUs >= phases.safetyEndUs) return;
+      const readers = world.machines.filter(
+        (machine) =>
+          machine.clock.reads > 0 && machine.database === undefined && nemesis.permissions.mayStrike(machine),
+      );
+      if (readers.length === 0) return;
+      const targets = (isForAll ? readers : [random.pick(readers)]).map(({ id }) => id);
+      const fault = { kind: 'clock', targets, offsetUs, outlastsRecovery: true } as const;
+      hasStepped = faults.start(fault, { label: 'step back' }) !== undefined;
+    };
+    world.observers.subscribe({
+      operation(_, stage) {
+        if (stage !== 'ok' || hasStepped || faults.areHeld) return;
+        successesLeft -= 1;
+        if (successesLeft <= 0) world.at(world.nowUs + 1, step);
+      },
+    });
+    phases.atLastMoment(step);
+  },
+};
