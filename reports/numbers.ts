@@ -60,6 +60,7 @@ export function moment(us: number): string {
 /** A short span of virtual time inside a sentence: `250 us`, `1.5 ms`, `2 s`. */
 export function span(us: number): string {
   if (us < 1000) return `${Math.round(us)} us`;
+  if (us % 3_600_000_000 === 0) return `${us / 3_600_000_000} h`;
   return us < 1_000_000 ? `${Math.round(us / 10) / 100} ms` : `${Math.round(us / 10_000) / 100} s`;
 }
 

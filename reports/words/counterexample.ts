@@ -90,8 +90,11 @@ const backText = (afterUs: number): string =>
 /** `the recovery phase began; n4 stayed down, n5 stayed partitioned`. */
 function recoveryText({ unhealed }: Extract<CounterexampleStep, { type: 'recovery' }>): string {
   const parts = unhealed.flatMap(({ host, is }) =>
-    is === 'up' ? [] : [`${host} ${is === 'unable to start' ? 'was' : 'stayed'} ${is}`],
+    is === 'up' || is === 'wrong clock'
+      ? []
+      : [`${host} ${is === 'unable to start' ? 'was' : 'stayed'} ${is}`],
   );
+  if (unhealed.some(({ is }) => is === 'wrong clock')) parts.push('the clocks stayed wrong');
   const rest = parts.length === 0 ? 'no fault was left' : parts.join(', ');
   return `the recovery phase began: ${rest}`;
 }

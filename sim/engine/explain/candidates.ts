@@ -85,7 +85,7 @@ export type PacketEventType = 'lost' | 'duplicated' | 'deliver' | 'held';
 interface Unhealed {
   readonly host: string;
   /** `unable to start`: it exited again and again in the recovery phase, for example because its data is damaged. */
-  readonly is: 'down' | 'paused' | 'partitioned' | 'unable to start' | 'up';
+  readonly is: 'down' | 'paused' | 'partitioned' | 'unable to start' | 'wrong clock' | 'up';
 }
 
 export interface Candidate {
@@ -281,10 +281,11 @@ function recoveryCandidates({ trace, options, seenUs }: Scene): Candidate[] {
   return [{ step, seq: event.seq, score: score.needed }];
 }
 
-/** The machines outside the recovery core, and the condition in which they stayed. Also machines of the core that could not start again. */
+/** The machines outside the recovery core, and the condition in which they stayed. Also machines of the core that could not start again, or whose clocks stayed wrong. */
 export function unhealedAt(event: TraceEventOf<'recovery'>, trace: readonly TraceEvent[]): Unhealed[] {
   const conditions = new Map<string, Unhealed['is']>();
   const partitions = new Map<string, readonly string[]>();
+  const wrongClocks = new Map<string, readonly string[]>();
   for (const traced of trace) {
     if (traced.seq > event.seq) break;
     if (traced.type === 'kill' || traced.type === 'halt') conditions.set(traced.host, 'down');
@@ -292,7 +293,9 @@ export function unhealedAt(event: TraceEventOf<'recovery'>, trace: readonly Trac
     if (traced.type === 'boot' || traced.type === 'resume') conditions.set(traced.host, 'up');
     if (traced.type === 'fault' && traced.fault.kind === 'partition')
       partitions.set(traced.label, traced.hosts);
-    if (traced.type === 'heal') partitions.delete(traced.label);
+    if (traced.type === 'fault' && 'outlastsRecovery' in traced.fault)
+      wrongClocks.set(traced.label, traced.hosts);
+    if (traced.type === 'heal') for (const inForce of [partitions, wrongClocks]) inForce.delete(traced.label);
   }
   const isPartitioned = (host: string) => [...partitions.values()].some((hosts) => hosts.includes(host));
   const startsAndExits = trace.filter(
@@ -303,7 +306,9 @@ export function unhealedAt(event: TraceEventOf<'recovery'>, trace: readonly Trac
     return ofHost.filter(({ type }) => type === 'halt').length > 1 && ofHost.at(-1)!.type === 'halt';
   };
   return [...conditions].flatMap(([host, is]): Unhealed[] => {
-    if (event.core.includes(host)) return keepsExiting(host) ? [{ host, is: 'unable to start' }] : [];
+    if (event.core.includes(host) && keepsExiting(host)) return [{ host, is: 'unable to start' }];
+    if (event.core.includes(host))
+      return [...wrongClocks.values()].flat().includes(host) ? [{ host, is: 'wrong clock' }] : [];
     return [{ host, is: is === 'up' && isPartitioned(host) ? 'partitioned' : is }];
   });
 }

@@ -110,6 +110,17 @@ describe('about the calls to a mock', () => {
     expect(await firstViolation(idle, 100)).toMatchObject({ check: 'invariants' });
   });
 
+  test('work that waits for a wall clock which is hours behind is a warning', async () => {
+    const scenario = paying('hasTwelveCharges');
+    const faults = [{ at: '1s', clock: { targets: ['payer'], offset: '-3h', outlastsRecovery: true } }];
+    const machines = {
+      ...scenario.machines,
+      payer: { run: fixture('payer.js'), env: { BY_WALL_CLOCK: '1' } },
+    };
+    const { outcomes } = await sweepOf({ ...scenario, machines, faults }, 1);
+    expect(outcomes[0]!.violations).toMatchObject([{ variant: 'overdue', cause: { severity: 'warning' } }]);
+  });
+
   test('a function that is async is inconclusive', async () => {
     expect((await sweepOf(paying('waits'), 1)).outcomes[0]!.reasons).toMatchObject([{ check: 'invariants' }]);
   });

@@ -1,5 +1,5 @@
 /**
- * Sets a wall clock back by hours, as happens when a machine gets its time zone wrong. A program that waits for the clock to catch up then
+ * Sets wall clocks back by hours, as happens when machines follow a wrong time server. A program that waits for the clock to catch up then
  * stalls for longer than any check waits. Nothing else goes wrong in such a run, and databases keep their time: otherwise, a correct system
  * could be left waiting for the expiry of a lock whose holder has crashed.
  */
@@ -10,8 +10,8 @@ import { allowsFault } from '../../world/faults/permissions.ts';
 import { includingClients } from './client-faults.ts';
 
 const offsetUs = -6 * 3_600_000_000;
-/** After how many successful operations the step comes. By then, programs have noted the time, and most of the run is still ahead. */
-const successesChoices = [2, 4, 8];
+/** After how many successful operations the step comes. By then, programs have noted the time, and operations are known to work. */
+const successesChoices = [8, 16, 32];
 
 export const stepBack: Strategy = {
   name: 'step-back',
@@ -29,18 +29,13 @@ export const stepBack: Strategy = {
   undrawn: ['network', 'disk', 'nemesis.faults', 'nemesis.lasts'],
   install({ given, world, nemesis, faults, phases }) {
     if (nemesis === undefined || !stepBack.appliesTo(given)) return;
-    const random = world.choices.stream('step back');
-    const isForAll = random.below(3) > 0;
-    let successesLeft = random.pick(successesChoices);
+    let successesLeft = world.choices.stream('step back').pick(successesChoices);
     let hasStepped = false;
     const step = () => {
       if (hasStepped || world.nowUs >= phases.safetyEndUs) return;
-      const readers = world.machines.filter(
-        (machine) =>
-          machine.clock.reads > 0 && machine.database === undefined && nemesis.permissions.mayStrike(machine),
-      );
-      if (readers.length === 0) return;
-      const targets = (isForAll ? readers : [random.pick(readers)]).map(({ id }) => id);
+      const targets = world.machines
+        .filter((machine) => machine.database === undefined && nemesis.permissions.mayStrike(machine))
+        .map(({ id }) => id);
       const fault = { kind: 'clock', targets, offsetUs, outlastsRecovery: true } as const;
       hasStepped = faults.start(fault, { label: 'step back' }) !== undefined;
     };

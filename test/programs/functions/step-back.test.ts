@@ -1,0 +1,42 @@
+/** Wall clocks that step back by hours. */
+import { fileURLToPath } from 'node:url';
+import { expect, test } from 'vitest';
+import { check, type ScenarioValue } from '../../../sim/main.ts';
+
+const run = fileURLToPath(new URL('fixtures/timed-store.js', import.meta.url));
+
+function checked(HABIT: string, more: object = {}, options: Parameters<typeof check>[1] = {}) {
+  const scenario = {
+    machines: { n: { run, count: 2, env: { HABIT } } },
+    workload: { type: 'kv' },
+    nemesis: { faults: ['clock'] },
+    checks: ['progress'],
+    ...more,
+  };
+  return check(scenario as ScenarioValue, { seed: '1+step-back', shrink: false, ...options });
+}
+
+test('a program that waits for its clock to catch up fails, and is told which line excludes that', async () => {
+  const { verdict, text } = await checked('paces', {}, { shrink: true });
+  expect(verdict).toBe('failed');
+  expect(text).toMatch(/progress.*jumped back by 6 h.*the clocks stayed wrong.*maxSkew/s);
+  expect((await checked('paces by the monotonic clock')).verdict).toBe('passed');
+});
+
+test.each([
+  { assumes: { maxSkew: '1s' } },
+  { assumes: { maxOutage: '1m' } },
+  { nemesis: { faults: ['clock'], lasts: '1s' } },
+  { nemesis: { faults: ['pause'] } },
+])('%j excludes the step', async (more) => {
+  expect((await checked('paces', more)).outcomes).toMatchObject([{ verdict: 'passed' }]);
+});
+
+test.each([
+  ['an expiry that comes late', 'expires', 'waits for the wall clock'],
+  ['the loss of what fault-free runs end with', 'forgets', 'missing entry'],
+])('%s is a warning', async (_, habit, kind) => {
+  const { verdict, outcomes } = await checked(habit, { checks: [{ converges: 'notices.*' }] });
+  expect(verdict).toBe('passed');
+  expect(outcomes[0]!.violations).toMatchObject([{ cause: { identity: { kind }, severity: 'warning' } }]);
+});
