@@ -2,9 +2,9 @@
  * The main `skerry` entry point lets you test scenarios in any test runner, and extend the simulator with your own protocols,
  * workloads, checks and models.
  *
- * - To run a scenario with many seeds, use {@link assertHolds} or {@link check}.
+ * - To run a scenario with many seeds, use {@link assertHolds}.
  * - To make given requests collide, use {@link collide}.
- * - To run a test body, use {@link assertBody} or {@link checkBody}.
+ * - To run a test body, use {@link assertBody}.
  * - To extend the simulator, write a module that exports a {@link Protocol} and name it in your scenario. The module can also
  *   export {@link Workload}s, {@link Check}s and {@link Model}s.
  * - To build your own tools, use {@link loadScenario}, {@link sweep}, {@link shrinkFailure} and {@link WorkerPool}. These APIs
@@ -31,7 +31,12 @@ import './web/additions.ts';
 export type { OptionsOf, OptionTable, OptionValues } from '../protocols/options.ts';
 export type { Assumptions, Protocol, Role } from '../protocols/protocol.ts';
 export type { History, Operation } from './check/history.ts';
-export { always, atTheEnd, type Observation, sometimes } from './check/invariants/invariant.ts';
+export {
+  atTheEnd,
+  defineCoveragePoint,
+  defineInvariant,
+  type Observation,
+} from './check/invariants/invariant.ts';
 export { exposing, type Selector, withRole } from './check/invariants/selector.ts';
 export { defineModel } from './check/models/custom.ts';
 export { illegal, type Model } from './check/models/model.ts';
@@ -58,10 +63,10 @@ export { shrinkFailure } from './sweep/runner/shrink.ts';
 export { type SweepResult, sweep } from './sweep/runner/sweep.ts';
 export { WorkerPool } from './sweep/runner/worker-pool.ts';
 export type { TestWorld } from './sweep/test-body/test-world.ts';
-export { assertBody, type BodyOptions, type BodyResult, checkBody } from './testing/body.ts';
-export { assertHolds, type CheckOptions, check, SimulationError } from './testing/check.ts';
+export { assertBody, type BodyOptions } from './testing/body.ts';
+export { type AssertOptions, assertHolds, SimulationError } from './testing/check.ts';
 export { type CollideOptions, type Collision, collide, type TestRequest } from './testing/collide.ts';
 export { ScenarioError, type ScenarioValue } from './testing/input.ts';
-export type { CheckResult } from './testing/run-test.ts';
+export { always, check, checkBody, sometimes } from './testing/removed.ts';
 export type { Seeds } from './testing/seeds.ts';
 export type { HttpClient } from './web/http/workload/functions.ts';

@@ -1,6 +1,7 @@
 import type { Violation } from '../sim/engine/index.ts';
-import { check, type ScenarioValue } from '../sim/main.ts';
+import type { ScenarioValue } from '../sim/main.ts';
 import { isRelease } from './release.ts';
+import { check } from './results.ts';
 
 /**
  * The violations of the first seed that fails, or none if the sweep does not fail. Recording and saving a failure takes longer than finding it, so only a release does

@@ -1,4 +1,4 @@
-/** The packed package, installed by npm in projects with other packages. These tests need the npm registry. */
+/** The packed package, installed by npm, pnpm and yarn in projects with other packages. These tests need the npm registry. */
 import { execFile } from 'node:child_process';
 import { mkdir, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -16,6 +16,10 @@ const guide = fencesOf(await readFile(join(root, 'docs/guides/testing.md'), 'utf
 const work = await mkdtemp(join(tmpdir(), 'skerry-package-'));
 const tarball = join(work, `skerry-${manifest.version}.tgz`);
 const stryker = '@stryker-mutator/instrumenter';
+const oldPeers = { vitest: '3', 'fast-check': '4.0', bullmq: '4', ioredis: '4', [stryker]: '8' };
+const newestPeers = Object.fromEntries(
+  Object.keys(manifest.peerDependenciesMeta).map((name) => [name, 'latest']),
+);
 const installMs = 600_000;
 /** Only a release needs the very newest versions, so other runs use what `npm ci` has downloaded. */
 const caching = isRelease ? '' : '--prefer-offline';
@@ -57,10 +61,14 @@ class Project {
     return writeFile(join(this.folder, file), text);
   }
 
+  async create(devDependencies: Record<string, string>): Promise<void> {
+    await mkdir(this.folder, { recursive: true });
+    await this.write('package.json', JSON.stringify({ type: 'module', private: true, devDependencies }));
+  }
+
   /** Adds skerry to a project that depends on these versions of other packages. */
   async install(devDependencies: Record<string, string>, flags = ''): Promise<void> {
-    await mkdir(this.folder);
-    await this.write('package.json', JSON.stringify({ type: 'module', private: true, devDependencies }));
+    await this.create(devDependencies);
     await this.output(
       `npm install --save-dev --no-audit --no-fund --no-legacy-peer-deps ${caching} ${flags} ${tarball}`,
     );
@@ -172,7 +180,7 @@ describe('in an empty project', () => {
     const protocols = files.filter((name) => name.endsWith('.js')).map((name) => name.slice(0, -3));
     expect(protocols).toContain('raft');
     const specifiers = Object.keys(manifest.exports)
-      .filter((key) => !(key.slice(2) in manifest.peerDependencies))
+      .filter((key) => !(key.slice(2) in manifest.peerDependenciesMeta))
       .map((key) => key.replace('.', 'skerry'))
       .flatMap((key) => (key.includes('*') ? protocols.map((name) => key.replace('*', name)) : [key]));
     const lines = specifiers.map((specifier) => {
@@ -267,8 +275,7 @@ if (isRelease)
     const project = new Project(join(work, 'newest'));
     beforeAll(async () => {
       project.node = await nodeOfVersion(24);
-      const names = [...Object.keys(manifest.peerDependencies), 'jest'];
-      await project.install(Object.fromEntries(names.map((name) => [name, 'latest'])));
+      await project.install({ ...newestPeers, jest: 'latest' });
       expect(await project.output('node --version')).toMatch(/^v24\./);
     }, installMs);
 
@@ -283,7 +290,7 @@ if (isRelease)
 
     test('in jest, which has its own globals, runs are the same, and guards and failures work', async () => {
       const source = `
-      import { assertBody, check } from 'skerry';
+      import { assertBody, loadScenario, sweep } from 'skerry';
 
       const running = (task) => ({
         name: 'bad', about: '', guarantee: '', options: {}, clients: {},
@@ -306,7 +313,7 @@ if (isRelease)
         await new Promise((resolve) => setTimeout(resolve, 10));
       }, 300_000);
       test('a fingerprint', async () => {
-        const { outcomes } = await check('ledger.yaml', { seed: 1, jobs: 1 });
+        const { outcomes } = await sweep((await loadScenario('ledger.yaml')).loaded, { seeds: ['1'], jobs: 1 });
         expect(outcomes[0].fingerprint).toBe(process.env.FINGERPRINT);
       });
     `;
@@ -322,8 +329,7 @@ if (isRelease)
 if (isRelease)
   describe('next to old versions of its peers', () => {
     const project = new Project(join(work, 'old'));
-    const versions = { vitest: '3', 'fast-check': '4.0', bullmq: '4', ioredis: '4', [stryker]: '8' };
-    beforeAll(() => project.install(versions), installMs);
+    beforeAll(() => project.install(oldPeers), installMs);
 
     followGuide(project, /\bnpx vitest\b/);
 
@@ -333,16 +339,51 @@ if (isRelease)
     });
   });
 
-// All other tests run with these versions, and test/reports/docs.test.ts runs the examples with them.
-if (isRelease)
-  test("npm accepts it next to the versions in skerry's own package.json", {
-    timeout: installMs,
-  }, async () => {
-    const project = new Project(join(work, 'own'));
-    const names = Object.keys(manifest.peerDependencies);
-    await project.install(
-      Object.fromEntries(names.map((name) => [name, manifest.devDependencies[name]])),
-      '--package-lock-only',
-    );
-    expect(await project.output('npm ls --package-lock-only skerry')).toContain(`skerry@${manifest.version}`);
+// npm would resolve the peers of an optional peer too, and BullMQ asks for a newer redis. So skerry names its peers only in
+// `peerDependenciesMeta`, which npm ignores, and which is enough for pnpm and yarn to link them.
+test("npm installs it beside packages that BullMQ's peers conflict with", {
+  timeout: installMs,
+}, async () => {
+  const project = new Project(join(work, 'conflict'));
+  const others = { 'cache-manager-redis-yet': '5.1.5', typeorm: '0.3.26' };
+  const lockedPackages = async () =>
+    JSON.parse(await readFile(join(project.folder, 'package-lock.json'), 'utf8')).packages;
+  await project.create(others);
+  await project.output(`npm install --package-lock-only ${caching}`);
+  const { version } = (await lockedPackages())['node_modules/redis'];
+  await project.install(others, '--package-lock-only');
+  expect(await lockedPackages()).toMatchObject({
+    'node_modules/redis': { version },
+    'node_modules/skerry': {},
   });
+});
+
+/** Yarn does not read npm's settings. */
+const yarnSettings =
+  'YARN_NPM_REGISTRY_SERVER=$(npm config get registry) YARN_UNSAFE_HTTP_WHITELIST="*" YARN_NODE_LINKER=node-modules';
+
+describe.each([
+  ['pnpm', `npx -y pnpm@10 add -D --strict-peer-dependencies --config.hoist=false ${tarball}`],
+  ['yarn', `${yarnSettings} npx -y -p @yarnpkg/cli-dist@4 yarn add -D skerry@file:${tarball}`],
+])('installed by %s', (manager, command) => {
+  const neighbours: [string, Record<string, string>, string][] = isRelease
+    ? [
+        ['old', oldPeers, '(4.'],
+        ['the newest', newestPeers, 'ECONNREFUSED'],
+      ]
+    : [['old', { 'fast-check': '4.0', bullmq: '4', ioredis: '4' }, '(4.']];
+
+  test.each(neighbours)(
+    'it runs, and finds %s versions of its peers',
+    { timeout: installMs },
+    async (age, peers, advice) => {
+      const project = new Project(join(work, `${manager} with ${age} peers`));
+      if (peers === newestPeers) project.node = await nodeOfVersion(24);
+      await project.create(peers);
+      await project.output(command);
+      await project.output(`${skerry} init ledger && ${skerry} run ledger.yaml --seeds 2`);
+      await project.output(`node -e "import('skerry/fast-check')"`);
+      await expectAdvice(project, queue, advice);
+    },
+  );
+});

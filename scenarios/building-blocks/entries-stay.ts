@@ -1,5 +1,5 @@
 import type { ReplicaView } from '../../protocols/building-blocks/log/view.ts';
-import { always, type Invariant, shownByStates } from '../../sim/check/index.ts';
+import { defineInvariant, type Invariant, shownByStates } from '../../sim/check/index.ts';
 import { type LogServer, leadership, logServer } from './log-servers.ts';
 
 /** Entries that a server must have. */
@@ -18,7 +18,7 @@ interface Kept {
  * @param areCommitsFinal false if a failover may lose committed entries; then only acknowledged ones are checked
  */
 export function entriesStay(name: string, about: string, areCommitsFinal = true): Invariant {
-  return always(
+  return defineInvariant(
     name,
     about,
     logServer,

@@ -2,7 +2,7 @@
 
 import { journalView } from '../../protocols/building-blocks/compacted-journal.ts';
 import { integer } from '../../protocols/options.ts';
-import { always, shownByStates, sometimes } from '../../sim/check/index.ts';
+import { defineCoveragePoint, defineInvariant, shownByStates } from '../../sim/check/index.ts';
 import type { Check } from '../../sim/engine/index.ts';
 import { withOptions } from '../../sim/engine/scenario/catalogue/with-options.ts';
 import { madeFor } from '../general/made-for.ts';
@@ -16,7 +16,7 @@ const bounded = withOptions(
     records: integer(1000, 'The maximum number of records that a log may have.'),
   },
   ({ records }) =>
-    always(
+    defineInvariant(
       'log-bounded',
       'No log grows beyond a given number of records.',
       exposedLog,
@@ -29,7 +29,7 @@ const bounded = withOptions(
     ),
 );
 
-const rewritten = sometimes(
+const rewritten = defineCoveragePoint(
   'log-rewritten',
   'A log is compacted.',
   exposedLog,

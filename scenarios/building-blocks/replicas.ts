@@ -3,13 +3,13 @@
 import type { Configuration } from '../../protocols/building-blocks/log/entry.ts';
 import { duration } from '../../protocols/options.ts';
 import {
-  always,
   atTheEnd,
+  defineCoveragePoint,
+  defineInvariant,
   failed,
   inconclusive,
   passed,
   shownByStates,
-  sometimes,
 } from '../../sim/check/index.ts';
 import type { Check } from '../../sim/engine/index.ts';
 import { withOptions } from '../../sim/engine/scenario/catalogue/with-options.ts';
@@ -17,7 +17,7 @@ import { madeFor } from '../general/made-for.ts';
 import { entriesStay } from './entries-stay.ts';
 import { builtOnRaft, type LogServer, leadership, logServer } from './log-servers.ts';
 
-const snapshotInstalled: Check = sometimes(
+const snapshotInstalled: Check = defineCoveragePoint(
   'snapshot-installed',
   'A server installs a snapshot, because the leader has discarded the entries that it lacks.',
   logServer,
@@ -31,7 +31,7 @@ const leads = ({ role }: Pick<MembersView, 'role'>): boolean => role === 'leader
 export const hasChangedMembers = ({ configuration, commitIndex }: MembersView): boolean =>
   configuration.index > 0 && configuration.index <= commitIndex;
 
-const membersChanged = sometimes(
+const membersChanged = defineCoveragePoint(
   'members-changed',
   'A configuration other than the first one is committed.',
   logServer,
@@ -52,7 +52,7 @@ function serversChanged(before: Configuration, after: Configuration): string[] {
  * Quorums of different members may not share one, even if each server follows its own list correctly. If several servers change
  * at once, the majorities before and after may not share one either (Ongaro's thesis, §4.1).
  */
-const sameMembers = always(
+const sameMembers = defineInvariant(
   'same-members',
   'Servers that have applied the same entries of the log know the same members, which change one at a time.',
   logServer,

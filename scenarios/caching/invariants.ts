@@ -9,6 +9,7 @@ import {
   alwaysOver,
   atMostOneInFlight,
   type CoveragePoint,
+  defineCoveragePoint,
   failed,
   type History,
   inconclusive,
@@ -17,7 +18,6 @@ import {
   select,
   shownByOperations,
   shownByStates,
-  sometimes,
   type Verdict,
 } from '../../sim/check/index.ts';
 import type { Check } from '../../sim/engine/index.ts';
@@ -138,7 +138,7 @@ const fresh: Check = {
 };
 
 const counted = (name: string, about: string, of: keyof CacheServerView['statistics']): CoveragePoint =>
-  sometimes(name, about, cacheView.of, ({ state }) => state.statistics[of] > 0);
+  defineCoveragePoint(name, about, cacheView.of, ({ state }) => state.statistics[of] > 0);
 
 const coveragePoints: readonly CoveragePoint[] = [
   counted('cache-hit', 'A request is a cache hit.', 'hits'),

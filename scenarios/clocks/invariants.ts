@@ -7,13 +7,13 @@ import { timestampText } from '../../protocols/clocks/timestamp-text.ts';
 import { vectorClock } from '../../protocols/clocks/vector.ts';
 import { duration } from '../../protocols/options.ts';
 import {
-  always,
+  defineCoveragePoint,
+  defineInvariant,
   type HybridReading,
   hybridClockSound,
   type Observation,
   type StampedEvent,
   type Subject,
-  sometimes,
   type Violation,
   vectorClockProblem,
 } from '../../sim/check/index.ts';
@@ -68,7 +68,7 @@ const aboutEvents = (events: readonly Pick<ClockEvent<unknown>, 'name' | 'timest
   ids: events.map(({ timestamp }) => timestampText(timestamp)),
 });
 
-const clockCondition = always(
+const clockCondition = defineInvariant(
   'clock-condition',
   'If one event happened before another, its timestamp is smaller.',
   clockUser,
@@ -107,7 +107,7 @@ const newEvents = 20;
  * because its first timestamp covers everything that it may have known before, and when a message comes from an event
  * that was missed.
  */
-const strongClockCondition = always(
+const strongClockCondition = defineInvariant(
   'strong-clock-condition',
   'One event happened before another if and only if its timestamp is smaller.',
   clockUser,
@@ -186,7 +186,7 @@ const hybridSound: Check = withOptions(
     ),
   },
   ({ ahead, own: ownAhead }) =>
-    always(
+    defineInvariant(
       'hybrid-clock-sound',
       'Hybrid clocks never go back, and are not far ahead unless their own wall clocks were.',
       clockUser,
@@ -214,7 +214,7 @@ const hybridSound: Check = withOptions(
     ),
 );
 
-const resumed = sometimes(
+const resumed = defineCoveragePoint(
   'clock-resumed',
   'A machine uses its clock after a restart.',
   clockView.of,

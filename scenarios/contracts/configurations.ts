@@ -1,7 +1,7 @@
 /** How the configurations of a replicated log may follow each other. */
 import { majority } from '../../protocols/building-blocks/quorum.ts';
 import type { LogFact, LogState } from '../../protocols/contracts/index.ts';
-import { always, type Selector, shownByStates } from '../../sim/check/index.ts';
+import { defineInvariant, type Selector, shownByStates } from '../../sim/check/index.ts';
 
 type Member = Pick<LogState, 'term' | 'isLeader' | 'commitIndex'> & {
   readonly configuration: Extract<LogFact, { type: 'members' }>;
@@ -12,7 +12,7 @@ type Member = Pick<LogState, 'term' | 'isLeader' | 'commitIndex'> & {
  * configuration of every leader must therefore overlap with the last one that was committed before its term.
  */
 export const configurationsOverlap = (member: Selector<Member>) =>
-  always(
+  defineInvariant(
     'quorums-intersect',
     'Each quorum of a leader shares a server with each quorum of the last committed configuration.',
     member,

@@ -2,7 +2,7 @@
 import { type HeldLock, type LockFact, lockContract } from '../../protocols/contracts/index.ts';
 import { getOrCreate } from '../../sim/check/collections.ts';
 import {
-  always,
+  defineInvariant,
   hasAny,
   mutualExclusion,
   perMachine,
@@ -113,7 +113,7 @@ class Resource {
  * The holders of a lock write to the resource one after another (Kleppmann, *How to do distributed locking*, 2016): tokens
  * never decrease, and no holder writes again after a later one, even if the lock has no tokens.
  */
-const fencing = always(
+const fencing = defineInvariant(
   'fencing',
   'The resource accepts no write of a holder after it has accepted one of a later holder.',
   acceptedWrites,
@@ -175,7 +175,7 @@ const lockShared = sometimesOver('lock-shared', 'Two clients share a lock.', () 
 });
 
 /** Fencing depends on this. Only tokens that reached a client count, because a server may lose others in a crash and reissue them. */
-const tokensUnique = always(
+const tokensUnique = defineInvariant(
   'tokens-unique',
   'No fencing token is issued twice for one key.',
   heldLocks,

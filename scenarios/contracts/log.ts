@@ -4,9 +4,9 @@
  */
 import { type LogFact, type LogState, logContract } from '../../protocols/contracts/index.ts';
 import {
-  always,
   appliedAgree,
   commitsAgree,
+  defineInvariant,
   electionSafety,
   LogMirror,
   leaderAppendOnly,
@@ -80,7 +80,7 @@ interface Vote {
  * Two leaders of one term need a second vote, and that it decides the election. The vote alone is much more frequent,
  * and if a server reports whom it has voted for, it is enough that it forgets the first one.
  */
-const oneVote = always(
+const oneVote = defineInvariant(
   'one-vote',
   'No server votes for two candidates in one term, not even after a restart.',
   turn,

@@ -3,8 +3,9 @@
 import { coordinationView } from '../../protocols/coordination/store.ts';
 import { duration } from '../../protocols/options.ts';
 import {
-  always,
   alwaysOver,
+  defineCoveragePoint,
+  defineInvariant,
   hasAny,
   linearizable,
   modelNamed,
@@ -13,7 +14,6 @@ import {
   pendingAtMost,
   select,
   shownByStates,
-  sometimes,
 } from '../../sim/check/index.ts';
 import type { Check } from '../../sim/engine/index.ts';
 import { ofCurrentLeader } from '../building-blocks/current-leader.ts';
@@ -95,7 +95,7 @@ const sessionLasts = alwaysOver(
   },
 );
 
-const sessionKeysDeleted = always(
+const sessionKeysDeleted = defineInvariant(
   'session-keys-deleted',
   'The keys of a session are deleted when it ends.',
   storeOf,
@@ -145,7 +145,7 @@ const sessionEnds: Check = {
 };
 
 /** Without this, a run says nothing about sessions that end by themselves. */
-const sessionOutlived = sometimes(
+const sessionOutlived = defineCoveragePoint(
   'session-outlived',
   'A session ends because its client does not renew it.',
   storeOf,

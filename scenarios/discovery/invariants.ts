@@ -5,11 +5,11 @@ import { duration } from '../../protocols/options.ts';
 import {
   alwaysOver,
   atTheEnd,
+  defineCoveragePoint,
   failed,
   inconclusive,
   passed,
   shownByStates,
-  sometimes,
 } from '../../sim/check/index.ts';
 import type { Check } from '../../sim/engine/index.ts';
 import { withOptions } from '../../sim/engine/scenario/catalogue/with-options.ts';
@@ -110,7 +110,7 @@ const healthyFound: Check = withOptions(
     }),
 );
 
-const instanceUnhealthy = sometimes(
+const instanceUnhealthy = defineCoveragePoint(
   'instance-unhealthy',
   'An instance fails its health checks.',
   instanceIn,

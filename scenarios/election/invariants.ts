@@ -2,11 +2,11 @@
 
 import { majority } from '../../protocols/building-blocks/quorum.ts';
 import { electionView } from '../../protocols/election/index.ts';
-import { always, shownByStates, sometimesOver } from '../../sim/check/index.ts';
+import { defineInvariant, shownByStates, sometimesOver } from '../../sim/check/index.ts';
 
 const voter = electionView.of;
 
-export const votesCount = always(
+export const votesCount = defineInvariant(
   'votes-count',
   'A majority has voted for a leader in its term, and no restart takes a server back to a term before its vote.',
   voter,

@@ -8,6 +8,7 @@ import { depotView } from '../../protocols/events/shipping/depot.ts';
 import { shopView, topic } from '../../protocols/events/shipping/shop.ts';
 import {
   atTheEnd,
+  defineCoveragePoint,
   either,
   type FinalInvariant,
   failed,
@@ -15,7 +16,6 @@ import {
   type Observation,
   passed,
   select,
-  sometimes,
 } from '../../sim/check/index.ts';
 import type { Check } from '../../sim/engine/index.ts';
 import { stateMachine } from '../building-blocks/log-servers.ts';
@@ -138,7 +138,7 @@ const shipped = aboutOrders(
   },
 );
 
-const deadLetter = sometimes(
+const deadLetter = defineCoveragePoint(
   'dead-letter',
   'An event that cannot be handled is set aside.',
   eventLogIn,

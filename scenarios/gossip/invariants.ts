@@ -3,11 +3,11 @@
 import { type Entry as GossipEntry, supersedes, timestampText } from '../../protocols/gossip/entries.ts';
 import { gossipView } from '../../protocols/gossip/server.ts';
 import {
-  always,
+  defineCoveragePoint,
+  defineInvariant,
   deletedStaysDeleted,
   select,
   shownByStates,
-  sometimes,
   type TableEntry,
   where,
 } from '../../sim/check/index.ts';
@@ -34,7 +34,7 @@ const deleted = deletedStaysDeleted(
 );
 
 /** The clock condition (Lamport 1978). A write with too low a version is acknowledged and then ignored, until another one hides that. */
-const clockAhead = always(
+const clockAhead = defineInvariant(
   'clock-ahead',
   'The next write of a server gets a higher version than everything that the server has seen.',
   gossipView.of,
@@ -52,7 +52,7 @@ const clockAhead = always(
 );
 
 /** Entries are exposed only once they are durable, which `never-decreases` checks. */
-const writesStored = always(
+const writesStored = defineInvariant(
   'writes-stored',
   'When a server acknowledges a write, it has that entry or a newer one.',
   where(gossiper, ({ acknowledged }) => Boolean(acknowledged)),
@@ -72,7 +72,7 @@ const writesStored = always(
   },
 );
 
-const forgotten = sometimes(
+const forgotten = defineCoveragePoint(
   'tombstone-forgotten',
   'A tombstone is dropped.',
   gossiper,

@@ -4,11 +4,11 @@ import { allocatorView } from '../../protocols/ids/allocator.ts';
 import { leasedIdView } from '../../protocols/ids/leased-worker.ts';
 import {
   alwaysOver,
+  defineCoveragePoint,
   linearizable,
   modelNamed,
   mutualExclusion,
   shownByStates,
-  sometimes,
   uniqueIds,
 } from '../../sim/check/index.ts';
 import type { Check } from '../../sim/engine/index.ts';
@@ -54,7 +54,7 @@ const boundKept = alwaysOver(
   },
 );
 
-const passedOn = sometimes(
+const passedOn = defineCoveragePoint(
   'worker-number-passed-on',
   'A number is assigned to another worker.',
   allocatorView.of,

@@ -1,13 +1,13 @@
 /** Invariants about transactions that wait for each other. */
 
 import { databaseView } from '../../protocols/locks/database/server.ts';
-import { always, shownByStates, sometimes, where } from '../../sim/check/index.ts';
+import { defineCoveragePoint, defineInvariant, shownByStates, where } from '../../sim/check/index.ts';
 import type { Check } from '../../sim/engine/index.ts';
 import { madeFor } from '../general/made-for.ts';
 
 const database = databaseView.of;
 
-const noDeadlock = always(
+const noDeadlock = defineInvariant(
   'no-deadlock',
   'No transactions wait for each other.',
   where(database, ({ waitingFor }) => waitingFor.size > 0),
@@ -32,7 +32,7 @@ const noDeadlock = always(
 );
 
 /** Without this, a run says nothing about deadlocks. */
-const deadlockEnded = sometimes(
+const deadlockEnded = defineCoveragePoint(
   'deadlock-ended',
   'A transaction is rolled back to end a deadlock.',
   database,

@@ -3,14 +3,14 @@
 import { resourceView } from '../../protocols/locks/resource.ts';
 import { duration } from '../../protocols/options.ts';
 import {
-  always,
   type CoveragePoint,
+  defineCoveragePoint,
+  defineInvariant,
   hasAny,
   type Pending,
   pendingAtMost,
   select,
   shownByStates,
-  sometimes,
   sometimesOver,
 } from '../../sim/check/index.ts';
 import type { Check } from '../../sim/engine/index.ts';
@@ -50,7 +50,7 @@ const lockReleased = sometimesOver(
 );
 
 /** Without this, a run says nothing about fencing. */
-const staleWriteRefused: CoveragePoint = sometimes(
+const staleWriteRefused: CoveragePoint = defineCoveragePoint(
   'stale-write-refused',
   'The resource refuses a write of an earlier holder.',
   resourceView.of,
@@ -66,7 +66,7 @@ const pending = select(tableOf, ({ locked }): Pending[] =>
 );
 
 /** First come, first served, in the order in which the requests reach the server. Clients that stop asking leave the queue. */
-export const noOvertaking = always(
+export const noOvertaking = defineInvariant(
   'no-overtaking',
   'No client gets a lock before one that came earlier and is still waiting.',
   tableOf,
@@ -94,7 +94,7 @@ export const noOvertaking = always(
 );
 
 /** Without this, a run says nothing about the queue. */
-const lineFormed: CoveragePoint = sometimes(
+const lineFormed: CoveragePoint = defineCoveragePoint(
   'line-formed',
   'Several clients wait for one key.',
   tableOf,
@@ -103,7 +103,7 @@ const lineFormed: CoveragePoint = sometimes(
 );
 
 /** Without this, a run says nothing about renewals. */
-const lockRenewed: CoveragePoint = sometimes(
+const lockRenewed: CoveragePoint = defineCoveragePoint(
   'lock-renewed',
   'A lock is renewed at least three times.',
   tableOf,
@@ -131,7 +131,7 @@ const workStops = withOptions(
 );
 
 /** Without this, a run says nothing about lost locks. */
-const workStopped: CoveragePoint = sometimes(
+const workStopped: CoveragePoint = defineCoveragePoint(
   'work-stopped',
   'Work stops because its lock is lost.',
   lockHolderView.of,

@@ -1,8 +1,8 @@
 import { replicatedView } from '../../protocols/locks/replicated/server.ts';
 import { raftView } from '../../protocols/raft/view.ts';
 import {
-  always,
   alwaysOver,
+  defineInvariant,
   either,
   hasAny,
   type Selector,
@@ -93,7 +93,7 @@ export const lockTaken = sometimesOver(
   },
 );
 
-export const holderNamed = always(
+export const holderNamed = defineInvariant(
   'holder-named',
   'When asked who holds a key, the service names the client that relies on the lock, for at least as long as the client relies on it.',
   lockHolderView.of,
@@ -110,7 +110,7 @@ export const holderNamed = always(
     },
 );
 
-export const lockUsable = always(
+export const lockUsable = defineInvariant(
   'lock-usable',
   'When a client gets a lock, it can rely on it. Its lease has not expired in transit.',
   lockHolderView.of,

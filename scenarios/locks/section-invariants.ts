@@ -1,13 +1,18 @@
 /** Invariants about critical sections on one machine. */
 
 import { sectionsView } from '../../protocols/locks/local/sections.ts';
-import { always, type CoveragePoint, shownByStates, sometimes } from '../../sim/check/index.ts';
+import {
+  type CoveragePoint,
+  defineCoveragePoint,
+  defineInvariant,
+  shownByStates,
+} from '../../sim/check/index.ts';
 import type { Check } from '../../sim/engine/index.ts';
 import { madeFor } from '../general/made-for.ts';
 
 const sections = sectionsView.of;
 
-export const sectionsAreExclusive = always(
+export const sectionsAreExclusive = defineInvariant(
   'sections-exclusive',
   'Only one task at a time is in a critical section of a key, and no update is lost.',
   sections,
@@ -33,7 +38,7 @@ export const sectionsAreExclusive = always(
 );
 
 /** Without this, a run says nothing about lost locks. */
-const sectionStopped: CoveragePoint = sometimes(
+const sectionStopped: CoveragePoint = defineCoveragePoint(
   'section-stopped',
   'A critical section is aborted because its lock is lost.',
   sections,

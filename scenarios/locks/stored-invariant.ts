@@ -2,12 +2,12 @@ import { majority } from '../../protocols/building-blocks/quorum.ts';
 import { isAhead, type Position } from '../../protocols/locks/replicated/failover.ts';
 import type { ReplicatedView } from '../../protocols/locks/replicated/server.ts';
 import { replicatedView } from '../../protocols/locks/replicated/server.ts';
-import { always, shownByStates } from '../../sim/check/index.ts';
+import { defineInvariant, shownByStates } from '../../sim/check/index.ts';
 
 const formatPosition = ({ epoch, offset }: Position): string => `change ${offset} of epoch ${epoch}`;
 
 /** Clients only notice a missing copy if the primary fails before its next change, and while the lock is still held. */
-export const changesStored = always(
+export const changesStored = defineInvariant(
   'changes-stored',
   'A majority of the servers has the epoch of a primary on disk, and each change that it reports. No server loses a change that it had stored.',
   replicatedView.of,

@@ -4,11 +4,11 @@ import { swimView } from '../../protocols/membership/member.ts';
 import { rankOf, rankText } from '../../protocols/membership/state.ts';
 import { duration } from '../../protocols/options.ts';
 import {
-  always,
+  defineCoveragePoint,
+  defineInvariant,
   failuresDetected,
   select,
   shownByStates,
-  sometimes,
   tableNeverGoesBack,
   viewsConverge,
 } from '../../sim/check/index.ts';
@@ -77,7 +77,7 @@ const deathsFound: Check = {
 };
 
 /** Otherwise others ignore what the member says about itself, because they know something newer about an earlier life. */
-const returnsNewer = always(
+const returnsNewer = defineInvariant(
   'returns-newer',
   'A member that restarts has a higher incarnation than any other member knows of.',
   swimMember,
@@ -103,19 +103,25 @@ const returnsNewer = always(
   },
 );
 
-const condemned = sometimes('member-condemned', 'A member is considered dead.', swimMember, ({ state }) =>
-  [...state.members.values()].some(({ status }) => status === 'dead'),
+const condemned = defineCoveragePoint(
+  'member-condemned',
+  'A member is considered dead.',
+  swimMember,
+  ({ state }) => [...state.members.values()].some(({ status }) => status === 'dead'),
 );
 
-const joined = sometimes(
+const joined = defineCoveragePoint(
   'member-joined',
   'A server joins that was not among the initial members.',
   swimMember,
   ({ state }) => state.isMember && state.isNew,
 );
 
-const left = sometimes('member-left', 'A member leaves, and another one knows it.', swimMember, ({ state }) =>
-  [...state.members.values()].some(({ status }) => status === 'left'),
+const left = defineCoveragePoint(
+  'member-left',
+  'A member leaves, and another one knows it.',
+  swimMember,
+  ({ state }) => [...state.members.values()].some(({ status }) => status === 'left'),
 );
 
 export const membershipChecks: readonly Check[] = madeFor(

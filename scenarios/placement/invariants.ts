@@ -2,14 +2,14 @@
 
 import { placementView } from '../../protocols/placement/server.ts';
 import {
-  always,
   type CoveragePoint,
+  defineCoveragePoint,
+  defineInvariant,
   type Invariant,
   mutualExclusion,
   needlessMove,
   select,
   shownByStates,
-  sometimes,
 } from '../../sim/check/index.ts';
 import type { Check } from '../../sim/engine/index.ts';
 import { madeFor } from '../general/made-for.ts';
@@ -46,7 +46,7 @@ interface Placed {
 }
 
 /** Monotonicity (Karger et al., STOC 1997, §4), from each view to the next one. */
-export const movesOnlyWhereNeeded = always(
+export const movesOnlyWhereNeeded = defineInvariant(
   'moves-only-where-needed',
   'A key has one owner in each view, and moves only to a server that joined or from one that left.',
   placementView.of,
@@ -92,7 +92,7 @@ export const movesOnlyWhereNeeded = always(
   ({ owners }) => owners.length > 0,
 );
 
-const keyMoved: CoveragePoint = sometimes(
+const keyMoved: CoveragePoint = defineCoveragePoint(
   'key-moved',
   'A server receives a key from its previous owner.',
   placementView.of,

@@ -1,6 +1,6 @@
 /** What is particular to Raft. Its safety properties are in ../contracts/log.ts. */
 
-import { always, shownByStates, sometimes } from '../../sim/check/index.ts';
+import { defineCoveragePoint, defineInvariant, shownByStates } from '../../sim/check/index.ts';
 import type { Check } from '../../sim/engine/index.ts';
 import { builtOnRaft, raftServer } from '../building-blocks/log-servers.ts';
 import { madeFor } from '../general/made-for.ts';
@@ -13,7 +13,7 @@ const termsWithoutLeaderMax = 10;
  * A server increases its term only if a majority would elect it (thesis §9.6), so terms without a leader are rare. A server
  * that does it alone soon leaves all leaders behind.
  */
-const termsBounded = always(
+const termsBounded = defineInvariant(
   'terms-bounded',
   `No server is more than ${termsWithoutLeaderMax} terms ahead of the last term that had a leader.`,
   raftServer,
@@ -39,7 +39,7 @@ export const raftChecks: readonly Check[] = madeFor(
   repliesCurrent,
   readsConfirmed,
   termsBounded,
-  sometimes(
+  defineCoveragePoint(
     'learner-follows',
     'A learner has applied what the leader has committed.',
     raftServer,

@@ -1,13 +1,13 @@
 import { reachedByQuorum } from '../../protocols/building-blocks/log/configuration.ts';
 import type { RaftView } from '../../protocols/raft/index.ts';
-import { always, perMachine, shownByStates } from '../../sim/check/index.ts';
+import { defineInvariant, perMachine, shownByStates } from '../../sim/check/index.ts';
 import { raftServer } from '../building-blocks/log-servers.ts';
 
 /**
  * A late reply says nothing about the present (figure 2 of the paper; thesis §6.4). A leader that counts one seldom does harm,
  * because that also takes another leader at the right moment. This invariant notices the mistake itself.
  */
-export const repliesCurrent = always(
+export const repliesCurrent = defineInvariant(
   'replies-current',
   'A leader counts only replies that were sent after its election, and for a read only those that were sent after the read.',
   raftServer,
@@ -48,7 +48,7 @@ export const repliesCurrent = always(
  * Only a quorum of the voters rules out a later leader (thesis §6.4). Clients hardly ever notice if fewer confirm a read, because a
  * leader without a quorum steps down at about the time at which the others replace it.
  */
-export const readsConfirmed = always(
+export const readsConfirmed = defineInvariant(
   'reads-confirmed',
   'A leader answers reads only after a quorum of the voters has confirmed that it still leads.',
   raftServer,

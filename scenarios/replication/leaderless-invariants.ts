@@ -5,9 +5,10 @@ import { leaderlessView } from '../../protocols/replication/leaderless/view.ts';
 import type { LeaderlessView, MultiPrimaryView } from '../../protocols/replication/main.ts';
 import { multiPrimaryView } from '../../protocols/replication/multi-primary/primary.ts';
 import {
-  always,
   atTheEnd,
   type CoveragePoint,
+  defineCoveragePoint,
+  defineInvariant,
   either,
   type FinalInvariant,
   failed,
@@ -18,7 +19,6 @@ import {
   select,
   shownByStates,
   siblingsKept,
-  sometimes,
   tableNeverGoesBack,
 } from '../../sim/check/index.ts';
 import type { Check } from '../../sim/engine/index.ts';
@@ -94,7 +94,7 @@ const storedNeverGoesBack = tableNeverGoesBack(
 );
 
 /** `stored-never-goes-back` says nothing about a key that is gone. Read repair usually restores it before a client notices. */
-const valuesKept = always(
+const valuesKept = defineInvariant(
   'values-kept',
   'A replica drops a key only after it has been deleted.',
   leaderlessView.of,
@@ -120,7 +120,7 @@ const valuesKept = always(
 );
 
 /** Replicas may converge without it, by read repair and anti-entropy, but only later. */
-const hintsDelivered = always(
+const hintsDelivered = defineInvariant(
   'hints-delivered',
   'A server that keeps a write for another one drops it only when that one has stored it, or a newer one. It survives restarts.',
   leaderlessView.of,
@@ -152,7 +152,7 @@ const hintsDelivered = always(
 const hasReported = ({ reported }: LeaderlessView): boolean => Boolean(reported);
 
 /** A missing copy seldom shows: read repair, hints and the next write add it before a read depends on it. */
-const majoritiesStore = always(
+const majoritiesStore = defineInvariant(
   'majorities-store',
   'With the level quorum, a version is reported to its writer or a reader only when a majority of its replicas has it, or a newer one. While they change, that holds for the old and the new ones.',
   server,
@@ -182,7 +182,7 @@ const majoritiesStore = always(
 );
 
 /** The condition under which RAMBO may retire a configuration (Lynch & Shvartsman, DISC 2002). */
-const takeoverComplete = always(
+const takeoverComplete = defineInvariant(
   'takeover-complete',
   'With the level quorum, a new replica says that it is ready only when it has every version that was reported before the change began, or a newer one.',
   leaderlessView.of,
@@ -213,7 +213,7 @@ const takeoverComplete = always(
 );
 
 /** Otherwise a coordinator that has missed a change could use the old replicas alone. Not for sloppy quorums, where others answer for a replica. */
-const answersCurrent = always(
+const answersCurrent = defineInvariant(
   'answers-current',
   'A coordinator counts no answer of a replica that already knew later members when it was asked.',
   leaderlessView.of,
@@ -251,7 +251,7 @@ function raise(times: Map<string, number>, key: string, time: number): void {
 }
 
 const did = (name: string, about: string, statistic: keyof LeaderlessView['statistics']): CoveragePoint =>
-  sometimes(name, about, server, ({ state }) => state.statistics[statistic] > 0);
+  defineCoveragePoint(name, about, server, ({ state }) => state.statistics[statistic] > 0);
 
 const happened: readonly CoveragePoint[] = [
   did('read-written-back', 'A read writes back the version that it returns.', 'writeBacks'),
@@ -259,7 +259,7 @@ const happened: readonly CoveragePoint[] = [
   did('hint-handed-over', 'A server receives writes that another one kept for it.', 'handoffs'),
   did('replicas-exchanged', 'A comparison of replicas finds a missing write.', 'exchanged'),
   did('siblings-read', 'A read returns siblings.', 'siblingReads'),
-  sometimes(
+  defineCoveragePoint(
     'replica-replaced',
     'The members change twice, and keys move to different replicas.',
     server,

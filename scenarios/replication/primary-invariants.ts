@@ -1,6 +1,6 @@
 /** What is particular to a primary and its secondaries. The invariants of their log are in ../contracts/log.ts. */
 
-import { always, shownByStates, sometimes } from '../../sim/check/index.ts';
+import { defineCoveragePoint, defineInvariant, shownByStates } from '../../sim/check/index.ts';
 import type { Check } from '../../sim/engine/index.ts';
 import { entriesStay } from '../building-blocks/entries-stay.ts';
 import { primaryOrSecondary } from '../building-blocks/log-servers.ts';
@@ -13,7 +13,7 @@ const replicatedStays = entriesStay(
 );
 
 /** Clients only notice a violated lease if a whole failover, a write and a read fit into the rest of it. */
-const leaseRespected = always(
+const leaseRespected = defineInvariant(
   'lease-respected',
   'While a primary answers reads alone, the secondaries on which its lease relies refuse a failover.',
   primaryOrSecondary,
@@ -46,19 +46,19 @@ export const primaryChecks: readonly Check[] = madeFor(
   ['replication/primary-secondary'],
   leaseRespected,
   replicatedStays,
-  sometimes(
+  defineCoveragePoint(
     'tail-cut',
     'A server removes entries that a later primary does not have.',
     primaryOrSecondary,
     ({ state }) => state.statistics.entriesCut > 0,
   ),
-  sometimes(
+  defineCoveragePoint(
     'acknowledged-lost',
     'A server removes entries that had been acknowledged.',
     primaryOrSecondary,
     ({ state }) => state.statistics.acknowledgedCut > 0,
   ),
-  sometimes(
+  defineCoveragePoint(
     'read-at-secondary',
     'A secondary answers a read.',
     primaryOrSecondary,

@@ -2,7 +2,7 @@
 
 import { groupView } from '../../protocols/shards/group.ts';
 import { shards } from '../../protocols/shards/main.ts';
-import { type Selector, select, sometimes } from '../../sim/check/index.ts';
+import { defineCoveragePoint, type Selector, select } from '../../sim/check/index.ts';
 import { raftServer, stateMachine } from '../building-blocks/log-servers.ts';
 import { hasChangedMembers } from '../building-blocks/replicas.ts';
 import { madeFor } from '../general/made-for.ts';
@@ -22,7 +22,7 @@ const inSomeGroup = <State>(
   selector: Selector<State>,
   isTrue: (group: State) => boolean,
 ) =>
-  sometimes<object>(name, about, ({ state = {} }) =>
+  defineCoveragePoint<object>(name, about, ({ state = {} }) =>
     Object.entries(state).some(([mount, exposed]) => {
       const group = mount === 'map' ? undefined : selector(exposed);
       return group !== undefined && isTrue(group);

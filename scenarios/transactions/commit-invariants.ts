@@ -1,14 +1,14 @@
 /** What is particular to our participants. The guarantees of atomic commitment are in ../contracts/commit.ts. */
 
 import { commitContract } from '../../protocols/contracts/index.ts';
-import { always, perMachine, shownByStates } from '../../sim/check/index.ts';
+import { defineInvariant, perMachine, shownByStates } from '../../sim/check/index.ts';
 import type { Check } from '../../sim/engine/index.ts';
 import { fromFacts, ofType } from '../contracts/reading.ts';
 import { madeFor } from '../general/made-for.ts';
 import { committer, turnsOfCommitters } from './selectors.ts';
 
 /** A participant that has forgotten its vote may vote again, and differently, when a late copy of the request arrives. */
-const votesRecalled = always(
+const votesRecalled = defineInvariant(
   'votes-recalled',
   'After a restart, a participant still knows how it has voted about each transaction that is not finished.',
   turnsOfCommitters.state,

@@ -5,13 +5,13 @@ import type { HoldingsView } from '../../protocols/transactions/order/holdings.t
 import { identityOf } from '../../protocols/transactions/order/order.ts';
 import { orchestratorView } from '../../protocols/transactions/saga/orchestrator.ts';
 import {
-  always,
   atTheEnd,
+  defineCoveragePoint,
+  defineInvariant,
   failed,
   inconclusive,
   passed,
   shownByStates,
-  sometimes,
   type Verdict,
   where,
 } from '../../sim/check/index.ts';
@@ -71,7 +71,7 @@ function wholeVerdict(
   return passed;
 }
 
-const once = always(
+const once = defineInvariant(
   'no-double-order',
   'No order exists twice, and no customer is notified twice.',
   where(orderService, ({ service }) => service === 'orders' || service === 'notifications'),
@@ -90,7 +90,7 @@ const once = always(
     },
 );
 
-const conserved = always(
+const conserved = defineInvariant(
   'stock-and-money-conserved',
   'Stock and money that are left, plus those that orders took, equal the initial amounts.',
   orderService,
@@ -107,7 +107,7 @@ const conserved = always(
   ({ account }) => account !== undefined,
 );
 
-const parked = sometimes(
+const parked = defineCoveragePoint(
   'order-parked',
   'An order that could not be undone is reported.',
   orchestrator,

@@ -4,8 +4,8 @@ import { commitContract } from '../../protocols/contracts/index.ts';
 import { accountsView } from '../../protocols/transactions/bank/accounts.ts';
 import { getOrCreate } from '../../sim/check/collections.ts';
 import {
-  always,
   atTheEnd,
+  defineInvariant,
   type FinalInvariant,
   failed,
   hasAny,
@@ -20,7 +20,7 @@ import { fromFacts, ofType } from '../contracts/reading.ts';
 import { madeFor } from '../general/made-for.ts';
 import { committedInPart, committer, moneyGained, turnsOfCommitters } from './selectors.ts';
 
-const cancelledForGood = always(
+const cancelledForGood = defineInvariant(
   'cancelled-for-good',
   'No participant reserves anything for a transaction that it has cancelled.',
   turnsOfCommitters.state,

@@ -81,17 +81,17 @@ export {
   leaderReplaced,
 } from './invariants/holders.ts';
 export {
-  always,
   alwaysOver,
   atTheEnd,
   type CoveragePoint,
+  defineCoveragePoint,
+  defineInvariant,
   type FinalInvariant,
   hasAny,
   type Invariant,
   type Observation,
   perMachine,
   type RecoveryUs,
-  sometimes,
   sometimesOver,
   type Watcher,
 } from './invariants/invariant.ts';

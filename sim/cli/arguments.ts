@@ -74,6 +74,12 @@ export function parseShard(text: string | undefined): Shard | undefined {
   throw new UsageError(`--shard ${quoted(text)} ${what}`, 'For the third of twenty machines: --shard 3/20');
 }
 
+export function positiveCount(option: string, text: string | undefined): number | undefined {
+  if (text === undefined) return undefined;
+  if (/^[1-9]\d{0,9}$/.test(text)) return Number(text);
+  throw new UsageError(`--${option} ${quoted(text)} is not a whole number above 0`);
+}
+
 /** How many runs at a time. Default: one per processor. */
 export function jobCount(text: string | undefined): number {
   if (text === undefined) return availableParallelism();

@@ -31,7 +31,7 @@ import { type ExitCode, exitCodes } from './exit.ts';
 import { loadSubject, shrinkingVisibly, warnOfChanges } from './replay/failure.ts';
 import { checkSeed } from './seed.ts';
 import { oneScenario, scenarioNames, setOption } from './targets.ts';
-import { shrinkBudget, shrinkEventsDefault } from './terminal/shrinking.ts';
+import { shrinkCostDefault } from './terminal/shrinking.ts';
 import type { Terminal } from './terminal/terminal.ts';
 
 const builtInLessons = joinPath(builtInFolder, 'lessons');
@@ -114,7 +114,7 @@ async function writeStory(
   const { loaded, finding } = await withWorkerPool(context.pool, (pool) =>
     reproduce(subject, {
       shrunk: 'any',
-      ...shrinkingVisibly(shrinkBudget('budget', undefined, shrinkEventsDefault), pool, context),
+      ...shrinkingVisibly(shrinkCostDefault(), pool, context),
     }),
   );
   if (finding.counterexample === undefined)

@@ -14,7 +14,7 @@ import { SimulationError } from './check.ts';
 import { callingLocation, foreignFrames, type TestLocation } from './commands.ts';
 import { type InputOptions, loadInput, ScenarioError, type ScenarioValue } from './input.ts';
 import { checkOptionNames, scenarioKeys } from './option-names.ts';
-import { type CheckResult, runTest, type TestOptions } from './run-test.ts';
+import { runTest, type TestOptions, type TestResult } from './run-test.ts';
 
 /**
  * Configures the simulated world in which a test body runs, using the same keys as a scenario file.
@@ -37,14 +37,14 @@ export interface BodyOptions
   readonly ownChecks?: InputOptions['checks'];
 }
 
-/** The result of running a test body with `checkBody`. */
-export interface BodyResult extends CheckResult {
+/** The result of running a test body. */
+export interface BodyResult extends TestResult {
   /** The error that the body threw in the failing run, if any. */
   readonly thrown?: unknown;
 }
 
 /**
- * Runs a test body once for each seed and resolves with the result. It stops at the first seed for which the body throws or a
+ * Runs a test body once for each seed, in any test runner. It rejects at the first seed for which the body throws or a
  * check is violated.
  *
  * The body runs in the calling thread, in virtual time. Unless `twice` is `false`, the first seed runs twice to verify that the
@@ -54,27 +54,6 @@ export interface BodyResult extends CheckResult {
  * smallest failure is saved in `.skerry/failures` as a failure file and an HTML report.
  *
  * @example
- * import { checkBody } from 'skerry';
- * import { raft } from 'skerry/protocols/raft';
- *
- * const { ok, text } = await checkBody('a write', { protocol: raft, seeds: 200 }, (world) => world.client().put('x', 1));
- * if (!ok) console.log(text);
- *
- * @throws ScenarioError if the options are invalid.
- * @throws RangeError if `seeds` is invalid.
- */
-export function checkBody(
-  name: string,
-  options: BodyOptions,
-  body: (world: TestWorld) => unknown,
-): Promise<BodyResult> {
-  return checkBodyAt(callingLocation(), name, options, body);
-}
-
-/**
- * Runs a test body like `checkBody`, but rejects if the test fails. You can use it with any test runner.
- *
- * @example
  * import { test } from 'node:test';
  * import { assertBody } from 'skerry';
  * import { raft } from 'skerry/protocols/raft';
@@ -82,6 +61,8 @@ export function checkBody(
  * test('a write', () => assertBody('a write', { protocol: raft }, (world) => world.client().put('x', 1)));
  *
  * @throws SimulationError if the test fails. If the body threw an error, the message starts with that error's message.
+ * @throws ScenarioError if the options are invalid.
+ * @throws RangeError if `seeds` is invalid.
  */
 export function assertBody(
   name: string,
@@ -118,7 +99,7 @@ export function errorFor(
 }
 
 /** @param isThrown whether the caller shows the message of the body's error itself */
-async function checkBodyAt(
+export async function checkBodyAt(
   location: TestLocation,
   name: string,
   options: BodyOptions,

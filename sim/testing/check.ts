@@ -1,14 +1,14 @@
-/** Runs scenarios in tests: `check` returns the result, `assertHolds` throws if it is not as expected. */
+/** Runs a scenario as a test. */
 
 import type { SuggestedCommand } from '../../reports/index.ts';
 import { masked } from '../programs/secrets/secrets.ts';
 import { callingLocation, type TestLocation } from './commands.ts';
 import { type InputOptions, loadInput, type ScenarioValue } from './input.ts';
 import { checkOptionNames } from './option-names.ts';
-import { type CheckResult, runTest, type TestOptions } from './run-test.ts';
+import { runTest, type TestOptions, type TestResult } from './run-test.ts';
 
-/** Options for `check` and `assertHolds`. */
-export interface CheckOptions extends TestOptions, InputOptions {}
+/** Options for `assertHolds`. */
+export interface AssertOptions extends TestOptions, InputOptions {}
 
 export const optionsOfCheck = Object.keys({
   seeds: true,
@@ -24,7 +24,7 @@ export const optionsOfCheck = Object.keys({
   workloads: true,
   checks: true,
   models: true,
-} satisfies Record<keyof CheckOptions, true>);
+} satisfies Record<keyof AssertOptions, true>);
 
 /**
  * Thrown when a simulation does not end as expected. The message explains how the failure happened and how to reproduce it.
@@ -60,27 +60,9 @@ interface Blame {
 }
 
 /**
- * Runs a scenario with many seeds and resolves with the result. You can pass a file path or a scenario object.
+ * Runs a scenario with many seeds, and rejects at the first one that fails. You can pass a file path or a scenario object.
  *
- * A failing run does not reject the promise, so inspect the result's `ok` property. The first unexpected failure is shrunk and
- * saved in `.skerry/failures` as a failure file and an HTML report.
- *
- * @example
- * import { check } from 'skerry';
- *
- * const { failing } = await check({ protocol: 'raft', checks: ['linearizable'] }, { seeds: 500 });
- * console.log(`${failing.length} seeds fail`);
- *
- * @throws ScenarioError if the scenario is invalid.
- * @throws RangeError if `seeds` is invalid.
- */
-export function check(scenario: string | ScenarioValue, options: CheckOptions = {}): Promise<CheckResult> {
-  return checkAt(callingLocation(), scenario, options);
-}
-
-/**
- * Runs a scenario like `check`, but stops at the first failing seed and rejects. A failing test takes a few seconds longer
- * because skerry shrinks the failure.
+ * The failure is shrunk, which takes a few seconds, and saved in `.skerry/failures` as a failure file and an HTML report.
  *
  * @example
  * import { test } from 'node:test';
@@ -91,8 +73,9 @@ export function check(scenario: string | ScenarioValue, options: CheckOptions = 
  * @throws SimulationError if the scenario does not end as expected. For a failing run, the message includes the seed, the
  *   counterexample, the paths to the failure file and HTML report, and a command that reproduces the failure.
  * @throws ScenarioError if the scenario is invalid.
+ * @throws RangeError if `seeds` is invalid.
  */
-export function assertHolds(scenario: string | ScenarioValue, options: CheckOptions = {}): Promise<void> {
+export function assertHolds(scenario: string | ScenarioValue, options: AssertOptions = {}): Promise<void> {
   const location = callingLocation();
   return checkAt(location, scenario, { bail: true, ...options }).then((result) =>
     throwUnlessOk(location, result),
@@ -102,7 +85,7 @@ export function assertHolds(scenario: string | ScenarioValue, options: CheckOpti
 /** @throws SimulationError the result is not ok */
 export function throwUnlessOk(
   { frames = [] }: TestLocation,
-  { ok, text, commands, failure }: CheckResult,
+  { ok, text, commands, failure }: TestResult,
 ): void {
   if (ok) return;
   throw new SimulationError(text, { commands, frames, seed: failure?.outcome.seed });
@@ -111,8 +94,8 @@ export function throwUnlessOk(
 export async function checkAt(
   location: TestLocation,
   scenario: string | ScenarioValue,
-  options: CheckOptions,
-): Promise<CheckResult> {
+  options: AssertOptions,
+): Promise<TestResult> {
   checkOptionNames('options', options, optionsOfCheck);
   return runTest(location, await loadInput(scenario, options), options);
 }

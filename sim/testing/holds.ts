@@ -10,12 +10,12 @@ import { withVariable } from '../platform/shell.ts';
 import { readFailure } from '../sweep/findings/failure-file.ts';
 import type { Loaded } from '../sweep/load/load.ts';
 import type { GeneratedScenario } from './arbitraries/scenarios.ts';
-import { type CheckOptions, optionsOfCheck, SimulationError, throwUnlessOk } from './check.ts';
+import { type AssertOptions, optionsOfCheck, SimulationError, throwUnlessOk } from './check.ts';
 import { callingLocation, identifyTest, type TestLocation, testCommand } from './commands.ts';
 import { loadInput, ScenarioError, type ScenarioValue } from './input.ts';
 import { checkOptionNames } from './option-names.ts';
 import { PropertyRuns } from './property-runs.ts';
-import { type CheckResult, runTest } from './run-test.ts';
+import { runTest, type TestResult } from './run-test.ts';
 import { type SeedOptions, seedsFor } from './seeds.ts';
 
 /** Counts the scenarios that fast-check has generated for a predicate. Those that it tries while shrinking are left out. */
@@ -36,7 +36,7 @@ export interface Predicate {
 }
 
 /** Options for `holds`. They are those of `assertHolds`, except that fast-check decides which seeds run, and for how long. */
-export type HoldsOptions = Omit<CheckOptions, keyof SeedOptions | 'bail' | 'budgetMs'>;
+export type HoldsOptions = Omit<AssertOptions, keyof SeedOptions | 'bail' | 'budgetMs'>;
 
 /**
  * Creates the predicate of a property whose values come from `scenario`. Each run of the property is one seed of `skerry run`, with
@@ -124,7 +124,7 @@ class Property {
       return;
     }
     const count = shrinking ? seedsWhileShrinking[scenario.nemesis ? 'randomFaults' : 'givenFaults'] : 1;
-    let result!: CheckResult;
+    let result!: TestResult;
     for (const seed of [
       ...(isKnown ? [] : scenario.seeds),
       ...seedsBetween(number, number + count - 1, scenario),
@@ -147,7 +147,7 @@ class Property {
     { shrinking }: GeneratedScenario,
     loaded: Loaded,
     seeds: string | readonly string[],
-  ): Promise<CheckResult> {
+  ): Promise<TestResult> {
     const options = {
       // As in any sweep, only the first seed runs twice.
       ...(this.#previous !== undefined && { twice: false }),
@@ -160,7 +160,7 @@ class Property {
     return runTest(this.#location, { loaded }, options, { seeds: [seeds].flat(), repeat });
   }
 
-  #count(value: GeneratedScenario, loaded: Loaded, result: CheckResult): void {
+  #count(value: GeneratedScenario, loaded: Loaded, result: TestResult): void {
     const outcome = result.outcomes[0]!;
     const fate = this.#runs.add(loaded, outcome);
     if (typeof fate !== 'string') {
@@ -185,7 +185,7 @@ class Property {
     this.#fail(value, result, `skerry ran ${name} instead of the one that fast-check generated`);
   }
 
-  #fail({ seed, shrinking }: GeneratedScenario, result: CheckResult, note?: string): void {
+  #fail({ seed, shrinking }: GeneratedScenario, result: TestResult, note?: string): void {
     const isViolation = result.verdict === 'failed';
     // Only a violation may take the place of a failure.
     fc.pre(isViolation || shrinking === undefined);
@@ -208,7 +208,7 @@ function choosesOwnSeeds(loaded: Loaded): boolean {
 }
 
 /** Whether the result of one seed ends the property, whatever the other seeds show. */
-const hasFailed = ({ verdict, nondeterministic, outcomes }: CheckResult, runs: PropertyRuns): boolean =>
+const hasFailed = ({ verdict, nondeterministic, outcomes }: TestResult, runs: PropertyRuns): boolean =>
   verdict === 'failed' || nondeterministic.length > 0 || outcomes.some((outcome) => runs.endAt(outcome));
 
 /** Tests that have said that `SKERRY_FAILURE` is not theirs. */

@@ -91,9 +91,9 @@ export interface Input {
  * Thrown when a scenario is invalid. The message says what is wrong, where the problem is, and how to fix it.
  *
  * @example
- * import { check, ScenarioError } from 'skerry';
+ * import { assertHolds, ScenarioError } from 'skerry';
  *
- * await check('ledger.yaml').catch((error) => {
+ * await assertHolds('ledger.yaml').catch((error) => {
  *   if (error instanceof ScenarioError) console.log(error.problems.map(({ line, code }) => `${line}: ${code}`));
  * });
  */

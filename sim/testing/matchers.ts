@@ -18,10 +18,10 @@ import {
   type Violation,
 } from '../engine/index.ts';
 import type { TestWorld } from '../sweep/test-body/test-world.ts';
-import { type CheckOptions, checkAt } from './check.ts';
+import { type AssertOptions, checkAt } from './check.ts';
 import type { TestLocation } from './commands.ts';
 import type { ScenarioValue } from './input.ts';
-import type { CheckResult } from './run-test.ts';
+import type { TestResult } from './run-test.ts';
 
 /** The result of a matcher, as vitest and jest expect it. */
 export interface MatcherResult {
@@ -66,7 +66,7 @@ const operationLines = ({ about: { operations = [] } }: Violation): string[] =>
   operations.map((operation) => `  ${operationLine(operation)}`);
 
 /**
- * Whether a check has passed so far in the world of a body, in an outcome, or in a sweep. A scenario is run first, so the result
+ * Whether a check has passed so far in the world of a body, in an outcome, or in a scenario. A scenario is run first, so the result
  * is a promise. Without a name, all checks must pass.
  * @throws TypeError there is no such check
  */
@@ -74,7 +74,7 @@ export function matchHolds(
   location: TestLocation,
   received: unknown,
   check: string | undefined,
-  options: CheckOptions,
+  options: AssertOptions,
 ): MatcherResult | Promise<MatcherResult> {
   if (typeof received === 'string' || isScenario(received)) {
     return checkAt(location, received, { bail: true, ...options }).then((result) => {
@@ -88,13 +88,12 @@ export function matchHolds(
     if (verdict !== undefined) return match(verdict, name(check));
     throw new TypeError(`"${check}" is not checked in this world; add it to the checks of the simulation`);
   }
-  if (isSweep(received)) return matchSweep(received, check);
   if (isOutcome(received)) return match(verdictOf(received, check), name(check));
-  throw new TypeError('toHold expects a world, an outcome, the result of check(), or a scenario');
+  throw new TypeError('toHold expects a world, an outcome or a scenario');
 }
 
 function matchSweep(
-  { outcomes, checks, verdict, reasons, text }: CheckResult,
+  { outcomes, checks, verdict, reasons, text }: TestResult,
   check: string | undefined,
 ): MatcherResult {
   if (check !== undefined && !checks.includes(check) && !outcomes.some((outcome) => breaks(outcome, check))) {
@@ -134,7 +133,7 @@ function verdictOf(outcome: Outcome, check: string | undefined): Verdict {
 export async function matchDeterministic(
   location: TestLocation,
   received: unknown,
-  options: CheckOptions,
+  options: AssertOptions,
 ): Promise<MatcherResult> {
   if (typeof received !== 'string' && !isScenario(received)) {
     throw new TypeError('toBeDeterministic expects a scenario: a file path, or an object with a protocol');
@@ -179,7 +178,6 @@ const has = <K extends string>(value: unknown, ...keys: readonly K[]): value is 
 
 const isScenario = (value: unknown): value is ScenarioValue =>
   ['protocol', 'machines', 'extends'].some((key) => has(value, key));
-const isSweep = (value: unknown): value is CheckResult => has(value, 'outcomes', 'checks');
 const isOutcome = (value: unknown): value is Outcome => has(value, 'violations', 'fingerprint');
 const isWorld = (value: unknown): value is TestWorld & { verdictOf(check: string): Verdict | undefined } =>
   has(value, 'verdictOf', 'history');

@@ -58,7 +58,7 @@ export interface TestOptions extends SeedOptions {
    * skerry also branches from runs that reached rare coverage points.
    */
   readonly budgetMs?: number;
-  /** Whether to stop at the first failing seed. By default, `check` only stops at a failure that the scenario expects. */
+  /** Whether to stop at the first failing seed. `assertHolds` does by default. */
   readonly bail?: boolean;
   /**
    * Controls the determinism check, which runs a seed twice and compares the runs. Use `true` to check every seed, or `false` to
@@ -74,8 +74,8 @@ export interface TestOptions extends SeedOptions {
   readonly signal?: AbortSignal | undefined;
 }
 
-/** The result of running a scenario with `check`. */
-export interface CheckResult extends Sweep {
+/** The result of running a scenario as a test. */
+export interface TestResult extends Sweep {
   /** Whether the scenario had the expected verdict (`passed` by default) and every run was deterministic. */
   readonly ok: boolean;
   /** The seeds that failed unexpectedly, or that violated a check other than the expected one. */
@@ -128,7 +128,7 @@ export async function runTest(
   input: Input,
   options: TestOptions,
   kind: TestKind = {},
-): Promise<CheckResult> {
+): Promise<TestResult> {
   const { file } = input;
   const owner = file === undefined ? `${identifyTest(location)} > ${input.loaded.hash}` : undefined;
   const loaded = { owner, ...input.loaded };

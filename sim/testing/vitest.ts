@@ -13,7 +13,7 @@ import type { Model } from '../engine/index.ts';
 import { near } from '../sandbox/modules/module-error.ts';
 import type { TestWorld } from '../sweep/test-body/test-world.ts';
 import { assertBodyAt, type BodyOptions } from './body.ts';
-import type { CheckOptions } from './check.ts';
+import type { AssertOptions } from './check.ts';
 import { callingLocation } from './commands.ts';
 import { matchDeterministic, matchHolds, matchLinearizable } from './matchers.ts';
 
@@ -85,10 +85,10 @@ expect.extend({
   toBeLinearizable(received: unknown, model: string | Model) {
     return matchLinearizable(received, model);
   },
-  toHold(received: unknown, check?: string, options: CheckOptions = {}) {
+  toHold(received: unknown, check?: string, options: AssertOptions = {}) {
     return matchHolds(callingLocation(), received, check, options);
   },
-  toBeDeterministic(received: unknown, options: CheckOptions = {}) {
+  toBeDeterministic(received: unknown, options: AssertOptions = {}) {
     return matchDeterministic(callingLocation(), received, options);
   },
 });
@@ -102,17 +102,17 @@ interface SimulationMatchers {
    */
   toBeLinearizable(model: string | Model): void;
   /**
-   * Asserts that the named check passed, or that all checks passed if you omit the name. You can use it on an outcome, on the
-   * result of `check`, or on a test's `world`. With a `world`, the name is required.
+   * Asserts that the named check passed, or that all checks passed if you omit the name. You can use it on an outcome, or
+   * on a test's `world`. With a `world`, the name is required.
    *
    * You can also use it on a scenario file or object. The matcher then runs the scenario, so you must await it.
    */
-  toHold(check?: string, options?: CheckOptions): void | Promise<void>;
+  toHold(check?: string, options?: AssertOptions): void | Promise<void>;
   /**
    * Asserts that a scenario file or object is deterministic by running each seed twice. It uses three seeds by default. You must
    * await this matcher.
    */
-  toBeDeterministic(options?: CheckOptions): Promise<void>;
+  toBeDeterministic(options?: AssertOptions): Promise<void>;
 }
 
 declare module 'vitest' {

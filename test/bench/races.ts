@@ -59,16 +59,18 @@ const runSeconds = (build: string, words: readonly string[], expected?: RegExp):
  * itself. For a build without an agenda, they are read from the traces of the same seeds.
  */
 async function countInterleavings(build: string): Promise<number> {
-  const { check, loadScenario, sweep }: Skerry = await import(join(build, 'main.js'));
+  const { loadScenario, sweep }: Skerry = await import(join(build, 'main.js'));
   const file = join(folder, 'shop/ok.yaml');
-  const parts = (await check(file, { seeds: 1 })).outcomes.flatMap((outcome) => {
-    // Older builds have these results in the outcome itself.
-    const { raceCoverage } = outcome.methodResults ?? (outcome as RaceResults);
-    return raceCoverage?.parts ? raceCoverage : [];
-  });
-  if (parts.length > 0) return parts.reduce((sum, { collisions }) => sum + collisions, 0);
   const loading = await loadScenario(file);
   if (!loading.ok) throw new Error('the shop cannot be loaded');
+  const parts = (await sweep(loading.loaded, { seeds: ['1'], whole: { seeds: ['1'] } })).outcomes.flatMap(
+    (outcome) => {
+      // Older builds have these results in the outcome itself.
+      const { raceCoverage } = outcome.methodResults ?? (outcome as RaceResults);
+      return raceCoverage?.parts ? raceCoverage : [];
+    },
+  );
+  if (parts.length > 0) return parts.reduce((sum, { collisions }) => sum + collisions, 0);
   const { outcomes } = await sweep(loading.loaded, {
     seeds: Array.from({ length: seeds }, (_, index) => String(index + 1)),
     settings: { record: 'full', isAlone: true },

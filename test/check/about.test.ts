@@ -22,7 +22,7 @@ test.each(Object.entries(violationsOfInvariants))(
 
 /** Functions of `sim/check/invariants` that do not make invariants which can be violated. */
 const others = [
-  'always',
+  'defineInvariant',
   'alwaysOver',
   'atTheEnd',
   'changes',
@@ -39,7 +39,7 @@ const others = [
   'needlessMove',
   'perMachine',
   'quorumSizesProblem',
-  'sometimes',
+  'defineCoveragePoint',
   'vectorClockProblem',
   'wordsOf',
 ];

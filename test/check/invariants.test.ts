@@ -1,9 +1,9 @@
 import { describe, expect, test } from 'vitest';
 import {
+  defineCoveragePoint,
   type Observation,
   type Operation,
   progress,
-  sometimes,
   type Verdict,
 } from '../../sim/check/index.ts';
 import { timeline } from './timeline.ts';
@@ -22,7 +22,7 @@ const shown = ({ value, ...more }: Shown, seq: number): Observation => ({
 });
 
 test('a coverage point remains true, but only in its own run', () => {
-  const invariant = sometimes('busy', 'A host is busy.', ({ state }) => state === 'busy');
+  const invariant = defineCoveragePoint('busy', 'A host is busy.', ({ state }) => state === 'busy');
   const watcher = invariant.start();
   const states = ['idle', 'busy', 'idle'];
   expect(states.map((state, seq) => watcher.observe(shown({ state }, seq)))).toEqual([false, true, true]);

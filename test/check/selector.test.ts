@@ -1,13 +1,13 @@
 import { expect, expectTypeOf, test } from 'vitest';
 import {
-  always,
   atTheEnd,
+  defineCoveragePoint,
+  defineInvariant,
   either,
   exposing,
   type Observation,
   passed,
   select,
-  sometimes,
   withRole,
 } from '../../sim/check/index.ts';
 import { cameIn, hostsIn, verdictOf } from './watched.ts';
@@ -36,7 +36,7 @@ test('a selector recognizes state by its fields or its role, and returns it with
 
 test('an invariant with a selector sees only the selected machines, and judges nothing without them', () => {
   const observations = new Set<Observation>();
-  const invariant = always(
+  const invariant = defineInvariant(
     'not-overfull',
     '',
     select(door, ({ inside }) => inside),
@@ -53,7 +53,7 @@ test('an invariant with a selector sees only the selected machines, and judges n
 });
 
 test('a coverage point with a selector ignores other machines', () => {
-  const full = sometimes('full', '', door, ({ state }) => state.inside === 5);
+  const full = defineCoveragePoint('full', '', door, ({ state }) => state.inside === 5);
   expect(cameIn(full, ['c1', { inside: 5 }], ['d1', 'down'])).toBe(false);
   expect(cameIn(full, ['d1', shown(5)])).toBe(true);
 });
@@ -75,8 +75,8 @@ test('naming or reading a field that is not exposed does not compile', () => {
   // @ts-expect-error: a door has no seats
   exposing<Door>('seats');
   // @ts-expect-error: a door has no seats
-  sometimes('full', '', door, ({ state }) => state.seats === 0);
-  sometimes<Door>('full', '', ({ state }) => {
+  defineCoveragePoint('full', '', door, ({ state }) => state.seats === 0);
+  defineCoveragePoint<Door>('full', '', ({ state }) => {
     expectTypeOf(state).toEqualTypeOf<Door | undefined>();
     return false;
   });

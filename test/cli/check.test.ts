@@ -75,8 +75,8 @@ describe('verdicts and exit codes', slow, () => {
       'hard.jsonl',
       lines(...open, ...reads, { process: 99, f: 'cas', value: [1, 2], call: 1, return: 100 }),
     );
-    const { code, report } = await judged(file, '--model', 'kv', '--budget', '3');
-    expect(report).toMatchObject({ verdict: 'inconclusive', operations: 61, reason: expect.any(String) });
+    const { code, report } = await judged(file, '--model', 'kv', '--budget', '1ms');
+    expect(report).toMatchObject({ verdict: 'inconclusive', budget: 'time', reason: expect.any(String) });
     expect(code).toBe(2);
   });
 

@@ -44,11 +44,11 @@ function expectHarmless({ out, error }: Ended): void {
 const colored = (...words: string[]): Promise<Ended> => place.start(words, { FORCE_COLOR: '1' }).ended;
 
 test.each([
-  ['run', 'hostile.yaml', '--seed', '1', '--reporter', 'verbose', '--budget', 'shrink=100000'],
+  ['run', 'hostile.yaml', '--seed', '1', '--reporter', 'verbose', '--shrink-events', '100000'],
   ['replay', 'hostile.yaml', '--seed', '1', '--log', 'n1'],
   ['run', 'hostile.yaml', '--seed', '1', '--reporter', 'json', '--no-shrink'],
   ['replay', 'hostile.yaml', '--seed', '1', '--until', '1s'],
-  ['replay', 'hostile.yaml', '--seed', '1', '--budget', '100000'],
+  ['replay', 'hostile.yaml', '--seed', '1', '--shrink-events', '100000'],
   ['analyze', 'compare', 'hostile.yaml', '--seeds', '1'],
   ['run', '--dry-run', 'hostile.yaml'],
   ['check', 'history.jsonl', '--model', 'kv'],

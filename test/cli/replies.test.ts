@@ -49,7 +49,7 @@ describe.skipIf(!hasServers)(`a failure file with services (${withoutServers})`,
       '1',
       '--jobs',
       '1',
-      ...(isRelease ? [] : ['--budget', 'shrink=200']),
+      ...(isRelease ? [] : ['--shrink-events', '200']),
     );
     const file = failureIn(report);
     const stored = JSON.parse(readFileSync(join(here.folder, file), 'utf8'));

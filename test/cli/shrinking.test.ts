@@ -74,7 +74,7 @@ describe('run shrinks the first unexpected failure', slow, () => {
 
   test('with a budget in events, the result is always the same', async () => {
     const small = async () => {
-      const { report } = await reported('run', 'forgetful.yaml', '--seed', '1', '--budget', 'shrink=2000');
+      const { report } = await reported('run', 'forgetful.yaml', '--seed', '1', '--shrink-events', '2000');
       const { wallMs: _, ...rest } = dataOf(failureIn(report)).shrunk;
       return rest;
     };
@@ -109,7 +109,7 @@ describe('replay', slow, () => {
   });
 
   test('shrinks a seed of a scenario, and prints a command that shows the same run', async () => {
-    const { code, report } = await reported('replay', 'expected.yaml', '--budget', '20000');
+    const { code, report } = await reported('replay', 'expected.yaml', '--shrink-events', '20000');
     expect(code).toBe(1);
     const { shrunk, run } = report.findings[0]!;
     expect(shrunk).toMatchObject({ before: { faults: 2 }, after: { faults: 1 } });
@@ -174,7 +174,7 @@ test('the stall of a lock that ignores releases is shrunk to a test that a corre
   const settings =
     'faults: [], readBack: none, checks: [progress], workload: { clients: 2, keys: 1, rate: 4, writes: 0 }';
   write('stall.yaml', `{ protocol: ./${write('mutex.js', lock('true'))}, ${settings} }`);
-  const { report } = await reported('run', 'stall.yaml', '--seed', '1', '--budget', 'shrink=60000');
+  const { report } = await reported('run', 'stall.yaml', '--seed', '1', '--shrink-events', '60000');
   expect(dataOf(failureIn(report)).shrunk.check).toBe('progress');
   write('mutex.js', lock('held.delete(key)'));
   // This process has loaded the old module.

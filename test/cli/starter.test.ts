@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { starterProtocol, starterScenario } from '../../sim/cli/init/starter.ts';
-import { check } from '../../sim/testing/check.ts';
+import { check } from '../results.ts';
 
 test('after a crash, the starter protocol serves only what a power failure cannot take back', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'skerry-starter-'));

@@ -5,7 +5,7 @@ import { join, resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { beforeAll, expect, test } from 'vitest';
 import type { JsonReport } from '../../reports/formats/json.ts';
-import { checkBody } from '../../sim/testing/body.ts';
+import { checkBody } from '../results.ts';
 import { type Ended, readOnlyStore, scenario, workplace } from './skerry.ts';
 
 const { folder, write, skerry, start } = workplace();

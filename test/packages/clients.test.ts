@@ -3,8 +3,9 @@ import { readFileSync } from 'node:fs';
 import { basename } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { statementText } from '../../reports/words/statements.ts';
-import { assertBody, checkBody, type TestWorld } from '../../sim/main.ts';
+import { assertBody, type TestWorld } from '../../sim/main.ts';
 import { hasServers, withoutServers } from '../programs/databases/servers.ts';
+import { checkBody } from '../results.ts';
 import { hasPackages, hasPrisma, inPackages, withoutPackages, withoutPrisma } from './installed.ts';
 
 const init = inPackages('transfers/schema.sql');

@@ -5,13 +5,13 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import type { DatabaseSpec } from '../../sim/engine/scenario/machines/spec.ts';
-import { check } from '../../sim/main.ts';
 import { embeddedEngine } from '../../sim/programs/databases/embedded/engine.ts';
 import { ImageBuilder } from '../../sim/programs/databases/init.ts';
 import { kinds } from '../../sim/programs/databases/kinds.ts';
 import { Standalone } from '../../sim/programs/databases/standalone.ts';
 import { loadScenario } from '../../sim/sweep/load/load.ts';
 import { main } from '../cli/skerry.ts';
+import { check } from '../results.ts';
 import { hasPackages, inPackages, withoutPackages } from './installed.ts';
 
 const timeout = 300_000;

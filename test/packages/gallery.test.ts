@@ -1,8 +1,9 @@
 /** Each case of the gallery fails as its scenario expects, and its fix passes under the same faults. */
 import { describe, expect, test } from 'vitest';
-import { type CheckOptions, check } from '../../sim/main.ts';
+import type { AssertOptions } from '../../sim/main.ts';
 import { hasServers, withoutServers } from '../programs/databases/servers.ts';
 import { isRelease } from '../release.ts';
+import { check } from '../results.ts';
 import { hasPackages, hasPrisma, inPackages, withoutPackages, withoutPrisma } from './installed.ts';
 
 /** The scenario that fails, that of its fix, and what the violation must name. */
@@ -21,7 +22,7 @@ const cases = [
   ['redlock-expiry/broken', 'redlock-expiry/fixed', 'a lock that was just acquired has not expired'],
 ] as const;
 
-const run = (name: string, options: CheckOptions) =>
+const run = (name: string, options: AssertOptions) =>
   check(inPackages(`gallery/${name}.yaml`), { jobs: 0, shrink: false, twice: false, ...options });
 
 describe.skipIf(!hasPackages || !hasServers)(`the gallery (${withoutPackages}; ${withoutServers})`, () => {

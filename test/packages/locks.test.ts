@@ -1,8 +1,9 @@
 /** Defects of a lock on Redis that no pause shows, since its holder watches the time itself. */
 
 import { describe, expect, test } from 'vitest';
-import { check, type ScenarioValue } from '../../sim/main.ts';
+import type { ScenarioValue } from '../../sim/main.ts';
 import { hasServers, withoutServers } from '../programs/databases/servers.ts';
+import { check } from '../results.ts';
 import { hasPackages, inPackages, withoutPackages } from './installed.ts';
 
 async function kindsWith(

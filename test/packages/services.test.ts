@@ -1,9 +1,10 @@
 /** Programs that use real Postgres and Redis through pg and ioredis. */
 
 import { describe, expect, test } from 'vitest';
-import { assertBody, type BodyOptions, check, type TestWorld } from '../../sim/main.ts';
+import { assertBody, type BodyOptions, type TestWorld } from '../../sim/main.ts';
 import { hasServers, withoutServers } from '../programs/databases/servers.ts';
 import { isRelease } from '../release.ts';
+import { check } from '../results.ts';
 import { hasPackages, inPackages, withoutPackages } from './installed.ts';
 
 const file = (name: string) => inPackages(`transfers/${name}`);

@@ -1,8 +1,9 @@
 /** Packages that speak HTTP, WebSocket and gRPC. */
 
 import { describe, expect, test } from 'vitest';
-import { assertBody, check } from '../../sim/main.ts';
+import { assertBody } from '../../sim/main.ts';
 import { repetitions } from '../release.ts';
+import { check } from '../results.ts';
 import { hasPackages, inPackages, withoutPackages } from './installed.ts';
 
 const program = (name: string, ...args: string[]) => ({ run: inPackages(`web/${name}`), args });

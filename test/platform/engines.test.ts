@@ -128,10 +128,10 @@ test.skipIf(!hasPackages)(
   `a test that passes on an embedded engine warns of its limits (${withoutPackages})`,
   async () => {
     // The warning comes only once, and other tests in this process have used it up for the sources.
-    const { check } = await import(pathOf('../../dist/main.js'));
+    const { assertHolds } = await import(pathOf('../../dist/main.js'));
     const warn = vi.spyOn(console, 'warn').mockImplementation(() => {});
     onTestFinished(() => warn.mockRestore());
-    expect((await check(inPackages('embedded/visits.yaml'), { seeds: 1, jobs: 1 })).ok).toBe(true);
+    await assertHolds(inPackages('embedded/visits.yaml'), { seeds: 1, jobs: 1 });
     expect(warn.mock.calls).toEqual([[expect.stringContaining('embedded engine')]]);
   },
 );

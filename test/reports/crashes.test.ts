@@ -2,8 +2,9 @@
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { omissionLines, unusedIgnoreLines } from '../../reports/words/omissions.ts';
-import { check, type ScenarioValue } from '../../sim/main.ts';
+import type { ScenarioValue } from '../../sim/main.ts';
 import { projectOf } from '../programs/process/projects.ts';
+import { check } from '../results.ts';
 
 const program = () =>
   join(

@@ -4,7 +4,7 @@ import { plainStyle } from '../../reports/style.ts';
 import { explanationText } from '../../reports/terminal/explanation.ts';
 import { shrunkLine } from '../../reports/terminal/shrunk.ts';
 import type { Shrunk } from '../../sim/engine/index.ts';
-import { check } from '../../sim/main.ts';
+import { check } from '../results.ts';
 import { forgetfulPair } from '../testing/forgetful.ts';
 
 const lostWrite = () =>

@@ -1,7 +1,8 @@
 /** What our caches promise, and how `fresh-as-promised` judges whole runs by it. */
 import { describe, expect, test } from 'vitest';
-import { check, type ScenarioValue } from '../../sim/main.ts';
+import type { ScenarioValue } from '../../sim/main.ts';
 import { loadedNamed, recorded } from '../determinism/runs.ts';
+import { check } from '../results.ts';
 
 const options = { invalidation: 'none', ttl: '1s' };
 const get = (at: string) => ({ client: 'c1', at, f: 'get', key: 'a' });

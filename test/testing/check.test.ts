@@ -9,10 +9,11 @@ import { violationText } from '../../reports/terminal/counterexample.ts';
 import { failed, kv } from '../../sim/check/index.ts';
 import { historyOf } from '../../sim/engine/index.ts';
 import { readFailure } from '../../sim/sweep/findings/failure-file.ts';
-import { assertHolds, check, SimulationError } from '../../sim/testing/check.ts';
+import { assertHolds, SimulationError } from '../../sim/testing/check.ts';
 import { testCommand } from '../../sim/testing/commands.ts';
 import { ScenarioError, type ScenarioValue } from '../../sim/testing/input.ts';
-import type { CheckResult } from '../../sim/testing/run-test.ts';
+import type { TestResult } from '../../sim/testing/run-test.ts';
+import { check } from '../results.ts';
 import '../../sim/testing/vitest.ts';
 import { checkOf } from '../engine/run/fixture.ts';
 import { forgetfulPair } from './forgetful.ts';
@@ -106,7 +107,7 @@ describe('check', () => {
   });
 
   test('runs a file in workers, with the same results', async () => {
-    const prints = ({ outcomes }: CheckResult) => outcomes.map(({ fingerprint }) => fingerprint);
+    const prints = ({ outcomes }: TestResult) => outcomes.map(({ fingerprint }) => fingerprint);
     const file = 'scenarios/caching/writers.yaml';
     const [there, here] = [await check(file, { seed: 3 }), await check(file, { seed: 3, jobs: 0 })];
     expect(prints(there)).toEqual(prints(here));
@@ -264,15 +265,12 @@ describe('assertHolds', () => {
 });
 
 describe('toHold', () => {
-  test('accepts a result, an outcome, a scenario object and a file', async () => {
+  test('accepts an outcome, a scenario object and a file', async () => {
     const [good, bad] = [
       await check(split, { seeds: 2 }),
       await check(partitioned, { seeds: 2, shrink: false }),
     ];
-    expect(good).toHold('linearizable');
-    expect(good).toHold();
     expect(good.outcomes[0]).toHold('linearizable');
-    expect(bad).not.toHold('linearizable');
     expect(bad.outcomes[0]).not.toHold();
     await expect(split).toHold('linearizable', { seeds: 2 });
     await expect({ extends: 'raft/partition' }).toHold('linearizable', { seeds: 2 });
@@ -281,19 +279,16 @@ describe('toHold', () => {
       /this seed again: SKERRY_SEED=1 npx vitest run test\/testing\/check\.test\.ts\n/,
     );
     const [violation] = bad.outcomes[0]!.violations;
-    expect(() => expect(bad).toHold('linearizable')).toThrow(violation!.message);
-    expect(() => expect(bad).toHold('linearizable')).toThrow('this seed again: ');
-    expect(() => expect(good).toHold('fencing')).toThrow(TypeError);
+    expect(() => expect(bad.outcomes[0]).toHold('linearizable')).toThrow(violation!.message);
+    await expect(expect(split).toHold('fencing', { seeds: 1 })).rejects.toThrow(TypeError);
     expect(() => expect(17).toHold()).toThrow(TypeError);
   });
 
   test('a default check that has not got its facts does not hold', async () => {
-    const result = await check(
-      { protocol: forgetfulPair, workload: { cas: 0, deletes: 0 }, faults: [] },
-      { seeds: 1 },
-    );
-    expect(result).toHold('linearizable');
-    expect(() => expect(result).toHold('election-safety')).toThrow('was not checked');
+    const scenario = { protocol: forgetfulPair, workload: { cas: 0, deletes: 0 }, faults: [] };
+    const result = await check(scenario, { seeds: 1 });
+    await expect(scenario).toHold('linearizable', { seeds: 1 });
+    await expect(expect(scenario).toHold('election-safety', { seeds: 1 })).rejects.toThrow('was not checked');
     expect(result.outcomes[0]).not.toHold('election-safety');
   });
 

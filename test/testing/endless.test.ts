@@ -2,7 +2,7 @@ import { createHook } from 'node:async_hooks';
 import { spawnSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { expect, onTestFinished, test } from 'vitest';
-import { checkBody } from '../../sim/testing/body.ts';
+import { checkBody } from '../results.ts';
 
 test.each<[string, () => unknown]>([
   [

@@ -9,7 +9,7 @@ import { starterProtocol } from '../../sim/cli/init/starter.ts';
 import { readScenario } from '../../sim/engine/index.ts';
 import { readFailure } from '../../sim/sweep/findings/failure-file.ts';
 import { loadScenario } from '../../sim/sweep/load/load.ts';
-import { check, type SimulationError } from '../../sim/testing/check.ts';
+import type { SimulationError } from '../../sim/testing/check.ts';
 import {
   type FaultLine,
   faultSchedule,
@@ -22,6 +22,7 @@ import {
   workload,
 } from '../../sim/testing/fast-check.ts';
 import type { ScenarioValue } from '../../sim/testing/input.ts';
+import { check } from '../results.ts';
 import { forgetfulPair } from './forgetful.ts';
 
 const problemsOf = (value: unknown) => {

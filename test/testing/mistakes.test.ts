@@ -2,10 +2,10 @@
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { Host } from '../../protocols/host.ts';
-import { checkBody } from '../../sim/testing/body.ts';
-import { assertHolds, check } from '../../sim/testing/check.ts';
+import { assertHolds } from '../../sim/testing/check.ts';
 import { faultSchedule, holds, scenario, topology, workload } from '../../sim/testing/fast-check.ts';
 import { matchLinearizable } from '../../sim/testing/matchers.ts';
+import { check, checkBody } from '../results.ts';
 
 const raft = { protocol: 'raft' };
 const body = (options: object) => checkBody('a test', { ...raft, ...options }, () => {});

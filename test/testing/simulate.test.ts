@@ -5,13 +5,14 @@ import { type Host, isRefused, isTimedOut } from '../../protocols/host.ts';
 import { lockClients, singleServerLock } from '../../protocols/locks/main.ts';
 import type { Protocol } from '../../protocols/protocol.ts';
 import { raft } from '../../protocols/raft/index.ts';
-import { always, exposing } from '../../sim/engine/index.ts';
+import { defineInvariant, exposing } from '../../sim/engine/index.ts';
 import { readFailure } from '../../sim/sweep/findings/failure-file.ts';
 import type { TestWorld } from '../../sim/sweep/test-body/test-world.ts';
-import { assertBodyAt, type BodyResult, checkBody } from '../../sim/testing/body.ts';
+import { assertBodyAt, type BodyResult } from '../../sim/testing/body.ts';
 import { SimulationError } from '../../sim/testing/check.ts';
 import { ScenarioError } from '../../sim/testing/input.ts';
 import { simulate } from '../../sim/testing/vitest.ts';
+import { checkBody } from '../results.ts';
 import { forgetfulPair } from './forgetful.ts';
 
 const pair = { protocol: forgetfulPair, seeds: 3 };
@@ -328,7 +329,7 @@ describe('the checks of a simulation', () => {
   });
 
   test('can be values, and an unknown name says so', async () => {
-    const empty = always(
+    const empty = defineInvariant(
       'empty',
       'No key is stored.',
       exposing('keys'),

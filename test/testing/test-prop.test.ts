@@ -2,8 +2,8 @@
 import { fc, test } from '@fast-check/vitest';
 import { expect } from 'vitest';
 import { raft } from '../../protocols/raft/index.ts';
-import { check } from '../../sim/testing/check.ts';
 import { faultSchedule, holds, scenario, workload } from '../../sim/testing/fast-check.ts';
+import { check } from '../results.ts';
 import { forgetfulPair } from './forgetful.ts';
 
 const short = { duration: '2s', recovery: '2s', checks: ['linearizable'] };

@@ -1,7 +1,7 @@
 /** What users' modules can import from `skerry` in a browser: everything that needs neither files nor workers. */
 export { clientKind, kvClients, memberClients } from '../../../protocols/clients.ts';
 export { catalogue } from '../../../scenarios/catalogue.ts';
-export { always, sometimes } from '../../../sim/check/invariants/invariant.ts';
+export { defineCoveragePoint, defineInvariant } from '../../../sim/check/invariants/invariant.ts';
 export { defineModel } from '../../../sim/check/models/custom.ts';
 export { illegal } from '../../../sim/check/models/model.ts';
 export { failed, inconclusive, passed } from '../../../sim/check/verdict.ts';

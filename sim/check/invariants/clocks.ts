@@ -2,7 +2,7 @@
 
 import { show, showUs } from '../plain.ts';
 import { shownByStates } from '../verdict.ts';
-import { always, type Invariant, perMachine } from './invariant.ts';
+import { defineInvariant, type Invariant, perMachine } from './invariant.ts';
 import type { Selector } from './selector.ts';
 
 /** An event with its timestamp. */
@@ -114,7 +114,7 @@ export function hybridClockSound(
   reading: Selector<HybridReading>,
   inWords: (reading: HybridReading) => string = showReading,
 ): Invariant {
-  return always(name, about, reading, () => {
+  return defineInvariant(name, about, reading, () => {
     const lastOf = perMachine(() => ({ physicalUs: Number.NEGATIVE_INFINITY, logical: 0, sinceUs: 0 }));
     return ({ host, state: now, atUs }) => {
       const last = lastOf(host);

@@ -4,7 +4,7 @@
  */
 import { showUs } from '../plain.ts';
 import { shownByStates } from '../verdict.ts';
-import { always, type Invariant, type Observation, perMachine } from './invariant.ts';
+import { defineInvariant, type Invariant, type Observation, perMachine } from './invariant.ts';
 import type { LogView, ReplicatedLog } from './logs.ts';
 
 /** The longest prefix that was seen committed in a term. */
@@ -68,7 +68,7 @@ export function leaderCompleteness<View>(
       return { message, ...shownByStates(states, { epoch: leader.term }) };
     };
   };
-  return always(name, about, replicated.view, start, replicated.leads);
+  return defineInvariant(name, about, replicated.view, start, replicated.leads);
 }
 
 interface Missing {

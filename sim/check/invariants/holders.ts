@@ -1,7 +1,13 @@
 /** Leaders, one in each term, and numbers that never go back. */
 import { showUs } from '../plain.ts';
 import { shownByStates } from '../verdict.ts';
-import { always, type CoveragePoint, type Invariant, perMachine, sometimesOver } from './invariant.ts';
+import {
+  type CoveragePoint,
+  defineInvariant,
+  type Invariant,
+  perMachine,
+  sometimesOver,
+} from './invariant.ts';
 import { type Selector, where } from './selector.ts';
 
 /** How to read from observations who leads: the leader of a term, the primary of a view. */
@@ -20,7 +26,7 @@ const none = -1;
  * restart violates it too.
  */
 export function electionSafety<View>(name: string, about: string, leadership: Leadership<View>): Invariant {
-  return always(name, about, where(leadership.view, leadership.leads), () => {
+  return defineInvariant(name, about, where(leadership.view, leadership.leads), () => {
     const holders = new Map<number, { host: string; incarnation: number; sinceUs: number }>();
     const lastOf = perMachine(() => ({ epoch: none, incarnation: none }));
     return ({ host, incarnation, state, atUs }) => {

@@ -117,7 +117,7 @@ export interface FinalInvariant extends Named {
   };
 }
 
-/** A violation without the fields that `always` fills in. */
+/** A violation without the fields that `defineInvariant` fills in. */
 export type Contradiction = Omit<Violation, 'check' | 'atUs'>;
 
 /** Creates a watcher for one run, which returns what is wrong after an observation, if anything. */
@@ -132,16 +132,16 @@ type Start<State> = () => (observation: Observation<State>) => Contradiction | u
  * The verdict is inconclusive if no machine ever exposes a matching state, or if `isJudged` never returns `true`.
  *
  * @example
- * import { always, exposing } from 'skerry';
+ * import { defineInvariant, exposing } from 'skerry';
  *
  * const door = exposing<{ inside: number }>('inside');
  *
  * export const checks = [
- *   always('not-overfull', 'At most five people are inside.', door, () => ({ host, state }) =>
+ *   defineInvariant('not-overfull', 'At most five people are inside.', door, () => ({ host, state }) =>
  *     state.inside > 5 ? { message: `${state.inside} people are inside`, about: { hosts: [host] } } : undefined),
  * ];
  */
-export function always<State>(
+export function defineInvariant<State>(
   name: string,
   about: string,
   selector: Selector<State>,
@@ -152,12 +152,12 @@ export function always<State>(
  * Creates an invariant without a selector. The watcher observes every machine, even when it goes down. skerry does not verify
  * that the exposed state has the type `State`.
  */
-export function always<State = unknown>(
+export function defineInvariant<State = unknown>(
   name: string,
   about: string,
   start: Start<State | undefined>,
 ): Invariant;
-export function always(
+export function defineInvariant(
   name: string,
   about: string,
   ...rest: [Start<unknown>] | [Selector<unknown>, Start<unknown>, ((state: unknown) => boolean)?]
@@ -218,13 +218,13 @@ type Condition<State> = (observation: Observation<State>) => boolean;
  * Otherwise, the sweep is inconclusive because it never tested that case.
  *
  * @example
- * import { exposing, sometimes } from 'skerry';
+ * import { defineCoveragePoint, exposing } from 'skerry';
  *
  * const door = exposing<{ inside: number }>('inside');
  *
- * export const checks = [sometimes('room-full', 'The room is full at least once.', door, ({ state }) => state.inside === 5)];
+ * export const checks = [defineCoveragePoint('room-full', 'The room is full at least once.', door, ({ state }) => state.inside === 5)];
  */
-export function sometimes<State>(
+export function defineCoveragePoint<State>(
   name: string,
   about: string,
   selector: Selector<State>,
@@ -234,12 +234,12 @@ export function sometimes<State>(
  * Creates a coverage point without a selector. `isTrue` observes every machine, even when it goes down. skerry does not verify
  * that the exposed state has the type `State`.
  */
-export function sometimes<State = unknown>(
+export function defineCoveragePoint<State = unknown>(
   name: string,
   about: string,
   isTrue: Condition<State | undefined>,
 ): CoveragePoint;
-export function sometimes(
+export function defineCoveragePoint(
   name: string,
   about: string,
   ...rest: [Condition<unknown>] | [Selector<unknown>, Condition<unknown>]

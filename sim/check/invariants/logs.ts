@@ -7,7 +7,7 @@ import { getOrCreate } from '../collections.ts';
 import { canonical, showUs } from '../plain.ts';
 import { shownByStates } from '../verdict.ts';
 import type { Leadership } from './holders.ts';
-import { always, hasAny, type Invariant, type Observation, perMachine } from './invariant.ts';
+import { defineInvariant, hasAny, type Invariant, type Observation, perMachine } from './invariant.ts';
 import type { Selector } from './selector.ts';
 
 export interface LogView {
@@ -67,7 +67,7 @@ export function leaderAppendOnly<View>(
       return { message, ...shownByStates(states, { epoch: term }) };
     };
   };
-  return always(name, about, replicated.view, start, replicated.leads);
+  return defineInvariant(name, about, replicated.view, start, replicated.leads);
 }
 
 /** The first machine that showed something, and when. */
@@ -91,7 +91,7 @@ const firstShown = (log: LogView): number => Math.max(1, log.firstIndex - 1);
  * (§5.3).
  */
 export function logMatching<View>(name: string, about: string, replicated: ReplicatedLog<View>): Invariant {
-  return always(name, about, replicated.view, () => {
+  return defineInvariant(name, about, replicated.view, () => {
     const lastOf = perMachine(() => ({ incarnation: none, lastIndex: 0, hash: 0 }));
     // By index. Once an entry is known, so are all entries before it in the same log.
     const known: (EntrySighting | undefined)[] = [];
@@ -141,7 +141,7 @@ const sightings = (
 
 /** No two replicas commit different entries at the same index (§5.4.3), and no replica's committed entries ever change. */
 export function commitsAgree<View>(name: string, about: string, replicated: ReplicatedLog<View>): Invariant {
-  return always(name, about, replicated.view, () => {
+  return defineInvariant(name, about, replicated.view, () => {
     const lastOf = perMachine(() => ({ commitIndex: none, hash: 0 }));
     const committed: (Sighting | undefined)[] = [];
 
@@ -210,5 +210,5 @@ export function appliedAgree(name: string, about: string, applied: Selector<read
       return undefined;
     };
   };
-  return always(name, about, applied, start, hasAny);
+  return defineInvariant(name, about, applied, start, hasAny);
 }

@@ -4,7 +4,7 @@ import { getOrCreate } from '../collections.ts';
 import type { ShownState } from '../evidence.ts';
 import { canonical, showUs } from '../plain.ts';
 import { shownByStates } from '../verdict.ts';
-import { always, hasAny, type Invariant, type Observation } from './invariant.ts';
+import { defineInvariant, hasAny, type Invariant, type Observation } from './invariant.ts';
 import type { Selector } from './selector.ts';
 
 /** Describes what is wrong with quorum sizes: R + W > N and W > N/2 are needed. Undefined if nothing is. */
@@ -33,7 +33,7 @@ export interface QuorumSizes {
 
 /** All quorums that machines use overlap: R + W > N, and W > N/2. */
 export function quorumSizesMeet(name: string, about: string, sizes: Selector<QuorumSizes>): Invariant {
-  return always(name, about, sizes, () => {
+  return defineInvariant(name, about, sizes, () => {
     return ({ host, state: shown, atUs }) => {
       const { replicas, read, write } = shown;
       const problem = quorumSizesProblem(replicas, read, write);
@@ -88,7 +88,7 @@ export function usedQuorumsMeet(
       return undefined;
     };
   };
-  return always(name, about, used, start, hasAny);
+  return defineInvariant(name, about, used, start, hasAny);
 }
 
 /** Groups of members: a quorum has a majority of each. A joint configuration has two groups. */
@@ -154,7 +154,7 @@ export function successiveQuorumsMeet(
   about: string,
   configuration: Selector<NumberedConfiguration>,
 ): Invariant {
-  return always(name, about, configuration, () => {
+  return defineInvariant(name, about, configuration, () => {
     /** By number, ascending. */
     const known: Known[] = [];
     const lastOf = new Map<string, NumberedConfiguration>();

@@ -5,9 +5,9 @@ import type { ShownState } from '../evidence.ts';
 import { counted, show, showUs } from '../plain.ts';
 import { failed, inconclusive, passed, shownByStates, type Violation } from '../verdict.ts';
 import {
-  always,
   atTheEnd,
   type Contradiction,
+  defineInvariant,
   type FinalInvariant,
   type Invariant,
   type Observation,
@@ -166,7 +166,7 @@ export function sagaOrder(name: string, about: string, events: Selector<SagaEven
     const progress = new Progress();
     return (observation: Observation<SagaEvents>) => progress.read(observation);
   };
-  return always(name, about, events, start, (some) => some.some(({ type }) => type !== 'begun'));
+  return defineInvariant(name, about, events, start, (some) => some.some(({ type }) => type !== 'begun'));
 }
 
 /** At the end, every saga is done completely, or all that was done is compensated. Inconclusive if there are no sagas. */

@@ -40,8 +40,9 @@ export const check: Command = {
     },
     'no-independent': { about: 'Values of an EDN history are plain pairs' },
     budget: {
-      value: 'TIME|STEPS',
-      about: 'Limit on time or steps. If it is reached, the verdict is inconclusive',
+      value: 'TIME',
+      about:
+        'Stop after this much real time, with an inconclusive verdict. Default: after a fixed amount of work',
       example: '60s',
     },
     core: {
@@ -127,16 +128,9 @@ async function checkCommand(given: ParsedArgs, context: CommandContext): Promise
   return codeOfVerdict(report.verdict);
 }
 
-function parseBudget(text: string | undefined): { steps?: number; budgetMs?: number } {
-  if (text === undefined) return {};
-  if (!/^\d+$/.test(text)) return { budgetMs: milliseconds('budget', text) };
-  const steps = Number(text);
-  if (steps > 0 && Number.isSafeInteger(steps)) return { steps };
-  throw new UsageError(
-    `--budget must be more than 0, not ${text}`,
-    'For example: --budget 60s, or --budget 50000000',
-  );
-}
+/** A time takes the place of the checkers' own limits on their steps. */
+const parseBudget = (text: string | undefined) =>
+  text !== undefined && { budgetMs: milliseconds('budget', text), steps: Number.MAX_SAFE_INTEGER };
 
 function missingModel({ functions, operations }: Judged): UsageError {
   const fitting = checkersFor(functions);
@@ -163,7 +157,7 @@ function nextOf(
   if (verdict === 'inconclusive') {
     // The memory of a search is limited; more steps would not help.
     if (budget === undefined || budget === 'memory' || given.text('budget') !== undefined) return undefined;
-    return { command: [...words, '--budget 1000000000'].join(' '), about: 'more work' };
+    return { command: [...words, '--budget 10m'].join(' '), about: 'more time' };
   }
   if (verdict === 'passed' || violations[0]?.witnesses.length === 0) return undefined;
   const core = given.text('core');

@@ -11,7 +11,7 @@ import {
 } from '../../engine/index.ts';
 import { version } from '../../platform/installation.ts';
 import { UsageError, unwritable } from '../../platform/usage-error.ts';
-import { milliseconds, quoted, sentence, shellWord } from '../arguments.ts';
+import { milliseconds, positiveCount, quoted, sentence, shellWord } from '../arguments.ts';
 import type { Command, CommandContext, ParsedArgs } from '../command.ts';
 import { type ExitCode, exitCodes, worst } from '../exit.ts';
 import { jsonOption, serversOption } from '../options.ts';
@@ -182,12 +182,6 @@ function workloadNamed({ protocol, catalogue }: Chosen, name: string | undefined
   );
 }
 
-function operationCount(text: string | undefined): number | undefined {
-  if (text === undefined) return undefined;
-  if (/^[1-9]\d{0,9}$/.test(text)) return Number(text);
-  throw new UsageError(`--operations ${quoted(text)} is not a whole number above 0`);
-}
-
 async function driveServers(
   given: ParsedArgs,
   { chosen, workload, servers, load, workloadOptions }: Plan,
@@ -197,7 +191,8 @@ async function driveServers(
   const { protocol } = chosen;
   const durationMs = milliseconds('budget', given.text('budget'));
   const operations =
-    operationCount(given.text('operations')) ?? (durationMs === undefined ? defaults.operations : undefined);
+    positiveCount('operations', given.text('operations')) ??
+    (durationMs === undefined ? defaults.operations : undefined);
   const words = given
     .list('set')
     .flatMap((word) => (word.startsWith(protocolPrefix) ? word.slice(protocolPrefix.length) : []));

@@ -28,7 +28,7 @@ import { type CommandPlan, sweeps } from '../run/sweeps.ts';
 import { checkSeed } from '../seed.ts';
 import { loadScenarios } from '../targets.ts';
 import { whileDoing } from '../terminal/progress.ts';
-import { shrinkBudget, shrinkEventsDefault } from '../terminal/shrinking.ts';
+import { shrinkCostDefault } from '../terminal/shrinking.ts';
 import { loadSubject, shrinkingVisibly } from './failure.ts';
 
 const shrinkEvents = 10_000_000;
@@ -72,7 +72,7 @@ async function smallestFailure(target: string, given: ParsedArgs, context: Comma
     loadSubject(target, { seed: checkSeed(given.text('seed')) }, context),
   );
   const { loaded, failure } = subject;
-  const budget = shrinkBudget('budget', undefined, shrinkEvents);
+  const budget = shrinkCostDefault(shrinkEvents);
   const { outcome, finding, nondeterministic, timings } = await withWorkerPool(context.pool, (pool) => {
     const options = shrinkingVisibly(budget, pool, context);
     return whileDoing('repeating the failure', context.terminal, (stop) => {
@@ -264,7 +264,7 @@ async function sweepFor(
 ): Promise<Found[]> {
   const scenarios = await loadScenarios(named);
   const plan: CommandPlan = {
-    shrink: { what: 'unexpected', budget: shrinkBudget('budget', undefined, shrinkEventsDefault) },
+    shrink: { what: 'unexpected', budget: shrinkCostDefault() },
     asked: { seeds: seedChoice(undefined, undefined) },
     hasSeeds: false,
     jobs: jobCount(undefined),

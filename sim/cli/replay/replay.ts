@@ -25,7 +25,7 @@ import { scenarioNames, setOption } from '../targets.ts';
 import { outputOptions, ResultPrinter } from '../terminal/output.ts';
 import { printedLines } from '../terminal/printed.ts';
 import { whileLoading } from '../terminal/progress.ts';
-import { shrinkBudget, shrinkEventsDefault } from '../terminal/shrinking.ts';
+import { parseShrinkCost, shrinkOptions } from '../terminal/shrinking.ts';
 import { writeInto } from '../write.ts';
 import { loadSubject, shrinkingVisibly, warnOfChanges } from './failure.ts';
 
@@ -40,11 +40,11 @@ export const replay: Command = {
       example: '17',
     },
     set: { ...setOption, about: 'Override a value when replaying a scenario' },
-    'no-shrink': { about: 'Show the original run instead of the shrunk one' },
-    shrink: { about: 'Shrink the original run again' },
+    ...shrinkOptions,
     budget: {
-      value: 'EVENTS|TIME',
-      about: `Shrink again with this budget, in events or real time. Default: ${shrinkEventsDefault}. event=TIME limits a single event`,
+      group: 'Effort',
+      value: 'TIME',
+      about: 'Stop shrinking after this much real time. event=TIME limits a single event',
       example: '30s',
       parts: ['event'],
     },
@@ -105,7 +105,7 @@ async function replayCommand(given: ParsedArgs, context: CommandContext): Promis
   }
   const watchdogMs = milliseconds('budget event', given.text('budget event'));
   const untilMs = milliseconds('until', given.text('until'));
-  const budget = shrinkBudget('budget', given.text('budget'), shrinkEventsDefault);
+  const budget = parseShrinkCost(given, 'budget');
   if (await showIfOnlyInTest(target, context)) return exitCodes.inconclusive;
   const debugging = isInspected(given) ? await import('./inspect.ts') : undefined;
   const awaitsDebugger = debugging?.listenForDebugger() === true;
@@ -149,12 +149,14 @@ async function showIfOnlyInTest(target: string, { terminal }: CommandContext): P
 }
 
 function shrunkRunWanted(given: ParsedArgs, subject: NamedRun): ReproduceOptions['shrunk'] {
-  const afresh = ['shrink', 'budget'].find((name) => given.flag(name));
-  if (given.flag('no-shrink')) {
-    if (afresh === undefined) return 'none';
-    throw new UsageError(`--${afresh} and --no-shrink cannot be used together`, 'Remove one of them.');
-  }
-  if (afresh !== undefined) return 'new';
+  if (given.flag('no-shrink')) return 'none';
+  if (given.flag('shrink')) return 'new';
+  const limit = ['budget', 'shrink-events'].find((name) => given.flag(name));
+  if (limit !== undefined && subject.failure?.shrunk !== undefined)
+    throw new UsageError(
+      `--${limit} has no effect, because this failure has been shrunk`,
+      'To shrink it again, add --shrink.',
+    );
   const looksInside = ['until', 'log', 'trace', 'history'].some((name) => given.flag(name));
   return looksInside || isInspected(given) || isRegression(subject) ? 'stored' : 'any';
 }

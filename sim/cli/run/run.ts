@@ -26,7 +26,7 @@ import { loadScenarios, scenarioNames, setOption } from '../targets.ts';
 import { outputOptions, ResultPrinter } from '../terminal/output.ts';
 import { sayPrinted } from '../terminal/printed.ts';
 import { whileLoading } from '../terminal/progress.ts';
-import { shrinkBudget, shrinkEventsDefault } from '../terminal/shrinking.ts';
+import { parseShrinkCost, shrinkOptions } from '../terminal/shrinking.ts';
 import { absentFrom } from './baseline.ts';
 import { dryRun } from './dry-run.ts';
 import { type CommandPlan, type SweepResources, sweeps } from './sweeps.ts';
@@ -76,14 +76,13 @@ export const run: Command = {
       group: 'Effort',
       value: 'TIME',
       about:
-        'Stop after this much real time. shrink=TIME or shrink=EVENTS limits the shrinking of a failure, event=TIME a single event',
+        'Stop after this much real time. shrink=TIME limits the shrinking of a failure, event=TIME a single event',
       example: '60s',
       parts: ['shrink', 'event'],
       repeatable: true,
     },
     bail: { group: 'Effort', about: 'Stop at the first finding that is neither accepted nor a warning' },
-    shrink: { group: 'Effort', about: 'Also shrink expected failures', conflicts: ['no-shrink'] },
-    'no-shrink': { group: 'Effort', about: 'Do not shrink failures' },
+    ...shrinkOptions,
     set: setOption,
     'dry-run': { about: 'Validate the scenarios without running them' },
     coverage: { about: 'Measure the operations, faults and lines reached' },
@@ -109,7 +108,7 @@ ${exitCodesHelp}`,
 
 function parseShrinking(given: ParsedArgs): Shrinking {
   const [all, none] = [given.flag('shrink'), given.flag('no-shrink')];
-  const budget = shrinkBudget('budget shrink', given.text('budget shrink'), shrinkEventsDefault);
+  const budget = parseShrinkCost(given, 'budget shrink');
   return { what: all ? 'all' : none ? 'nothing' : 'unexpected', budget };
 }
 
@@ -117,8 +116,8 @@ function buildPlan(given: ParsedArgs): CommandPlan {
   const shard = parseShard(given.text('shard'));
   const seeds = seedChoice(checkSeed(given.text('seed')), given.text('seeds'));
   const budgetMs = milliseconds('budget', given.text('budget'));
-  // `--budget` includes shrinking, unless shrinking has a budget of its own.
-  const isTotal = budgetMs !== undefined && given.text('budget shrink') === undefined;
+  // `--budget` includes shrinking, unless shrinking has a limit of its own.
+  const isTotal = budgetMs !== undefined && !given.flag('budget shrink') && !given.flag('shrink-events');
   const needs = given.list('reporter').map((text) => reporters.get(text.split(':')[0]!)?.needs);
   return {
     shrink: parseShrinking(given),

@@ -7,26 +7,58 @@ import type { ShrinkBudget, ShrinkProgress } from '../../engine/index.ts';
 import { shellArguments } from '../../platform/shell.ts';
 import { UsageError } from '../../platform/usage-error.ts';
 import type { Loaded } from '../../sweep/load/load.ts';
-import { milliseconds, quoted } from '../arguments.ts';
+import { milliseconds, positiveCount, quoted } from '../arguments.ts';
+import type { OptionSpec, ParsedArgs } from '../command.ts';
 import type { Terminal } from './terminal.ts';
 
 const lineMs = 10_000;
 
 export type ShrinkCost = Pick<ShrinkBudget, 'events' | 'wallMs'>;
 
+const shrinkEventsDefault = 3_000_000;
 /** A safety limit in addition to the budget of events. */
 const wallMsDefault = 120_000;
 
+/** The options about shrinking, which mean the same to every command that has them. */
+export const shrinkOptions = {
+  shrink: {
+    group: 'Effort',
+    about: 'Shrink a failure even if it is expected, or was shrunk before',
+    conflicts: ['no-shrink'],
+  },
+  'no-shrink': { group: 'Effort', about: 'Show failures as they were found' },
+  'shrink-events': {
+    group: 'Effort',
+    value: 'N',
+    about: `Stop shrinking a failure after this many events, with the same result on every computer. Default: ${shrinkEventsDefault}`,
+    example: '10000000',
+    conflicts: ['no-shrink'],
+  },
+} satisfies Record<string, OptionSpec>;
+
+export const shrinkCostDefault = (events = shrinkEventsDefault): ShrinkCost => ({
+  events,
+  wallMs: wallMsDefault,
+});
+
 /**
- * With a budget of events the result is the same on every machine; with a time it depends on the machine.
- * @param text of the option: `30s`, or a number of events
+ * The limits that the user has given replace both default ones.
+ * @param timeOption the option that limits the real time of shrinking
  */
-export function shrinkBudget(option: string, text: string | undefined, events: number): ShrinkCost {
-  if (text === undefined) return { events, wallMs: wallMsDefault };
-  if (!/^\d+$/.test(text))
-    return { events: Number.POSITIVE_INFINITY, wallMs: milliseconds(option, text) as number };
-  if (/^0+$/.test(text)) throw new UsageError(`--${option} must be more than 0, not ${quoted(text)}`);
-  return { events: Number(text), wallMs: Number.POSITIVE_INFINITY };
+export function parseShrinkCost(given: ParsedArgs, timeOption: string): ShrinkCost {
+  const time = given.text(timeOption);
+  if (/^\d+$/.test(time ?? '')) {
+    throw new UsageError(
+      `--${timeOption}: ${quoted(time!)} has no unit`,
+      `A budget is real time, such as 30s. For a number of events, use --shrink-events ${time}.`,
+    );
+  }
+  const [wallMs, events] = [
+    milliseconds(timeOption, time),
+    positiveCount('shrink-events', given.text('shrink-events')),
+  ];
+  if ((wallMs ?? events) === undefined) return shrinkCostDefault();
+  return { events: events ?? Number.POSITIVE_INFINITY, wallMs: wallMs ?? Number.POSITIVE_INFINITY };
 }
 
 export function shrinkingLine(terminal: Terminal, scenario: string, seed: string) {
@@ -47,8 +79,6 @@ export function shrinkingLine(terminal: Terminal, scenario: string, seed: string
     stop: (): void => terminal.rewrite(''),
   };
 }
-
-export const shrinkEventsDefault = 3_000_000;
 
 /** The arguments that load the same scenario again, for the advice about a failure that was not shrunk. */
 export const scenarioWords = ({ file, set }: Loaded): string => shellArguments([file], set);

@@ -67,7 +67,7 @@ export interface SweepResult extends Sweep {
 }
 
 /**
- * Runs a scenario with many seeds and gives an overall verdict. Unlike `check`, it does not analyse or save failures. Unless you
+ * Runs a scenario with many seeds and gives an overall verdict. Unlike `assertHolds`, it does not analyse or save failures. Unless you
  * set a budget or a signal, the result does not depend on the number of workers.
  *
  * @example

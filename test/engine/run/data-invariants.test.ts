@@ -1,10 +1,11 @@
 /** Invariants about the data of services and mocks. */
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { type BodyOptions, check, checkBody, type TestWorld } from '../../../sim/main.ts';
+import type { BodyOptions, TestWorld } from '../../../sim/main.ts';
 import { firstViolation } from '../../first-violation.ts';
 import { hasServers, withoutServers } from '../../programs/databases/servers.ts';
 import { projectOf } from '../../programs/process/projects.ts';
+import { check, checkBody } from '../../results.ts';
 import { fixture, problemOf, sweepOf } from '../../web/http/servers/scenarios.ts';
 
 const named = (name: string) => `${fixture('invariants.ts')}#${name}`;

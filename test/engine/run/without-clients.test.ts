@@ -1,7 +1,8 @@
 import { expect, test } from 'vitest';
 import type { Host } from '../../../protocols/host.ts';
-import { always, check, checkBody, type Protocol } from '../../../sim/main.ts';
+import { defineInvariant, type Protocol } from '../../../sim/main.ts';
 import { loadInput } from '../../../sim/testing/input.ts';
+import { check, checkBody } from '../../results.ts';
 
 const protocol: Protocol = {
   name: 'silent',
@@ -18,7 +19,7 @@ test.each([
 ])(
   'a protocol without clients needs no workload, and its invariants decide: %s',
   async (verdict, violation) => {
-    const checks = [always('own', 'Nothing is wrong.', () => () => violation)];
+    const checks = [defineInvariant('own', 'Nothing is wrong.', () => () => violation)];
     const scenario = { protocol, duration: '1s', faults: [], checks: ['own'] };
     expect(await check(scenario, { seeds: 1, checks })).toMatchObject({ verdict });
   },

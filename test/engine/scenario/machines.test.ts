@@ -5,9 +5,10 @@ import { readScenario, writeScenario } from '../../../sim/engine/index.ts';
 import { isCluster } from '../../../sim/engine/scenario/cluster.ts';
 import { runsProcesses, shortForm } from '../../../sim/engine/scenario/machines/spec.ts';
 import { systemOf } from '../../../sim/engine/scenario/machines/system.ts';
-import { check, type ScenarioValue } from '../../../sim/main.ts';
+import type { ScenarioValue } from '../../../sim/main.ts';
 import { loadInput } from '../../../sim/testing/input.ts';
 import { projectOf } from '../../programs/process/projects.ts';
+import { check } from '../../results.ts';
 
 test('the key protocol is the short form of one entry, and is written back as such', () => {
   const parsed = readScenario({ schema: 1, name: 'short', protocol: 'raft' }, { file: '', catalogue });

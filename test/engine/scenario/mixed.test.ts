@@ -4,7 +4,8 @@ import { describe, expect, test } from 'vitest';
 import { catalogue } from '../../../scenarios/catalogue.ts';
 import { parseScenario } from '../../../sim/engine/index.ts';
 import { strictestOf } from '../../../sim/engine/scenario/assumptions.ts';
-import { assertBody, check, type ScenarioValue } from '../../../sim/main.ts';
+import { assertBody, type ScenarioValue } from '../../../sim/main.ts';
+import { check } from '../../results.ts';
 
 const fixture = (name: string) => fileURLToPath(new URL(`fixtures/mixed/${name}`, import.meta.url));
 

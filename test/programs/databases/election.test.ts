@@ -3,8 +3,8 @@ import { mkdtempSync, readFileSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { check } from '../../../sim/main.ts';
 import { fencesOf, writeFences } from '../../reports/fences.ts';
+import { check } from '../../results.ts';
 import { hasServers } from './servers.ts';
 
 const guide = readFileSync('docs/guides/programs.md', 'utf8');

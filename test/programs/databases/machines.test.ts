@@ -1,7 +1,8 @@
 /** Services as machines, as the body of a test sees them. */
 import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
-import { assertBody, type BodyOptions, checkBody, type TestWorld } from '../../../sim/main.ts';
+import { assertBody, type BodyOptions, type TestWorld } from '../../../sim/main.ts';
+import { checkBody } from '../../results.ts';
 import { hasServers, withoutServers } from './servers.ts';
 
 type Machines = NonNullable<BodyOptions['machines']>;

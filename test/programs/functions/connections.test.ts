@@ -1,7 +1,8 @@
 /** Connections between the machines of a cluster: they break, and TCP gets the time to deliver what it still has. */
 import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
-import { check, type ScenarioValue } from '../../../sim/main.ts';
+import type { ScenarioValue } from '../../../sim/main.ts';
+import { check } from '../../results.ts';
 
 const run = fileURLToPath(new URL('fixtures/stream-counter.js', import.meta.url));
 const verdictOf = async (env: object, more: object, options: Parameters<typeof check>[1]) => {

@@ -1,7 +1,8 @@
 /** Ordinary programs that fulfil contracts. */
 import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
-import { check, type ScenarioValue } from '../../../sim/main.ts';
+import type { ScenarioValue } from '../../../sim/main.ts';
+import { check } from '../../results.ts';
 
 const fixture = (name: string) => fileURLToPath(new URL(`fixtures/${name}.js`, import.meta.url));
 const sweep = (machine: object, workload: object) =>

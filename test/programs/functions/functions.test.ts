@@ -2,7 +2,8 @@
 import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
 import { stepText } from '../../../reports/words/counterexample.ts';
-import { check, type ScenarioValue } from '../../../sim/main.ts';
+import type { ScenarioValue } from '../../../sim/main.ts';
+import { check } from '../../results.ts';
 
 const fixture = (name: string) => fileURLToPath(new URL(`fixtures/${name}.js`, import.meta.url));
 const sweep = (scenario: object, options: Parameters<typeof check>[1] = { seed: '1' }) =>

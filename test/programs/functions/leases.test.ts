@@ -4,8 +4,9 @@ import { expect, test } from 'vitest';
 import type { Result } from '../../../reports/result.ts';
 import { stepText } from '../../../reports/words/counterexample.ts';
 import { leaseHint, leaseLines } from '../../../reports/words/leases.ts';
-import { check, type Finding, type ScenarioValue } from '../../../sim/main.ts';
+import type { Finding, ScenarioValue } from '../../../sim/main.ts';
 import { footprintOf, loadCommands } from '../../../sim/programs/databases/redis/footprint.ts';
+import { check } from '../../results.ts';
 
 const fixture = (name: string) => fileURLToPath(new URL(`fixtures/${name}.js`, import.meta.url));
 

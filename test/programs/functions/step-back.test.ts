@@ -1,7 +1,8 @@
 /** Wall clocks that step back by hours. */
 import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
-import { check, type ScenarioValue } from '../../../sim/main.ts';
+import type { ScenarioValue } from '../../../sim/main.ts';
+import { check } from '../../results.ts';
 
 const run = fileURLToPath(new URL('fixtures/timed-store.js', import.meta.url));
 

@@ -1,6 +1,7 @@
 import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
-import { check, type ScenarioValue } from '../../../sim/main.ts';
+import type { ScenarioValue } from '../../../sim/main.ts';
+import { check } from '../../results.ts';
 
 test('a process can be killed while a socket flushes a buffered response', async () => {
   const kill = { targets: ['api'], storage: 'keep', afterEffects: [0], interrupts: 'api' };

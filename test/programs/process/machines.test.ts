@@ -1,14 +1,8 @@
 /** Ordinary Node programs as machines of a scenario. */
 import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
-import {
-  assertBody,
-  type BodyOptions,
-  check,
-  type ScenarioValue,
-  type TestWorld,
-} from '../../../sim/main.ts';
-import { checkBody } from '../../../sim/testing/body.ts';
+import { assertBody, type BodyOptions, type ScenarioValue, type TestWorld } from '../../../sim/main.ts';
+import { check, checkBody } from '../../results.ts';
 
 const program = (name: string) => fileURLToPath(new URL(`fixtures/machines/${name}`, import.meta.url));
 const ticker = program('ticker.ts');

@@ -7,9 +7,9 @@ import { fileURLToPath } from 'node:url';
 import { afterAll, describe, expect, test } from 'vitest';
 import type { Outcome } from '../../../sim/engine/index.ts';
 import { shortForm } from '../../../sim/engine/scenario/machines/spec.ts';
-import { check } from '../../../sim/main.ts';
 import { loadCatalogue } from '../../../sim/sweep/load/catalogue.ts';
 import { isRelease, onceUnlessRelease } from '../../release.ts';
+import { check } from '../../results.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'skerry-maelstrom-'));
 afterAll(() => rmSync(folder, { recursive: true }));

@@ -2,7 +2,7 @@
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { absenceLines } from '../../../reports/words/absences.ts';
-import { checkBody } from '../../../sim/testing/body.ts';
+import { checkBody } from '../../results.ts';
 import { projectOf } from './projects.ts';
 
 /** Runs `main.mjs`, and asks it for these paths. */

@@ -2,14 +2,9 @@
 
 import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
-import {
-  assertBody,
-  type BodyOptions,
-  check,
-  type ScenarioValue,
-  type TestWorld,
-} from '../../../sim/main.ts';
+import { assertBody, type BodyOptions, type ScenarioValue, type TestWorld } from '../../../sim/main.ts';
 import { onceUnlessRelease } from '../../release.ts';
+import { check } from '../../results.ts';
 
 const program = (name: string) => fileURLToPath(new URL(`fixtures/machines/${name}`, import.meta.url));
 const api = program('api.ts');

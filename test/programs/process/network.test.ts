@@ -1,7 +1,7 @@
 /** Small programs, each of which depends on one way in which a real network behaves. */
 import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
-import { check } from '../../../sim/main.ts';
+import { check } from '../../results.ts';
 
 const sweep = (path: string, seeds: number | string[]) =>
   check(fileURLToPath(new URL(`${path}.yaml`, import.meta.url)), {

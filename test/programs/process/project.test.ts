@@ -2,7 +2,8 @@
 import { existsSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
-import { assertBody, check, type ScenarioValue } from '../../../sim/main.ts';
+import { assertBody, type ScenarioValue } from '../../../sim/main.ts';
+import { check } from '../../results.ts';
 import { followed } from './followed.ts';
 
 const folder = fileURLToPath(new URL('fixtures/machines/', import.meta.url));

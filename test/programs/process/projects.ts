@@ -6,7 +6,7 @@ import { dirname, join } from 'node:path';
 import { promisify } from 'node:util';
 import { onTestFinished } from 'vitest';
 import type { Outcome } from '../../../sim/engine/index.ts';
-import { checkBody } from '../../../sim/testing/body.ts';
+import { checkBody } from '../../results.ts';
 
 /** Writes files to a folder that lasts as long as the test, and returns it. */
 export function projectOf(files: Readonly<Record<string, string | object>>): string {

@@ -6,7 +6,7 @@ import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { expect, test } from 'vitest';
 import { assertBody, type BodyOptions } from '../../../sim/main.ts';
-import { checkBody } from '../../../sim/testing/body.ts';
+import { checkBody } from '../../results.ts';
 import { printedBy, projectOf } from './projects.ts';
 
 const program = (name: string) => fileURLToPath(new URL(`fixtures/runtime/${name}.mjs`, import.meta.url));

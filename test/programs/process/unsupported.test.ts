@@ -1,7 +1,8 @@
 /** What skerry cannot simulate is a result of its own, and programs that fail to start explain themselves. */
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { check, type ScenarioValue } from '../../../sim/main.ts';
+import type { ScenarioValue } from '../../../sim/main.ts';
+import { check } from '../../results.ts';
 import { printedBy, projectOf, simulated } from './projects.ts';
 
 const outcomeOf = (files: Readonly<Record<string, string | object>>) =>

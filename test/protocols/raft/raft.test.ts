@@ -4,10 +4,11 @@ import { expect, test } from 'vitest';
 import { isRefused, isTimedOut } from '../../../protocols/host.ts';
 import { type RaftView, raft } from '../../../protocols/raft/index.ts';
 import type { TestWorld } from '../../../sim/sweep/test-body/test-world.ts';
-import { assertHolds, check } from '../../../sim/testing/check.ts';
+import { assertHolds } from '../../../sim/testing/check.ts';
 import type { ScenarioValue } from '../../../sim/testing/input.ts';
 import { simulate } from '../../../sim/testing/vitest.ts';
 import { repetitions } from '../../release.ts';
+import { check } from '../../results.ts';
 
 const long = process.env.SKERRY_LONG !== undefined;
 

@@ -3,8 +3,9 @@ import { inflateRawSync } from 'node:zlib';
 import { describe, expect, test } from 'vitest';
 import { compress, decompress } from '../../../protocols/replication/compression.ts';
 import { primarySecondary, statusClients } from '../../../protocols/replication/main.ts';
-import { assertBody, check } from '../../../sim/main.ts';
+import { assertBody } from '../../../sim/main.ts';
 import { isRelease } from '../../release.ts';
+import { check } from '../../results.ts';
 
 const seeds = isRelease ? 2 : 1;
 

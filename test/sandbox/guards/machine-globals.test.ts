@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import { runGuarded } from '../../../sim/sandbox/harness/guarded.ts';
 import { loadScenario } from '../../../sim/sweep/load/load.ts';
-import { checkBody } from '../../../sim/testing/body.ts';
+import { checkBody } from '../../results.ts';
 import { forgetfulPair } from '../../testing/forgetful.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'skerry-globals-'));

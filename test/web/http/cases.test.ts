@@ -2,10 +2,11 @@
 
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { type CheckOptions, check, type ScenarioValue } from '../../../sim/main.ts';
+import type { AssertOptions, ScenarioValue } from '../../../sim/main.ts';
 import { violationsOf } from '../../first-violation.ts';
 import { projectOf } from '../../programs/process/projects.ts';
 import { onceUnlessRelease } from '../../release.ts';
+import { check } from '../../results.ts';
 
 /** A scenario with one program, whose handler gets the text of each request as `body`, and returns the JSON of the response. */
 function serving(handler: string, workload: object, others: object = {}): ScenarioValue {
@@ -23,7 +24,7 @@ function serving(handler: string, workload: object, others: object = {}): Scenar
   return { machines: { api, ...others }, workload: { target: 'http://api', ...workload } } as ScenarioValue;
 }
 
-const sweepOf = (scenario: ScenarioValue, options: CheckOptions = {}) =>
+const sweepOf = (scenario: ScenarioValue, options: AssertOptions = {}) =>
   check(scenario, { ...onceUnlessRelease, ...options });
 
 test('a GraphQL service that refuses every mutation proves nothing', async () => {

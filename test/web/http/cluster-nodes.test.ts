@@ -1,10 +1,11 @@
 /** Clusters whose nodes are started as their authors would, and what a sweep makes of their answers. */
 import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
-import { check, type ScenarioValue } from '../../../sim/main.ts';
+import type { ScenarioValue } from '../../../sim/main.ts';
 import { callingThread } from '../../../sim/sweep/runner/perform.ts';
 import { tryWorkload } from '../../../sim/sweep/runner/trial.ts';
 import { loadInput } from '../../../sim/testing/input.ts';
+import { check } from '../../results.ts';
 
 const fixture = (name: string) => fileURLToPath(new URL(`fixtures/${name}`, import.meta.url));
 const run = fixture('node.js');

@@ -1,7 +1,8 @@
 /** Clients of a cluster with an HTTP interface. */
 import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
-import { check, type ScenarioValue } from '../../../sim/main.ts';
+import type { ScenarioValue } from '../../../sim/main.ts';
+import { check } from '../../results.ts';
 
 const run = fileURLToPath(new URL('fixtures/leader.js', import.meta.url));
 const url = 'http://n:8080/{key}';

@@ -1,8 +1,9 @@
 /** How races on state in memory are told apart, ranked and kept. */
 
 import { expect, test } from 'vitest';
-import { check, type ScenarioValue } from '../../../sim/main.ts';
+import type { ScenarioValue } from '../../../sim/main.ts';
 import { projectOf } from '../../programs/process/projects.ts';
+import { check } from '../../results.ts';
 import { fault, reportOf, runOnly } from '../races/experiments.ts';
 
 const program = `

@@ -3,13 +3,14 @@
 import { join } from 'node:path';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { check, type ScenarioValue, type WorkloadContext } from '../../../sim/main.ts';
+import type { ScenarioValue, WorkloadContext } from '../../../sim/main.ts';
 import { type Outgoing, parsed, type Received } from '../../../sim/web/http/messages.ts';
 import { fill } from '../../../sim/web/http/requests/fill.ts';
 import { Memory } from '../../../sim/web/http/workload/memory.ts';
 import { References } from '../../../sim/web/http/workload/references.ts';
 import { projectOf } from '../../programs/process/projects.ts';
 import { repetitions } from '../../release.ts';
+import { check } from '../../results.ts';
 
 const encode = (text: string) => new TextEncoder().encode(text);
 

@@ -1,7 +1,8 @@
 /** Clients of a scenario that judge the answers of an ordinary service. */
 import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
-import { check, type ScenarioValue } from '../../../sim/main.ts';
+import type { ScenarioValue } from '../../../sim/main.ts';
+import { check } from '../../results.ts';
 
 const posts = fileURLToPath(new URL('../../programs/process/fixtures/machines/posts.cjs', import.meta.url));
 const all = 'http://posts:8080/posts';

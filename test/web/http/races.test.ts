@@ -5,9 +5,10 @@
 
 import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
-import { check, type ScenarioValue } from '../../../sim/main.ts';
+import type { ScenarioValue } from '../../../sim/main.ts';
 import { projectOf } from '../../programs/process/projects.ts';
 import { isRelease, onceUnlessRelease } from '../../release.ts';
+import { check } from '../../results.ts';
 import { sweepOf } from '../races/experiments.ts';
 
 const run = fileURLToPath(new URL('fixtures/designs.js', import.meta.url));

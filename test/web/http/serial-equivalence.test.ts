@@ -3,12 +3,13 @@
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
-import { check, type ScenarioError, type ScenarioValue } from '../../../sim/main.ts';
+import type { ScenarioError, ScenarioValue } from '../../../sim/main.ts';
 import type { SerialEvidence } from '../../../sim/web/evidence.ts';
 import { counterexampleOf } from '../../counterexample.ts';
 import { firstViolation } from '../../first-violation.ts';
 import { projectOf } from '../../programs/process/projects.ts';
 import { isRelease, onceUnlessRelease, repetitions } from '../../release.ts';
+import { check } from '../../results.ts';
 import type { Report } from '../races/experiments.ts';
 import { collision, fault, heldAfter, runOnly, runOrSweep, sweepOf } from '../races/experiments.ts';
 

@@ -3,13 +3,14 @@
 import { testFailureText } from '../../../reports/terminal/test-failure.ts';
 import { buildFinding, type Finding, type Outcome } from '../../../sim/engine/index.ts';
 import type { Interruption } from '../../../sim/engine/scenario/interruption.ts';
-import { check, type ScenarioValue } from '../../../sim/main.ts';
+import type { ScenarioValue } from '../../../sim/main.ts';
 import { sourcesOf } from '../../../sim/sweep/findings/sources.ts';
 import { runFully } from '../../../sim/sweep/runner/one-run.ts';
 import { callingThread } from '../../../sim/sweep/runner/perform.ts';
 import { loadInput } from '../../../sim/testing/input.ts';
 import type { ClientMove, Round } from '../../../sim/web/races/experiment.ts';
 import { isRelease } from '../../release.ts';
+import { check } from '../../results.ts';
 
 /** Copies of a request from one client, each with a label of its own. */
 export const copiesOf = (f: string, count: number, value = {}, name = f): Round =>

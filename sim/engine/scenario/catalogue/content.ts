@@ -63,7 +63,7 @@ type Watched<Kind extends Invariant | CoveragePoint | FinalInvariant> = CheckInf
 /**
  * A guarantee that scenarios can list under `checks`. To add custom checks, export them from your module as `checks`.
  *
- * - Use `always` or `sometimes` to check exposed state after every turn of a machine.
+ * - Use `defineInvariant` or `defineCoveragePoint` to check exposed state after every turn of a machine.
  * - Use `atTheEnd` to check exposed state at the end of the recovery phase.
  * - Use the kind `history` or `eventually` to check a finished run. See `failed` for an example.
  */

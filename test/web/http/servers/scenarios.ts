@@ -1,8 +1,9 @@
 /** What the tests of this folder have in common. */
 
 import { fileURLToPath } from 'node:url';
-import { check, type ScenarioError, type ScenarioValue } from '../../../../sim/main.ts';
+import type { ScenarioError, ScenarioValue } from '../../../../sim/main.ts';
 import { onceUnlessRelease } from '../../../release.ts';
+import { check } from '../../../results.ts';
 
 export const fixture = (name: string) => fileURLToPath(new URL(`fixtures/${name}`, import.meta.url));
 

@@ -1,8 +1,9 @@
 /** The check `graceful-shutdown`, and the grace period. */
 import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
-import { assertBody, checkBody } from '../../../../sim/main.ts';
+import { assertBody } from '../../../../sim/main.ts';
 import { firstViolation } from '../../../first-violation.ts';
+import { checkBody } from '../../../results.ts';
 import { fixture, sweepOf } from './scenarios.ts';
 
 const run = fixture('replica.js');

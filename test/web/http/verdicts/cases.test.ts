@@ -2,9 +2,9 @@
 
 import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
-import { check } from '../../../../sim/main.ts';
 import { firstViolation } from '../../../first-violation.ts';
 import { repetitions } from '../../../release.ts';
+import { check } from '../../../results.ts';
 
 const fileOf = (name: string) => fileURLToPath(new URL(`fixtures/cases/${name}.yaml`, import.meta.url));
 

@@ -1,8 +1,9 @@
 /** Tests a correct service and its variant with a defect, with the default checks and the default nemesis. */
 
 import { expect, test } from 'vitest';
-import { check, type ScenarioValue } from '../../../../sim/main.ts';
+import type { ScenarioValue } from '../../../../sim/main.ts';
 import { firstViolation } from '../../../first-violation.ts';
+import { check } from '../../../results.ts';
 
 export interface Service {
   /** The program of each machine. One of them has a defect if `DEFECT` is set. */
