@@ -168,8 +168,9 @@ function failed(result: Result, style: Style): string {
   }
   const shown = findings.filter((finding) => finding.cause === undefined || isNew(result.scenario, finding));
   const blocks = shown.map((finding, index) => {
-    const { seed } = finding.outcome;
-    const head = `${index === 0 ? '' : '\n'}${sign} ${name(result, style)}  ${palette.strong(`seed ${seed}`)}${seedNote(seed, result)}`;
+    const { seed, verdict } = finding.outcome;
+    const mark = verdict === 'inconclusive' ? palette.doubt('?') : sign;
+    const head = `${index === 0 ? '' : '\n'}${mark} ${name(result, style)}  ${palette.strong(`seed ${seed}`)}${seedNote(seed, result)}`;
     // One mistake leads to several end states, and the table below shows how they differ.
     const isAlike = shown.slice(0, index).some((earlier) => areAlikeEndStates(earlier, finding));
     return lines(

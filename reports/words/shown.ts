@@ -34,12 +34,22 @@ export function shownLines({ scenario, sweep }: Result): string[] {
     faults: faultsText(faults, tried),
     ...treatmentOf(scenario, outcomes),
     'near misses': nearMissesText(outcomes),
+    'weaker search': undirectedText(outcomes),
     timeouts: outcomes.some(({ isPaceGuessed }) => isPaceGuessed) ? guessedPace : '',
     assumed: assumedText(scenario),
     'never injected': absentText(scenario, outcomes, tried),
   };
   const labelled = Object.entries(lines).flatMap(([label, text]) => (text === '' ? [] : `${label}: ${text}`));
   return [...labelled, ...offerLines(sweep)];
+}
+
+function undirectedText(outcomes: readonly Outcome[]): string {
+  const all = outcomes.flatMap(({ undirected }) => undirected ?? []);
+  const [first] = all;
+  if (first === undefined || outcomes.length === 1) return '';
+  return first.fixed.length > 0
+    ? `skerry could not direct the clients, as deep bugs require, because the scenario fixes ${listed(first.fixed)}`
+    : `skerry could not direct the clients in ${counted(all.length, 'seed')}, because their workload did not call think`;
 }
 
 const largest = (

@@ -234,6 +234,13 @@ describe('a holder that has lost its lock', () => {
     });
   });
 
+  test('is blamed if its store has forgotten its lock, although it stopped just before its successor began', () => {
+    const forgotten = hold(1, 1000, 1500, { release: { fromUs: 1_500_000, toUs: 1_520_000 } });
+    const holds = [forgotten, hold(2, 1502, 2000), hold(3, 1600, 1700)];
+    expect(judged(logOf(holds, [at('crash', 'w1', 1200, 1201)], lease))).toBe('stale release');
+    expect(judged(logOf(holds, [], lease))).toBe('two holders');
+  });
+
   test('is blamed for a release that arrives long after it has given up on it', () => {
     const gaveUp = hold(1, 900, 1000, { release: { fromUs: 1_000_000, toUs: 1_500_000 } });
     const holds = [gaveUp, hold(2, 2200, 2550), hold(1, 2500, 2510)];

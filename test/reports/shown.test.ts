@@ -95,3 +95,10 @@ test('a pass says if the timeouts could not be learnt, and how many near misses 
   const seeds = ['1', '1~500.1', '1~500.2', '1~700.3'].map((seed) => ({ seed }));
   expect(lineOf('near misses', '', seeds)).toMatch(/returned to 2 .* 3 seeds/);
 });
+
+test('a pass says why the clients could not be directed', () => {
+  const lineWith = (...fixed: string[]) => lineOf('weaker search', '', [{ undirected: { fixed } }, {}]);
+  expect(lineOf('weaker search', '')).toBeUndefined();
+  expect(lineWith('duration', 'workload.rate')).toContain('fixes duration and workload.rate');
+  expect(lineWith()).toContain('in 1 seed, because their workload did not call think');
+});

@@ -216,6 +216,7 @@ class Judge {
       .reduce((latestUs, late) => Math.max(latestUs, late.toUs), endedUs);
     const mayHaveLost =
       hold.wasTold === true ||
+      this.#excuses.forLoss(hold, fromUs) !== undefined ||
       this.#overlaps.some((overlap) => overlap.loser === hold) ||
       toUs - fromUs >= this.#log.terms.marginUs;
     return mayHaveLost && fromUs < atUs && toUs > this.#excuses.grantedUs(loser);

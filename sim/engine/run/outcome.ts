@@ -83,6 +83,8 @@ export interface Measurements {
   readonly callsInFlight?: number;
   /** Set if a run without faults has shown no timeouts, or no successful operation, so that the faults could not be scaled to the system. */
   readonly isPaceGuessed?: true;
+  /** Why the search could not decide when clients act: the settings that the scenario fixes, or none if clients did not call `think`. */
+  readonly undirected?: { readonly fixed: readonly string[] };
   /** The bound on the standing error of the wall clocks, in microseconds. Absent if it is 0. */
   readonly skewUs?: number;
   /** The bound on the standing drift of the clocks, in parts per million. Absent if it is 0. */

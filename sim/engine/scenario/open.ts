@@ -21,6 +21,10 @@ export const sparesDefault = 2;
 export const isOpen = ({ varied = [] }: Pick<Scenario, 'varied'>, path?: string): boolean =>
   varied.some((setting) => !setting.isRequested && (path === undefined || setting.path === path));
 
+/** The settings which the search needs for itself in order to decide when clients act, but which the scenario does not leave open. */
+export const fixedPaceOf = (scenario: Pick<Scenario, 'varied'>): string[] =>
+  ['duration', 'workload.rate', 'nemesis.every', 'nemesis.lasts'].filter((path) => !isOpen(scenario, path));
+
 /** The scenario in which open settings keep their defaults. What the file asks to vary still varies. */
 export const withoutOpenSettings = ({ varied, ...scenario }: Scenario): Scenario => ({
   varied: varied?.filter(({ isRequested }) => isRequested),

@@ -83,8 +83,30 @@ describe('steps', () => {
       generate: (ask, context) => usual.generate(ask, { ...context, think: () => context.sleep(50) }),
     };
     const changed = { ...catalogue, workloads: new Map([['kv', sleeping]]) };
-    for (const seed of ['1+steps', '2+steps'])
-      expect((await runGuarded(scenario, seed, changed)).faults.partition).toBeGreaterThan(0);
+    for (const seed of ['1+steps', '2+steps']) {
+      const { faults, undirected } = await runGuarded(scenario, seed, changed);
+      expect(faults.partition).toBeGreaterThan(0);
+      expect(undirected).toEqual({ fixed: [] });
+    }
+  });
+
+  test('wait for clients that are slow to start', async () => {
+    const { scenario, catalogue } = subject(raft, kv);
+    const usual = catalogue.workloads.get('kv')!;
+    const slow: Workload = {
+      ...usual,
+      generate: (ask, context) => context.sleep(2500).then(() => usual.generate(ask, context)),
+    };
+    const outcome = await runGuarded(scenario, '1+steps', {
+      ...catalogue,
+      workloads: new Map([['kv', slow]]),
+    });
+    expect(outcome.undirected).toBeUndefined();
+  });
+
+  test('are noted as missing if the scenario fixes the length of its runs', async () => {
+    const { scenario, catalogue } = await loaded(`${deep}/locks.yaml`, 'duration=3s');
+    expect((await runGuarded(scenario, '1', catalogue)).undirected).toEqual({ fixed: ['duration'] });
   });
 
   test('keep a lock for much longer than the workload would', async () => {

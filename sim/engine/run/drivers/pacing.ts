@@ -38,6 +38,8 @@ class Accesses {
 export class Pacing {
   /** Whether clients wait at each `think` until they are released. */
   isDirected = false;
+  /** Whether a strategy has given up on directing the clients, because none has called `think`. */
+  hasNeverWaited = false;
   /** Whether a client also waits between the operations of a group, for example while it has a lock. Returns for how long at most. */
   holdUsMax: ((client: Machine) => number) | undefined;
   /** What clients that are not directed choose, if they can. */

@@ -1,8 +1,10 @@
 /** Counts what has happened in a run. */
 
 import { type History, overlap } from '../../../check/index.ts';
+import { isBuiltIn } from '../../scenario/catalogue/catalogue.ts';
 import { isClient } from '../../scenario/hosts.ts';
 import { runsProcesses } from '../../scenario/machines/spec.ts';
+import { fixedPaceOf, isOpen } from '../../scenario/open.ts';
 import type { FaultKind } from '../../world/spec.ts';
 import type { World } from '../../world/world.ts';
 import { finishedRun, type Run } from '../build.ts';
@@ -78,6 +80,7 @@ export function measure(run: Run, operation: string | undefined): Measurements {
     ...(recoveredUs !== undefined && { recoveredUs }),
     ...(callsInFlight > 1 && { callsInFlight }),
     ...(run.timescales?.isReliable === false && { isPaceGuessed: true }),
+    ...whyUndirected(run),
     ...(skewUs > 0 && { skewUs }),
     ...(driftPpm > 0 && { driftPpm }),
     servers: world.servers.length,
@@ -165,4 +168,13 @@ function extentOfFaults({
     ...(clientFaults.size > 0 && { clientFaults: [...clientFaults].sort() }),
     ...(serverFaults.size > 0 && { serverFaults: [...serverFaults].sort() }),
   };
+}
+
+/** The scenarios of built-in protocols fix their pace on purpose, and the clients of `mutex` are directed in another way. */
+function whyUndirected({ given, catalogue, pacing, recorder }: Run): Pick<Outcome, 'undirected'> {
+  if (pacing.hasNeverWaited) return { undirected: { fixed: [] } };
+  if (!isOpen(given) || recorder.ok === 0 || given.workload.type === 'mutex' || isBuiltIn(given, catalogue))
+    return {};
+  const fixed = fixedPaceOf(given);
+  return fixed.length === 0 ? {} : { undirected: { fixed } };
 }

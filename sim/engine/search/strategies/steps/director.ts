@@ -50,6 +50,8 @@ const aimMixes: readonly (readonly Aim[])[] = [
 
 /** A wait ends after so many of the longest timeouts, or once it has cost so many events. */
 const [patience, waitEventsMax] = [2, 1000];
+/** Clients that are slow to start get so many waits to do so. */
+const startWaitsMax = 10;
 /** The silence of the recovery phase ends after so many reads have failed. */
 const failedReadsMax = 4;
 /** For a system that has shown no timeout yet. */
@@ -163,10 +165,13 @@ export class Director {
     const { pacing, faults } = this.#stage;
     const isReady = () => pacing.waiting.length > 0;
     while (faults.areHeld) yield { until: () => !faults.areHeld };
+    const hasBegun = () => isReady() || pacing.busy.length > 0;
+    for (let waits = 0; waits < startWaitsMax && !hasBegun(); waits += 1) yield { until: hasBegun };
     if (!isReady()) yield { until: isReady };
     if (!isReady()) {
       // Clients whose generator does not call `think` cannot be directed, so they get random faults.
       pacing.free();
+      pacing.hasNeverWaited = true;
       this.#nemesis.start();
       return;
     }

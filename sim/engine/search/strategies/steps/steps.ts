@@ -7,7 +7,7 @@ import { writesOption } from '../../../scenario/catalogue/key-writes.ts';
 import { isCluster, isClusterOfPrograms } from '../../../scenario/cluster.ts';
 import { formatDuration, rounded } from '../../../scenario/notation/units.ts';
 import { writeDistribution } from '../../../scenario/notation/write-values.ts';
-import { isOpen, sparesDefault } from '../../../scenario/open.ts';
+import { fixedPaceOf, isOpen, sparesDefault } from '../../../scenario/open.ts';
 import type { Machine } from '../../../world/machines/machine.ts';
 import { watchTimeouts } from '../aim.ts';
 import { includingClients, overstaying } from '../client-faults.ts';
@@ -24,7 +24,7 @@ export const steps: Strategy = {
   appliesTo: (subject) =>
     isCluster(subject) &&
     subject.nemesis !== undefined &&
-    ['duration', 'workload.rate', 'nemesis.every', 'nemesis.lasts'].every((path) => isOpen(subject, path)) &&
+    fixedPaceOf(subject).length === 0 &&
     // The strategy `leases` directs the clients of that workload.
     subject.workload?.type !== 'mutex',
   contention: [1, 1],
