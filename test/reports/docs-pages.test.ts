@@ -1,4 +1,4 @@
-/** What can be said about the documentation without running it; `docs.test.ts` runs it. */
+/** What can be said about the documentation without running it; `docs.slow.test.ts` runs it. */
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { expect, test } from 'vitest';

@@ -1,6 +1,6 @@
 /**
  * A bench whose system is a service in memory, so that a whole search takes milliseconds. The real code sends, holds and strikes its
- * requests. `../benches.test.ts` checks that it behaves as the engine's bench does.
+ * requests. `../benches.slow.test.ts` checks that it behaves as the engine's bench does.
  *
  * It has no transactions, pools, hangs, invariants, power losses or webhooks. Rules about those need the engine.
  */

@@ -242,7 +242,7 @@ describe('a property that fails under a partition', () => {
     const { error } = await search(written, { seed: 2, endOnFailure: true });
     const file = failureFileOf(error);
     expect(error.commands[0]!.command).toBe(
-      `SKERRY_FAILURE=${file} npx vitest run test/testing/fast-check.test.ts`,
+      `SKERRY_FAILURE=${file} npx vitest run test/testing/fast-check.slow.test.ts`,
     );
     vi.stubEnv('SKERRY_FAILURE', file);
     onTestFinished(() => void vi.unstubAllEnvs());

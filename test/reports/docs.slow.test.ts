@@ -47,7 +47,7 @@ const pages = [
     .sort(),
 ];
 
-/** Commands that need a clean clone or jest. `.ci/run` runs those that the README begins with, `test/package.test.ts` jest. */
+/** Commands that need a clean clone or jest. `.ci/run` runs those that the README begins with, `test/package.slow.test.ts` jest. */
 const notHere = /^npm (ci|install|test)\b|\bnpx jest\b/;
 
 /** Replaces the ports in the pages, which may be in use. */
@@ -135,7 +135,7 @@ function updated(printed: string, shown: string): string {
     : shown;
 }
 
-/** `test/cli/keep.test.ts` follows the recipe for git bisect, and `tools/smoke.mjs` the one for Docker. */
+/** `test/cli/keep.slow.test.ts` follows the recipe for git bisect, and `tools/smoke.mjs` the one for Docker. */
 const testedElsewhere = /^(git bisect|docker build)/m;
 const folders = new Map(pages.map((page) => [page, workshop()]));
 const examples = new Set(docstringExamples().map((code) => code.trim()));

@@ -182,10 +182,10 @@ describe('assertHolds', () => {
     expect(error).toBeInstanceOf(SimulationError);
     expect(error.seed).toBe('5');
     expect(error.message.split('\n').slice(-2)).toEqual([
-      '  this seed again: SKERRY_SEED=5 npx vitest run test/testing/check.test.ts',
-      '  the whole test:  SKERRY_SEEDS=5..9 npx vitest run test/testing/check.test.ts',
+      '  this seed again: SKERRY_SEED=5 npx vitest run test/testing/check.slow.test.ts',
+      '  the whole test:  SKERRY_SEEDS=5..9 npx vitest run test/testing/check.slow.test.ts',
     ]);
-    expect(error.stack).toMatch(/\n +at .*check\.test\.ts:\d+:\d+/);
+    expect(error.stack).toMatch(/\n +at .*check\.slow\.test\.ts:\d+:\d+/);
     expect(error.stack).not.toContain('sim/testing');
   });
 
@@ -276,7 +276,7 @@ describe('toHold', () => {
     await expect({ extends: 'raft/partition' }).toHold('linearizable', { seeds: 2 });
     await expect(partitioned).not.toHold('linearizable', { seeds: 2, shrink: false });
     await expect(expect(partitioned).toHold('linearizable', { seeds: 2, shrink: false })).rejects.toThrow(
-      /this seed again: SKERRY_SEED=1 npx vitest run test\/testing\/check\.test\.ts\n/,
+      /this seed again: SKERRY_SEED=1 npx vitest run test\/testing\/check\.slow\.test\.ts\n/,
     );
     const [violation] = bad.outcomes[0]!.violations;
     expect(() => expect(bad.outcomes[0]).toHold('linearizable')).toThrow(violation!.message);
@@ -345,7 +345,11 @@ describe('toBeDeterministic', () => {
     const { failure } = await check(clockwatcher);
     expect(failure!.outcome.nondeterminismSource).toMatchObject({
       what: 'process.hrtime',
-      where: { file: 'test/testing/check.test.ts', line: expect.any(Number), column: expect.any(Number) },
+      where: {
+        file: 'test/testing/check.slow.test.ts',
+        line: expect.any(Number),
+        column: expect.any(Number),
+      },
     });
   });
 });

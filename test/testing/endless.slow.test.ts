@@ -27,7 +27,7 @@ test.each<[string, () => unknown]>([
   onTestFinished(() => void slow.disable());
   const { failure } = await checkBody(name, { protocol: 'raft' }, body);
   expect(failure?.outcome.violations).toMatchObject([
-    { check: 'no-livelock', message: expect.stringContaining('endless.test.ts:') },
+    { check: 'no-livelock', message: expect.stringContaining('endless.slow.test.ts:') },
   ]);
   expect(await checkBody('the next', { protocol: 'raft', seeds: 1 }, () => {})).toMatchObject({ ok: true });
   const types: string[] = [];

@@ -61,7 +61,7 @@ function rightIn({ record }: Outcome, races: readonly RaceCase[]): string[] {
 }
 
 test('every section has a case', () => {
-  // `test/web/http/servers/deployments.test.ts` has the case for dropped requests, and `load.test.ts` and `caches.test.ts` those of the other sections.
+  // `test/web/http/servers/deployments.slow.test.ts` has the case for dropped requests, and `load.slow.test.ts` and `caches.slow.test.ts` those of the other sections.
   const others = [
     'dropped requests',
     'pool deadlock',

@@ -131,7 +131,7 @@ describe.skipIf(!hasRedis)('a queue (skipped without redis-server)', { timeout: 
 
   /** About 3,000 seeds. */
   const bytesPerKill = 2_500_000;
-  // SKERRY_LONG=1 npx vitest run test/cli/queue.test.ts -t 'killed and restarted'
+  // SKERRY_LONG=1 npx vitest run test/cli/queue.slow.test.ts -t 'killed and restarted'
   if (process.env.SKERRY_LONG === '1')
     test('20 workers, killed and restarted all the time, report the same as a single process', {
       timeout: 60 * 60_000,

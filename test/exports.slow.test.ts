@@ -1,6 +1,6 @@
 /**
  * Everything that the package exports has a docstring. Every value also has an example, in a docstring or in the documentation, which
- * `test/reports/docs.test.ts` compiles.
+ * `test/reports/docs.slow.test.ts` compiles.
  */
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join, relative } from 'node:path';

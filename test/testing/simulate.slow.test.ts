@@ -185,8 +185,8 @@ describe('a failing test body', () => {
     ]);
     expect(result.commands.map(({ command }) => command)).toEqual([
       // The name of the body need not be that of its test, so it cannot be a filter.
-      `SKERRY_SEED=${seed} npx vitest run test/testing/simulate.test.ts`,
-      'SKERRY_SEEDS=1..50 npx vitest run test/testing/simulate.test.ts',
+      `SKERRY_SEED=${seed} npx vitest run test/testing/simulate.slow.test.ts`,
+      'SKERRY_SEEDS=1..50 npx vitest run test/testing/simulate.slow.test.ts',
     ]);
     expect((result.thrown as Error).message).toContain('expected null to be 1');
     expect(result.text).toContain('expected null to be 1');
@@ -236,7 +236,7 @@ describe('a failing test body', () => {
     expect(error).toMatchObject({ seed: '1', actual: null, expected: 1 });
     expect(error.message).toMatch(/^expected null to be 1.*\n\na test: [\s\S]*SKERRY_SEED=1 /);
     expect(error.stack.split('\n').find((line: string) => line.includes('    at '))).toContain(
-      'simulate.test.ts',
+      'simulate.slow.test.ts',
     );
   });
 
@@ -288,7 +288,11 @@ describe('a failing test body', () => {
     expect(ok).toBe(false);
     expect(outcomes[0]!.nondeterminismSource).toMatchObject({
       what: 'setTimeout',
-      where: { file: 'test/testing/simulate.test.ts', line: expect.any(Number), column: expect.any(Number) },
+      where: {
+        file: 'test/testing/simulate.slow.test.ts',
+        line: expect.any(Number),
+        column: expect.any(Number),
+      },
     });
     expect(text).toContain('world.sleep');
   });

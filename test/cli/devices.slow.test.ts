@@ -14,7 +14,7 @@ const scenario = (name: string) =>
 let cluster: Cluster | undefined;
 afterEach(() => cluster?.end());
 
-// `test/zoo/pins.test.ts` catches its twin, which trusts its locks.
+// `test/zoo/pins.slow.test.ts` catches its twin, which trusts its locks.
 test('it passes under the default nemesis, and says that no client has read its cache directly', async () => {
   const { code, out } = await place.skerry('run', scenario('devices'), '--seeds', isRelease ? '4' : '2');
   expect(code, out).toBe(0);

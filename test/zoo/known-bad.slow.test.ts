@@ -1,0 +1,3 @@
+import { testKnownBad } from './known-bad.ts';
+
+testKnownBad('others');

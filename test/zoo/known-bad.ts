@@ -1,0 +1,65 @@
+/** The bug of every known-bad protocol is found, by the expected check. */
+
+import { describe, expect, test } from 'vitest';
+import { buildCounterexample } from '../../sim/engine/index.ts';
+import { systemName } from '../../sim/engine/scenario/machines/spec.ts';
+import type { Loaded } from '../../sim/sweep/load/load.ts';
+import { pinnedRun } from './pins.ts';
+import { judged, knownBad, seedsOf, seedsTo, sweepOver } from './zoo.ts';
+
+/** Besides the first one that fails. */
+const seedCount = seedsOf(500, 0);
+
+/** The sample has one in so many known-bad protocols. */
+const sampleOneIn = 12;
+
+/** Declares the tests of the sample that `npm test` runs, or those of all other known-bad protocols. */
+export function testKnownBad(part: 'sample' | 'others'): void {
+  const chosen = knownBad.filter((_, index) => (index % sampleOneIn === 0) === (part === 'sample'));
+  test('there are known-bad protocols', () => expect(knownBad.length).toBeGreaterThan(60));
+  for (const bad of chosen) describe(bad.name, () => testBugOf(bad));
+}
+
+function testBugOf(bad: Loaded): void {
+  /** The run that is explained, without its record, which is large. */
+  const first = once(async () => {
+    const { record, ...outcome } = await pinnedRun(bad);
+    return { outcome, counterexample: buildCounterexample({ ...outcome, record }) };
+  });
+  const sampled = once(async () => {
+    const { outcome } = await first();
+    const others = seedsTo(seedCount).filter((seed) => seed !== outcome.seed);
+    return judged(bad, [outcome, ...(await sweepOver(bad, others)).outcomes]);
+  });
+
+  test('is found within its bound, and always by the expected check first', async () => {
+    expect(systemName(bad.scenario.machines)).toBe(bad.name);
+    const { expected, reasons, verdict } = await sampled();
+    expect({ verdict, expected, reasons }).toEqual({ verdict: 'failed', expected: true, reasons: [] });
+  });
+
+  test('has violations that name an operation, a host or an id', async () => {
+    for (const { violations } of (await sampled()).outcomes) {
+      for (const { about } of violations) {
+        expect([about.operations, about.hosts, about.ids].some((some) => some?.length)).toBe(true);
+      }
+    }
+  });
+
+  test('is explained in at most 32 steps, in chronological order', async () => {
+    const { steps } = (await first()).counterexample!;
+    expect(steps.length).toBeGreaterThan(1);
+    expect(steps.length).toBeLessThanOrEqual(32);
+    const times = steps.map(({ atUs }) => atUs);
+    expect(times).toEqual([...times].sort((left, right) => left - right));
+  });
+}
+
+/** Calls `make` once and returns its result every time. */
+function once<T>(make: () => T): () => T {
+  let made: { readonly value: T } | undefined;
+  return () => {
+    made ??= { value: make() };
+    return made.value;
+  };
+}
