@@ -1,5 +1,5 @@
 /**
- * `node tools/shrink-zoo.mjs [--budget 10000000] [--output figures.md] [text in the name]`: shrinks the pinned seed of every
+ * `node tools/shrink-zoo.mjs [--shrink-events 10000000] [--output figures.md] [text in the name]`: shrinks the pinned seed of every
  * scenario that is expected to fail, and prints a table of how small the failures became. Needs `npm run build`.
  */
 import { readdirSync, writeFileSync } from 'node:fs';
@@ -7,7 +7,7 @@ import { parseArgs } from 'node:util';
 import { loadScenario, shrinkFailure } from '../dist/main.js';
 
 const { values, positionals } = parseArgs({
-  options: { budget: { type: 'string', default: '10000000' }, output: { type: 'string' } },
+  options: { 'shrink-events': { type: 'string', default: '10000000' }, output: { type: 'string' } },
   allowPositionals: true,
 });
 
@@ -19,7 +19,7 @@ for (const name of readdirSync('scenarios', { recursive: true }).sort()) {
   const { scenario, name: title } = loading.loaded;
   const [seed] = scenario.seeds;
   if (scenario.expect.verdict !== 'failed' || seed === undefined) continue;
-  const budget = { events: Number(values.budget), wallMs: 600_000 };
+  const budget = { events: Number(values['shrink-events']), wallMs: 600_000 };
   const { shrunk } = await shrinkFailure(loading.loaded, seed, { budget });
   const row = `| ${title} | ${shrunk === undefined ? 'not shrunk | | | | |' : cells(shrunk)}`;
   console.log(row);

@@ -7,7 +7,7 @@ const needs: Readonly<Partial<Record<keyof Assumptions, string>>> = {
   sequentialClients: 'a client with several calls in flight',
   majorityUp: 'half or more of the servers to be down at once',
   maxDrift: 'a clock that runs fast or slow',
-  maxSkew: 'wall clocks that disagree',
+  maxSkew: 'wall clocks that jump or disagree',
   maxOutage: 'a long outage',
 };
 

@@ -49,7 +49,7 @@ function undirectedText(outcomes: readonly Outcome[]): string {
   if (first === undefined || outcomes.length === 1) return '';
   return first.fixed.length > 0
     ? `skerry could not direct the clients, as deep bugs require, because the scenario fixes ${listed(first.fixed)}`
-    : `skerry could not direct the clients in ${counted(all.length, 'seed')}, because their workload did not call think`;
+    : `skerry could not direct the clients in ${counted(all.length, 'seed')}, because their workload did not call think in time`;
 }
 
 const largest = (

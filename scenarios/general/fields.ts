@@ -50,7 +50,7 @@ export const fieldChecks: readonly Check[] = [
   {
     name: 'converges',
     about:
-      'Once faults are over and clients have stopped, all machines expose the same values of these fields, and lack no acknowledged write.',
+      'Once faults are over and clients have stopped, all machines expose the same values of these fields, and lack no acknowledged put or add of a key that clients never delete.',
     kind: 'finally',
     needsQuiet: true,
     options: {
@@ -69,7 +69,7 @@ export const fieldChecks: readonly Check[] = [
     start: (options) =>
       converges('converges', String(options.fields), {
         isLossy: options.lossy === true,
-        endsWith: options.endsWith ? String(options.endsWith).split(/, */) : [],
+        endsWith: options.endsWith ? String(options.endsWith).split(', ') : [],
       }),
   },
 ];

@@ -14,7 +14,7 @@ import { type AssertOptions, optionsOfCheck, SimulationError, throwUnlessOk } fr
 import { callingLocation, identifyTest, type TestLocation, testCommand } from './commands.ts';
 import { loadInput, ScenarioError, type ScenarioValue } from './input.ts';
 import { checkOptionNames } from './option-names.ts';
-import { PropertyRuns } from './property-runs.ts';
+import { endsProperty, PropertyRuns } from './property-runs.ts';
 import { runTest, type TestResult } from './run-test.ts';
 import { type SeedOptions, seedsFor } from './seeds.ts';
 
@@ -130,7 +130,7 @@ class Property {
       ...seedsBetween(number, number + count - 1, scenario),
     ]) {
       result = await this.#sweep(value, loaded, seed);
-      if (hasFailed(result, this.#runs)) this.#fail(value, result);
+      if (hasFailed(result)) this.#fail(value, result);
     }
     this.#previous = { written, loaded };
     if (shrinking === undefined) this.#count(value, loaded, result);
@@ -174,7 +174,7 @@ class Property {
 
   async #replay(value: GeneratedScenario, loaded: Loaded, seed: string): Promise<void> {
     const result = await this.#sweep({ ...value, shrinking: 'run' }, loaded, seed);
-    if (!hasFailed(result, this.#runs) && result.outcomes[0]?.verdict !== 'inconclusive') {
+    if (!hasFailed(result) && result.outcomes[0]?.verdict !== 'inconclusive') {
       this.counts.passed += 1;
       return;
     }
@@ -208,8 +208,8 @@ function choosesOwnSeeds(loaded: Loaded): boolean {
 }
 
 /** Whether the result of one seed ends the property, whatever the other seeds show. */
-const hasFailed = ({ verdict, nondeterministic, outcomes }: TestResult, runs: PropertyRuns): boolean =>
-  verdict === 'failed' || nondeterministic.length > 0 || outcomes.some((outcome) => runs.endAt(outcome));
+const hasFailed = ({ verdict, nondeterministic, outcomes }: TestResult): boolean =>
+  verdict === 'failed' || nondeterministic.length > 0 || outcomes.some(endsProperty);
 
 /** Tests that have said that `SKERRY_FAILURE` is not theirs. */
 const bystanders = new Set<string | undefined>();

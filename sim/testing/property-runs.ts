@@ -12,6 +12,18 @@ const discardedMax = 100;
 const settledRuns = 200;
 
 /**
+ * Whether a run is inconclusive for a reason that other seeds will not cure: it could hide a violation, or the scenario has a mistake.
+ * A fact that it lacks may still be reported in another run.
+ */
+export function endsProperty(outcome: Outcome): boolean {
+  const missing = outcome.reasons.flatMap((reason) => (reason.type === 'missing-facts' ? reason.facts : []));
+  return (
+    mayHideViolation(outcome, new Set(missing.map(({ id }) => id))) ||
+    outcome.reasons.some(({ type }) => type === 'set-up')
+  );
+}
+
+/**
  * A predicate is not told which run is the last. So a run only counts if all runs so far would pass as one sweep. Otherwise it is
  * discarded, and fast-check generates another, much as `skerry run` adds seeds while it lacks evidence.
  */
@@ -23,15 +35,8 @@ export class PropertyRuns {
   /** The first run in which a scripted fault had no effect. */
   #idle: Outcome | undefined;
   #hasFaultStruck = false;
-
-  /** Whether a run is inconclusive for a reason that other seeds will not cure: it could hide a violation, or the scenario has a mistake. */
-  endAt(outcome: Outcome): boolean {
-    if (outcome.verdict !== 'inconclusive') return false;
-    return (
-      mayHideViolation(outcome, reportedIn(this.#outcomes)) ||
-      outcome.reasons.some(({ type }) => type === 'set-up')
-    );
-  }
+  /** A busy run without a fact that its checks need, for as long as no other run has reported that fact. */
+  #lacking: Outcome | undefined;
 
   /** Takes a run that has neither failed nor ended the property. Returns reasons if the property has no hope of passing. */
   add(searched: Searchable, outcome: Outcome): 'passed' | 'discarded' | readonly SweepReason[] {
@@ -46,14 +51,21 @@ export class PropertyRuns {
       this.#isEnough = isSettled || (!isFirstIdle && judge(searched, this.#outcomes).verdict === 'passed');
     }
     if (outcome.reasons.some(({ type }) => type === 'idle-fault')) this.#idle ??= outcome;
-    const idle = this.#hasFaultStruck ? undefined : this.#idle;
+    if (mayHideViolation(outcome)) this.#lacking ??= outcome;
+    if (this.#lacking && !mayHideViolation(this.#lacking, reportedIn(this.#outcomes)))
+      this.#lacking = undefined;
+    const obstacle = this.#lacking ?? (this.#hasFaultStruck ? undefined : this.#idle);
     // If only a fault had no effect, the checks have still judged the run.
-    if (this.#isEnough && idle === undefined && outcome.reasons.every(({ type }) => type === 'idle-fault')) {
+    if (
+      this.#isEnough &&
+      obstacle === undefined &&
+      outcome.reasons.every(({ type }) => type === 'idle-fault')
+    ) {
       this.#discardedInRow = 0;
       return 'passed';
     }
     this.#discardedInRow += 1;
-    const blamed = this.#isEnough || this.#outcomes.length === 0 ? [idle ?? outcome] : this.#outcomes;
+    const blamed = this.#isEnough || this.#outcomes.length === 0 ? [obstacle ?? outcome] : this.#outcomes;
     const isHopeless = blamed.length >= runsMin && !lacksEvidence(searched, blamed);
     return isHopeless || this.#discardedInRow >= discardedMax ? judge(searched, blamed).reasons : 'discarded';
   }

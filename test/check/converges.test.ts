@@ -34,12 +34,12 @@ function watched(fields: string, steps: readonly Step[], retention?: Parameters<
         watcher.observe({ seq, atUs, host, incarnation: 1, up: true, state });
   };
   steps.forEach(take);
-  const judge = ({ healed = ['n1', 'n2'], clocksCorrectedUs = undefined as number | undefined } = {}) => {
+  const judge = ({ healed = ['n1', 'n2'], wallClocks = undefined as 'corrected' | undefined } = {}) => {
     const verdict = watcher.judge(new Set(healed), {
       nowUs: 99e6,
       plannedEndUs: 99e6,
       history,
-      clocksCorrectedUs,
+      wallClocks,
     });
     const [first] = violationsOf(verdict);
     return first === undefined ? verdict.verdict : `${first.cause?.severity ?? 'data'}: ${first.message}`;
@@ -61,6 +61,7 @@ describe('acknowledged writes', () => {
     ],
     ['map.a is back at its initial value 0', 'map.*', [both(a(0)), put(7), both(a(7)), both(a(0))]],
     ['map.a is back at the earlier value 7', 'map.*', [put(7), both(a(7)), put(8), { n1: a(8) }, both(a(7))]],
+    ['map.b is missing', 'map.*', [put(7), both(a(7)), put(8, { key: 'b' })]],
     ['items lacks 8', 'items', [add(7), add(8), both({ items: new Set([7]) })]],
   ])('are lost if %s in %s', (instead, fields, steps) => {
     expect(watched(fields, steps).judge()).toContain(`data: all copies agree that ${instead}, although`);
@@ -72,7 +73,7 @@ describe('acknowledged writes', () => {
     ['an operation on all keys may have won', 'map.*', [...vanishing, { f: 'clear' }]],
     ['nobody has acknowledged them', 'map.*', [put(7, { type: 'info' }), both(a(7)), both(a())]],
     ['a concurrent write has won', 'map.*', [put(7), { n1: a(7) }, put(8), { n2: a(8) }, both(a(7))]],
-    ['the merge prefers the earlier value', 'map.*', [put(8), both(a(8)), put(7)]],
+    ['the field names another key', 'map.a', [put(7), both(a(7)), put(8, { key: 'b' })]],
     [
       'a write without an answer has won',
       'map.*',
@@ -88,6 +89,12 @@ describe('acknowledged writes', () => {
     ['the list holds something else', 'members', [add(1), add(8), both({ members: [1, 2] })]],
   ])('are not lost if %s', (_, fields, steps) => {
     expect(watched(fields, steps).judge()).toBe('passed');
+  });
+
+  test('are a warning if they never replace an older value, which the merge may prefer', () => {
+    expect(watched('map.*', [put(8), both(a(8)), put(7)]).judge()).toMatch(
+      /^warning: .* still has the earlier value 8/,
+    );
   });
 
   test('may wait on a machine that is still cut off, if that has had them', () => {
@@ -119,13 +126,16 @@ describe('what fault-free runs end with', () => {
   });
 });
 
-test('a value may wait for the correction of a clock to expire, but not to spread', () => {
-  const verdictAfter = (state: object) => {
-    const { take, judge } = watched('map.*', [{ n1: a(1), n2: a() }]);
-    judge();
-    take(both(state));
-    return judge({ clocksCorrectedUs: 1 });
-  };
-  expect(verdictAfter(a())).toBe('passed');
-  expect(verdictAfter(a(1))).toContain('map.a is still 1 on n1, and missing on n2');
-});
+test.each(['map.*', 'map'])(
+  'a write to %s may wait for the correction of a clock to expire, but not to spread',
+  (fields) => {
+    const verdictAfter = (state: object) => {
+      const { take, judge } = watched(fields, [put(1), { n1: a(1), n2: a() }]);
+      judge();
+      take(both(state));
+      return judge({ wallClocks: 'corrected' });
+    };
+    expect(verdictAfter(a())).toBe('passed');
+    expect(verdictAfter(a(1))).toMatch(/^data: in the end, .* is still/);
+  },
+);

@@ -96,8 +96,8 @@ interface Ending {
   readonly faultsEndUs?: number | undefined;
   /** The operations of all clients so far. */
   readonly history?: History;
-  /** When the wall clocks that had stayed wrong throughout the recovery phase were corrected. */
-  readonly clocksCorrectedUs?: number | undefined;
+  /** Set if wall clocks have stayed wrong in the recovery phase. It says whether they still are. */
+  readonly wallClocks?: 'wrong' | 'corrected' | undefined;
 }
 
 /** Holds at the end of the recovery phase, when the system is quiet. */

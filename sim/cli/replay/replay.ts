@@ -149,6 +149,8 @@ async function showIfOnlyInTest(target: string, { terminal }: CommandContext): P
 }
 
 function shrunkRunWanted(given: ParsedArgs, subject: NamedRun): ReproduceOptions['shrunk'] {
+  if (given.flag('no-shrink') && given.flag('budget'))
+    throw new UsageError('--budget and --no-shrink cannot be used together', 'Remove one of them.');
   if (given.flag('no-shrink')) return 'none';
   if (given.flag('shrink')) return 'new';
   const limit = ['budget', 'shrink-events'].find((name) => given.flag(name));

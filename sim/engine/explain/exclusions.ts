@@ -64,6 +64,12 @@ export function exclusionsFor(scenario: Scenario, shrunk: Scenario): Assumptions
   });
 }
 
+/** A clock that stays wrong is the only fault of its run, so its exclusion is known without shrinking. */
+export const exclusionOfStep = ({ faults: timed }: Scenario, faults: readonly TimedFault[]): Assumptions =>
+  timed.length === 0 && faults.some(({ fault }) => 'outlastsRecovery' in fault)
+    ? writeAssumptions({ skewUsMax: usual.skewUs })
+    : {};
+
 const killedBy = (faults: readonly Fault[]): string[] =>
   faults.flatMap((fault) =>
     fault.kind === 'kill' && typeof fault.targets !== 'string' ? fault.targets : [],

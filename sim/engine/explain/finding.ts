@@ -14,7 +14,7 @@ import { type Decision, decisionsOf } from '../search/shrink/decisions.ts';
 import type { Shrunk } from '../search/shrink/shrunk.ts';
 import type { TraceEvent } from '../world/events.ts';
 import { buildCounterexample, type Counterexample } from './counterexample.ts';
-import { exclusionsFor } from './exclusions.ts';
+import { exclusionOfStep, exclusionsFor } from './exclusions.ts';
 import { explainerOf } from './plugin.ts';
 
 /** A run that did not pass, together with the results of analysing it, such as the shrunk run and its counterexample. */
@@ -79,7 +79,10 @@ export function buildFinding(
   const settings = (outcome.record?.settings ?? []).filter((setting) =>
     shrunk ? hasSetting(shrunk.scenario, setting) : !isShownAnyway(setting),
   );
-  const excludedBy = shrunk === undefined ? {} : exclusionsFor(scenario, shrunk.scenario);
+  const excludedBy =
+    shrunk === undefined
+      ? exclusionOfStep(scenario, outcome.record?.faults ?? [])
+      : exclusionsFor(scenario, shrunk.scenario);
   const facts = isBuiltIn(scenario, catalogue) ? undefined : check?.facts;
   return {
     outcome: withoutRecord(outcome),

@@ -250,7 +250,7 @@ export function finishedRun(run: Run): FinishedRun {
     hasRecovered: run.recovery.hasEndedEarly,
     finalReadsUs,
     finalFaultsUs,
-    clocksCorrectedUs: run.recovery.clocksCorrectedUs,
+    wallClocks: run.recovery.wallClocks,
     doubt,
     faultsEndUs: Math.max(durationUs, run.recovery.settledUs),
     retransmittedUs: run.recovery.settledUs,

@@ -6,7 +6,7 @@ import type { Run } from './build.ts';
 
 /** What only one run ends with may be due to chance, such as an entry with a random id. */
 const seeds = ['1', '2'];
-const durationUsMax = 10_000_000;
+const durationUsMax = 60_000_000;
 
 /**
  * The scenario with the options that its checks learn. A plan records them, so that shrinking and replaying need no fault-free runs.
@@ -17,14 +17,15 @@ export async function withLearntEndings(
   catalogue: Catalogue,
   runAside: (other: Scenario, seed: string, atEnd: (run: Run) => void) => Promise<unknown>,
 ): Promise<Scenario> {
-  if (scenario.nemesis === undefined || isBuiltIn(scenario, catalogue)) return scenario;
+  const hasFaults = scenario.nemesis !== undefined || scenario.faults.length > 0;
+  if (!hasFaults || scenario.workload.script !== undefined || isBuiltIn(scenario, catalogue)) return scenario;
   const checks = [...scenario.checks];
   for (const [index, { name, options }] of scenario.checks.entries()) {
     const option = catalogue.checks.get(name)?.learns;
     if (option === undefined || options[option]) continue;
     const faultFree: Scenario = {
       ...faultFreeScenario(scenario),
-      durationUs: Math.min(scenario.durationUs, durationUsMax),
+      durationUs: Math.min(scenario.durationUs + scenario.recoveryUs, durationUsMax),
       readBack: 'none',
       checks: [{ name, options }],
     };
@@ -32,7 +33,7 @@ export async function withLearntEndings(
     for (const seed of seeds)
       await runAside(faultFree, seed, (run) => endings.push(run.checks.holdingsOf(name)));
     const common = endings.reduce((left, right) => left.filter((holding) => right.includes(holding)));
-    checks[index] = { name, options: { ...options, [option]: common.join(', ') } };
+    checks[index] = { name, options: { ...options, [option]: common.join(', ') || 'nothing' } };
   }
   return checks.every((check, index) => check === scenario.checks[index])
     ? scenario

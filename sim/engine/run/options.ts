@@ -23,7 +23,7 @@ export interface RunHooks extends Pick<BuildOptions, 'driver' | 'watchTrace'>, G
 
   /** Saves the fault-free run that the settings of all seeds are scaled to. It must only be shared by runs of the same programs. */
   readonly timescalesCache?: TimescalesCache;
-  /** Likewise saves the scenario with what its checks have learnt from fault-free runs. */
+  /** Saves each scenario with what its checks have learnt from fault-free runs. Only runs of the same programs may share it. */
   readonly endingsCache?: WeakMap<Scenario, Scenario>;
   /** For a trial. */
   readonly inspection?: TrialInspection;

@@ -51,7 +51,7 @@ interface DrawnSeed {
 /** What decides which strategies suit a sweep. */
 export interface SearchSubject
   extends Partial<
-    Pick<Scenario, 'nemesis' | 'machines' | 'workload' | 'varied' | 'nodes' | 'network' | 'checks'>
+    Pick<Scenario, 'nemesis' | 'faults' | 'machines' | 'workload' | 'varied' | 'nodes' | 'network' | 'checks'>
   > {
   /** Whether a test asks for priorities although there are no random faults. */
   readonly wantsPriorities?: boolean;

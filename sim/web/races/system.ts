@@ -48,7 +48,7 @@ export function steadyScenario(scenario: Scenario): Scenario {
   return {
     ...steady,
     name,
-    checks,
+    checks: checks.filter((check) => check.name !== 'service-recovers'),
     recoveryUs,
     durationUs,
     workload,

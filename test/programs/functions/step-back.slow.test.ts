@@ -6,7 +6,7 @@ import { check } from '../../results.ts';
 
 const run = fileURLToPath(new URL('fixtures/timed-store.js', import.meta.url));
 
-function checked(HABIT: string, more: object = {}, options: Parameters<typeof check>[1] = {}) {
+function checked(HABIT: string, more: object = {}) {
   const scenario = {
     machines: { n: { run, count: 2, env: { HABIT } } },
     workload: { type: 'kv' },
@@ -14,11 +14,11 @@ function checked(HABIT: string, more: object = {}, options: Parameters<typeof ch
     checks: ['progress'],
     ...more,
   };
-  return check(scenario as ScenarioValue, { seed: '1+step-back', shrink: false, ...options });
+  return check(scenario as ScenarioValue, { seed: '1+step-back', shrink: false });
 }
 
 test('a program that waits for its clock to catch up fails, and is told which line excludes that', async () => {
-  const { verdict, text } = await checked('paces', {}, { shrink: true });
+  const { verdict, text } = await checked('paces');
   expect(verdict).toBe('failed');
   expect(text).toMatch(/progress.*jumped back by 6 h.*the clocks stayed wrong.*maxSkew/s);
   expect((await checked('paces by the monotonic clock')).verdict).toBe('passed');
@@ -29,6 +29,7 @@ test.each([
   { assumes: { maxOutage: '1m' } },
   { nemesis: { faults: ['clock'], lasts: '1s' } },
   { nemesis: { faults: ['pause'] } },
+  { network: { loss: '1%' } },
 ])('%j excludes the step', async (more) => {
   expect((await checked('paces', more)).outcomes).toMatchObject([{ verdict: 'passed' }]);
 });

@@ -1,12 +1,13 @@
 /** Fields that are the same on all machines in the end, and have lost nothing on the way. */
+import type { Cause } from '../../cause.ts';
 import type { History } from '../../history.ts';
 import { isMap, same, show, showUs } from '../../plain.ts';
 import { failed, inconclusive, passed } from '../../verdict.ts';
 import { namedWithKey, returnedAt } from '../../wording.ts';
-import type { Contradiction, FinalInvariant } from '../invariant.ts';
+import type { Contradiction, FinalInvariant, Observation } from '../invariant.ts';
 import { type AgreedField, Copies, type Copy, isPresent, namesKey } from './copies.ts';
 import { fieldsIn, type Sighting } from './field.ts';
-import { lostWriteIn } from './lost-writes.ts';
+import { carries, type LostWrite, lostWriteIn } from './lost-writes.ts';
 import { shownBySightings } from './watcher.ts';
 
 /** What copies owe beyond agreement. */
@@ -17,7 +18,7 @@ interface Retention {
   readonly endsWith?: readonly string[];
 }
 
-/** For each field. Every plan lists the holdings, so a long log must not contribute all of its entries. */
+/** How many paths of one field can become part of `endsWith`. Every saved failure lists them, so a long log must not add all of its own. */
 const holdingsMax = 100;
 
 const ifLossy = 'If these copies may drop data, give this check the option lossy: true.';
@@ -33,26 +34,31 @@ export function converges(
 ): ReturnType<FinalInvariant['start']> {
   const fields = fieldsIn(text).map((field) => new Copies(field));
   const compared = new Set<Copies>();
-  /** The subjects that differed when they were last judged, while no clock had been corrected. */
+  /** The differences at the last judgement before any clock was corrected. */
   let unsettled: readonly Difference[] = [];
+  /** A state is live, so the latest observation of each machine is enough to compare lossy copies. */
+  const unread = new Map<string, Observation>();
+  const read = (observation: Observation) => {
+    for (const copies of fields) copies.observe(observation);
+  };
   return {
-    observe(observation) {
-      for (const copies of fields) copies.observe(observation);
-    },
-    judge(healed, { nowUs: atUs, history = [], clocksCorrectedUs } = { nowUs: 0, plannedEndUs: 0 }) {
+    observe: isLossy ? (observation) => void unread.set(observation.host, { ...observation }) : read,
+    judge(healed, { nowUs: atUs, history = [], wallClocks } = { nowUs: 0, plannedEndUs: 0 }) {
+      unread.forEach(read);
       const current = fields.map((copies) => ({ copies, all: copies.now(healed) }));
       for (const { copies, all } of current)
         if (all.length > 1 && copies.field.hasValue) compared.add(copies);
       const differing = current.flatMap(({ all }) => all.flatMap((copy) => differences(all[0]!, copy, atUs)));
-      if (clocksCorrectedUs === undefined) unsettled = differing;
+      if (wallClocks !== 'corrected') unsettled = differing;
+      if (differing.length > 0) return failed({ check, ...disagreement(differing[0]!) });
       const agreed = current.flatMap(({ copies, all }): AgreedField[] =>
         all.length === 0 ? [] : [{ copies, hosts: all.map(({ host }) => host), values: all[0]!.values }],
       );
-      // An expiry takes a value away. If a value had to wait for the correction of a clock in order to spread, that was a stall.
-      const difference =
-        differing[0] ??
-        unsettled.find(([{ subject }]) => agreed.some(({ values }) => isPresent(values.get(subject)?.value)));
-      if (difference !== undefined) return failed({ check, ...disagreement(difference) });
+      // The copies only agree since the clocks were corrected. Whatever has vanished since then may have expired.
+      if (unsettled.length > 0) {
+        const stalled = unsettled.find((difference) => hasWriteSpread(difference, agreed, history));
+        return stalled === undefined ? passed : failed({ check, ...disagreement(stalled) });
+      }
       const problem = fields.find(({ field }) => field.problem !== undefined)?.field.problem;
       if (problem !== undefined) return inconclusive(problem);
       const loss = isLossy ? undefined : (lostWrite(agreed, history) ?? absence(agreed, endsWith, history));
@@ -89,22 +95,43 @@ function disagreement(pair: Difference) {
   return { message, atUs, ...shownBySightings(...pair) };
 }
 
+/** Whether a difference has ended because a client's write has reached a copy, which no expiry can bring about. */
+function hasWriteSpread(pair: Difference, agreed: readonly AgreedField[], history: History): boolean {
+  const now = agreed.flatMap(({ values }) => values.get(pair[0].subject) ?? [])[0]?.value;
+  return history.some(
+    (write) =>
+      isPresent(write.value) &&
+      carries(now, write) &&
+      carries(pair[0].value, write) !== carries(pair[1].value, write),
+  );
+}
+
+const lossCauses = {
+  lost: {
+    name: 'copies agree without an acknowledged write',
+    identity: { kind: 'lost write' },
+    severity: 'data',
+    faults: [],
+  },
+  ignored: {
+    name: 'copies ignore an acknowledged write',
+    identity: { kind: 'ignored write' },
+    severity: 'warning',
+  },
+} satisfies Record<LostWrite['fate'], Cause>;
+
 function lostWrite(fields: readonly AgreedField[], history: History): Contradiction | undefined {
-  const { write, instead, sightings = [] } = lostWriteIn(fields, history) ?? {};
-  if (write === undefined) return undefined;
+  const loss = lostWriteIn(fields, history);
+  if (loss === undefined) return undefined;
+  const { write, instead, sightings, fate } = loss;
   const shown = sightings.length > 0 ? shownBySightings(...sightings) : undefined;
   return {
     message: `all copies agree that ${instead}, although ${namedWithKey(write)} was acknowledged at ${returnedAt(write)}`,
     ...shown,
     about: { ...shown?.about, operations: [write], ...(write.key !== undefined && { key: write.key }) },
     explanation: [ifLossy],
-    cause: {
-      name: 'copies agree without an acknowledged write',
-      identity: { kind: 'lost write' },
-      severity: 'data',
-      faults: [],
-    },
-    variant: 'lost write',
+    cause: lossCauses[fate],
+    variant: fate,
   };
 }
 
@@ -129,11 +156,11 @@ function heldByAll(copies: Copies): string[] {
 /** The changes by which a machine has lost a path. */
 function dropsIn(copies: Copies): { readonly path: string; readonly change: Sighting }[] {
   return [...copies.changes.values()].flatMap((changes) => {
-    const held = new Map<string, string[]>();
+    const held = new Map<string, ReadonlySet<string>>();
     return changes.flatMap((change) => {
-      const [before = [], after] = [held.get(change.host), pathsIn(change, copies)];
+      const [before = [], after] = [held.get(change.host), new Set(pathsIn(change, copies))];
       held.set(change.host, after);
-      return before.filter((path) => !after.includes(path)).map((path) => ({ path, change }));
+      return [...before].filter((path) => !after.has(path)).map((path) => ({ path, change }));
     });
   });
 }

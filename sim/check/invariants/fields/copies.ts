@@ -51,7 +51,7 @@ export interface AgreedField {
   readonly copies: Copies;
   /** The machines that agree; at least one. Other holders are down or cut off. */
   readonly hosts: readonly string[];
-  /** Those of the first of them. */
+  /** The values on which they agree. */
   readonly values: Copy['values'];
 }
 

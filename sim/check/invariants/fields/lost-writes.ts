@@ -10,6 +10,8 @@ import type { Sighting } from './field.ts';
 
 export interface LostWrite {
   readonly write: Operation;
+  /** An `ignored` write has never replaced an older value. A rule for conflicts may intend that, as when the first writer wins. */
+  readonly fate: 'lost' | 'ignored';
   /** What all copies have instead, such as `board.a is missing`. */
   readonly instead: string;
   /** Where the value first showed up, and the change that replaced it there, as far as they were seen. */
@@ -20,32 +22,56 @@ const reads = ['get', 'read'];
 const assignments = ['put', 'write'];
 const additions = ['add', 'append', 'broadcast'];
 
-/** The first write that is certainly lost. A key is not judged if another kind of operation, such as a delete, may have changed it. */
+/** The first lost write, or else the first ignored one. A key is left out if another kind of operation, such as a delete, may have changed it. */
 export function lostWriteIn(fields: readonly AgreedField[], history: History): LostWrite | undefined {
   const updates = history.filter(({ f, type }) => type !== 'fail' && !reads.includes(f));
   if (updates.some(({ f, key }) => key === undefined && ![...assignments, ...additions].includes(f)))
     return undefined;
-  for (const [key, writes] of groupBy(updates, (update) => update.key)) {
+  const keys = [...groupBy(updates, (update) => update.key)].flatMap(([key, writes]) => {
     const areAll = (kinds: readonly string[]) =>
       writes.every(({ f, value }) => kinds.includes(f) && isPresent(value));
     const judge = areAll(assignments) ? lostAssignment : areAll(additions) ? lostAddition : undefined;
-    if (judge === undefined) continue;
-    const places = fields
+    if (judge === undefined) return [];
+    const named = fields
       .flatMap((field) => placesOf(key, field))
-      .filter(({ changes }) => changes.some(({ value }) => carriesAny(value, writes)));
+      .filter(({ changes }) => changes.some(({ value }) => isPresent(value)));
+    const shown = named.filter(({ changes }) => changes.some(({ value }) => carriesAny(value, writes)));
+    return { key, writes, judge, shown, isUnseen: named.length === 0 };
+  });
+  // A key that has never shown up belongs where another one is kept.
+  const [example] = keys.flatMap(({ key, writes, shown }) =>
+    shown.flatMap((place) =>
+      key !== undefined && keepsOtherKeys(place, key) && carriesAny(place.agreed, writes)
+        ? { key, place }
+        : [],
+    ),
+  );
+  const losses = keys.flatMap(({ key, writes, judge, shown, isUnseen }) => {
+    const places =
+      isUnseen && example && key !== undefined ? [emptyPlace(key, example.place, example.key)] : shown;
     // A value may pass through several places, such as a queue and a table, and only has to stay in one.
     const gone = writes.filter((write) => !places.some(({ agreed }) => carries(agreed, write)));
-    const losses = places.map((place) =>
+    const found = places.map((place) =>
       judge(
         place,
         writes,
         gone.filter((write) => mustHaveSpread(write, place)),
       ),
     );
-    if (losses.length > 0 && !losses.includes(undefined)) return losses[0];
-  }
-  return undefined;
+    return found.includes(undefined) ? [] : (found[0] ?? []);
+  });
+  return losses.find(({ fate }) => fate === 'lost') ?? losses[0];
 }
+
+/** False if the scenario has asked for this very key, as in `board.a`, so that other keys would not be seen. */
+const keepsOtherKeys = ({ field }: Place, key: string): boolean => !namesKey(field.copies.field.text, key);
+
+const emptyPlace = (key: string, { field, subject }: Place, otherKey: string): Place => ({
+  field,
+  subject: `.${subject}.`.replace(`.${otherKey}.`, () => `.${key}.`).slice(1, -1),
+  changes: [],
+  agreed: undefined,
+});
 
 /** Where copies may keep a key. */
 interface Place {
@@ -69,14 +95,14 @@ function placesOf(key: string | undefined, field: AgreedField): Place[] {
 }
 
 /** Whether a value is the one that was written, or has it inside, as in `{ value: 7, author: 'n1' }`. */
-const carries = (value: unknown, write: Operation): boolean =>
+export const carries = (value: unknown, write: Operation): boolean =>
   same(value, write.value) || (isObject(value) && Object.values(value).some((part) => carries(part, write)));
 
 const carriesAny = (value: unknown, writes: readonly Operation[]): boolean =>
   writes.some((write) => carries(value, write));
 
 /**
- * The key is back at its initial state, or at a value that every copy had held before a later write replaced it.
+ * The key is back at its initial state, or at a value that every copy had held before a later write began.
  * @param candidates the writes that the copies lack
  */
 function lostAssignment(
@@ -102,10 +128,12 @@ function lostAssignment(
   const firstHeldUs = (host: string) =>
     changes.find((change) => change.host === host && same(change.value, agreed))?.sinceUs ?? Infinity;
   const spreadUs = Math.max(winners[0]!.returnUs ?? Infinity, ...field.hosts.map(firstHeldUs));
-  const undone = candidates.findLast(
-    (write) => (write.callUs ?? 0) > spreadUs && showing(write, place).length > 0,
-  );
-  return lossOf(undone, place, `${subject} is back at the earlier value ${show(agreed)}`);
+  const later = candidates.filter(({ callUs = 0 }) => callUs > spreadUs);
+  const undone = later.findLast((write) => showing(write, place).length > 0);
+  if (undone !== undefined)
+    return lossOf(undone, place, `${subject} is back at the earlier value ${show(agreed)}`);
+  const ignored = lossOf(later.at(-1), place, `${subject} still has the earlier value ${show(agreed)}`);
+  return ignored && { ...ignored, fate: 'ignored' };
 }
 
 /** A list or a set that has never held anything but added elements lacks one of them. */
@@ -141,5 +169,10 @@ function lossOf(write: Operation | undefined, place: Place, instead: string): Lo
   const [first] = showing(write, place);
   const later = first ? place.changes.slice(place.changes.indexOf(first)) : [];
   const replacement = later.find(({ host, value }) => host === first?.host && !carries(value, write));
-  return { write, instead, sightings: [first, replacement].filter((sighting) => sighting !== undefined) };
+  return {
+    write,
+    fate: 'lost',
+    instead,
+    sightings: [first, replacement].filter((sighting) => sighting !== undefined),
+  };
 }

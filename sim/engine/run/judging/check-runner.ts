@@ -73,8 +73,6 @@ export class CheckRunner implements FactReaders {
   #world: World | undefined;
   /** The verdicts that were reached before the end of the run, by the name of the check. */
   readonly #concluded = new Map<string, Verdict>();
-  /** By the name of their check: the violations that a wall clock which is behind may explain. */
-  readonly #overdue = new Map<string, readonly Violation[]>();
   /** Reused for all observations. Invariants may not keep it. */
   readonly #observation = {
     seq: 0,
@@ -256,34 +254,38 @@ export class CheckRunner implements FactReaders {
 
   /** Whether there are checks for `settle`. */
   get needsQuiet(): boolean {
-    return this.applied.some(({ name }) => this.#needsQuiet(name) && !this.#lackOf(name));
+    return this.applied.some(({ name }) => this.#check(name).needsQuiet && !this.#lackOf(name));
   }
 
-  #needsQuiet(name: string): boolean {
-    return this.#check(name).needsQuiet === true || this.#overdue.has(name);
+  /** The checks of the final state that have failed. If a wall clock is still behind, they may only be waiting for an expiry. */
+  get overdue(): string[] {
+    return [...this.#finally.keys()].filter((name) => this.#errorsOf(name).length > 0);
   }
 
-  /** To be called before a wall clock that has stayed wrong is corrected. `settle` then judges the failed checks of the end once more. */
-  reopenOverdue(): void {
-    for (const spec of this.applied) {
-      const verdict = this.#concluded.get(spec.name);
-      if (verdict?.verdict !== 'failed' || !this.#finally.has(spec.name) || this.#awaitsReads(spec)) continue;
-      this.#concluded.delete(spec.name);
-      this.#overdue.set(spec.name, verdict.violations);
+  /** To be called after such a clock has been corrected. An overdue check that passes now is left with a warning. */
+  judgeOverdue(run: FinishedRun): void {
+    for (const name of this.overdue) {
+      if (this.#final(name, run).verdict === 'passed')
+        this.#concluded.set(name, failed(...this.#errorsOf(name).map((error) => asOverdue(error, 'cured'))));
     }
+  }
+
+  /** The violations with which a check was concluded, without its warnings. */
+  #errorsOf(name: string): Violation[] {
+    const verdict = this.#concluded.get(name);
+    return verdict?.verdict === 'failed'
+      ? verdict.violations.filter(({ cause }) => cause?.severity !== 'warning')
+      : [];
   }
 
   /** Judges the checks that need quiet. Returns false while one fails that may still pass. */
   settle(run: FinishedRun, quietUs: number): boolean {
     return this.applied.every((spec) => {
       const { name, options } = spec;
-      if (!this.#needsQuiet(name) || this.#concluded.has(name)) return true;
+      if (!this.#check(name).needsQuiet || this.#concluded.has(name)) return true;
       const verdict = this.#final(name, run);
-      const overdue = this.#overdue.get(name);
-      const settleMs = Math.max(Number(options.settle ?? 0), overdue === undefined ? 0 : settleMsDefault);
-      if (verdict.verdict === 'failed' && quietUs < settleMs * 1000) return false;
-      const isCured = overdue !== undefined && verdict.verdict === 'passed';
-      this.#concludeBeforeReads(spec, isCured ? failed(...overdue.map(asOverdue)) : verdict);
+      if (verdict.verdict === 'failed' && quietUs < Number(options.settle ?? 0) * 1000) return false;
+      this.#concludeBeforeReads(spec, verdict);
       return true;
     });
   }
@@ -306,12 +308,7 @@ export class CheckRunner implements FactReaders {
 
   /** Whether a check has failed with more than a warning, and the final reads could not change the verdict of any that has. */
   get hasFailedForGood(): boolean {
-    const failing = this.applied.filter(({ name }) => {
-      const verdict = this.#concluded.get(name);
-      return (
-        verdict?.verdict === 'failed' && verdict.violations.some(({ cause }) => cause?.severity !== 'warning')
-      );
-    });
+    const failing = this.applied.filter(({ name }) => this.#errorsOf(name).length > 0);
     return failing.length > 0 && !failing.some((spec) => this.#awaitsReads(spec));
   }
 
@@ -361,8 +358,14 @@ export class CheckRunner implements FactReaders {
       }
       // Checkers use their own names in violations. A scenario knows the name of the check.
       if (verdict.verdict === 'failed') {
+        const violations = verdict.violations.map((violation) => ({
+          ...withSubject(violation),
+          check: name,
+        }));
+        // The final reads wait for copies to agree, and cannot be repeated once the clocks are right: by then, any value may have expired.
+        const mayBeLate = run.wallClocks !== undefined && 'judge' in check && check.readsAgain === true;
         this.violations.push(
-          ...verdict.violations.map((violation) => ({ ...withSubject(violation), check: name })),
+          ...(mayBeLate ? violations.map((late) => asOverdue(late, 'untried')) : violations),
         );
       }
     }
@@ -514,7 +517,7 @@ export class CheckRunner implements FactReaders {
 
   #final(
     name: string,
-    { recoveryUs, healed, faultTimeline, plannedEndUs, faultsEndUs, history, clocksCorrectedUs }: FinishedRun,
+    { recoveryUs, healed, faultTimeline, plannedEndUs, faultsEndUs, history, wallClocks }: FinishedRun,
   ): Verdict {
     // `finish` names the facts that are missing.
     if (this.#lackOf(name) !== undefined) return passed;
@@ -522,7 +525,7 @@ export class CheckRunner implements FactReaders {
     const nowUs = faultTimeline.endUs ?? recoveryUs.to;
     const { fold, source } = this.#finally.get(name)!;
     if (source !== undefined) this.#readStandingFacts();
-    const ending = { nowUs, plannedEndUs: plannedEndUs ?? nowUs, faultsEndUs, history, clocksCorrectedUs };
+    const ending = { nowUs, plannedEndUs: plannedEndUs ?? nowUs, faultsEndUs, history, wallClocks };
     return this.#excusingIdleness(name, fold.judge(healed, ending));
   }
 

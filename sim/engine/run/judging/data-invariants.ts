@@ -105,10 +105,14 @@ export class DataInvariants {
     return this.#pending().length > 0 && nowUs < this.#settledByUs ? nowUs + settleStepUs : undefined;
   }
 
-  /** To be called before a wall clock that has stayed wrong is corrected. `settle` then gives the data its time once more. */
-  reopenOverdue(): void {
+  /**
+   * To be called before a wall clock that has stayed wrong is corrected. `settle` then gives the data its time once more.
+   * Returns whether an invariant is violated.
+   */
+  reopenOverdue(): boolean {
     this.#settledByUs = undefined;
     for (const watched of this.#pending()) watched.overdue = watched.violation;
+    return this.#all.some(({ overdue }) => overdue !== undefined);
   }
 
   /** The names of the invariants that are violated at the moment. This has no part in the verdict of the run. */
@@ -125,7 +129,7 @@ export class DataInvariants {
   finish(): { readonly violations: Violation[]; readonly undecided: UndecidedCheck[] } {
     for (const watched of this.#pending()) this.#evaluate(watched);
     const violations = this.#all.flatMap(
-      ({ violation, overdue }) => violation ?? (overdue ? asOverdue(overdue) : []),
+      ({ violation, overdue }) => violation ?? (overdue ? asOverdue(overdue, 'cured') : []),
     );
     const undecided = this.#all.flatMap(({ name, hasHeld, undecidedBy }): UndecidedCheck[] =>
       undecidedBy !== undefined && (undecidedBy.isMistake || !hasHeld)

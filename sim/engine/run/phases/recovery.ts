@@ -18,8 +18,8 @@ export class Recovery {
   settledUs = 0;
   /** Whether the phase was cut short, because the system had recovered. */
   hasEndedEarly = false;
-  /** When the wall clocks that had stayed wrong throughout the phase were corrected. Undefined if there were none. */
-  clocksCorrectedUs: number | undefined;
+  /** Set if wall clocks have stayed wrong in the phase. It says whether they still are. */
+  wallClocks: 'wrong' | 'corrected' | undefined;
   readonly usualUs: number;
   /** What was chosen, for reports. */
   readonly drawn: Record<string, string> = {};
@@ -91,12 +91,13 @@ export class Recovery {
       this.drawn['recovery core'] = servers.map(({ id }) => id).join(', ');
       this.#faults.heal(core);
     }
+    if (this.#faults.lasting.length > 0) this.wallClocks = 'wrong';
     this.settledUs = world.network.retransmitsAtUs(core.map(({ index }) => index)) ?? 0;
     world.observers.traceWorld('recovery', () => ({ core: core.map(({ id }) => id) }));
   }
 
   correctClocks(): void {
-    this.clocksCorrectedUs = this.#world.nowUs;
+    this.wallClocks = 'corrected';
     for (const fault of this.#faults.lasting) this.#faults.end(fault);
   }
 

@@ -4,6 +4,7 @@ import type { Pump, Stop } from '../../kernel/loop.ts';
 import { runsProcesses } from '../../scenario/machines/spec.ts';
 import { finishedRun, type Run } from '../build.ts';
 import type { Step } from '../driver.ts';
+import { settleMsDefault } from '../judging/after-reads.ts';
 import { endAsPlanned, endWhenRecovered } from './early-end.ts';
 import { Extension } from './extension.ts';
 
@@ -30,7 +31,7 @@ export async function settle(run: Run, pump: Pump, safetyEnd: Stop, onRecovered:
 
 /** The run is paused whenever this code executes, and goes on at each `yield`. */
 function* stepsOf(run: Run, onRecovered: () => void): Generator<Step> {
-  const { world, checks, recorder, invariants } = run;
+  const { world, checks, recorder } = run;
 
   if (!run.driver.controlsRun) {
     // Recovery phase: the core is healed, and must make progress again. It gets more time while that is undecided.
@@ -46,19 +47,6 @@ function* stepsOf(run: Run, onRecovered: () => void): Generator<Step> {
 
     yield* untilChecksSettle(run);
 
-    // An expiry comes late while a clock is behind. What does not hold yet gets a second chance, as if those hours had passed.
-    if (run.faults.lasting.length > 0) {
-      yield* untilDataSettles(run);
-      checks.reopenOverdue();
-      invariants.reopenOverdue();
-      recorder.close();
-      yield () => {
-        run.recovery.correctClocks();
-        waitUntil(run, world.nowUs + 1)();
-      };
-      yield* untilChecksSettle(run);
-    }
-
     // A client that has lost its lock may still be waiting to be told.
     for (let step = 0; step < noticeStepsMax && run.locks?.holds.some(isGoingOn); step += 1) {
       recorder.close();
@@ -71,12 +59,35 @@ function* stepsOf(run: Run, onRecovered: () => void): Generator<Step> {
   }
 
   yield* untilDataSettles(run);
+  if (run.faults.lasting.length > 0) yield* withCorrectedClocks(run);
+}
+
+/** An expiry comes late while a wall clock is behind. So what does not hold in the end gets a second chance, as if those hours had passed. */
+function* withCorrectedClocks(run: Run): Generator<Step> {
+  const { world, checks, recorder, invariants, recovery } = run;
+  const isDataOverdue = invariants.reopenOverdue();
+  if (!isDataOverdue && checks.overdue.length === 0) return;
+  recorder.close();
+  const fromUs = world.nowUs;
+  yield () => {
+    recovery.correctClocks();
+    waitUntil(run, fromUs + 1)();
+  };
+  while (checks.overdue.length > 0 && world.nowUs < fromUs + 1000 * settleMsDefault) {
+    yield nextLook(run, fromUs);
+    checks.judgeOverdue(finishedRun(run));
+  }
+  yield* untilDataSettles(run);
 }
 
 const waitUntil =
   ({ world }: Run, atUs: number) =>
   () =>
     world.at(atUs, () => world.loop.stop({ reason: 'paused' }));
+
+/** The longer a run has waited since `fromUs`, the less often it judges its checks again. */
+const nextLook = (run: Run, fromUs: number): Step =>
+  waitUntil(run, run.world.nowUs + Math.max(quietStepUs, Math.floor((run.world.nowUs - fromUs) / 16)));
 
 /** Gives replicas that must converge the time to do so, without new operations. */
 function* untilChecksSettle(run: Run): Generator<Step> {
@@ -85,7 +96,7 @@ function* untilChecksSettle(run: Run): Generator<Step> {
   const quietFromUs = Math.max(world.nowUs, recovery.settledUs);
   while (checks.needsQuiet && !checks.settle(finishedRun(run), world.nowUs - quietFromUs)) {
     recorder.close();
-    yield waitUntil(run, world.nowUs + Math.max(quietStepUs, Math.floor((world.nowUs - quietFromUs) / 16)));
+    yield nextLook(run, quietFromUs);
   }
 }
 

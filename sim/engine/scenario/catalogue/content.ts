@@ -42,10 +42,12 @@ interface CheckInfo {
    */
   readonly afterReads?: boolean;
   /**
-   * For the kind `finally`: an option that lists what fault-free runs end with. If a scenario with random faults leaves it empty, it gets
-   * the `holdings` that all such runs have in common, separated by commas.
+   * For the kind `finally`: an option that lists what fault-free runs end with. If a scenario with faults leaves it empty, it gets
+   * the `holdings` that all such runs have in common, separated by a comma and a space, or else `nothing`.
    */
   readonly learns?: string;
+  /** Whether it is only a default of scenarios that have faults and no script. */
+  readonly needsFaults?: boolean;
   /** Applies to every run, even if the scenario does not list it. */
   readonly everywhere?: boolean;
   /** Whether it judges rates or proportions, which are meaningless for a few operations. Shrinking then removes only faults. */
@@ -114,8 +116,8 @@ export interface FinishedRun {
   readonly finalReadsUs?: number;
   /** When servers were first restarted or cut off for the final reads; undefined if they were not. */
   readonly finalFaultsUs?: number;
-  /** When the wall clocks that had stayed wrong throughout the recovery phase were corrected; undefined if there were none. */
-  readonly clocksCorrectedUs?: number | undefined;
+  /** Set if wall clocks have stayed wrong in the recovery phase. It says whether they still are. */
+  readonly wallClocks?: 'wrong' | 'corrected' | undefined;
   /** When the recovery phase ends unless a check with `grace` extends it. */
   readonly plannedEndUs?: number;
   /** When the faults were over, including the retransmissions that they caused. */

@@ -45,7 +45,7 @@ export const clock = notation({
       .literal(true)
       .optional()
       .describe(
-        'For `offset`: the clock stays wrong in the recovery phase, so clients must be served in spite of it.',
+        'For `offset`: unless `for` ends the fault earlier, the clock stays wrong in the recovery phase, so clients must be served in spite of it.',
       ),
     drift: ppm.optional().describe('How much faster or slower the clocks run.'),
     freeze: z.literal(true).optional().describe('Stops the wall clock.'),

@@ -85,7 +85,10 @@ class CheckResolver {
 
   /** A default check is left out if it is for other protocols, and may do without its facts. */
   #defaultCheck(name: string, { checkOptions }: Workload): CheckSpec[] {
-    const { facts, protocols } = this.#catalogue.checks.get(name) ?? {};
+    const { facts, protocols, needsFaults } = this.#catalogue.checks.get(name) ?? {};
+    const { nemesis, faults = [], workload } = this.#sections;
+    if (needsFaults && ((nemesis === undefined && faults.length === 0) || workload?.script !== undefined))
+      return [];
     if (protocols !== undefined && !isBuiltIn({ machines: this.#sections.machines }, this.#catalogue))
       return [];
     return this.#check({ name, options: {} }, 0, checkOptions).map((spec) =>
@@ -112,7 +115,10 @@ class CheckResolver {
     if (written?.model === undefined || checks === undefined || workload === undefined) return;
     const usual = this.#catalogue.workloads.get(workload.name)?.checks ?? [];
     const added = workload.checks.filter(
-      (name) => !usual.includes(name) && !this.#catalogue.checks.get(name)?.facts,
+      (name) =>
+        !usual.includes(name) &&
+        !this.#catalogue.checks.get(name)?.facts &&
+        !this.#catalogue.checks.get(name)?.needsFaults,
     );
     const readsModel = ({ name }: CheckSpec) => {
       const check = this.#catalogue.checks.get(name)!;

@@ -18,6 +18,8 @@ const necessityMax = 40;
 const timingsPart = 0.5;
 /** The additional part of the budget for finding the random choices that matter. */
 const drawsPart = 0.1;
+/** A run with fewer random choices is given up once it has this many times the events of the failure. */
+const eventsFactorMax = 4;
 
 /** With how many other timings the check must pass without something that is called necessary. Runs of programs are too slow for any. */
 const timingsFor = ({ traits }: Shrinker): number =>
@@ -116,11 +118,14 @@ export async function decisiveDraws(shrinker: Shrinker, outcome: Outcome): Promi
     [...values].flatMap(([ordinal, value]) => (value === 0 ? [] : [{ label, ordinal, value }])),
   );
   const isOver = shrinker.spending.extend(drawsPart);
+  // A client whose pauses are all 0 may send operations without end.
+  const { limits, ...best } = shrinker.best;
+  const bounded = { ...best, limits: { ...limits, events: eventsFactorMax * outcome.events + 1000 } };
   let kept: readonly Draw[] = all;
   const breaks = async (draws: readonly Draw[]): Promise<boolean> => {
     if (isOver()) return false;
     const replay = { tape: tapeOf(draws), fallback: 'zero' } as const;
-    const isSame = shrinker.isSame(await shrinker.attempt(shrinker.best, shrinker.seed, replay));
+    const isSame = shrinker.isSame(await shrinker.attempt(bounded, shrinker.seed, replay));
     if (isSame) kept = draws;
     return isSame;
   };

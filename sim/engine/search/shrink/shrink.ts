@@ -127,9 +127,9 @@ async function shrinkPlan(
   const necessity = await shrinker.counted('needed faults', () => neededFaults(shrinker));
   const needed = await shrinker.counted('needed settings', () => neededSettings(shrinker));
   const recorded = await shrinker.recorded();
-  // The counterexample of a cluster of programs shows late and lost messages in any case.
+  // The counterexample of a cluster of programs shows late and lost messages in any case, and a rate depends on all choices.
   const draws =
-    isCutShort || areRunsSlow
+    isCutShort || areRunsSlow || traits.needsLoad
       ? undefined
       : await shrinker.counted('random choices', () => decisiveDraws(shrinker, recorded));
   const { best, seed, passes, errors } = shrinker;

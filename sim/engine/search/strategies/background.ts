@@ -4,7 +4,6 @@
  */
 import { getOrCreate } from '../../../check/collections.ts';
 import type { Strategy } from '../../run/strategy.ts';
-import { isComparedSerially } from '../../scenario/self-model.ts';
 import { allowsFault } from '../../world/faults/permissions.ts';
 import type { Access } from '../../world/programs/accesses.ts';
 import { isWornOut } from './aim.ts';
@@ -15,11 +14,9 @@ const oneInChoices = [1, 2, 2, 4];
 export const background: Strategy = {
   name: 'background',
   about: 'A program crashes right after one of its own writes, as in its start-up or an election.',
-  appliesTo: ({ nemesis, machines = {}, workload }) =>
+  appliesTo: ({ nemesis, machines = {} }) =>
     nemesis !== undefined &&
     allowsFault(nemesis, 'kill') &&
-    // The race finder has experiments of its own for workers and start-ups.
-    !isComparedSerially(workload ?? {}) &&
     Object.values(machines).some(
       (spec) => spec.kind === 'service' || (spec.kind === 'program' && spec.disk === 'shared'),
     ),

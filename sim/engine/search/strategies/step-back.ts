@@ -5,7 +5,6 @@
  */
 import type { Strategy } from '../../run/strategy.ts';
 import { isOpen } from '../../scenario/open.ts';
-import { isComparedSerially } from '../../scenario/self-model.ts';
 import { allowsFault } from '../../world/faults/permissions.ts';
 import { includingClients } from './client-faults.ts';
 
@@ -16,14 +15,17 @@ const successesChoices = [8, 16, 32];
 export const stepBack: Strategy = {
   name: 'step-back',
   about: 'Wall clocks step back by hours, and stay behind while the system must go on serving.',
-  appliesTo: ({ nemesis, varied, workload }) =>
+  appliesTo: ({ nemesis, varied = [], faults = [], network }) =>
     nemesis !== undefined &&
     allowsFault(nemesis, 'clock', 'offset') &&
     nemesis.faults.every(({ offsetUsMax }) => offsetUsMax === undefined) &&
     // Neither an assumption nor the scenario may have said how long faults last.
     nemesis.outageUsMax === undefined &&
     (isOpen({ varied }, 'nemesis.lasts') || nemesis.incidents !== undefined) &&
-    !isComparedSerially(workload ?? {}),
+    // The faults and the losses that a scenario asks for would happen in this run, too.
+    faults.length === 0 &&
+    !network?.loss[0] &&
+    !varied.some(({ path, isRequested }) => isRequested && path.startsWith('network')),
   hasSingleFault: true,
   settings: ({ scenario }) => includingClients(scenario),
   undrawn: ['network', 'disk', 'nemesis.faults', 'nemesis.lasts'],
