@@ -86,8 +86,12 @@ test.each<[string, number, number, Partial<Decision>]>([
 describe('a shrunk failure', () => {
   let scenario: Scenario;
   let shrunk: Shrunk;
-  const trial: Trial = (variant, seed, record, replay) =>
-    outcomeOf(variant, seed, { record, ...(replay && { replay }) });
+  /** The limits on the events of the runs that have had fewer random choices. */
+  const eventLimits: number[] = [];
+  const trial: Trial = (variant, seed, record, replay) => {
+    if (replay) eventLimits.push(variant.limits?.events ?? Number.POSITIVE_INFINITY);
+    return outcomeOf(variant, seed, { record, ...(replay && { replay }) });
+  };
   let outcome: Outcome;
   /** Real time has no influence. */
   const fixed = { catalogue, nowMs: () => 0 };
@@ -107,6 +111,10 @@ describe('a shrunk failure', () => {
       tried.push(outcome.seed);
       shrunk = (await shrink(scenario, outcome, trial, options))!;
     } while (tried.length < 4 && (shrunk.draws === undefined || shrunk.after.nodes === shrunk.before.nodes));
+  });
+
+  test('has bounded the runs without its random choices, in which clients might never pause', () => {
+    expect(eventLimits.at(-1)).toBeLessThan(10 * shrunk.outcome.events + 2000);
   });
 
   test('violates the same check with at most 3 faults and 10 operations', () => {
