@@ -1,5 +1,6 @@
 /** Lamport clocks, vector clocks and hybrid logical clocks, and servers that use them for events and messages. */
 import { callAnyServer, type RetryOptions, retryOptions } from '../building-blocks/calls.ts';
+import { withReplaced } from '../building-blocks/replaced-rules.ts';
 import { clientKind } from '../clients.ts';
 import type { Host, HostId, Message } from '../host.ts';
 import type { OptionTable } from '../options.ts';
@@ -56,7 +57,7 @@ export function lamportClocksWith(rules: Partial<LogicalClock<number>>) {
       'If event a happened before event b, a has the smaller timestamp, even across restarts. Lamport, Time, Clocks, ' +
       'and the Ordering of Events in a Distributed System, CACM 21(7), 1978.',
     options: lamportOptions,
-    clock: (options: LamportOptions) => ({ ...lamportClock(options), ...rules }),
+    clock: (options: LamportOptions) => withReplaced(lamportClock(options), rules),
   });
 }
 
@@ -77,7 +78,7 @@ export function vectorClocksWith(rules: Partial<LogicalClock<VectorTimestamp>>) 
       'Event a happened before event b if and only if a has the smaller timestamp, even across restarts. Mattern, ' +
       'Virtual Time and Global States of Distributed Systems, 1989; Fidge, Timestamps in Message-Passing Systems, 1988.',
     options: retryOptions,
-    clock: (_: RetryOptions) => ({ ...vectorClock, ...rules }),
+    clock: (_: RetryOptions) => withReplaced(vectorClock, rules),
   });
 }
 
@@ -99,7 +100,7 @@ export function hybridClocksWith(rules: Partial<LogicalClock<HybridTimestamp>>) 
       'jump. A server with a correct wall clock is never further ahead of it than aheadMax and reserve allow. Kulkarni ' +
       'et al., Logical Physical Clocks, OPODIS 2014, figure 5.',
     options: hybridOptions,
-    clock: (options: HybridClockOptions) => ({ ...hybridClock(options), ...rules }),
+    clock: (options: HybridClockOptions) => withReplaced(hybridClock(options), rules),
   });
 }
 

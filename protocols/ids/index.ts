@@ -49,7 +49,7 @@ export const snowflake = snowflakeWith({});
 
 /** Leased Snowflake with some of its rules replaced. */
 export function leasedSnowflakeWith(replaced: Partial<LeasedRules>) {
-  const rules: LeasedRules = { trustedUntil, lastSlot, ...replaced };
+  const rules = withReplaced<LeasedRules>({ trustedUntil, lastSlot }, replaced);
   return {
     name: 'ids/leased',
     about: 'Snowflake for workers without disks, which lease their numbers from an allocator.',

@@ -126,9 +126,9 @@ export function faultEnded({ fault, hosts }: FaultFacts): string {
   const [is, was] = hosts.length === 1 ? (['', 'was'] as const) : (['s', 'were'] as const);
   switch (fault.kind) {
     case 'partition':
-      return fault.shape === 'groups'
-        ? `the partition ${groupsText(fault.groups)} healed`
-        : 'the partition healed';
+      return fault.shape === 'isolate'
+        ? `the isolation of ${names} ended`
+        : `the ${partitionNoun(fault)} healed`;
     case 'packet':
       return `the links of ${names} became reliable again`;
     case 'hold':
@@ -165,9 +165,9 @@ function partitionBegan(fault: FaultOf<'partition'>, hosts: readonly string[]): 
       return `the network was partitioned: ${groupsText(fault.groups)}${exception}`;
     }
     case 'one-way':
-      return `packets from ${targetsText(fault.from)} to ${targetsText(fault.to)} were lost`;
+      return `a ${partitionNoun(fault)} began`;
     case 'isolate':
-      return `${listed(hosts)} ${hosts.length === 1 ? 'was' : 'were'} isolated`;
+      return `${listed(hosts)} ${hosts.length === 1 ? 'was' : 'were each'} isolated from servers, but not from clients`;
     case 'ring':
       return `each server ${hosts.length === 3 ? 'heard only the one before it' : 'reached only its neighbors'} in the ring ${hosts.join(', ')}`;
     case 'random':

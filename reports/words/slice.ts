@@ -46,7 +46,7 @@ function silenceText(silence: Extract<SliceStep, { type: 'silence' }>): string {
     const { host, to, message, path, times, isAwaited } = silence;
     const request = `${messageName(message, {})}${path === undefined ? '' : ` (${path})`}`;
     const before = times > 1 ? `, after ${grouped(times)} until then` : '';
-    return `${host} had sent no ${request} to ${to} ${since}${before}${isAwaited ? '; the last one was never answered' : ''}`;
+    return `${host} had sent no ${request} to ${to} ${since}${before}${isAwaited ? '; the last one got no answer' : ''}`;
   }
   const { host, awaited, received } = silence;
   const meanwhile =
@@ -54,7 +54,7 @@ function silenceText(silence: Extract<SliceStep, { type: 'silence' }>): string {
       ? `and still lacked ${awaited.from}'s answer to its ${messageName(awaited.message, {})}`
       : received > 0
         ? `although it had received ${counted(received, 'message')}`
-        : 'and no message had reached it';
+        : 'and had received no message';
   return `${host} had been silent ${since}, ${meanwhile}`;
 }
 

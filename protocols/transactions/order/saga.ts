@@ -1,3 +1,4 @@
+import { withReplaced } from '../../building-blocks/replaced-rules.ts';
 import type { Host, HostId } from '../../host.ts';
 import type { Protocol } from '../../protocol.ts';
 import { orchestratorPrefix, sagaClient } from '../saga/client.ts';
@@ -41,7 +42,7 @@ export function sagaShop(
 
 /** Orders with some rules replaced, for tests and known-bad protocols. */
 export function ordersWith(replaced: Partial<OrderRules>) {
-  const rules: OrderRules = { admits, ...replaced };
+  const rules = withReplaced<OrderRules>({ admits }, replaced);
   const service = (name: 'payments' | 'orders' | 'notifications') => ({
     prefix: prefixes[name],
     state: (options: OrderOptions) => stepsAt(new Holdings(name, rulesOf(options, rules)[name])),

@@ -309,7 +309,7 @@ export function unhealedAt(event: TraceEventOf<'recovery'>, trace: readonly Trac
 }
 
 /** Whether an operation wrote the value that another one returned. */
-const isSource = ({ value }: Operation, { output }: Operation): boolean =>
+export const isSource = ({ value }: Operation, { output }: Operation): boolean =>
   typeof output !== 'boolean' && output != null && [value].flat().at(-1) === output;
 
 /** The operations in evidence, and others that may have influenced what was seen. */

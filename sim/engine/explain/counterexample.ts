@@ -8,7 +8,7 @@ import { withSidesOfDeadlock } from './deadlock.ts';
 import { isFileCall, isStackFrame } from './notes.ts';
 import type { Explainer } from './plugin.ts';
 import { rowSteps } from './rows.ts';
-import { type CounterexampleOptions, Scene } from './scene.ts';
+import { type CounterexampleOptions, isBeforeUnanswered, Scene } from './scene.ts';
 import { asProtocolTrace } from './slice/program-trace.ts';
 import { type Slice, sliceOf } from './slice/slice.ts';
 import { stallSteps } from './slice/stall.ts';
@@ -149,14 +149,22 @@ function withStatements(steps: readonly CounterexampleStep[], scene: Scene): Cou
  */
 function stepsOfService(scene: Scene, explainer: Explainer | undefined): CounterexampleStep[] {
   const { violation, record } = scene;
-  const candidates = candidatesIn(scene);
+  const isServedEarlier = ({ step }: Candidate) =>
+    step.type === 'event' &&
+    step.event.type === 'log' &&
+    explainer?.repeatsOperation(step.event) &&
+    isBeforeUnanswered(step.atUs, scene);
+  const candidates = candidatesIn(scene).filter((candidate) => !isServedEarlier(candidate));
   const survivors = candidates.filter(({ hasSurvived }) => hasSurvived);
   // If a plug-in brings its own operations and logs, the usual ones must not take up the room that faults need.
   const isToldByPlugin = explainer?.tellsStoryOf(violation) === true;
   const others = candidates.filter(
     (candidate) => !candidate.hasSurvived && (!isToldByPlugin || isAboutFault(candidate)),
   );
-  const events = [...survivors, ...choose(others, Math.max(othersMin, stepsMax - 1 - survivors.length))];
+  const events = withoutLoneHeals([
+    ...survivors,
+    ...choose(others, Math.max(othersMin, stepsMax - 1 - survivors.length)),
+  ]);
   const servers = new Set(record.hosts.flatMap(({ host, isServer }) => (isServer ? host : [])));
   const { messageReader } = scene.options;
   const calls = () => (messageReader === undefined ? [] : failingCalls(scene, servers, messageReader));
@@ -173,6 +181,18 @@ function stepsOfService(scene: Scene, explainer: Explainer | undefined): Counter
       const where = step.type === 'operation' && record.responseLines?.[step.operation.id ?? ''];
       return where ? { ...step, where } : step;
     },
+  );
+}
+
+/** The end of a fault makes no sense to a reader who has not seen it begin. */
+function withoutLoneHeals(chosen: readonly Candidate[]): Candidate[] {
+  const begun = new Set(
+    chosen.flatMap(({ step }) =>
+      step.type === 'event' && step.event.type === 'fault' ? step.event.label : [],
+    ),
+  );
+  return chosen.filter(
+    ({ step }) => step.type !== 'event' || step.event.type !== 'heal' || begun.has(step.event.label),
   );
 }
 

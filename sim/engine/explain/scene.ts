@@ -106,6 +106,10 @@ export class Scene {
   }
 }
 
+/** Whether the violation is that requests went unanswered, and this time is before the first of them. */
+export const isBeforeUnanswered = (atUs: number, { evidence }: Scene): boolean =>
+  evidence.length > 0 && evidence.every(({ type, callUs = 0 }) => type === 'info' && atUs < callUs);
+
 /**
  * The operations that contradict each other. A linearizability violation also names the one that does not fit, and the one that
  * stored the value which it should have seen.

@@ -4,7 +4,7 @@ import { groupBy } from '../../check/collections.ts';
 import type { TraceEventOf } from '../world/events.ts';
 import { intersect } from '../world/programs/footprints.ts';
 import type { Candidate } from './candidates.ts';
-import type { Scene } from './scene.ts';
+import { isBeforeUnanswered, type Scene } from './scene.ts';
 
 type StatementEvent = TraceEventOf<'statement'>;
 
@@ -36,11 +36,26 @@ export function statementsAround(chosen: readonly Candidate[], scene: Scene): Ca
       ...ends.map((rank) => (index < rank ? rank - 1 - index : Number.POSITIVE_INFINITY)),
       ...faults.map((rank) => Math.abs(index + 0.5 - rank)),
     );
+  const needless = needlessReads(sent, scene);
   return all
     .map((event, index) => ({ event, distance: distanceOf(index) }))
     .sort((left, right) => left.distance - right.distance)
     .slice(0, statementsMax)
+    .filter(({ event }) => !needless.has(event))
     .map(({ event }) => ({ step: { type: 'event', atUs: event.atUs, event }, seq: event.seq, score: 0 }));
+}
+
+/** What earlier requests have only read does not explain why later ones got no answer. The last read stays, to show what they need. */
+function needlessReads(sent: Period, scene: Scene): Set<StatementEvent> {
+  const isPlainRead = ({ reads, writes, syntax, isError }: StatementEvent) =>
+    reads.length > 0 && writes.length === 0 && !syntax?.takesLock && !isError;
+  const served = [...groupBy(sent, ({ task }) => task.operation)].flatMap(([operation, events]) =>
+    operation !== undefined &&
+    events.every((event) => isPlainRead(event) && isBeforeUnanswered(event.atUs, scene))
+      ? events
+      : [],
+  );
+  return new Set(served.slice(0, -1));
 }
 
 /** Clients of Redis try the digest of a script first, and send its text if the server asks for it. Only the second attempt matters. */

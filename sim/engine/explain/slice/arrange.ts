@@ -10,7 +10,8 @@ import { lengthOf } from './gist.ts';
 import type { Part, TracePlace } from './part.ts';
 import { passageOf } from './passage.ts';
 import type { ReadableRun } from './reading.ts';
-import type { TracedMessage, Turn } from './turns.ts';
+import { answersTo, type TracedMessage, type Turn } from './turns.ts';
+import { weights } from './weights.ts';
 
 /** A message is late if it was under way for this many times the median. */
 const lateFactor = 4;
@@ -18,6 +19,9 @@ const lateFactor = 4;
 const lineLength = 62;
 /** About as many say that a message was lost, late or not answered. */
 const fateLength = 20;
+
+/** The contents of a message never get more room than this, in characters. */
+export const roomMax = 140;
 
 /** Rows that are further apart than this stay apart. */
 const foldRowsMax = 16;
@@ -44,8 +48,13 @@ export function arranged(
   room: number,
 ): { steps: CounterexampleStep[]; lines: number } {
   const operations = parts.filter((part) => part.type === 'operation');
+  // In a stall, the point of a message is often what it lacks, and only the whole message shows that.
+  const roomFor = ({ distance }: Part) =>
+    reading.scene.options.isMissing && distance <= weights.message ? roomMax : room;
   const single = parts
-    .flatMap((part) => rowsOf(part, (message) => passageWithFate(message, operations, reading, room)))
+    .flatMap((part) =>
+      rowsOf(part, (message) => passageWithFate(message, operations, reading, roomFor(part))),
+    )
     .sort(({ place: left }, { place: right }) => left.event - right.event || left.seq - right.seq);
   const rows = [withBoots, withRounds, withAlikeSteps, withAnswers].reduce(folded, single);
   return {
@@ -95,7 +104,7 @@ function passageWithFate(
   room: number,
 ): MessagePassage {
   const { turns, gists, scene } = reading;
-  const { end, sent, lost, isCopy, answers, request } = message;
+  const { end, sent, lost, isCopy, request } = message;
   const { from, to, role, event, atUs } = end;
   const begun = operations.find(
     ({ begin }) => begin.host === from && begin.event === sent.event && role !== 'reply',
@@ -113,7 +122,7 @@ function passageWithFate(
   const isUnanswered =
     role === 'call' &&
     !lost &&
-    answers.length === 0 &&
+    answersTo(message).length === 0 &&
     scene.seenUs - atUs > lateFactor * turns.usualLatencyUs(message);
   return {
     ...passageOf(message, gist),

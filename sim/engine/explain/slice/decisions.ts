@@ -82,15 +82,14 @@ export function noteParts(
   named: ReadonlySet<Turn>,
   guesses: ReadonlyMap<ProgramNote, number>,
   distances: Distances,
-  { scene, turns, topic, gists }: ReadableRun,
+  { scene, turns, topic, gists, servers }: ReadableRun,
 ): Part[] {
   const all = turns.all.flatMap(({ notes }) => notes);
   const kinds = groupBy(all, kindOf);
   const predecessors = predecessorsOf(all);
-  const stalled =
-    scene.options.isMissing === true ? scene.record.hosts.filter(({ isServer }) => isServer) : [];
+  const stalled = scene.options.isMissing === true ? [...servers] : [];
   const finals = new Set(
-    stalled.map(({ host }) => all.findLast((note) => note.host === host && isStanding(note))),
+    stalled.map((host) => all.findLast((note) => note.host === host && isStanding(note))),
   );
   const extraOf = (note: ProgramNote): number => {
     const bearing = topic.bearingOf(fieldsOf(note));
@@ -107,11 +106,11 @@ export function noteParts(
       const before = predecessors.get(note);
       if (before === undefined && saysNothing(note)) return [];
       const isNamed = named.has(turn) && (topic.showsPartOf(fieldsOf(note)) || turn.notes.length === 1);
-      const isSecond = !isNamed && rankOf(note) < rankMax;
+      const isSecond = !isNamed && !finals.has(note) && rankOf(note) < rankMax;
       const distance = Math.min(
         distances.of(turn) + (isNamed ? 0 : extraOf(note)),
         guesses.get(note) ?? Number.POSITIVE_INFINITY,
-        finals.has(note) ? weights.related : Number.POSITIVE_INFINITY,
+        finals.has(note) ? weights.message : Number.POSITIVE_INFINITY,
       );
       const brief = named.has(turn) || finals.has(note) ? note : abridged(note, before);
       const event = brief.type === 'fact' ? { ...brief, fact: gists.ofFact(brief.fact) } : brief;

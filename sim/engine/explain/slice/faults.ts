@@ -4,9 +4,9 @@ import { decisivePackets, unhealedAt } from '../candidates.ts';
 import { packetHitBy, packetStep } from '../fault-effects.ts';
 import type { Scene } from '../scene.ts';
 import type { Distances } from './distances.ts';
-import { affects, hasLost, isDeath, isForOnePacket, type TracedFault } from './outages.ts';
 import { endOf, type Part, stepPart } from './part.ts';
 import type { ReadableRun } from './reading.ts';
+import { affects, hasLost, isDeath, isForOnePacket, type TracedFault } from './traced-faults.ts';
 import type { Turn, Turns } from './turns.ts';
 import { commonness, weights } from './weights.ts';
 
@@ -36,7 +36,7 @@ function hitsIn(scene: Scene) {
 }
 
 /** Starts at the packets that needed faults and random choices have hit, and at the writes that crashes have undone. */
-export function startAtFaults(distances: Distances, { scene, turns, outages }: ReadableRun): void {
+export function startAtFaults(distances: Distances, { scene, turns, faults }: ReadableRun): void {
   const { trace, record, options } = scene;
   const ofFaults = new Set(hitsIn(scene).map(({ arrival, event }) => (arrival ?? event).seq));
   const ofDraws = new Set(decisivePackets(trace, options.draws ?? new Map()).map(({ event }) => event.seq));
@@ -49,13 +49,13 @@ export function startAtFaults(distances: Distances, { scene, turns, outages }: R
     else if (isHit) distances.link(message, weights.background);
   }
   if (!showsAll(scene)) return;
-  for (const { begin } of outages) {
+  for (const { begin } of faults) {
     for (const { turn } of lostWrites(begin, scene, turns)) distances.put(turn, weights.suspect);
   }
 }
 
 /**
- * @param certain outages that are known to matter
+ * @param certain faults that are known to matter
  * @param distances after they have been spread
  */
 export function faultParts(
@@ -63,30 +63,29 @@ export function faultParts(
   distances: Distances,
   reading: ReadableRun,
 ): Part[] {
-  const { scene, turns, outages } = reading;
-  const sure = new Set(showsAll(scene) ? outages : [...certain, ...erasures(reading)]);
+  const { scene, turns, faults } = reading;
+  const sure = new Set(showsAll(scene) ? faults : [...certain, ...erasures(reading)]);
   const close = turns.all.filter((turn) => Number.isFinite(distances.of(turn)));
   const losses = turns.messages.filter((message) => message.lost && Number.isFinite(distances.of(message)));
   /** A fault matters to the turns during it, and less and less to those after it. A crash may also undo those just before it. */
-  const distanceOf = (outage: TracedFault): number => {
-    if (sure.has(outage)) return 0;
-    const { begin, untilUs } = outage;
+  const distanceOf = (fault: TracedFault): number => {
+    if (sure.has(fault)) return 0;
+    const { begin, untilUs } = fault;
     // Any fault may be the reason why nothing happens, unless the system was seen to work after it.
     const mayHaveStalled = scene.options.isMissing === true && untilUs >= scene.stallUs - stallMarginUs;
     let least = mayHaveStalled ? weights.related : Number.POSITIVE_INFINITY;
     for (const turn of close) {
       const isBefore = turn.atUs < begin.atUs;
-      if (!affects(outage, turn.host) || (isBefore && !isDeath(outage))) continue;
+      if (!affects(fault, turn.host) || (isBefore && !isDeath(fault))) continue;
       const gapUs = Math.max(0, isBefore ? begin.atUs - turn.atUs : turn.atUs - untilUs);
       least = Math.min(least, distances.of(turn) + weights.message + commonness(1 + gapUs / aftermathUs));
     }
     // A message that is shown as lost needs the fault that has lost it.
-    for (const message of losses)
-      if (hasLost(outage, message)) least = Math.min(least, distances.of(message));
+    for (const message of losses) if (hasLost(fault, message)) least = Math.min(least, distances.of(message));
     return least;
   };
   return [
-    ...outages.flatMap((outage) => partsOfOutage(outage, distanceOf(outage), reading)),
+    ...faults.flatMap((fault) => partsOfFault(fault, distanceOf(fault), reading)),
     // A packet that is still under way is no message yet.
     ...hitsIn(scene)
       .filter(({ event, arrival }) => event.type === 'held' && arrival === undefined)
@@ -101,13 +100,13 @@ export function faultParts(
  * The crashes that may have erased what the violation is about, since nothing leads from missing data to them. For each machine, that is
  * the first one that has lost data after the evidence began. If there is none, it is the last one, which has cleared its memory.
  */
-function erasures({ scene, outages }: ReadableRun): TracedFault[] {
+function erasures({ scene, faults }: ReadableRun): TracedFault[] {
   const { evidence, about, seenUs, options } = scene;
   if (options.isMissing) return [];
   const firstUs = Math.min(...evidence.map(({ callUs = seenUs }) => callUs), ...(about.sinceUs ?? []));
   const hasLostData = ({ begin }: TracedFault) =>
     begin.type === 'kill' && (begin.storage === 'wipe' || begin.changesLost > 0);
-  const deaths = groupBy(outages.filter(isDeath), ({ begin }) => begin.host ?? '');
+  const deaths = groupBy(faults.filter(isDeath), ({ begin }) => begin.host ?? '');
   return [...deaths].flatMap(([host, all]) => {
     const amid = all.filter(({ begin, end }) => begin.atUs > firstUs && end !== undefined);
     // A violation may not say since when a machine should have had what it lacks.
@@ -117,7 +116,7 @@ function erasures({ scene, outages }: ReadableRun): TracedFault[] {
 }
 
 /** Its beginning, its end, and the writes that it has undone. */
-export function partsOfOutage(
+export function partsOfFault(
   { begin, end, hosts }: TracedFault,
   distance: number,
   { scene, turns }: ReadableRun,

@@ -176,7 +176,7 @@ export class Gists {
     if (typeof value === 'string' && !/[\s"@]|:\/\//.test(value) && this.#topic.bearingOf(value) !== 'id') {
       const short = (word: string) =>
         word.length > wordMax ? `${word.slice(0, 6)}…${word.slice(-5)}` : word;
-      return value.split('/').map(short).join('/');
+      return value.replace(/[^/?&]+/g, short);
     }
     if (!isObject(value)) return value;
     const isList = Array.isArray(value);
@@ -197,11 +197,10 @@ export class Gists {
     for (const [field, part] of parts.toSorted((first, second) => rankOf(second) - rankOf(first))) {
       const label = isList ? 2 : field.length + 3;
       const isNamed = isOnTopic(this.#topic.bearingOf({ [field]: part }));
-      // Something nested could use up any room.
-      const short = this.#shortened(
-        part,
-        (isNamed || parts.length === 1 ? left : Math.min(left, room / 2)) - label - 2,
-      );
+      // Something nested could use up any room, so it only gets more than half if it then fits in whole.
+      const isWhole = label + lengthOf(part) <= left + 2;
+      const share = isNamed || parts.length === 1 ? left : Math.min(left, room / 2);
+      const short = this.#shortened(part, isWhole ? Number.POSITIVE_INFINITY : share - label - 2);
       const length = label + lengthOf(short);
       // What the violation is about is worth a longer line.
       const isNeeded = kept.size === 0 || (!isList && isNamed && (left > 0 || !isObject(part)));

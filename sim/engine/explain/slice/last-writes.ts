@@ -3,6 +3,7 @@
 import { isMap } from '../../../check/plain.ts';
 import { isContinuing } from '../continuation.ts';
 import { printedLine } from '../notes.ts';
+import { isSignal } from '../socket-messages.ts';
 import { textOf } from '../values.ts';
 import { type Distances, isEcho } from './distances.ts';
 import type { TracedCall } from './operations.ts';
@@ -50,11 +51,15 @@ export function startAtLastWrite(
     !isEcho(message) &&
     distances.bearingOf(message) === 'id' &&
     topic.hasValue(message.end.body, read.operation.output);
-  const carrier = upTo(answering)
-    .flatMap(({ received }) => received ?? [])
-    .findLast(carriesValue);
+  const carrierTo = (turn: Turn) =>
+    upTo(turn)
+      .flatMap(({ received }) => received ?? [])
+      .findLast(carriesValue);
+  const carrier = carrierTo(answering);
   if (carrier === undefined) return;
   distances.put(carrier, weights.message);
+  // If the machine has only looked the value up, what matters is how it got to the one that keeps it.
+  if (carrier.request && carrier.sender) distances.put(carrierTo(carrier.sender), weights.message);
   // A write often quotes its permission, such as a token or a version, which its receiver has handed out before.
   const quoted = numbersIn(carrier)
     .filter(([, number]) => number !== read.operation.output)
@@ -71,6 +76,29 @@ export function startAtLastWrite(
       .findLast(isPermission),
     weights.suspect,
   );
+}
+
+/** Starts at the message that should have brought the last write of a violation from another server to the one that has answered. */
+export function startAtReplication(
+  read: TracedCall,
+  calls: readonly TracedCall[],
+  distances: Distances,
+  { servers }: ReadableRun,
+): void {
+  const replica = answeringTurn(read)?.host;
+  const write = calls.findLast(
+    (call) => call !== read && call.distance <= weights.message && call.operation.value !== undefined,
+  );
+  const effects = new Set(write?.turns.slice(0, -1));
+  for (const { host, sent, continuations } of effects) {
+    const copy = sent.find(({ end }) => servers.has(host) && end.to === replica && !isSignal(end));
+    if (copy !== undefined) {
+      distances.link(copy, weights.suspect);
+      return;
+    }
+    for (const next of [...continuations, ...sent.flatMap(({ receiver }) => receiver ?? [])])
+      if (servers.has(next.host) && next.host !== replica) effects.add(next);
+  }
 }
 
 const numbersIn = ({ end: { body } }: TracedMessage) =>

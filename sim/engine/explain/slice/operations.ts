@@ -3,6 +3,7 @@
 import { countWhile, groupBy } from '../../../check/collections.ts';
 import type { Operation } from '../../../check/index.ts';
 import type { TraceEventOf } from '../../world/events.ts';
+import { isSource } from '../candidates.ts';
 import { isSignal } from '../socket-messages.ts';
 import type { Distances } from './distances.ts';
 import type { Part } from './part.ts';
@@ -37,12 +38,18 @@ export function callsOf({ scene, turns, topic }: ReadableRun): TracedCall[] {
   const lastWrite = record.history.findLast(
     ({ key, value }) => key !== undefined && value !== undefined && topic.showsKey(key),
   );
+  const sources = evidence.map((read) =>
+    record.history.findLast(
+      (write) => write.key === read.key && write.call < (read.return ?? 0) && isSource(write, read),
+    ),
+  );
   // Such an operation may only matter for its timing.
   const farAway = weights.background + weights.detour;
   const distanceOf = (operation: Operation): number => {
     // Operations that have all got stuck say the same.
     if (isAmong(evidence, operation))
-      return isStall && !isAmong(evidence.slice(0, 2), operation) ? farAway : 0;
+      return isStall && !isAmong(evidence.slice(0, 1), operation) ? farAway : 0;
+    if (sources.includes(operation)) return weights.message;
     if (operation === lastWrite || isAmong(about.operations ?? [], operation)) return weights.related;
     if (!isNeeded) return Number.POSITIVE_INFINITY;
     const isClose = hosts.has(operation.client ?? '') || isOnTopic(topic.bearingOfOperation(operation));
@@ -119,7 +126,11 @@ export function operationPart(
   const sending = turns.length > 1 && last !== undefined ? turns.slice(0, -1) : turns;
   const messages = [
     ...[...sending, ...servingTurns(sending)].flatMap(({ sent }) => sent),
-    ...turns.slice(1).flatMap(({ received }) => received ?? []),
+    // An answer to an earlier operation may arrive during this one.
+    ...turns
+      .slice(1)
+      .flatMap(({ received }) => received ?? [])
+      .filter(({ request }) => request === undefined || request.sent.event >= begin.event),
   ];
   // A message of a client makes no sense without the operation for which it was sent.
   const distance = messages.reduce(

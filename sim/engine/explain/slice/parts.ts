@@ -1,19 +1,19 @@
 /** Everything that a slice could show, each with its distance from the violation. */
 
 import { countWhile, groupBy } from '../../../check/collections.ts';
-import { isObject } from '../../../check/plain.ts';
 import type { CounterexampleStep } from '../candidates.ts';
 import { fieldsOf } from '../notes.ts';
 import { isSignal } from '../socket-messages.ts';
 import { leavesOf } from '../values.ts';
-import { isStanding, noteParts, startAtNotes } from './decisions.ts';
+import { noteParts, startAtNotes } from './decisions.ts';
 import { Distances, isEcho } from './distances.ts';
 import { faultParts, startAtFaults } from './faults.ts';
-import { arrearsParts, startAtLastWrite } from './last-writes.ts';
+import { arrearsParts, startAtLastWrite, startAtReplication } from './last-writes.ts';
 import { callsOf, futileAttempts, operationPart, startAtOperation, type TracedCall } from './operations.ts';
-import { endOf, endOfScene, type Part, stepPart } from './part.ts';
+import { endOf, type Part, stepPart } from './part.ts';
 import type { ReadableRun } from './reading.ts';
 import { withoutRepetitions } from './repetitions.ts';
+import { finalStateParts, firstStuckRequests } from './standstill.ts';
 import { type Stoppage, stopParts, stopsIn } from './stops.ts';
 import { isOnTopic } from './topic.ts';
 import { startAtTurningPoints } from './turning-points.ts';
@@ -21,7 +21,7 @@ import type { Turn } from './turns.ts';
 import { commonness, weights } from './weights.ts';
 
 export function partsOf(reading: ReadableRun): Part[] {
-  const { scene, turns, topic, gists } = reading;
+  const { turns, topic, gists } = reading;
   const distances = new Distances(turns, topic, gists);
   const stops = stopsIn(reading);
   const named = namedTurns(reading, stops.length > 0);
@@ -36,14 +36,19 @@ export function partsOf(reading: ReadableRun): Part[] {
   startAtTopic([...named.keys()], distances, reading);
   const guesses = startAtNotes(distances, reading);
   const read = calls.findLast(({ distance, operation }) => distance === 0 && operation.output !== undefined);
-  if (read !== undefined) startAtLastWrite(read, distances, reading);
+  if (read !== undefined) {
+    startAtLastWrite(read, distances, reading);
+    startAtReplication(read, calls, distances, reading);
+  }
   const turningPoints = startAtTurningPoints(distances, reading);
   for (const { turn } of stops) distances.put(turn, weights.related);
+  const stuck = firstStuckRequests(calls, reading);
+  for (const request of stuck) distances.put(request, weights.suspect);
   startAtFaults(distances, reading);
   distances.spread();
 
   const faults = faultParts(
-    stops.flatMap(({ outages }) => outages),
+    stops.flatMap(({ faults }) => faults),
     distances,
     reading,
   );
@@ -59,7 +64,12 @@ export function partsOf(reading: ReadableRun): Part[] {
     ...finalStateParts(reading),
   ];
   const rest = [
-    ...withoutRepetitions(parts, [...turningPoints], scene, distances),
+    ...withoutRepetitions(
+      parts,
+      [...turningPoints, ...stuck.flatMap(({ receiver }) => receiver ?? [])],
+      reading,
+      distances,
+    ),
     ...stopParts(stops, reading),
   ];
   const single = new Map(
@@ -232,32 +242,6 @@ function partsOfTurn(
   )
     add({ type: 'timer', event, atUs, host, setUs: cause.atUs }, first.seq, weights.obvious);
   return parts;
-}
-
-/** So many fields fit on a line. */
-const fieldsMax = 6;
-
-/** The plain fields with which the servers of a stalled system have remained, unless they report their state as a fact. */
-function finalStateParts({ scene, turns, gists }: ReadableRun): Part[] {
-  const stalled = scene.options.isMissing ? scene.record.hosts.filter(({ isServer }) => isServer) : [];
-  const changing = new Set(turns.all.flatMap(({ differences }) => differences.map(({ path }) => path)));
-  return stalled.flatMap(({ host }) => {
-    const last = turns.on(host).at(-1);
-    if (last === undefined || turns.on(host).some(({ notes }) => notes.some(isStanding))) return [];
-    const plain = Object.entries(turns.stateAfter(last)).filter(
-      ([path, value]) => typeof value === 'number' || (changing.has(path) && !isObject(value)),
-    );
-    if (plain.length === 0) return [];
-    const end = endOfScene(scene);
-    const step = {
-      type: 'state',
-      event: end.event,
-      atUs: scene.seenUs,
-      host,
-      fields: gists.ofFact(Object.fromEntries(plain.slice(0, fieldsMax))),
-    } as const;
-    return stepPart(step, end, [host], weights.related);
-  });
 }
 
 /** What a machine no longer knows after a restart. */

@@ -2,18 +2,19 @@ import type { ReadEvent } from '../continuation.ts';
 import type { Scene } from '../scene.ts';
 import type { StateDifference } from '../steps.ts';
 import { Gists } from './gist.ts';
-import { outagesIn, type TracedFault } from './outages.ts';
 import { setbacksIn } from './setbacks.ts';
 import { Topic } from './topic.ts';
+import { type TracedFault, tracedFaultsIn } from './traced-faults.ts';
 import { Turns } from './turns.ts';
 
 /** A recorded run, with what is needed to read it. */
 export interface ReadableRun {
   readonly scene: Scene;
+  readonly servers: ReadonlySet<string>;
   readonly turns: Turns;
   readonly topic: Topic;
   readonly gists: Gists;
-  readonly outages: readonly TracedFault[];
+  readonly faults: readonly TracedFault[];
   /** The changes of state that roll back a counter. */
   readonly setbacks: ReadonlySet<StateDifference>;
 }
@@ -24,10 +25,11 @@ export function readRun(scene: Scene, trace: readonly ReadEvent[]): ReadableRun 
   const setbacks = setbacksIn(turns);
   return {
     scene,
+    servers: new Set(scene.record.hosts.flatMap(({ host, isServer }) => (isServer ? host : []))),
     turns,
     topic,
     gists: new Gists(turns, topic, setbacks),
-    outages: outagesIn(scene.trace),
+    faults: tracedFaultsIn(scene.trace),
     setbacks,
   };
 }

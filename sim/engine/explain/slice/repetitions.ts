@@ -8,6 +8,7 @@ import type { Repetition } from '../steps.ts';
 import { leavesOf, textOf } from '../values.ts';
 import type { Distances } from './distances.ts';
 import type { Part } from './part.ts';
+import type { ReadableRun } from './reading.ts';
 import type { TracedMessage, Turn } from './turns.ts';
 import { weights } from './weights.ts';
 
@@ -33,7 +34,7 @@ interface Attempt {
 export function withoutRepetitions(
   parts: readonly Part[],
   unique: readonly Turn[],
-  scene: Scene,
+  { scene, servers }: ReadableRun,
   distances: Distances,
 ): Part[] {
   const events = new Set(unique.map(({ event }) => event));
@@ -48,9 +49,14 @@ export function withoutRepetitions(
     .flatMap((ofKind) => seriesIn(ofKind, breaks))
     .filter((series) => series.length >= timesMin)
     .sort((left, right) => right.length - left.length);
-  // What is still being tried when a check gives up waiting: in vain, or with no sign of failure.
-  const stuck = { failing: weights.suspect, other: weights.background };
-  const ranks = { failing: 0, other: 0 };
+  // What is still going on when a check gives up waiting: between the servers of a stalled system, in vain, or with no sign of failure.
+  const stuck = { peers: weights.message, failing: weights.suspect, other: weights.background };
+  const ranks = { peers: 0, failing: 0, other: 0 };
+  const isOfPeers = (part: Part) =>
+    scene.options.isMissing &&
+    part.type === 'message' &&
+    servers.has(part.message.end.from) &&
+    servers.has(part.message.end.to);
   for (const series of all) {
     const repetition: Repetition = {
       times: series.length,
@@ -61,7 +67,7 @@ export function withoutRepetitions(
     const closest = series.reduce((best, next) => (distanceOf(next) < distanceOf(best) ? next : best));
     const isStuck =
       isWaiting(scene) && scene.seenUs - repetition.untilUs <= (repetition.untilUs - repetition.fromUs) / 2;
-    const way = closest.isFailing ? 'failing' : 'other';
+    const way = closest.parts.some(isOfPeers) ? 'peers' : closest.isFailing ? 'failing' : 'other';
     const distance = isStuck
       ? stuck[way] + weights.detail * ranks[way]++
       : distanceOf(closest) +

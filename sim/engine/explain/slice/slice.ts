@@ -8,7 +8,7 @@ import type { CounterexampleStep } from '../candidates.ts';
 import type { ReadEvent } from '../continuation.ts';
 import { printedLine } from '../notes.ts';
 import type { Scene } from '../scene.ts';
-import { arranged } from './arrange.ts';
+import { arranged, roomMax } from './arrange.ts';
 import type { Part } from './part.ts';
 import { partsOf } from './parts.ts';
 import { readRun } from './reading.ts';
@@ -30,7 +30,7 @@ const extents = {
 } satisfies Record<string, Extent>;
 
 /** The room for the contents of a message, in characters. A short slice can afford more. */
-const rooms = [140, 100, 75, 50];
+const rooms = [roomMax, 100, 75, 50];
 /** Longer messages are not worth a slice that is longer than its extent less this many lines. */
 const margin = 3;
 /** Bounds the work for a long run. No slice has room for more. */

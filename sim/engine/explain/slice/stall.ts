@@ -6,7 +6,7 @@ import type { CounterexampleStep } from '../candidates.ts';
 import type { Scene } from '../scene.ts';
 import { isPacket, withAnswers, withReadMessages } from '../socket-messages.ts';
 import { arranged } from './arrange.ts';
-import { partsOfOutage } from './faults.ts';
+import { partsOfFault } from './faults.ts';
 import { readRun } from './reading.ts';
 import { mayHaveStalled, stopParts, stopsIn, unnamedRequest } from './stops.ts';
 
@@ -17,11 +17,8 @@ export function stallSteps(scene: Scene, reader: MessageReader): CounterexampleS
   if (!mayHaveStalled(scene)) return [];
   const reading = readRun(scene, withAnswers(withStatementsAsCalls(withReadMessages(scene.trace, reader))));
   const stops = stopsIn(reading);
-  const outages = [...new Set(stops.flatMap((stop) => stop.outages))];
-  const parts = [
-    ...stopParts(stops, reading),
-    ...outages.flatMap((outage) => partsOfOutage(outage, 0, reading)),
-  ];
+  const faults = [...new Set(stops.flatMap((stop) => stop.faults))];
+  const parts = [...stopParts(stops, reading), ...faults.flatMap((fault) => partsOfFault(fault, 0, reading))];
   return arranged(parts, reading, room).steps;
 }
 

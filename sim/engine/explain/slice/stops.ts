@@ -8,9 +8,9 @@ import type { TraceEventOf } from '../../world/events.ts';
 import type { Scene } from '../scene.ts';
 import { connectionOf, isPacket, isSignal } from '../socket-messages.ts';
 import type { LastingSilence } from '../steps.ts';
-import { affects, hasLost, isDeath, isDuring, type TracedFault } from './outages.ts';
 import { endOfScene, type Part, stepPart } from './part.ts';
 import type { ReadableRun } from './reading.ts';
+import { affects, hasLost, isDeath, isDuring, type TracedFault } from './traced-faults.ts';
 import type { TracedMessage, Turn } from './turns.ts';
 
 export interface Stoppage {
@@ -22,7 +22,7 @@ export interface Stoppage {
   /** Whether they were lost or never answered, or their connection has broken. */
   readonly hasFailed: boolean;
   /** The faults that have met them. */
-  readonly outages: readonly TracedFault[];
+  readonly faults: readonly TracedFault[];
   /** The failures of their connections. */
   readonly resets: readonly TraceEventOf<'reset'>[];
 }
@@ -99,10 +99,10 @@ export function stopParts(stops: readonly Stoppage[], { scene }: ReadableRun): P
 }
 
 /** The machines that are up in the end. Clients do not count, because it is the workload that makes them stop. */
-function survivors({ scene, outages }: ReadableRun): string[] {
+function survivors({ servers, faults }: ReadableRun): string[] {
   const isDown = (host: string) =>
-    outages.some((outage) => isDeath(outage) && affects(outage, host) && !outage.end);
-  return scene.record.hosts.flatMap(({ host, isServer }) => (isServer && !isDown(host) ? host : []));
+    faults.some((fault) => isDeath(fault) && affects(fault, host) && !fault.end);
+  return [...servers].filter((host) => !isDown(host));
 }
 
 /** By when something that has happened at these times should have happened again. */
@@ -124,7 +124,7 @@ function lastUnseenSendsUs({ scene, turns }: ReadableRun): Map<string, number> {
 }
 
 function silentMachines(reading: IndexedRun): Stoppage[] {
-  const { scene, turns, outages } = reading;
+  const { scene, turns, faults } = reading;
   const unseenUs = lastUnseenSendsUs(reading);
   return survivors(reading).flatMap((host): Stoppage[] => {
     const saidIn = ({ sent }: Turn) => sent.filter(({ end }) => !isSignal(end));
@@ -135,21 +135,25 @@ function silentMachines(reading: IndexedRun): Stoppage[] {
     if (dueUs > scene.seenUs) return [];
     const last = active.flatMap(saidIn).at(-1);
     const fate = last && fateOf(last, dueUs, reading);
+    const sinceUs = Math.max(turn.atUs, unseenUs.get(host) ?? 0);
     const received = turns
       .on(host)
-      .filter(({ event, received }) => event > turn.event && received && !isSignal(received.end)).length;
+      .filter(
+        ({ event, atUs, received }) =>
+          event > turn.event && atUs >= sinceUs && received && !isSignal(received.end),
+      ).length;
     // A machine that only ever answers is silent because nobody asks.
     if (received === 0 && last?.round.length === 0 && !scene.hosts.has(host)) return [];
-    const nearby = outages.filter((outage) => affects(outage, host) && isDuring(outage, turn.atUs, dueUs));
+    const nearby = faults.filter((fault) => affects(fault, host) && isDuring(fault, turn.atUs, dueUs));
     const awaited = last &&
       isAwaited(last, reading) && { awaited: { message: last.end.message, from: last.end.to } };
     return [
       {
-        silence: { of: 'machine', host, sinceUs: turn.atUs, received, ...awaited },
+        silence: { of: 'machine', host, sinceUs, received, ...awaited },
         turn,
         hasFailed: fate?.hasFailed ?? false,
         messages: fate?.messages ?? [],
-        outages: fate?.outages.length ? fate.outages : nearby.slice(0, 1),
+        faults: fate?.faults.length ? fate.faults : nearby.slice(0, 1),
         resets: fate?.resets ?? [],
       },
     ];
@@ -174,6 +178,11 @@ function abandonedRequests(reading: IndexedRun): Stoppage[] {
     requests.filter(({ end }) => end.role === 'call' || !answering.has(`${end.from} ${connectionOf(end)}`)),
     (request) => `${request.end.from} ${request.end.to} ${request.end.message} ${pathOf(request)}`,
   );
+  // A packet that is still held has been sent, too. On a connection, it may be any request.
+  const ended = new Set(scene.trace.filter(isPacket).map(({ packet }) => packet));
+  const held = scene.trace.flatMap((event) =>
+    event.type === 'held' && !ended.has(event.packet) ? event : [],
+  );
   return [...kinds.values()].flatMap((alike): Stoppage[] => {
     const last = alike.at(-1)!;
     const dueUs = overdueUs(alike.map(({ sent }) => sent.atUs));
@@ -189,12 +198,20 @@ function abandonedRequests(reading: IndexedRun): Stoppage[] {
     const isLater = ({ end, sent }: TracedMessage) =>
       sent.event > last.sent.event && end.from === host && end.to === to;
     if (message === unnamedRequest && requests.some(isLater)) return [];
+    const isHeld = held.some(
+      (next) =>
+        next.sentIn > last.sent.event &&
+        next.from === host &&
+        next.to === to &&
+        (next.isStream || next.message === message),
+    );
+    if (isHeld) return [];
     const path = pathOf(last);
     const request = {
       to,
       message,
       ...(path !== undefined && { path }),
-      times: alike.length,
+      times: new Set(alike.map(({ end }) => end.packet)).size,
       isAwaited: isAwaited(last, reading),
     };
     return [
@@ -232,7 +249,7 @@ function isAwaited({ end, sent, answers }: TracedMessage, { turns }: ReadableRun
  * @param dueUs when the next one would have been sent
  */
 function fateOf(message: TracedMessage, dueUs: number, reading: IndexedRun) {
-  const { scene, outages, messagesOn, resetsOf } = reading;
+  const { scene, faults, messagesOn, resetsOf } = reading;
   const { end, sent, answers } = message;
   const connection = end.isStream && connectionOf(end);
   const onConnection = (connection && messagesOn.get(connection)) || [];
@@ -251,22 +268,22 @@ function fateOf(message: TracedMessage, dueUs: number, reading: IndexedRun) {
     .get(connection)
     ?.find((event) => !isReused && event.host === end.from && event.atUs >= sent.atUs);
   const openUntilUs = connection && !isReused ? (reset?.atUs ?? closing?.sent.atUs ?? scene.seenUs) : dueUs;
-  const death = outages.find(
-    (outage) => isDeath(outage) && affects(outage, end.to) && isDuring(outage, sent.atUs, openUntilUs),
+  const death = faults.find(
+    (fault) => isDeath(fault) && affects(fault, end.to) && isDuring(fault, sent.atUs, openUntilUs),
   );
   const cause =
-    (loss && outages.find((outage) => hasLost(outage, loss))) ??
+    (loss && faults.find((fault) => hasLost(fault, loss))) ??
     death ??
     (reset &&
-      outages.findLast(
-        (outage) =>
-          isDuring(outage, sent.atUs, reset.atUs) && (affects(outage, end.from) || affects(outage, end.to)),
+      faults.findLast(
+        (fault) =>
+          isDuring(fault, sent.atUs, reset.atUs) && (affects(fault, end.from) || affects(fault, end.to)),
       ));
   const isBroken = Boolean(connection) && !isReused && (reset ?? death) !== undefined;
   return {
     hasFailed: loss !== undefined || isBroken || isAwaited(message, reading),
     messages: [message, ...answers, loss, reset ? undefined : closing].filter((each) => each !== undefined),
-    outages: cause === undefined ? [] : [cause],
+    faults: cause === undefined ? [] : [cause],
     resets: reset === undefined ? [] : [reset],
   };
 }

@@ -3,8 +3,8 @@
 import type { Scene } from '../scene.ts';
 import type { Distances } from './distances.ts';
 import { showsAll } from './faults.ts';
-import { hasLost, type TracedFault } from './outages.ts';
 import type { ReadableRun } from './reading.ts';
+import { hasLost, type TracedFault } from './traced-faults.ts';
 import type { Turn } from './turns.ts';
 import { commonness, weights } from './weights.ts';
 
@@ -34,23 +34,22 @@ const rollbacks = ({ turns, setbacks, gists }: ReadableRun): Turn[] =>
   );
 
 /** For each fault of a shrunk run that has kept machines apart, the first message that has changed one afterwards. It merges two pasts. */
-function reunions({ scene, turns, outages, gists }: ReadableRun): Turn[] {
-  const servers = new Set(scene.record.hosts.flatMap(({ host, isServer }) => (isServer ? host : [])));
+function reunions({ scene, turns, faults, gists, servers }: ReadableRun): Turn[] {
   const changes = turns.all.filter(
     ({ host, received, differences }) =>
       servers.has(received?.end.from ?? '') && gists.relevanceOfAll(differences, host) > 0,
   );
-  const reunionAfter = (outage: TracedFault) => {
-    const missed = turns.messages.filter((message) => hasLost(outage, message)).map(({ end }) => end);
+  const reunionAfter = (fault: TracedFault) => {
+    const missed = turns.messages.filter((message) => hasLost(fault, message)).map(({ end }) => end);
     const wasApart = (from: string, to: string) =>
-      outage.hosts.includes(to) ||
-      outage.hosts.includes(from) ||
+      fault.hosts.includes(to) ||
+      fault.hosts.includes(from) ||
       missed.some((end) => end.from === from && end.to === to);
     return changes.find(
-      ({ atUs, host, received }) => atUs >= outage.untilUs && wasApart(received!.end.from, host),
+      ({ atUs, host, received }) => atUs >= fault.untilUs && wasApart(received!.end.from, host),
     );
   };
-  return needsEachFault(scene) ? outages.flatMap((outage) => reunionAfter(outage) ?? []) : [];
+  return needsEachFault(scene) ? faults.flatMap((fault) => reunionAfter(fault) ?? []) : [];
 }
 
 /** The turns of a shrunk run in which a machine last raised a counter that a crash has then set back. */

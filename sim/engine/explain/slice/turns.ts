@@ -37,13 +37,17 @@ export interface TracedMessage {
   readonly isCopy: boolean;
   readonly answers: TracedMessage[];
   request?: TracedMessage | undefined;
-  /** For a segment that was lost: its arrival at a later attempt. */
+  /** For a packet that was lost: the next attempt to deliver it. */
   retransmission?: TracedMessage;
-  /** For that arrival: the loss. */
+  /** For that attempt: the loss. */
   loss?: TracedMessage;
   /** For a request: those of its kind that its sender has sent at the same time, itself included. */
   round: TracedMessage[];
 }
+
+/** The answers to a request and to its duplicates. */
+export const answersTo = ({ end, round }: TracedMessage): TracedMessage[] =>
+  round.flatMap((other) => (other.end.packet === end.packet ? other.answers : []));
 
 /** A machine that has started again, and the last turn in which it read its disk. */
 export interface Restart {
@@ -161,9 +165,10 @@ export class Turns {
       };
       if (!lost) arrived.add(packet);
       this.messages.push(message);
-      const earlier = end.isStream && losses.get(packet);
+      const earlier = losses.get(packet);
+      losses.delete(packet);
       if (earlier) [earlier.retransmission, message.loss] = [message, earlier];
-      if (end.isStream && end.type === 'lost') losses.set(packet, message);
+      if (end.type === 'lost' && !arrived.has(packet)) losses.set(packet, message);
       sender?.sent.push(message);
       if (message.receiver?.received !== undefined)
         message.receiver.alsoReceived.push(message.receiver.received);
@@ -176,7 +181,7 @@ export class Turns {
         if (!message.isCopy) requestsTo.set(receiver, at + 1);
         message.round = rounds[at] ??= [];
         message.round.push(message);
-        if (call !== undefined) this.#calls.set(call, message);
+        if (call !== undefined && !(lost && arrived.has(packet))) this.#calls.set(call, message);
       } else {
         message.request = this.#calls.get(call ?? -1);
         message.request?.answers.push(message);

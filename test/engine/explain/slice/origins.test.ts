@@ -1,5 +1,7 @@
 /** A slice shows the step that wrote, erased or rolled back what a violation is about, although no message leads there. */
 import { describe, expect, test } from 'vitest';
+import { Turns } from '../../../../sim/engine/explain/slice/turns.ts';
+import type { TraceEvent } from '../../../../sim/engine/index.ts';
 import { chatter, Story, shownIn } from './story.ts';
 
 const shrunk = { necessity: [] };
@@ -127,6 +129,35 @@ describe('a wrong read leads to', () => {
     ]);
   });
 
+  test('the operation that has written its value', () => {
+    const story = new Story();
+    story.operate('c2', { f: 'put', key: 'a', value: 7 }, (called) => story.timer('c2', called));
+    expect(linesOfRead(story, 7)).toContain('c2: put "a" 7');
+  });
+
+  test('the write to the store in which its server has looked the value up', () => {
+    const story = new Story();
+    story.send(story.timer('n2'), 'store', 'save', { key: 'a', value: 7 });
+    crowd(story);
+    const read = story.operate('c1', { f: 'get', key: 'a', output: 7 }, (called) => {
+      const asked = story.call(called, 'n1', 'get', { key: 'a' });
+      const loaded = story.answer(story.call(asked, 'store', 'load', { key: 'a' }), { value: 7 });
+      story.answer({ ...asked, ...loaded }, { value: 7 });
+    });
+    expect(story.lines({ about: { operations: [read] } })).toContain('n2 → store: save (key a, value 7)');
+  });
+
+  test('the message that should have brought a missing write to its server', () => {
+    const story = new Story();
+    const put = story.operate('c2', { f: 'put', key: 'a', value: 7 }, (called) => {
+      const asked = story.call(called, 'n2', 'put', { key: 'a', value: 7 });
+      story.send(story.send(asked, 'n3', 'update'), 'n1', 'update');
+      story.answer(asked, null);
+    });
+    crowd(story);
+    expect(story.lines({ about: { operations: [put, get(story, null)] } })).toContain('n3 → n1: update');
+  });
+
   test('the turn that has erased its key', () => {
     const story = new Story();
     story.timer('n1');
@@ -190,6 +221,33 @@ describe('a message', () => {
     };
     read(1, 1);
     expect(story.lines(shownIn([read(null, 2)])).at(-1)).toContain('after null');
+  });
+
+  test('keeps all of a nested field that fits', () => {
+    const story = new Story();
+    const accepted = Object.fromEntries(Array.from({ length: 6 }, (_, at) => [`p${at}`, [2200, 'yes']]));
+    const promise = story.send(story.timer('n2'), 'n1', 'promise', { ok: true, accepted });
+    expect(story.lines(shownIn([promise])).join()).not.toContain('…');
+  });
+
+  test('that was lost is linked to its retransmission, even if it has no socket', () => {
+    const packet = { packet: 1, sentIn: 0, role: 'send', from: 'n1', to: 'n2', message: 'add' };
+    const trace = [
+      { ...packet, event: 0, atUs: 0, host: 'n1', type: 'lost', why: 'lost' },
+      { ...packet, event: 1, atUs: 200_000, host: 'n2', type: 'deliver' },
+    ] as TraceEvent[];
+    const [lost, arrived] = new Turns(trace, []).messages;
+    expect(lost!.retransmission).toBe(arrived);
+  });
+
+  test('has not gone unanswered if its duplicate was answered', () => {
+    const story = new Story();
+    const sender = story.timer('n2');
+    const [first, copy] = [1, 1].map((packet) => story.call(sender, 'n1', 'vote', null, { packet }));
+    story.answer(copy!, true);
+    story.wait(1000);
+    story.timer('n7');
+    expect(story.lines(shownIn([first!])).join()).not.toContain('not answered');
   });
 
   test('has its large integers printed exactly', () => {

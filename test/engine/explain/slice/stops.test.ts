@@ -1,4 +1,4 @@
-/** A stall is explained by what has stopped. None of these runs has a client. */
+/** A stall is explained by what has stopped. */
 import { describe, expect, test } from 'vitest';
 import { messageReader } from '../../../../sim/sweep/load/message-reader.ts';
 import { Story } from './story.ts';
@@ -71,6 +71,65 @@ test('the servers of a stalled system show the state in which they have remained
   story.timer('n1');
   story.expose({ applied: 0, peers: ['n2'], name: 'one' });
   expect(story.lines({ about: {} }, { isMissing: true })).toEqual(['n1 still had applied 0']);
+});
+
+describe('a stalled system whose machines keep running', () => {
+  test('shows the first two distinct requests that got stuck, and what its server still holds', () => {
+    const story = new Story();
+    for (const locked of [[], ['a', 'b']]) {
+      story.timer('n1');
+      story.expose({ locked });
+    }
+    for (const [at, keys] of ['ab', 'ab', 'ba', 'a', 'b', 'a'].entries()) {
+      story.askInVain(`c${at}`, 'n1', 'lock', { keys: [...keys] });
+      story.wait(100);
+    }
+    expect(story.lines({ about: {} }, { isMissing: true })).toEqual(
+      expect.arrayContaining([
+        'c0 → n1: lock (keys [a, b]): not answered yet',
+        'c2 → n1: lock (keys [b, a]): not answered yet',
+        'n1 still had locked [a, b]',
+      ]),
+    );
+  });
+
+  test('shows all that its servers keep telling each other, and the last state of each', () => {
+    const story = new Story();
+    story.timer('n2');
+    story.log('voted');
+    story.add('fact', { fact: { type: 'state', lastIndex: 4 }, isStanding: true });
+    const body = { term: 3, previousIndex: 4, previousTerm: 2, commitIndex: 4, entries: [] };
+    for (let round = 0; round < 40; round += 1) {
+      story.answer(story.call(story.timer('n1'), 'n2', 'append', body), { ok: true });
+      story.timer('n3');
+      story.log(`noise${round}`);
+    }
+    const text = story.lines({ about: {} }, { isMissing: true }).join('\n');
+    expect(text).toContain('n2: state (lastIndex 4)');
+    expect(text).toContain('commitIndex 4, entries []) → ok true; 40 times');
+  });
+
+  test.each([
+    [false, true],
+    [true, false],
+  ])('has not given up a request if the next one is being held (%s)', (isHeld, hasStopped) => {
+    const story = new Story();
+    story.call(story.timer('n1'), 'n2', 'join', null, lostInPartition);
+    if (isHeld) story.send(story.timer('n1'), 'n2', 'join', null, { type: 'held' });
+    story.wait(5000);
+    story.send(story.timer('n1'), 'n2', 'ping');
+    expect(story.lines({ about: {} }, { isMissing: true }).join().includes('sent no join')).toBe(hasStopped);
+  });
+});
+
+test('of the reads that a service has served before it stopped answering, only the last is shown', () => {
+  const story = new Story();
+  for (const key of ['a', 'b', 'c']) {
+    const read = { text: `GET ${key}`, reads: [`db/${key}`], writes: [], task: { operation: key } };
+    story.turn('db', 'statement', undefined, { client: 'app', connection: 1, stage: 'done', ...read });
+  }
+  const lines = story.lines({ about: { operations: [story.askInVain('c1', 'app', 'show', null)] } });
+  expect(lines.join().match(/GET \w/g)).toEqual(['GET c']);
 });
 
 describe('a request whose connection has broken', () => {
@@ -148,7 +207,7 @@ test('a failed assertion of a worker shows the command that it has not sent sinc
   );
   expect(lines.filter((line) => line.includes('killed'))).toHaveLength(1);
   expect(lines.at(-1)).toBe(
-    'app had sent no request for jobs to db since 0.001s; the last one was never answered',
+    'app had sent no request for jobs to db since 0.001s; the last one got no answer',
   );
 });
 

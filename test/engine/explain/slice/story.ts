@@ -119,6 +119,23 @@ export class Story {
     return this.#history.at(-1)!;
   }
 
+  /** An operation whose request arrives, but whose outcome stays unknown. */
+  askInVain(client: string, to: string, f: string, body: unknown): Operation {
+    const called = this.timer(client);
+    this.add('operation', { stage: 'invoke', f });
+    this.call(called, to, f, body);
+    this.#history.push({
+      f,
+      call: called.event,
+      return: null,
+      callUs: called.atUs,
+      client,
+      process: 1,
+      type: 'info',
+    });
+    return this.#history.at(-1)!;
+  }
+
   kill(host: string, fields: object = {}): void {
     this.#faults.push({ fault: { kind: 'kill' } });
     this.turn(host, 'kill', undefined, { storage: 'keep', changesLost: 0, incarnation: 1, ...fields });

@@ -13,9 +13,9 @@ export interface TracedFault {
 export const isForOnePacket = (fault: TraceEventOf<'fault'>['fault']): boolean =>
   fault.kind === 'packet' && fault.once === true;
 
-export function outagesIn(trace: readonly TraceEvent[]): TracedFault[] {
+export function tracedFaultsIn(trace: readonly TraceEvent[]): TracedFault[] {
   const ends = trace.filter((event) => event.type === 'heal' || event.type === 'boot');
-  const outage = (
+  const fault = (
     begin: TracedFault['begin'],
     hosts: readonly string[],
     isEnd: (end: (typeof ends)[number]) => boolean,
@@ -25,11 +25,11 @@ export function outagesIn(trace: readonly TraceEvent[]): TracedFault[] {
   };
   return trace.flatMap((event) => {
     if (event.type === 'kill' || event.type === 'halt')
-      return outage(event, [event.host], ({ host }) => host === event.host);
+      return fault(event, [event.host], ({ host }) => host === event.host);
     // A kill counts from the death of the machine, and a fault for one packet only through what became of that packet.
     if (event.type !== 'fault' || event.fault.kind === 'kill' || isForOnePacket(event.fault)) return [];
     const hosts = event.fault.kind === 'partition' ? [] : event.hosts;
-    return outage(event, hosts, (end) => end.type === 'heal' && end.label === event.label);
+    return fault(event, hosts, (end) => end.type === 'heal' && end.label === event.label);
   });
 }
 
@@ -39,18 +39,18 @@ export const affects = ({ hosts }: TracedFault, host: string): boolean =>
   hosts.length === 0 || hosts.includes(host);
 
 /** Whether it was in force at some moment between these times. */
-export const isDuring = (outage: TracedFault, fromUs: number, untilUs = fromUs): boolean =>
-  outage.begin.atUs <= untilUs && fromUs <= outage.untilUs;
+export const isDuring = (fault: TracedFault, fromUs: number, untilUs = fromUs): boolean =>
+  fault.begin.atUs <= untilUs && fromUs <= fault.untilUs;
 
 /** Whether it may be the reason why a message was lost. */
-export function hasLost(outage: TracedFault, { lost, end: { atUs, from, to } }: TracedMessage): boolean {
-  const { begin } = outage;
-  if (!isDuring(outage, atUs)) return false;
+export function hasLost(fault: TracedFault, { lost, end: { atUs, from, to } }: TracedMessage): boolean {
+  const { begin } = fault;
+  if (!isDuring(fault, atUs)) return false;
   if (begin.type !== 'fault') return lost === 'killed' && begin.host === to;
   if (begin.fault.kind === 'partition') return lost === 'cut';
   return (
     begin.fault.kind === 'packet' &&
     (lost === 'lost' || lost === 'reset') &&
-    (affects(outage, from) || affects(outage, to))
+    (affects(fault, from) || affects(fault, to))
   );
 }
