@@ -14,7 +14,7 @@ test('no fewer counterexamples show their guilty turn than before, and they are 
   const namesOf = (wanted: string) => graded.filter(({ grade }) => grade === wanted).map(({ name }) => name);
   expect(namesOf('stale'), 'These runs have changed. Run: npm run bench -- causes --mark').toEqual([]);
   const { shown, linesMean } = scoreOf(graded);
-  expect(shown).toBeGreaterThanOrEqual(80);
+  expect(shown).toBeGreaterThanOrEqual(81);
   expect(linesMean).toBeLessThanOrEqual(21);
   const rollbacks = [
     'bench-chain-late-snapshot',

@@ -7,7 +7,11 @@ import { loadScenario } from '../../sim/sweep/load/load.ts';
 import { root } from '../determinism/runs.ts';
 
 test.each([
-  ['token-reuse', { client: 'c2', f: 'get', output: 2 }, /fill .*value 2, token 1.*duplicate/],
+  [
+    'token-reuse',
+    { client: 'c2', f: 'get', output: 2 },
+    /(get → token 1[\s\S]*){2}fill .*value 2, token 1.*duplicate/,
+  ],
   ['read-before-noop', { client: 'c3', f: 'get', callUs: 5_159_765 }, /n2 .*commitIndex 0/],
 ])('the plan %s ends in its stale read, and its counterexample shows why', async (name, read, cause) => {
   const loading = await loadScenario(`${root}test/bench/plans/deep/${name}.yaml`);
@@ -15,7 +19,6 @@ test.each([
   const { scenario, catalogue } = loading.loaded;
   const outcome = await runGuarded(scenario, scenario.seeds[0]!, catalogue, { record: 'full' });
   expect(outcome.violations[0]?.about.operations).toContainEqual(expect.objectContaining(read));
-  expect(buildCounterexample(outcome)!.steps.map((step) => stepText(step))).toContainEqual(
-    expect.stringMatching(cause),
-  );
+  const lines = buildCounterexample(outcome)!.steps.map((step) => stepText(step));
+  expect(lines.join('\n')).toMatch(cause);
 });

@@ -84,20 +84,19 @@ export class Distances {
     if (received !== undefined) {
       for (const vote of [received, ...turn.alsoReceived, ...this.#votesBefore(turn, received)])
         this.link(vote, distance + weights.message);
-    } else if (isContinuing(first)) this.put(cause, distance + (isCalling(cause) ? weights.detour : 0));
+    } else if (isContinuing(first)) this.put(cause, distance);
     else if (first.type === 'timeout') this.link(this.#turns.timedOutIn(turn), distance + weights.message);
     // Most timers only keep a loop going.
     else if (cause !== undefined && this.isAboutTopic(cause)) this.put(cause, distance + weights.timer);
     this.put(this.#decisions.get(turn), distance + weights.memory);
-    for (const next of turn.continuations)
-      this.put(next, distance + (next.host === turn.host ? weights.message : weights.effect));
+    for (const next of turn.continuations) this.put(next, distance + weights.message);
     for (const message of turn.sent)
       if (!isSignal(message.end) && !isEcho(message)) this.link(message, distance + weights.effect);
   }
 
   #followMessage(message: TracedMessage, distance: number): void {
     const { sender, receiver, request, round, answers } = message;
-    this.put(sender, distance + (isCalling(sender) ? weights.detour : weights.message));
+    this.put(sender, distance + weights.message);
     this.put(receiver, distance + weights.effect);
     // TCP sends a lost segment again, and a reader must not think that it never arrived.
     this.put(message.retransmission, distance);
@@ -123,8 +122,7 @@ export class Distances {
     const turns = this.#turns.on(turn.host);
     const at = turns.indexOf(turn);
     const votes = new Map([[last.end.from, last]]);
-    for (const { received, first } of turns.slice(Math.max(0, at - quorumTurnsMax), at).reverse()) {
-      if (first.type === 'boot') break;
+    for (const { received } of turns.slice(Math.max(0, at - quorumTurnsMax), at).reverse()) {
       if (received?.end.message !== last.end.message || votes.has(received.end.from)) continue;
       if (isSameBallot(received, last)) votes.set(received.end.from, received);
     }
@@ -145,10 +143,6 @@ export function isEcho(message: TracedMessage): boolean {
     receiver.sent.every((sent) => sent.request?.end.packet === end.packet)
   );
 }
-
-/** An operation is not caused by the one before it, even if it is called in the turn in which that one returns. */
-const isCalling = (turn: Turn | undefined): boolean =>
-  turn?.events.some((event) => event.type === 'operation' && event.stage === 'invoke') === true;
 
 /** Whether two messages follow from one broadcast, or say the same apart from who has sent them and whether it agrees. */
 function isSameBallot(left: TracedMessage, right: TracedMessage): boolean {

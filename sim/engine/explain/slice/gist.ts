@@ -27,7 +27,7 @@ export class Gists {
   readonly #topic: Topic;
   /** By kind of message and field, and also by sender: its first value, or undefined once it has had another. */
   readonly #constants = new Map<string, string | undefined>();
-  /** How often each machine has sent each kind of message, and each large number in a field of it; and how often a field was null. */
+  /** How often each machine has sent each kind of message, and how often a field was null. */
   readonly #counts = new Map<string, number>();
   readonly #gists = new Map<string, unknown>();
   /** By machine and path: how often it has changed. */
@@ -43,8 +43,6 @@ export class Gists {
       count(this.#counts, `${end.from} ${end.message}`);
       for (const [field, value] of isMap(end.body) ? Object.entries(end.body) : []) {
         count(this.#counts, `${end.message} ${field} is ${value === null ? 'null' : 'set'}`);
-        if (typeof value === 'number' && value > readableMax)
-          count(this.#counts, `${end.from} ${end.message} ${field} ${value}`);
         for (const key of [`${end.message} ${field}`, `${end.from} ${end.message} ${field}`]) {
           if (!this.#constants.has(key)) this.#constants.set(key, textOf(value));
           else if (this.#constants.get(key) !== undefined && this.#constants.get(key) !== textOf(value))
@@ -91,14 +89,7 @@ export class Gists {
       this.#counts.get(`${message} ${field} is ${state}`) ?? 0;
     const isMissing = (field: string) =>
       body[field] === null && countOf(field, 'null') <= countOf(field, 'set');
-    // Such a number only identifies the sender, and would keep equal votes from looking equal.
-    const isSignature = (field: string, value: unknown) =>
-      typeof value === 'number' &&
-      value > readableMax &&
-      this.#counts.get(`${from} ${message} ${field} ${value}`) === this.#counts.get(`${from} ${message}`) &&
-      this.#counts.get(`${from} ${message}`)! > 2 &&
-      role === 'reply';
-    const all = Object.entries(body).filter(([field, value]) => !isSignature(field, value));
+    const all = Object.entries(body);
     const news = all.filter(([, value]) => !texts.has(textOf(value)));
     // By itself, a reading of a clock would look like the point of the message. So would a 0 that stands for the lack of one.
     const isBare =
@@ -147,8 +138,7 @@ export class Gists {
     host: string,
     relevanceMin: number,
   ): StateDifference[] {
-    const rankOf = (difference: StateDifference) =>
-      2 * this.relevanceOf(difference, host) + Number(epochFields.includes(difference.path));
+    const rankOf = (difference: StateDifference) => this.relevanceOf(difference, host);
     const ranked = differences
       .filter((difference) => this.relevanceOf(difference, host) >= relevanceMin)
       .sort((left, right) => rankOf(right) - rankOf(left));
@@ -182,7 +172,7 @@ export class Gists {
     const isList = Array.isArray(value);
     const rankOf = ([field, part]: readonly [string, unknown]): number => {
       if (isOnTopic(this.#topic.bearingOf({ [field]: part })) || this.#topic.showsValue(field, part))
-        return isObject(part) ? 7 : 8;
+        return 8;
       if (isList) return 0;
       if (typeof part === 'number' && this.#rolledBack.has(`${field} ${part}`)) return 8;
       if (isMissing(field)) return 7;

@@ -59,7 +59,7 @@ export function partsOf(reading: ReadableRun): Part[] {
       partsOfTurn(turn, named.get(turn), turningPoints.has(turn), distances, reading),
     ),
     ...noteParts(new Set(named.keys()), guesses, distances, reading),
-    ...restartParts(faults, distances, reading),
+    ...restartParts(faults, reading),
     ...(read === undefined ? [] : arrearsParts(read, reading)),
     ...finalStateParts(reading),
   ];
@@ -105,7 +105,7 @@ const namedMax = 12;
 type Shown = Readonly<Record<string, unknown>>;
 
 /** The turns in which the machines of the violation got into their states, and that in which it became visible. */
-function namedTurns({ scene, turns, topic }: ReadableRun, hasStop: boolean): Map<Turn, Shown> {
+function namedTurns({ scene, turns }: ReadableRun, hasStop: boolean): Map<Turn, Shown> {
   const { about, violation, hosts, seenUs } = scene;
   const stated = violation.evidence?.type === 'states' ? violation.evidence.states : undefined;
   const moments = [
@@ -120,11 +120,8 @@ function namedTurns({ scene, turns, topic }: ReadableRun, hasStop: boolean): Map
   ];
   const named = new Map<Turn, Shown>();
   for (const { host, sinceUs, shows } of moments.slice(-namedMax)) {
-    const then = turns.on(host).filter(({ atUs }) => atUs === sinceUs);
     const turn =
-      then.findLast(({ differences }) => differences.some((difference) => topic.shows(difference))) ??
-      then.findLast(({ notes, differences }) => notes.length + differences.length > 0) ??
-      then.at(-1) ??
+      turns.on(host).findLast(({ atUs }) => atUs === sinceUs) ??
       // A check of the final state does not know when the state came about.
       turns
         .on(host)
@@ -245,20 +242,17 @@ function partsOfTurn(
 }
 
 /** What a machine no longer knows after a restart. */
-function restartParts(faults: readonly Part[], distances: Distances, { turns, gists }: ReadableRun): Part[] {
+function restartParts(faults: readonly Part[], { turns, gists }: ReadableRun): Part[] {
   return turns.restarts.flatMap(({ boot, ready, differences: all }) => {
     const { host } = boot;
     const differences = gists.ofDifferences(all, host, 1);
     if (differences.length === 0) return [];
     const { event, atUs } = ready;
-    const later = turns.on(host).filter((turn) => turn.event >= event);
-    // A restart counts even if the machine does nothing afterwards: that may be the bug.
-    const atMost: number = gists.relevanceOfAll(all, host) > 1 ? weights.suspect : weights.background;
-    const closest = later.reduce((least, turn) => Math.min(least, distances.of(turn)), atMost);
+    const ofLoss = gists.relevanceOfAll(all, host) > 1 ? weights.suspect : weights.background;
     const ofBoot =
       faults.find((part) => part.type === 'step' && part.place.seq === boot.seq)?.distance ??
       Number.POSITIVE_INFINITY;
-    const distance = Math.max(ofBoot, closest);
+    const distance = Math.max(ofBoot, ofLoss);
     const step = { type: 'restart', event, atUs, hosts: [host], differences } as const;
     return [stepPart(step, { event, seq: ready.first.seq + 0.5 }, [host], distance)];
   });

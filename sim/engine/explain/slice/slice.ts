@@ -29,8 +29,8 @@ const extents = {
   wide: { lines: 90, distance: Number.POSITIVE_INFINITY, printed: 30 },
 } satisfies Record<string, Extent>;
 
-/** The room for the contents of a message, in characters. A short slice can afford more. */
-const rooms = [roomMax, 100, 75, 50];
+/** The room for the contents of a message, in characters. A short slice can afford `roomMax`. */
+const roomMin = 50;
 /** Longer messages are not worth a slice that is longer than its extent less this many lines. */
 const margin = 3;
 /** Bounds the work for a long run. No slice has room for more. */
@@ -61,7 +61,7 @@ export function sliceOf(scene: Scene, trace: readonly ReadEvent[] = scene.trace)
     for (const group of waiting) {
       const next = group[0]!.distance;
       if (next > distanceMax) break;
-      if (next > 0 && linesOf([...shown, ...group], rooms.at(-1)!) > lines) {
+      if (next > 0 && linesOf([...shown, ...group], roomMin) > lines) {
         // A smaller part may take its place, if that is not much further away.
         distanceMax = Math.min(distanceMax, next + weights.detail);
         continue;
@@ -69,7 +69,7 @@ export function sliceOf(scene: Scene, trace: readonly ReadEvent[] = scene.trace)
       shown.push(...group);
       waiting.delete(group);
     }
-    const room = rooms.find((larger) => linesOf(shown, larger) <= lines - margin) ?? rooms.at(-1)!;
+    const room = linesOf(shown, roomMax) <= lines - margin ? roomMax : roomMin;
     const output: Part[] = [];
     // Lines at the same distance are shown together or not at all.
     for (const alike of printedGroups)
@@ -95,5 +95,5 @@ function groupOf(part: Part): unknown {
   if (part.type === 'operation') return part;
   const event = part.step.type === 'event' ? part.step.event : undefined;
   if (event?.type === 'fault' || event?.type === 'heal') return event.label;
-  return event?.type === 'kill' || event?.type === 'boot' ? `${event.host} ${part.distance}` : part.distance;
+  return part.distance;
 }

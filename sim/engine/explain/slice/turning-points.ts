@@ -4,7 +4,6 @@ import type { Scene } from '../scene.ts';
 import type { Distances } from './distances.ts';
 import { showsAll } from './faults.ts';
 import type { ReadableRun } from './reading.ts';
-import { hasLost, type TracedFault } from './traced-faults.ts';
 import type { Turn } from './turns.ts';
 import { commonness, weights } from './weights.ts';
 
@@ -33,23 +32,15 @@ const rollbacks = ({ turns, setbacks, gists }: ReadableRun): Turn[] =>
     differences.some((difference) => setbacks.has(difference) && gists.relevanceOf(difference, host) > 0),
   );
 
-/** For each fault of a shrunk run that has kept machines apart, the first message that has changed one afterwards. It merges two pasts. */
+/** For each fault of a shrunk run, the first message of a server that has changed a machine afterwards. It often merges two pasts. */
 function reunions({ scene, turns, faults, gists, servers }: ReadableRun): Turn[] {
   const changes = turns.all.filter(
     ({ host, received, differences }) =>
       servers.has(received?.end.from ?? '') && gists.relevanceOfAll(differences, host) > 0,
   );
-  const reunionAfter = (fault: TracedFault) => {
-    const missed = turns.messages.filter((message) => hasLost(fault, message)).map(({ end }) => end);
-    const wasApart = (from: string, to: string) =>
-      fault.hosts.includes(to) ||
-      fault.hosts.includes(from) ||
-      missed.some((end) => end.from === from && end.to === to);
-    return changes.find(
-      ({ atUs, host, received }) => atUs >= fault.untilUs && wasApart(received!.end.from, host),
-    );
-  };
-  return needsEachFault(scene) ? faults.flatMap((fault) => reunionAfter(fault) ?? []) : [];
+  return needsEachFault(scene)
+    ? faults.flatMap(({ untilUs }) => changes.find(({ atUs }) => atUs >= untilUs) ?? [])
+    : [];
 }
 
 /** The turns of a shrunk run in which a machine last raised a counter that a crash has then set back. */

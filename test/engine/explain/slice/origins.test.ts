@@ -200,6 +200,15 @@ test('a violation that only names a machine leads to the last crash in which tha
   expect(story.lines(shownIn([story.timer('n2')]))).toContain('n2 was killed and lost its disk');
 });
 
+test('a check of the final state that only names a machine leads to its last decision', () => {
+  const story = new Story();
+  story.timer('n1');
+  story.log('gave up');
+  story.wait(20_000);
+  crowd(story);
+  expect(story.lines({ about: { hosts: ['n1'], key: 'a' } })).toContain('n1: gave up');
+});
+
 test('a wrong final state leads to the last operation and the last change that have written it', () => {
   const story = new Story();
   story.operate('c1', { f: 'put', key: 'a', value: 7 }, (called) => story.timer('c1', called));
