@@ -67,7 +67,7 @@ export function faultParts(
   const sure = new Set(showsAll(scene) ? faults : [...certain, ...erasures(reading)]);
   const close = turns.all.filter((turn) => Number.isFinite(distances.of(turn)));
   const losses = turns.messages.filter((message) => message.lost && Number.isFinite(distances.of(message)));
-  /** A fault matters to the turns during it, and less and less to those after it. A crash may also undo those just before it. */
+  /** A fault matters to the turns during it, and less and less to those after it. */
   const distanceOf = (fault: TracedFault): number => {
     if (sure.has(fault)) return 0;
     const { begin, untilUs } = fault;
@@ -75,9 +75,8 @@ export function faultParts(
     const mayHaveStalled = scene.options.isMissing === true && untilUs >= scene.stallUs - stallMarginUs;
     let least = mayHaveStalled ? weights.related : Number.POSITIVE_INFINITY;
     for (const turn of close) {
-      const isBefore = turn.atUs < begin.atUs;
-      if (!affects(fault, turn.host) || (isBefore && !isDeath(fault))) continue;
-      const gapUs = Math.max(0, isBefore ? begin.atUs - turn.atUs : turn.atUs - untilUs);
+      if (!affects(fault, turn.host) || turn.atUs < begin.atUs) continue;
+      const gapUs = Math.max(0, turn.atUs - untilUs);
       least = Math.min(least, distances.of(turn) + weights.message + commonness(1 + gapUs / aftermathUs));
     }
     // A message that is shown as lost needs the fault that has lost it.

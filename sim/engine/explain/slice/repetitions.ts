@@ -72,7 +72,7 @@ export function withoutRepetitions(
       ? stuck[way] + weights.detail * ranks[way]++
       : distanceOf(closest) +
         (closest.isRoutine && distanceOf(closest) > weights.suspect ? weights.obvious : 0);
-    const shown = isStuck ? series[0]! : closest;
+    const shown = isStuck || distance > weights.suspect ? series[0]! : closest;
     for (const attempt of series) {
       if (attempt !== shown && !isStuck && distanceOf(attempt) <= weights.suspect) continue;
       for (const part of attempt.parts)
@@ -141,7 +141,7 @@ function attemptsIn(parts: readonly Part[], scene: Scene, distances: Distances, 
         kind: kindOfAttempt,
         contents: textOf([from, sorted.map(({ end }) => end.body), outcomes]),
         likeness,
-        isFailing,
+        isFailing: isFailing || bearing === 'id',
         isRoutine: !isFailing && bearing === 'none',
       },
     ];
