@@ -49,9 +49,14 @@ export function withoutRepetitions(
     .flatMap((ofKind) => seriesIn(ofKind, breaks))
     .filter((series) => series.length >= timesMin)
     .sort((left, right) => right.length - left.length);
-  // What is still going on when a check gives up waiting: between the servers of a stalled system, in vain, or with no sign of failure.
-  const stuck = { peers: weights.message, failing: weights.suspect, other: weights.background };
-  const ranks = { peers: 0, failing: 0, other: 0 };
+  // What is still going on when a check gives up waiting, in vain or with no sign of failure. In a stall, what servers tell each other comes first.
+  const stuck = {
+    failingPeers: weights.message,
+    peers: weights.message,
+    failing: weights.suspect,
+    other: weights.background,
+  };
+  const ranks = { failingPeers: 0, peers: 0, failing: 0, other: 0 };
   const isOfPeers = (part: Part) =>
     scene.options.isMissing &&
     part.type === 'message' &&
@@ -67,7 +72,10 @@ export function withoutRepetitions(
     const closest = series.reduce((best, next) => (distanceOf(next) < distanceOf(best) ? next : best));
     const isStuck =
       isWaiting(scene) && scene.seenUs - repetition.untilUs <= (repetition.untilUs - repetition.fromUs) / 2;
-    const way = closest.parts.some(isOfPeers) ? 'peers' : closest.isFailing ? 'failing' : 'other';
+    const [failing, other] = closest.parts.some(isOfPeers)
+      ? (['failingPeers', 'peers'] as const)
+      : (['failing', 'other'] as const);
+    const way = closest.isFailing ? failing : other;
     const distance = isStuck
       ? stuck[way] + weights.detail * ranks[way]++
       : distanceOf(closest) +

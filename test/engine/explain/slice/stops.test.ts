@@ -101,12 +101,14 @@ describe('a stalled system whose machines keep running', () => {
     const body = { term: 3, previousIndex: 4, previousTerm: 2, commitIndex: 4, entries: [] };
     for (let round = 0; round < 40; round += 1) {
       story.answer(story.call(story.timer('n1'), 'n2', 'append', body), { ok: true });
+      story.answer(story.call(story.timer('n1'), 'n4', 'append', body), { ok: false });
       story.timer('n3');
       story.log(`noise${round}`);
     }
     const text = story.lines({ about: {} }, { isMissing: true }).join('\n');
     expect(text).toContain('n2: state (lastIndex 4)');
     expect(text).toContain('commitIndex 4, entries []) → ok true; 40 times');
+    expect(text).toContain('commitIndex 4, entries []) → ok false; 40 times');
   });
 
   test.each([
