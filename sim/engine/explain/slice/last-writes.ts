@@ -89,7 +89,8 @@ export function startAtReplication(
   const write = calls.findLast(
     (call) => call !== read && call.distance <= weights.message && call.operation.value !== undefined,
   );
-  const effects = new Set(write?.turns.slice(0, -1));
+  // The earlier requests of an operation mostly prepare the last one.
+  const effects = new Set(write?.turns.slice(0, -1).reverse());
   for (const { host, sent, continuations } of effects) {
     const copy = sent.find(({ end }) => servers.has(host) && end.to === replica && !isSignal(end));
     if (copy !== undefined) {
