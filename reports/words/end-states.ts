@@ -3,6 +3,7 @@
 import { distinctBy, groupBy } from '../../sim/check/collections.ts';
 import type { EndState, EndStateTable, EndVerdict, ShownEffect } from '../../sim/web/end-states.ts';
 import { endStateKind, hiddenValue, passes, stepFaultsText } from '../../sim/web/end-states.ts';
+import { progressIn } from '../../sim/web/races/progress.ts';
 import { counted, duration } from '../numbers.ts';
 import type { ReportedFinding, Result } from '../result.ts';
 
@@ -55,6 +56,7 @@ export function endStateSummaries({ sweep: { outcomes }, findings, scenario }: R
   const tables = outcomes
     .flatMap(({ methodResults }) => methodResults?.endStates ?? [])
     .filter(({ states }) => states.length > 0);
+  const { unconfirmed = [] } = progressIn(outcomes) ?? {};
   const lacksModel = scenario.workload.model === undefined;
   return [
     ...groupBy(tables, ({ request, variant, states }) =>
@@ -69,10 +71,15 @@ export function endStateSummaries({ sweep: { outcomes }, findings, scenario }: R
     return {
       title: `End states of ${alike[0]!.route} ${alike[0]!.variant ?? ''}`.trimEnd(),
       about:
-        aboutText(alike[0]!) +
+        aboutText(alike.find(({ remaining }) => remaining) ?? alike[0]!) +
         (lacksModel ? '. Only the invariants judge them; to have each one judged, add model: self' : ''),
       columns,
-      rows: rows.map((row, at) => withStanding(row, states[at]!, findings)),
+      rows: rows.map(
+        (row, at): EndStateRow =>
+          unconfirmed.includes(states[at]!.finding ?? '')
+            ? { ...row, standing: 'open', verdict: 'unconfirmed' }
+            : withStanding(row, states[at]!, findings),
+      ),
     };
   });
 }
@@ -86,13 +93,27 @@ export const areAlikeEndStates = (
   JSON.stringify([left!.kind, left!.identity!.routes]) ===
     JSON.stringify([right!.kind, right!.identity!.routes]);
 
-function aboutText({ runs: { once, twice, paired }, restUs, isCutShort }: EndStateTable): string {
+function aboutText({ runs: { once, twice, paired }, restUs, isCutShort, remaining }: EndStateTable): string {
   const runs = [
     `${counted(once, 'run')} with one fault`,
     twice > 0 && `${twice} with another during the recovery`,
     paired > 0 && `${paired} with two requests`,
   ];
-  return `${runs.filter(Boolean).join(', ')}; at rest after ${duration(restUs / 1000)} of silence${isCutShort ? '. For all end states, leave out --bail' : ''}`;
+  const ending = remaining
+    ? `. ${remainingText(remaining)}`
+    : isCutShort
+      ? '. For all end states, leave out --bail'
+      : '';
+  return `${runs.filter(Boolean).join(', ')}; at rest after ${duration(restUs / 1000)} of silence${ending}`;
+}
+
+function remainingText({ stage, faults }: NonNullable<EndStateTable['remaining']>): string {
+  const later = {
+    once: ', not counting those during a recovery or with two requests',
+    twice: ', not counting those with two requests',
+    paired: '',
+  };
+  return `The search was stopped with ${counted(faults, 'fault')} left to try${later[stage]}, so there may be more states`;
 }
 
 function withStanding(row: EndStateRow, state: EndState, findings: readonly ReportedFinding[]): EndStateRow {

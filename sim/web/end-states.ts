@@ -95,6 +95,8 @@ export interface EndStateTable {
   readonly restUs: number;
   /** Set if the search has ended at a failure, so that there may be further states. */
   readonly isCutShort?: true;
+  /** Set if the search was interrupted: the kind of run that it had got to, and how many faults of that kind were left. */
+  readonly remaining?: { readonly stage: 'once' | 'twice' | 'paired'; readonly faults: number };
 }
 
 /** The evidence of an end state that does not pass. */

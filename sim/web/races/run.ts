@@ -32,7 +32,7 @@ import { needsPremise, sendInTurn } from './premise.ts';
 import { Preview } from './preview.ts';
 import { unsentWrites } from './progress.ts';
 import { experimentsOf, problemWith, replayExperiments } from './replay.ts';
-import type { Omission, OneAtATime } from './results.ts';
+import type { Omission, OneAtATime, RaceResults } from './results.ts';
 import { previewSeed, withResults } from './results.ts';
 import type { ConfirmedBug, ReplayChanges } from './search.ts';
 import { AgendaSearch, isFailure, withFindings } from './search.ts';
@@ -261,6 +261,11 @@ class RaceRun {
     );
   }
 
+  get #endStates(): Pick<RaceResults, 'endStates'> {
+    const endStates = this.#search?.endStates ?? [];
+    return endStates.length > 0 && hasAgenda(this.#scenario) ? { endStates } : {};
+  }
+
   cutShort(): Outcome {
     return {
       ...this.#soFar(this.#worlds, this.#findings, this.#search?.suspected ?? []),
@@ -285,7 +290,7 @@ class RaceRun {
     return withFindings(
       withResults(
         onlyKinds(totalOf(this.#seed, worlds), () => false),
-        { progress },
+        { progress, ...this.#endStates },
       ),
       findings,
     );
@@ -425,14 +430,14 @@ class RaceRun {
     first: AgendaItem | undefined,
     steady: Scenario,
   ): Promise<Outcome> {
-    const { findings, undecidedSuspects, endStates } = search;
+    const { findings, undecidedSuspects } = search;
     const notCompared = this.#lacksModel
       ? search.omissions
       : notComparedIn(this.#system, [...omissions, ...search.omissions]);
     const passed = withResults(total, {
       notCompared,
       excused: countsOf(search.omissions),
-      ...(endStates.length > 0 && hasAgenda(this.#scenario) && { endStates }),
+      ...this.#endStates,
       ...(undecidedSuspects.length > 0 && { undecidedSuspects }),
     });
     return this.#shown(withFindings(passed, findings), findings, first, steady);

@@ -2,7 +2,6 @@
 
 import { distinctBy } from '../../check/collections.ts';
 import type { Violation } from '../../check/index.ts';
-import { bySeverity } from '../../check/index.ts';
 import type { Outcome } from '../../engine/run/outcome.ts';
 import { isClient } from '../../engine/scenario/hosts.ts';
 import type { Scenario } from '../../engine/scenario/scenario.ts';
@@ -11,6 +10,7 @@ import { serialEquivalenceCheck } from '../evidence.ts';
 import type { Agenda } from './agenda.ts';
 import type { Experiment } from './experiment.ts';
 import { isDisturbed, isFaulty } from './experiment.ts';
+import { byHarm } from './judge/harm.ts';
 import { kindOf } from './kinds/index.ts';
 import type { AgendaItem, SearchContext, Suspect, TriedItem } from './kinds/kind.ts';
 import { assumingMemory } from './kinds/kind.ts';
@@ -94,8 +94,12 @@ export class AgendaSearch {
 
   /** The confirmed bugs, the worst first. */
   get findings(): ConfirmedBug[] {
-    return [...this.#findings.values()].sort((left, right) =>
-      bySeverity(left.violation.cause!, right.violation.cause!),
+    const sorted = [...this.#findings.values()].sort((left, right) =>
+      byHarm(left.violation, right.violation),
+    );
+    // An end state may be reached again in a way that earns it a worse verdict.
+    return distinctBy(sorted, ({ violation: { cause, evidence } }) =>
+      evidence?.type === 'end-state' ? cause!.identity : cause!.name,
     );
   }
 
@@ -118,9 +122,12 @@ export class AgendaSearch {
     ];
   }
 
-  /** The tables of end states, without the states that a fresh start has not reached. */
+  /** The tables of end states, without the states that a fresh start has failed to reach. */
   get endStates(): EndStateTable[] {
-    const isShown = ({ finding }: EndState) => finding === undefined || this.#findings.has(finding);
+    const found = this.findings.map(({ violation }) => violation.cause!.name);
+    const isWaiting = (name: string) => !this.#confirmed.has(name) && !this.#replays.has(name);
+    const isShown = ({ finding }: EndState) =>
+      finding === undefined || found.includes(finding) || isWaiting(finding);
     return [...this.tried.values()]
       .flatMap(({ endStates }) => endStates)
       .map((table) => ({ ...table, states: table.states.filter(isShown) }));
@@ -235,9 +242,23 @@ export class AgendaSearch {
   }
 
   async #try(item: AgendaItem, context: SearchContext): Promise<TriedItem> {
-    const tried = await item.search({ ...context, onAttempt: (attempt) => this.tried.set(item, attempt) });
+    const replayed = new Set<Suspect>();
+    const waiting = () => this.tried.get(item)!.suspects.filter((suspect) => !replayed.has(suspect));
+    const confirmSoFar = async () => {
+      const due = waiting().filter(({ cause }) => this.#mayReplay(cause.name));
+      if (due.length === 0 && !this.#hasUrgentSuspect) return;
+      for (const suspect of due) replayed.add(suspect);
+      this.#pending.unshift(...due);
+      await context.lab.close();
+      await this.#confirmAll();
+    };
+    const tried = await item.search({
+      ...context,
+      confirmSoFar,
+      onAttempt: (attempt) => this.tried.set(item, attempt),
+    });
     this.tried.set(item, tried);
-    this.#pending.push(...tried.suspects);
+    this.#pending.push(...waiting());
     return tried;
   }
 

@@ -99,6 +99,8 @@ export interface SearchContext extends SharedMeans {
   readonly isThorough?: boolean;
   /** Gets the record of each attempt at an item before that begins, since the search may be stopped in the middle. */
   onAttempt?(tried: TriedItem): void;
+  /** Confirms the item's suspects so far, so that a long search loses none if it is stopped. This may end the lab's present world. */
+  confirmSoFar?(): Promise<void>;
 }
 
 /** An experiment that has gone wrong during the search. It only counts once a fresh start has confirmed it. */

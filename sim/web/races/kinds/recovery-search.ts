@@ -1,6 +1,7 @@
 /** Breaks each step of some work, then the steps of each recovery, and then does so with two pieces of work. It collects the distinct end states. */
 
 import { distinctBy, groupBy } from '../../../check/collections.ts';
+import type { Cause } from '../../../check/index.ts';
 import type { EndState, EndStateTable, StepFault } from '../../end-states.ts';
 import { endVerdicts, passes, stepFaultsText } from '../../end-states.ts';
 import { routeText } from '../../evidence.ts';
@@ -68,6 +69,7 @@ export class RecoverySearch {
   /** The experiments that may have left something behind in the present world. */
   #earlier: RecoveryExperiment[] = [];
   readonly #runs = { once: 0, twice: 0, paired: 0 };
+  #remaining: EndStateTable['remaining'];
   /** The faults after which the same work could no longer be done. */
   readonly #damaging: (readonly StepFault[])[] = [];
 
@@ -86,6 +88,7 @@ export class RecoverySearch {
       const courses = distinctBy(await this.#breakWork(), ({ path }) => path);
       await this.#breakRecoveries(courses);
       if (!this.#endsIn('paired')) await this.#breakPairs(courses);
+      this.#remaining = undefined;
     } finally {
       // A search that is stopped keeps the states that it has reached.
       this.#conclude();
@@ -114,8 +117,8 @@ export class RecoverySearch {
       .sort((left, right) => latenessOf(left) - latenessOf(right))
       .map((fault) => [fault]);
     const courses: Course[] = [];
-    for (const plan of plans) {
-      const work = await this.#try({ ...plain, faults: plan }, 'once');
+    for (const [at, plan] of plans.entries()) {
+      const work = await this.#try({ ...plain, faults: plan }, 'once', plans.length - at);
       if (work === undefined) continue;
       // A start is no fault by itself. It only leads to the attempts to connect.
       if (plan.at(-1)!.step === 'start') {
@@ -137,7 +140,8 @@ export class RecoverySearch {
     );
     if (chosen.length < plans.length)
       this.#omit('second-faults', ` (${plans.length - chosen.length} of ${plans.length} not tried)`);
-    for (const faults of chosen) await this.#try({ ...this.#study.plain, faults }, 'twice');
+    for (const [at, faults] of chosen.entries())
+      await this.#try({ ...this.#study.plain, faults }, 'twice', chosen.length - at);
   }
 
   /** A second piece may share a batch with the first, arrive in the middle of its recovery, or find the system damaged for good. */
@@ -163,7 +167,8 @@ export class RecoverySearch {
       ...ofBatch.map((fault) => ({ ...both, faults: [fault] })),
       ...recovered.map(({ faults }) => ({ ...both, faults, second: 'during-the-fault' as const })),
     ];
-    for (const experiment of experiments) await this.#try(experiment, 'paired');
+    for (const [at, experiment] of experiments.entries())
+      await this.#try(experiment, 'paired', experiments.length - at);
   }
 
   /** The steps of the work, without the connections that pools renew after it. */
@@ -190,13 +195,18 @@ export class RecoverySearch {
     };
   }
 
-  /** Resolves with undefined if another check has ended the run, or if a fault has not found its step. */
+  /**
+   * Resolves with undefined if another check has ended the run, or if a fault has not found its step.
+   * @param remaining how many experiments of its round are still to be tried, including this one
+   */
   async #try(
     experiment: RecoveryExperiment,
     round: keyof EndStateTable['runs'],
+    remaining: number,
   ): Promise<FollowedWork | undefined> {
     const [{ lab, system }, { faults }] = [this.#context, experiment];
     if (this.#endsIn(round)) return undefined;
+    this.#remaining = { stage: round, faults: remaining };
     system.announce(`following ${this.#task.name} if ${stepFaultsText(faults)}`);
     const wasFresh = lab.isFresh;
     if (wasFresh) this.#earlier = [];
@@ -218,12 +228,12 @@ export class RecoverySearch {
     const played = { ...experiment, faults: struck };
     await this.#noteIfReproducible(played, work, wasFresh);
     this.#earlier.push(played);
-    if (struck.length < faults.length) {
-      this.#omit('missed');
-      return undefined;
-    }
-    this.#runs[round] += 1;
-    return work;
+    const hasMissed = struck.length < faults.length;
+    if (hasMissed) this.#omit('missed');
+    else this.#runs[round] += 1;
+    this.#remaining = { stage: round, faults: remaining - 1 };
+    await this.#context.confirmSoFar?.();
+    return hasMissed ? undefined : work;
   }
 
   async #checkHealthAfter(work: FollowedWork): Promise<void> {
@@ -300,30 +310,34 @@ export class RecoverySearch {
       loops.length > 0
         ? Math.max(0, (loops[3] ?? loops.at(-1)!).atUs - work.calmUs)
         : this.#study.activeUsOf(work);
-    this.#rows.set(keyOf(ending), {
-      ending,
-      experiment: { ...experiment, shownUs: Math.ceil(activeUs) + afterwordUs },
-    });
+    const row = { ending, experiment: { ...experiment, shownUs: Math.ceil(activeUs) + afterwordUs } };
+    this.#rows.set(keyOf(ending), row);
+    this.#suspect(row);
+  }
+
+  #findingOf({ ending }: Row): Cause | undefined {
+    return this.#task.isWanted(ending) ? causeOf(ending) : undefined;
+  }
+
+  #suspect(row: Row): void {
+    const cause = this.#findingOf(row);
+    if (cause === undefined) return;
+    const routine = this.#study.lens.omissions.flatMap(({ reason, path }) =>
+      reason === 'routine' ? path : [],
+    );
+    const experiment: RecoveryExperiment = {
+      ...row.experiment,
+      found: { verdict: row.ending.verdict, details: cause.identity!.details! },
+    };
+    this.#tried.suspects.push({ experiment, cause, mayFade: true, routine, skipsInvariants: true });
   }
 
   #conclude(): void {
     const [tried, { lens, usual, plain, restUs }] = [this.#tried, this.#study];
-    const rows = [...this.#rows.values()];
-    const findingOf = ({ ending }: Row) => (this.#task.isWanted(ending) ? causeOf(ending) : undefined);
-    const routine = lens.omissions.flatMap(({ reason, path }) => (reason === 'routine' ? path : []));
-    for (const row of rows.toSorted((left, right) => rankOf(right) - rankOf(left))) {
-      const cause = findingOf(row);
-      if (cause === undefined) continue;
-      const experiment: RecoveryExperiment = {
-        ...row.experiment,
-        found: { verdict: row.ending.verdict, details: cause.identity!.details! },
-      };
-      tried.suspects.push({ experiment, cause, mayFade: true, routine, skipsInvariants: true });
-    }
-    const states = rows
+    const states = [...this.#rows.values()]
       .toSorted((left, right) => rankOf(left) - rankOf(right))
       .map((row): EndState => {
-        const finding = findingOf(row)?.name;
+        const finding = this.#findingOf(row)?.name;
         return {
           ...endStateOf(row.ending.state, row.ending.verdict, row.experiment.faults),
           ...(finding && { finding }),
@@ -339,6 +353,7 @@ export class RecoverySearch {
       runs: this.#runs,
       restUs,
       ...(this.#tried.isCutShort && { isCutShort: true }),
+      ...(this.#remaining && { remaining: this.#remaining }),
     });
     tried.coverage.push({ faults: once + twice + paired });
     const unconfirmed = this.#doubted.filter((ending) => this.#isNews(ending));

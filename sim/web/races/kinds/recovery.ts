@@ -168,6 +168,7 @@ function recoveryItem(
   async function search(context: SearchContext): Promise<TriedItem> {
     const { system, lab, others } = context;
     const tried = new TriedItem();
+    context.onAttempt?.(tried);
     system.announce(`following ${name} until it is at rest`);
     const study = await unlessAbandoned(studyOf(experiment, system, lab, others));
     if (study === undefined) return tried.abandoned(name, lab);

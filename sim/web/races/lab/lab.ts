@@ -97,7 +97,7 @@ export class Lab {
     try {
       return await task(this);
     } finally {
-      await this.#close();
+      await this.close();
     }
   }
 
@@ -219,7 +219,7 @@ export class Lab {
       if (concern !== undefined) this.concerns.push({ ...concern, experiment: suspected });
       // A world that leaks connections is discarded before its pool runs dry. One is tolerated, since a program may keep it on purpose.
       const hasLeaked = bench.keptConnections > Math.max(1, kept);
-      if (hasLeaked || callsOf(seen).some(({ fault }) => fault?.by === 'power-loss')) await this.#close();
+      if (hasLeaked || callsOf(seen).some(({ fault }) => fault?.by === 'power-loss')) await this.close();
       return seen;
     } catch (error) {
       return this.#abandon(error, suspected);
@@ -302,14 +302,15 @@ export class Lab {
 
   async #abandon(error: unknown, experiment: Experiment): Promise<never> {
     if (!(error instanceof WorldEnded)) throw error;
-    await this.#close();
+    await this.close();
     if (error.outcome.verdict !== 'failed') throw error;
     const violation = error.outcome.violations[0]!;
     this.concerns.push({ check: violation.check, cause: causeOf(violation).name, experiment });
     throw new Abandoned();
   }
 
-  async #close(): Promise<void> {
+  /** Ends the present world, if there is one. The next experiment then begins with a fresh start. */
+  async close(): Promise<void> {
     const bench = this.#bench;
     this.#bench = undefined;
     if (bench !== undefined) this.outcomes.push(await bench.close());
@@ -337,7 +338,7 @@ export class Lab {
 
   /** Random values that a program has drawn in advance cannot be changed, so a repetition from a fresh start takes another seed. */
   async #start(repetition: number, holdBoot: Staging['holdBoot']): Promise<void> {
-    await this.#close();
+    await this.close();
     this.#isSpoilt = repetition > 0 || holdBoot !== undefined;
     const bench = openBench(this.#system, repetition === 0 ? this.#seed : `${this.#seed}.${repetition}`, {
       holdBoot,

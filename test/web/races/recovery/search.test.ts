@@ -5,7 +5,7 @@ import { passes } from '../../../../sim/web/end-states.ts';
 import { describePairs } from '../memory/pairs.ts';
 import type { Service, Steps } from '../memory/steps.ts';
 import { increment, read, send, sleep, spawn, update, write } from '../memory/steps.ts';
-import { sweepOf } from '../memory/sweep.ts';
+import { seedOf, sweepOf } from '../memory/sweep.ts';
 
 /** The service takes one order. Its worker looks at the status of that order, and goes on after any error unless it is fragile. */
 const shop =
@@ -383,4 +383,26 @@ test('a write without background work or calls is not followed', async () => {
   });
   const { outcomes, coverage } = await sweepOf(service, crashing);
   expect([outcomes[0]!.methodResults!.endStates, coverage.faults > 0]).toEqual([undefined, true]);
+});
+
+describe('a search that is stopped', () => {
+  const forgetful = shop(function* (status) {
+    if (status !== 'new') return;
+    for (const table of ['order', 'charge', 'parcel', 'receipt']) yield* write(`db/${table}`, 'done');
+  });
+
+  test('has confirmed the bad states so far, and says how many faults remain', async () => {
+    const { outcome } = await seedOf('1', forgetful, crashing, /if api crashes after "write db\/parcel"/);
+    const [table] = outcome.methodResults!.endStates!;
+    expect([outcome.verdict, outcome.isCutShort]).toEqual(['failed', true]);
+    expect(table!.states.map(({ finding }) => finding)).toContain(outcome.violations[0]!.cause!.name);
+    expect(table!.remaining).toEqual({ stage: 'once', faults: expect.toSatisfy((count) => count > 0) });
+  });
+
+  test('keeps a state that it had no time to confirm, but does not fail because of it', async () => {
+    const { outcome } = await seedOf('1', forgetful, crashing, /if api crashes after "write db\/order"/);
+    const { endStates, progress } = outcome.methodResults!;
+    expect(outcome.violations).toEqual([]);
+    expect(progress!.unconfirmed).toEqual([endStates![0]!.states.at(-1)!.finding]);
+  });
 });
