@@ -93,6 +93,8 @@ export interface SerialEvidence {
   readonly differences: readonly DifferingPart[];
   /** The first few rows, keys, files and calls that differ. */
   readonly changes: readonly ChangedData[];
+  /** Set if the application's data, its calls and all later reads are as in the closest order. */
+  readonly leavesNoDamage?: true;
 }
 
 /** A row, a key, a file or a call to a mock: before the operations, after the closest order, and after this run. Absent where it does not exist. */

@@ -20,6 +20,8 @@ export interface Interruption {
   readonly after?: number | undefined;
   /** For `others`: the numbers of later accesses after which it is held again. */
   readonly again?: readonly number[] | undefined;
+  /** For `others`: whether it stays held for a moment after they have ended, so that their jobs can finish, too. */
+  readonly awaitsJobs?: boolean | undefined;
   /**
    * Counts only the accesses to this table or mock, so that a cold cache does not shift the number. `background` counts those of
    * workers instead, and `response` strikes when the operation has ended.

@@ -1,4 +1,5 @@
 /** Sorts the failed runs of a sweep into findings, one for each bug, and decides which of them fail the sweep. */
+
 import { resolve } from 'node:path';
 import { byImportance, isNew, type ReportedFinding } from '../../../reports/index.ts';
 import { addTo } from '../../check/collections.ts';
@@ -7,6 +8,7 @@ import { causeOf, focusedOn } from '../../engine/run/judging/causes.ts';
 import { incidentOf } from '../../engine/run/settings/incidents.ts';
 import { shellWord } from '../../platform/shell.ts';
 import { near } from '../../sandbox/modules/module-error.ts';
+import { leavesDamage } from '../../web/races/judge/harm.ts';
 import type { Baseline } from './baseline.ts';
 import {
   distinctIn,
@@ -141,7 +143,8 @@ async function findingsIn(
   { baseline, isThorough }: TriageOptions,
 ): Promise<Identified[]> {
   const { name, faults } = firstCauseOf(runs[0]!);
-  const first = runs.find(({ methodResults }) => methodResults?.scripts?.[name] !== undefined) ?? runs[0]!;
+  const scripted = runs.filter(({ methodResults }) => methodResults?.scripts?.[name] !== undefined);
+  const first = scripted.find(({ violations }) => leavesDamage(violations[0]!)) ?? scripted[0] ?? runs[0]!;
   const shrinks = mayShrink && examiner.isWorthShrinking(first);
   const examined = async (outcome: Outcome): Promise<Identified> => {
     const finding = await examiner.examine(outcome, shrinks);

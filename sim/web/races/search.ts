@@ -10,7 +10,7 @@ import { serialEquivalenceCheck } from '../evidence.ts';
 import type { Agenda } from './agenda.ts';
 import type { Experiment } from './experiment.ts';
 import { isDisturbed, isFaulty } from './experiment.ts';
-import { byHarm } from './judge/harm.ts';
+import { byHarm, leavesDamage } from './judge/harm.ts';
 import { kindOf } from './kinds/index.ts';
 import type { AgendaItem, SearchContext, Suspect, TriedItem } from './kinds/kind.ts';
 import { assumingMemory } from './kinds/kind.ts';
@@ -68,6 +68,8 @@ export function withFindings(passed: Outcome, findings: readonly ConfirmedBug[])
 type Replay = (experiment: Experiment, changes: ReplayChanges) => Promise<Replayed>;
 
 const isDamage = ({ cause }: Pick<Violation, 'cause'>): boolean => cause!.severity === 'data';
+const isWorse = (violation: Violation, known: Violation | undefined): boolean =>
+  known === undefined || byHarm(violation, known) < 0;
 const isWarning = ({ outcome }: Replayed): boolean => outcome.violations[0]?.cause?.severity === 'warning';
 
 export class AgendaSearch {
@@ -268,7 +270,7 @@ export class AgendaSearch {
 
   get #hasUrgentSuspect(): boolean {
     return (
-      this.#pending.some((suspect) => isDamage(suspect) && this.#mayReplay(suspect.cause.name)) ||
+      this.#pending.some((suspect) => isDamage(suspect) && this.#mayReplay(suspect.cause.name, suspect)) ||
       this.#context.lab.concerns.some(
         (concern) => concern.check === 'invariants' && this.#mayReplay(this.#bugNameOf(concern)),
       )
@@ -290,24 +292,24 @@ export class AgendaSearch {
     return `${(this.#context.isExhaustive && cause) || what} after ${experiment.round.at(-1)?.f ?? 'the set-up'}`;
   }
 
-  #mayReplay(name: string): boolean {
-    return !this.#confirmed.has(name) && (this.#replays.get(name) ?? 0) < replaysMax;
+  /** A bug that has been confirmed is only replayed again for a suspect that leaves damage where the confirmed schedule leaves none. */
+  #mayReplay(name: string, suspect?: Suspect): boolean {
+    const known = this.#confirmed.get(name);
+    const isNews =
+      known === undefined ||
+      (suspect?.evidence !== undefined && leavesDamage(suspect) && !leavesDamage(known));
+    return isNews && (this.#replays.get(name) ?? 0) < replaysMax;
   }
 
   async #confirmAll(): Promise<void> {
     const { concerns } = this.#context.lab;
     while (concerns.length > 0) await this.#confirmConcern(concerns.shift()!);
-    for (const suspect of this.#pending.splice(0)) await this.#confirmSuspect(suspect);
+    for (const suspect of this.#pending.splice(0).sort(byHarm)) await this.#confirmSuspect(suspect);
   }
 
-  async #confirmSuspect({
-    experiment,
-    cause: { name, severity },
-    mayFade,
-    routine,
-    closesService,
-    skipsInvariants,
-  }: Suspect): Promise<void> {
+  async #confirmSuspect(suspect: Suspect): Promise<void> {
+    const { experiment, cause, mayFade, routine, closesService, skipsInvariants } = suspect;
+    const { name, severity } = cause;
     const { scenario } = this.#context.system;
     // A fix may move some work to the background, so a failure file leaves time for that if it can.
     const changes = {
@@ -315,7 +317,7 @@ export class AgendaSearch {
       skipsInvariants,
       recoveryUs: Math.max(experiment.settleUs, mayFade ? quietUs : scenario.recoveryUs),
     };
-    await this.#confirm(name, async () => {
+    await this.#confirm(name, suspect, async () => {
       const first = await this.#replay(experiment, changes);
       // The search knows of requests that read the data, which a single experiment lacks.
       const strict =
@@ -325,7 +327,7 @@ export class AgendaSearch {
       return isWarning(strict) ? first : strict;
     });
     const warm = closesService ? undefined : this.#withWarmPool(experiment);
-    if (warm !== undefined) await this.#confirm(name, () => this.#replay(warm, changes));
+    if (warm !== undefined) await this.#confirm(name, suspect, () => this.#replay(warm, changes));
   }
 
   /** Sends a read from each client first, since two statements only overlap if the program has two connections open already. */
@@ -362,12 +364,13 @@ export class AgendaSearch {
       const cold = await this.#replay({ ...experiment, state: [...state, ...copies] }, { check });
       return warm && cold.outcome.verdict === 'passed' ? this.#replay(warm, { check }) : cold;
     };
-    await this.#confirm(name, replay, true);
+    await this.#confirm(name, undefined, replay);
   }
 
-  /** @param isHint whether the search has seen no violation, but only a sign of one. Any violation then confirms it, and it gets fewer replays */
-  async #confirm(name: string, replay: () => Promise<Replayed>, isHint = false): Promise<void> {
-    if (!this.#mayReplay(name)) return;
+  /** @param suspect undefined if the search has seen no violation, but only a sign of one. Any violation then confirms it, and it gets fewer replays */
+  async #confirm(name: string, suspect: Suspect | undefined, replay: () => Promise<Replayed>): Promise<void> {
+    if (!this.#mayReplay(name, suspect)) return;
+    const isHint = suspect === undefined;
     this.#context.system.announce(`confirming from a fresh start: ${name}`);
     const replayed = await replay();
     const { violations, verdict, reasons } = replayed.outcome;
@@ -377,11 +380,11 @@ export class AgendaSearch {
         ? cause!.name === name
         : isHint || check === serialEquivalenceCheck || cause!.severity === 'data',
     );
-    if (confirming) this.#confirmed.set(name, confirming);
+    if (confirming && isWorse(confirming, this.#confirmed.get(name))) this.#confirmed.set(name, confirming);
     else this.#replays.set(name, (this.#replays.get(name) ?? 0) + (isHint ? 2 : 1));
     if (verdict === 'inconclusive') this.#undecided.set(name, { name, reasons });
     for (const violation of violations)
-      if (!this.#findings.has(violation.cause!.name))
+      if (isWorse(violation, this.#findings.get(violation.cause!.name)?.violation))
         this.#findings.set(violation.cause!.name, { ...replayed, violation });
   }
 }

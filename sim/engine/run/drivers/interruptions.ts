@@ -105,7 +105,8 @@ export class Interruptions {
       if (interruption?.on === 'response' && servedBy !== undefined)
         this.#strike(id, servedBy, { hold: () => () => {} });
       this.#unseen = this.#held.size > 0 ? this.#pendingForBackground() : [];
-      if (this.#unseen.length === 0 && !this.expectsAnother) this.#releaseAll();
+      const awaitsJobs = [...this.#running.values()].some((other) => other.interruption?.awaitsJobs);
+      if (this.#unseen.length === 0 && !this.expectsAnother && !awaitsJobs) this.#releaseAll();
     }
   }
 

@@ -19,6 +19,10 @@ export const interruption = map({
     .array(whole(1, 100_000))
     .optional()
     .describe('For `others`: the later steps after which the request is held again.'),
+  awaitsJobs: z
+    .boolean()
+    .optional()
+    .describe('For `others`: holds the request for 0.3 seconds longer, so that their jobs can finish.'),
   on: text(200)
     .optional()
     .describe(

@@ -4,6 +4,7 @@
  */
 
 import { answerOf, bySeverity, type Severity } from '../../../check/index.ts';
+import type { Change } from '../../../engine/world/programs/changes.ts';
 import type { Observed } from '../observation.ts';
 import { statusOf } from '../observation.ts';
 import type { Omission } from '../results.ts';
@@ -17,7 +18,11 @@ import type { SerialRuns } from './serial-runs.ts';
 import { wrongTimes } from './times.ts';
 
 /** A difference that nothing excuses, or that still deserves a warning. */
-export type Deviation = SerialDifference & { readonly severity: Severity };
+export type Deviation = SerialDifference & {
+  readonly severity: Severity;
+  /** Set if the data belongs to a library, such as a queue. */
+  readonly isOfLibrary?: true;
+};
 
 export interface Fit {
   readonly serial: SerialRuns;
@@ -83,13 +88,30 @@ function dataDifferences(evidence: ComparisonEvidence): SerialDifference[] {
   const [observed, expected] = [groupedChanges(seen, evidence), groupedChanges(serial.samples[0]!, evidence)];
   return [...new Set([...observed.keys(), ...expected.keys()])].flatMap((group) => {
     const [templates = [], entries = []] = [serial.template.data[group], result.data[group]];
-    return unmatched(templates, entries).map(([left, right]) => ({
+    const pairs = pairedByPlace(unmatched(templates, entries), expected.get(group), observed.get(group));
+    return pairs.map(([left, right]) => ({
       part: 'data' as const,
       serial: expected.get(group)?.[left],
       observed: observed.get(group)?.[right],
       mismatches: mismatches(templates[left], entries[right]),
     }));
   });
+}
+
+/** Gives each key or file the partner with its own name, if there is one, even though the value of another may be more like its own. */
+function pairedByPlace(
+  pairs: readonly (readonly [number, number])[],
+  expected: readonly Change[] = [],
+  observed: readonly Change[] = [],
+): [number, number][] {
+  const isSamePlace = (left: number, right: number) =>
+    left >= 0 && expected[left]?.place === observed[right]?.place;
+  const result = pairs.map((pair): [number, number] => [...pair]);
+  for (const pair of result) {
+    const other = result.find((each) => !isSamePlace(...each) && isSamePlace(pair[0], each[1]));
+    if (other && !isSamePlace(...pair)) [pair[1], other[1]] = [other[1], pair[1]];
+  }
+  return result.filter(([left, right]) => left >= 0 || right >= 0);
 }
 
 /** @param wrong its field begins with the part of the result */

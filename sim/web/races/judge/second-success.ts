@@ -1,10 +1,12 @@
 /** Tells a second success that does no harm, such as that of a deletion, from one that hands something out twice. */
 
 import { answerOf } from '../../../check/index.ts';
+import type { Change } from '../../../engine/world/programs/changes.ts';
 import { changedBy } from '../../../engine/world/programs/footprints.ts';
 import { callsOf, hasSucceeded } from '../observation.ts';
 import type { ComparisonEvidence } from './difference.ts';
-import { leavesOf, mismatches, scalarsIn, Varying } from './noise.ts';
+import { isFields, leavesOf, mismatches, scalarsIn, Varying } from './noise.ts';
+import { parsed } from './result.ts';
 
 /**
  * Whether an idempotent request has succeeded where a serial order finds nothing left to do, and has given its client nothing by that.
@@ -44,7 +46,11 @@ export function isHarmless(
   // An answer may describe the thing that its request has named, but not hand out anything else, such as the head of a queue.
   const [given, named] = [scalarsIn(operation.output), scalarsIn(call.sent)];
   if (idempotence !== undefined && given.some((text) => named.includes(text))) return isDone;
-  const stored = scalarsIn([seen.changes.map(({ before }) => before), seen.earlier.map(({ sent }) => sent)]);
+  const described = idempotence === undefined ? [] : valuesAt(operation.request?.url ?? '', seen.changes);
+  const stored = scalarsIn([
+    seen.changes.map(({ before }) => before),
+    seen.earlier.map(({ sent }) => sent),
+  ]).filter((text) => !described.includes(text));
   // A field that also varies in the refusal, such as the id of the request, is no token.
   const varyingIn = (answer: unknown) =>
     leavesOf(answer).flatMap(({ field, value }) => (value instanceof Varying ? field.join() : []));
@@ -55,4 +61,19 @@ export function isHarmless(
       .flatMap(varyingIn)
       .some((field) => !usual.includes(field));
   return isDone && !hasToken && !given.some((text) => stored.includes(text));
+}
+
+/** The values of the rows and keys whose id ends a URL. What a request has taken out of one, such as the head of a list, is not among them. */
+function valuesAt(url: string, changes: readonly Change[]): string[] {
+  const id = url.split(/[/=]/).at(-1)!;
+  const isNamed = ({ store, place, key, before }: Change) =>
+    store === 'redis'
+      ? place.endsWith(`:${id}`) && isFields(before) && !Array.isArray(before.value)
+      : scalarsIn(key).includes(id);
+  return scalarsIn(
+    parsed(
+      changes.filter(isNamed).map(({ before, after }) => after ?? before),
+      false,
+    ),
+  );
 }

@@ -35,7 +35,10 @@ export function violationOf(
 ): Violation {
   const [calls, { deviations }] = [callsOf(seen), fit];
   const { severity } = deviations[0]!;
-  const telling = deviations.filter((wrong) => wrong.severity !== 'warning' || severity === 'warning');
+  const grave = deviations.filter((wrong) => wrong.severity !== 'warning' || severity === 'warning');
+  const isAboutLibrary = grave.every(({ isOfLibrary }) => isOfLibrary);
+  const leavesDamage = grave.some(({ part, isOfLibrary }) => part !== 'answers' && !isOfLibrary);
+  const telling = grave.filter(({ isOfLibrary }) => !(isOfLibrary && leavesDamage));
   const wrongIn = (part: WrongAnswer['part']) =>
     telling.find((wrong): wrong is WrongAnswer => wrong.part === part);
   const [answer, probe] = [wrongIn('answers'), wrongIn('probes')];
@@ -69,6 +72,12 @@ export function violationOf(
   };
   const leftText = data[0] ? dataText(data[0], seen, sample) : probe && readText(probe);
   const isWorse = broken !== undefined && severity === 'data';
+  const additions = data[0] && additionsAt(data[0], seen, sample);
+  // The statements of the requests do not show what their jobs have done.
+  const hasSurplusEffect =
+    additions !== undefined &&
+    additions.observed > additions.serial &&
+    writtenBy(seen.background).includes(places[0]!);
   const isTorn = diagnosis.cause.kind === 'partial write' && severity === 'data' && !calls.some(hasSucceeded);
   // A version or a count of requests grows with each attempt, but so does a count that the request should only raise once.
   const mayCountAttempts =
@@ -81,18 +90,23 @@ export function violationOf(
     : '';
   // Leftovers that only deserve a warning keep it, also after a conflict.
   const counters =
-    severity === 'warning' ? undefined : conflictCountersIn(seen, { ...fit, deviations: telling });
+    severity === 'warning' || isAboutLibrary
+      ? undefined
+      : conflictCountersIn(seen, { ...fit, deviations: telling });
   const message = answer
     ? answerText(answer, calls, sample) +
-      (isWorse && leftText ? `. It also leaves wrong data: ${leftText}` : '')
+      ((isWorse || (hasSurplusEffect && leavesDamage && severity === 'data')) && leftText
+        ? `. It also leaves wrong data: ${leftText}`
+        : '')
     : `after ${occasion ?? occasionOf(calls, culprits.length === 0)}, ${leftText}${isTorn ? '; the request was neither finished nor undone' : counters ? '' : advice}`;
-  const leaves = isWorse ? 'wrong data' : severity === 'error' && !broken ? 'an unread row' : undefined;
+  const unnoticed = isAboutLibrary ? 'other data in a library' : 'an unread row';
+  const leaves = isWorse ? 'wrong data' : severity === 'error' && !broken ? unnoticed : undefined;
   const named =
     severity !== 'warning'
       ? withLeftovers(diagnosis.cause, leaves)
       : answer
         ? harmlessRaceIn(calls[answer.index]!)
-        : leftoversIn(dataIn(places.slice(0, 1), entries));
+        : (isAboutLibrary ? bookkeepingIn : leftoversIn)(dataIn(places.slice(0, 1), entries));
 
   const earlier = seen.earlier.filter(({ isUnsent }) => !isUnsent);
   const rowOf = ({ operation, wasRepeated }: Call, other: Call | undefined, place: number): SerialRow => ({
@@ -130,6 +144,7 @@ export function violationOf(
         ),
       ).size > 1,
     differences: mismatches.slice(0, shownMax),
+    ...(!leavesDamage && { leavesNoDamage: true }),
     changes: data
       .slice(0, shownMax)
       .flatMap((wrong) =>
@@ -194,6 +209,11 @@ const counterCause = (entries: readonly string[]): Cause => ({
   severity: 'error',
 });
 
+const bookkeepingIn = (data: string[]): Named => ({
+  name: `difference in a library's bookkeeping in ${data.join()}`,
+  identity: { kind: 'bookkeeping', data },
+});
+
 const leftoversIn = (data: string[]): Named => ({
   name: `leftovers in ${data.join()}`,
   identity: { kind: 'leftovers', data },
@@ -222,9 +242,10 @@ function withoutNoise(wrong: WrongData, { omissions }: Fit): WrongData {
 }
 
 /** Whether both sides are about one row, key or file. New rows are, whatever their keys. */
-const isOneThing = ({ observed, serial }: WrongData): boolean =>
+const isOneThing = ({ observed, serial, mismatches }: WrongData): boolean =>
   observed !== undefined &&
   serial !== undefined &&
+  (observed.place === serial.place || mismatches.every(({ field }) => field[0] !== 'key')) &&
   JSON.stringify(observed.before) === JSON.stringify(serial.before);
 
 /** Of a row that is there on both sides, only the columns that differ. */

@@ -25,6 +25,7 @@ import type { JudgedExperiment, ScheduledSubject } from './schedule-search.ts';
 import { itemSearchedBy, ScheduleSearch } from './schedule-search.ts';
 import type { HoldOptions } from './schedules.ts';
 import {
+  afterJobs,
   interleavings,
   lateMessages,
   lockCheckSchedules,
@@ -156,8 +157,13 @@ export class CollisionSearch extends ScheduleSearch<CollisionSubject> {
   }
 
   protected override schedulesAfter({ experiment, suspects, seen }: JudgedExperiment): Round[] {
-    const third = experiment.kind === 'collision' && withThirdRequest(experiment.round, callsOf(seen));
-    return third && suspects.length === 0 ? [third] : [];
+    if (experiment.kind !== 'collision') return [];
+    // A queue may drop a duplicate while the first job is pending, which hides the worst that a race can do.
+    const next =
+      suspects.length > 0
+        ? afterJobs(experiment.round, seen)
+        : withThirdRequest(experiment.round, callsOf(seen));
+    return next ? [next] : [];
   }
 
   /**

@@ -108,6 +108,8 @@ export interface Suspect {
   readonly experiment: Experiment;
   /** Names the bug. Similar suspects of one item share the cause of the first, so that the bug is only confirmed once. */
   readonly cause: Cause;
+  /** What the search has seen. It decides which suspect of a bug does the most harm. */
+  readonly evidence?: Violation['evidence'];
   /** The name of the request that is to blame, if one is. */
   readonly culprit?: string | undefined;
   /** Whether all that is wrong may be gone a little later: keys that expire, and what programs have in memory. */

@@ -5,6 +5,7 @@ import { changedBy } from '../../../engine/world/programs/footprints.ts';
 import type { Experiment, Round } from '../experiment.ts';
 import { isFaulty, kindOfSchedule } from '../experiment.ts';
 import type { Comparison } from '../judge/comparison.ts';
+import { leavesDamage } from '../judge/harm.ts';
 import { SharedReferences } from '../judge/references.ts';
 import type { Order } from '../judge/serial-runs.ts';
 import { unlessAbandoned } from '../lab/lab.ts';
@@ -30,6 +31,8 @@ import { repairUs } from './serial.ts';
 
 /** Once this many schedules of an item have damaged data, the others can wait until that bug is fixed or accepted. */
 const suspectsMax = 2;
+/** Schedules that only give wrong answers may be followed by one that does more harm, so it takes this many of them. */
+const wrongAnswersMax = 6;
 
 /** Whether a suspect is a reason to leave out the other schedules of its item. */
 export const endsItem = ({ cause, closesService = false }: Suspect): boolean =>
@@ -170,7 +173,8 @@ export abstract class ScheduleSearch<S extends ScheduledSubject = ScheduledSubje
       const grave = tried.suspects.filter(endsItem);
       tried.isCutShort =
         !this.context.isExhaustive &&
-        (grave.length >= suspectsMax || grave.some(({ closesService }) => closesService));
+        (grave.length >= (grave.some(leavesDamage) ? suspectsMax : wrongAnswersMax) ||
+          grave.some(({ closesService }) => closesService));
       if (tried.isCutShort) break;
       const experiment = this.experimentOf(round);
       const judged = await this.trySchedule(order, experiment);

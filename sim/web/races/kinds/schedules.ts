@@ -23,7 +23,7 @@ import {
 import { type ClientMove, type Round, roundUs, unscheduled } from '../experiment.ts';
 import type { Lab } from '../lab/lab.ts';
 import { duplicateOf, withValues } from '../moves.ts';
-import type { Call } from '../observation.ts';
+import type { Call, Observed } from '../observation.ts';
 import { durationUsOf } from '../observation.ts';
 import type { TestedSystem } from '../system.ts';
 
@@ -195,6 +195,16 @@ export function withThirdRequest(round: Round, [lead, rival]: readonly Call[]): 
   if (!rival!.footprint.some(releases) || rival!.footprint.length >= lead!.footprint.length) return undefined;
   const delayUs = Math.ceil(rival!.operation.returnUs! - lead!.operation.callUs!) + roundUs;
   return [...round, { ...duplicateOf(unscheduled(round[1]!), 't'), delayUs }];
+}
+
+/** The same schedule, but the lead also waits for the jobs of its rivals. Undefined unless a worker was still busy when it went on. */
+export function afterJobs([lead, ...rivals]: Round, { calls, background }: Observed): Round | undefined {
+  const { interrupt } = lead!;
+  if (interrupt?.by !== 'others' || interrupt.after === undefined || interrupt.awaitsJobs) return undefined;
+  const releaseUs = calls.at(-1)!.operation.returnUs!;
+  return background.some(({ committedUs = 0 }) => committedUs >= releaseUs)
+    ? [{ ...lead!, interrupt: { ...interrupt, awaitsJobs: true } }, ...rivals]
+    : undefined;
 }
 
 /** Whether a rival has got stuck while the lead was held, for much longer than it ever pauses by itself. */

@@ -1,17 +1,22 @@
 /** The judgement that several kinds share: some serial order of the same requests must explain what has happened. */
 
 import { distinctBy } from '../../../check/collections.ts';
+import { isClient } from '../../../engine/scenario/hosts.ts';
+import { changedBy } from '../../../engine/world/programs/footprints.ts';
 import type { SerialEvidence } from '../../evidence.ts';
-import type { Experiment } from '../experiment.ts';
+import { type Experiment, isFaulty } from '../experiment.ts';
 import { Comparison } from '../judge/comparison.ts';
 import { changeOf } from '../judge/difference.ts';
 import { allExcuses } from '../judge/excuses.ts';
 import type { Fit } from '../judge/judge.ts';
+import { withLibraryData } from '../judge/libraries.ts';
 import type { Fitted } from '../judge/references.ts';
 import { isIgnored } from '../judge/result.ts';
 import { violationOf } from '../judge/violation.ts';
+import { unlessAbandoned } from '../lab/lab.ts';
 import type { Observed } from '../observation.ts';
 import { callsOf } from '../observation.ts';
+import { KnownLibraries } from '../recovery/idle.ts';
 import type { Omission } from '../results.ts';
 import type { ExperimentJudgement, JudgingContext } from './kind.ts';
 
@@ -25,10 +30,12 @@ export const roundMax = 4;
 export async function judgeSerially(
   experiment: Experiment,
   played: Observed,
-  { references, lab }: JudgingContext,
+  context: JudgingContext,
   { Method = Comparison, describe = violationOf } = {},
 ): Promise<ExperimentJudgement & Fitted> {
-  const { seen, fit } = await references.fit(experiment, played, Method);
+  const { references, lab } = context;
+  const fitted = await references.fit(experiment, played, Method);
+  const [{ seen }, fit] = [fitted, await weighLibraries(experiment, fitted, context)];
   if (fit.deviations.length === 0) return { seen, fit, suspects: [], omissions: fit.omissions };
   const violation = describe(seen, fit, lab.entries);
   const [blamed] = (violation.evidence as SerialEvidence).culprits;
@@ -38,10 +45,28 @@ export async function judgeSerially(
     violation,
     cause: violation.cause!,
     culprit,
+    evidence: violation.evidence,
     mayFade: mayFade(fit),
     routine: routineIn(fit),
   };
   return { seen, fit, suspects: [suspect], omissions: fit.omissions };
+}
+
+/** Only looks for libraries if requests have raced without a fault, and the stored data differs while a worker is active. */
+async function weighLibraries(
+  experiment: Experiment,
+  { seen, fit }: Fitted,
+  { system, lab }: JudgingContext,
+): Promise<Fit> {
+  const mayBeOfLibrary =
+    experiment.round.every((move) => isClient(move.client) && !isFaulty(move)) &&
+    changedBy(seen.background).length > 0 &&
+    fit.deviations.some(
+      (wrong) => wrong.part === 'data' && wrong.severity !== 'warning' && changeOf(wrong).store !== 'call',
+    );
+  const libraryOf =
+    mayBeOfLibrary && (await unlessAbandoned(system.established.of(KnownLibraries).behind(experiment, lab)));
+  return libraryOf ? withLibraryData(fit, libraryOf) : fit;
 }
 
 const isHandedOn = (reason: Omission['reason']): boolean =>

@@ -3,7 +3,7 @@
 import { distinctBy, groupBy } from '../../../check/collections.ts';
 import type { CallingLine } from '../../../engine/world/programs/accesses.ts';
 import type { Change } from '../../../engine/world/programs/changes.ts';
-import { sequenceOf } from '../experiment.ts';
+import { type Experiment, sequenceOf, unscheduled } from '../experiment.ts';
 import type { Lab } from '../lab/lab.ts';
 import type { WorkStep } from './steps.ts';
 import { changedIn, generalPlace } from './steps.ts';
@@ -36,21 +36,49 @@ const packagesBehind = (step: WorkStep): string[] =>
 /** Finding out who has asked for a statement is slow, so it is only done for the first few of a kind. */
 const askedMax = 4;
 
-/** Watches a system from a fresh start. */
-export async function watchIdle(lab: Lab, forUs: number): Promise<IdleSystem> {
-  const experiment: RecoveryExperiment = { ...sequenceOf([]), kind: 'recovery', faults: [] };
+/** Sends some requests after a fresh start, and notes whose code takes each step. */
+function watch({ state, round }: Experiment, lab: Lab, forUs: number): Promise<WorkSoFar> {
+  const experiment: RecoveryExperiment = { ...sequenceOf([...state, round]), kind: 'recovery', faults: [] };
   const wait: Following['wait'] = async ({ bench, look }) => {
-    await bench.sleep(forUs + lullUs);
+    await bench.sleep(forUs);
     return look();
   };
-  return idleSystemOf(
-    await lab.observeWith(
-      (bench) => followWork(experiment, bench, { wait, notesCallers: true }),
-      experiment,
-      undefined,
-      'cold',
-    ),
+  return lab.observeWith(
+    (bench) => followWork(experiment, bench, { wait, notesCallers: true }),
+    experiment,
+    undefined,
+    'cold',
   );
+}
+
+/** Watches a system from a fresh start. */
+export const watchIdle = async (lab: Lab, forUs: number): Promise<IdleSystem> =>
+  idleSystemOf(await watch(sequenceOf([]), lab, forUs + lullUs));
+
+/** Finds out which of the data that some requests change belongs to libraries, and remembers that, since it takes fresh starts. */
+export class KnownLibraries {
+  #idle: IdleSystem | undefined;
+  readonly #byRequests = new Map<string, ReturnType<typeof librariesIn>>();
+
+  /** Resolves with a function like that of `librariesIn`. */
+  async behind(experiment: Experiment, lab: Lab): Promise<ReturnType<typeof librariesIn>> {
+    if (this.#idle === undefined) {
+      this.#idle = await watchIdle(lab, 0);
+      lab.noteLastingEffects();
+    }
+    if (this.#idle.ofPackages.length === 0) return () => undefined;
+    const round = distinctBy(experiment.round, ({ f }) => f).map(unscheduled);
+    const key = round
+      .map(({ f }) => f)
+      .sort()
+      .join();
+    if (!this.#byRequests.has(key)) {
+      const usual = await watch({ ...experiment, round }, lab, experiment.settleUs);
+      lab.noteLastingEffects();
+      this.#byRequests.set(key, librariesIn(this.#idle, usual));
+    }
+    return this.#byRequests.get(key)!;
+  }
 }
 
 export function idleSystemOf({ steps, changes }: Pick<WorkSoFar, 'steps' | 'changes'>): IdleSystem {

@@ -15,9 +15,14 @@ import { lullUs, sleepUntil } from './work.ts';
  */
 const repetitionsMin = { slow: 10, fast: 20_000, known: 50 };
 
+/** A write to ignored data that occurs more often than this recurs on purpose, and no longer keeps a system from being at rest. */
+export const ignoredRepetitionsMax = 8;
+
 export interface RestRule {
   /** False for the steps that the system also takes without any work. */
   isWork(step: WorkStep): boolean;
+  /** Whether a step only changes ignored data. It is then only endless in a loop that hardly pauses. */
+  isIgnored(step: WorkStep): boolean;
   /** The signatures of the steps that have never ended in earlier runs. */
   readonly endless: ReadonlySet<string>;
   readonly restUs: number;
@@ -36,7 +41,9 @@ export async function awaitRest({ bench, saboteur, look }: RunningWork, rule: Re
   for (;;) {
     for (const step of saboteur.steps.slice(known)) {
       if (!isActivity(step) || !rule.isWork(step)) continue;
-      activeUs = Math.max(activeUs, step.atUs);
+      const repetitions = bySignature.get(step.signature)?.length ?? 0;
+      if (repetitions < ignoredRepetitionsMax || !rule.isIgnored(step))
+        activeUs = Math.max(activeUs, step.atUs);
       if (step.atUs > saboteur.endUs) addTo(bySignature, step.signature, step);
     }
     [activeUs, known] = [Math.max(activeUs, saboteur.endUs), saboteur.steps.length];
@@ -54,12 +61,15 @@ export async function awaitRest({ bench, saboteur, look }: RunningWork, rule: Re
 }
 
 /** The last of each kind of step that keeps coming back. Empty as long as the work may still end. */
-function recurringIn(groups: readonly (readonly WorkStep[])[], { endless, restUs }: RestRule): WorkStep[] {
+function recurringIn(
+  groups: readonly (readonly WorkStep[])[],
+  { endless, restUs, isIgnored }: RestRule,
+): WorkStep[] {
   const isEndless = (steps: readonly WorkStep[]) => {
     const [first, last] = [steps[0]!, steps.at(-1)!];
     const pace =
       last.atUs - first.atUs > 3 * restUs ? 'slow' : endless.has(first.signature) ? 'known' : 'fast';
-    return steps.length >= repetitionsMin[pace];
+    return steps.length >= repetitionsMin[pace] && !(pace === 'slow' && isIgnored(first));
   };
   const loop = groups.find(isEndless);
   const sinceUs = loop?.at(-3)?.atUs ?? Number.POSITIVE_INFINITY;

@@ -1,6 +1,6 @@
 /** A *study* knows what some work does without a fault, from fresh starts. With that, it follows the work after faults and judges its end. */
 
-import { distinctBy, getOrCreate } from '../../../check/collections.ts';
+import { distinctBy, getOrCreate, groupBy } from '../../../check/collections.ts';
 import { answerOf } from '../../../check/index.ts';
 import type { Change } from '../../../engine/world/programs/changes.ts';
 import { noSuccess, passes } from '../../end-states.ts';
@@ -24,7 +24,7 @@ import { leaseUsOn, watchIdle } from './idle.ts';
 import type { WorkState } from './lens.ts';
 import { Lens, lastArrival, outlineOf } from './lens.ts';
 import { Masks } from './masks.ts';
-import { awaitRest } from './rest.ts';
+import { awaitRest, ignoredRepetitionsMax } from './rest.ts';
 import type { WorkStep } from './steps.ts';
 import { changedIn, generalPlace, isActivity, isInBackground, isVisible, nameKeyOf } from './steps.ts';
 import { variantKeyOf } from './variants.ts';
@@ -167,7 +167,7 @@ export class Study {
       nothing: effects,
       isOnTheWay: (effect) => this.#isOnTheWay(effect),
       isSynchronous: this.workIn(usual).every(
-        (step) => !step.changes || step.atUs <= usual.calls[0]!.operation.returnUs!,
+        (step) => !step.changes || this.#isIgnored(step) || step.atUs <= usual.calls[0]!.operation.returnUs!,
       ),
     };
     for (const state of [complete, { ...complete, told: [noSuccess] }, { told: [noSuccess], effects }])
@@ -192,14 +192,21 @@ export class Study {
     return this.#pair.usual;
   }
 
-  /** Whether a step belongs to the work, rather than to the idle system or to what the scenario ignores. */
+  /** Whether a step belongs to the work, rather than to the idle system. A write to ignored data only does if workers have a part in it. */
   isWork = (step: WorkStep): boolean => {
     if (step.access === undefined) return true;
-    const places = step.access.remote?.changed ?? step.access.writes;
+    if (this.#idleSignatures.has(step.signature)) return false;
     return (
-      !this.#idleSignatures.has(step.signature) &&
-      (places.length === 0 || !places.every((place) => isIgnored(place, this.#ignore)))
+      !this.#isIgnored(step) ||
+      isInBackground(step) ||
+      changedIn(step.access).some((place) => this.idle.polled.has(place))
     );
+  };
+
+  /** Whether a step changes nothing but what the scenario ignores. */
+  readonly #isIgnored = ({ access }: WorkStep): boolean => {
+    const places = access?.remote?.changed ?? access?.writes ?? [];
+    return places.length > 0 && places.every((place) => isIgnored(place, this.#ignore));
   };
 
   workIn({ steps }: WorkSoFar): WorkStep[] {
@@ -453,7 +460,11 @@ export class Study {
 
   /** For how long some work has gone on after its faults. */
   activeUsOf(work: FollowedWork): number {
-    return Math.max(0, (this.workIn(work).findLast(isActivity)?.atUs ?? 0) - work.calmUs);
+    const groups = groupBy(this.workIn(work).filter(isActivity), ({ signature }) => signature);
+    const lastSteps = [...groups.values()].map(
+      (alike) => (this.#isIgnored(alike[0]!) ? alike.slice(0, ignoredRepetitionsMax) : alike).at(-1)!,
+    );
+    return Math.max(0, ...lastSteps.map(({ atUs }) => atUs - work.calmUs));
   }
 
   #play(
@@ -462,7 +473,14 @@ export class Study {
     silenceUsIn: (progress: WorkSoFar) => number,
     { isCold, inTurn, lookUs = lullUs, ...hooks }: Playing,
   ): Promise<FollowedWork> {
-    const rule = { isWork: this.isWork, endless: this.#endless, restUs: this.restUs, lookUs, silenceUsIn };
+    const rule = {
+      isWork: this.isWork,
+      isIgnored: this.#isIgnored,
+      endless: this.#endless,
+      restUs: this.restUs,
+      lookUs,
+      silenceUsIn,
+    };
     const following: Following = { wait: (work) => awaitRest(work, rule), ...hooks };
     return lab.observeWith(
       (bench) => followWork(experiment, bench, following, inTurn),

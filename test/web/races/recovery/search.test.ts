@@ -406,3 +406,21 @@ describe('a search that is stopped', () => {
     expect(progress!.unconfirmed).toEqual([endStates![0]!.states.at(-1)!.finding]);
   });
 });
+
+test('the step with which a worker takes a job is broken even if its table is ignored', async () => {
+  const service = shop(function* (status) {
+    if (status !== 'new') return;
+    yield* write('db/order', 'taken');
+    yield* write('db/charge', 10);
+  });
+  const { findings } = await sweepOf(service, { ...crashing, ignore: ['db/order'] });
+  expect(findings[0]!.experiment).toMatchObject({ faults: [{ step: 'write db/order' }] });
+});
+
+test('work may keep changing a table that is ignored', async () => {
+  const service = shop(function* (status) {
+    if (status === 'new') yield* write('db/order', 'watched');
+    if (status) yield* increment('db/checks');
+  });
+  expect((await sweepOf(service, { ...crashing, ignore: ['db/checks'] })).verdict).toBe('passed');
+});

@@ -1,0 +1,77 @@
+/** Which outcome of a race a report shows, and how much the data of a library counts. */
+
+import { expect, test } from 'vitest';
+import type { Change } from '../../../sim/engine/world/programs/changes.ts';
+import { withLibraryData } from '../../../sim/web/races/judge/libraries.ts';
+import { violationOf } from '../../../sim/web/races/judge/violation.ts';
+import { ok } from './behaviours.ts';
+import { read, type Service, type Steps, send, sleep, spawn, until, write } from './memory/steps.ts';
+import { sweepOf } from './memory/sweep.ts';
+import { judged, seen } from './observations.ts';
+
+test('a race is shown with its second charge, although the queue drops the duplicate in the first schedule', async () => {
+  const service: Service = () => {
+    let isQueued = false;
+    function* work(): Steps {
+      for (;;) {
+        yield* until(() => isQueued);
+        yield* sleep(100);
+        yield* send('bank', 10);
+        isQueued = false;
+      }
+    }
+    function* pay(): Steps<number> {
+      if (yield* read('db/paid')) return 400;
+      isQueued = true;
+      yield* write('db/paid', 1);
+      return 202;
+    }
+    return { handlers: { pay }, start: () => spawn(work()) };
+  };
+  const { findings } = await sweepOf(service, {
+    hasServers: true,
+    mocks: { bank: {} },
+    requests: { pay: 'POST /' },
+  });
+  expect(findings[0]!.violation.evidence).toMatchObject({
+    changes: [{ place: 'bank', additions: { serial: 1, observed: 2 } }],
+  });
+});
+
+/** The violation of two requests that leave other keys than they do one at a time. Those that begin with `queue` belong to a library. */
+async function violationWith(observed: object, serial: object) {
+  const leaving = (keys: object) =>
+    seen(
+      [ok, ok],
+      Object.entries(keys).map(
+        ([name, value]): Change => ({ store: 'redis', place: `cache/${name}`, after: { value } }),
+      ),
+    );
+  const fit = await judged(leaving(observed), () => leaving(serial));
+  return violationOf(
+    leaving(observed),
+    withLibraryData(fit, ({ place }) => place.startsWith('cache/queue')),
+    new Map(),
+  );
+}
+
+test.each([
+  ["a library's counter", 'warning', { 'queue:id': '1' }, { 'queue:id': '2' }],
+  ["a library's list of jobs", 'error', { 'queue:due': ['1'] }, { 'queue:due': ['1', '2'] }],
+  ["the application's counter", 'data', { 'queue:id': '1', sold: '1' }, { 'queue:id': '2', sold: '2' }],
+])('a difference in %s has the severity %s', async (_, severity, observed, serial) => {
+  expect((await violationWith(observed, serial)).cause!.severity).toBe(severity);
+});
+
+test('each value is shown under its own key, even if that of another key is more like it', async () => {
+  const { evidence } = await violationWith(
+    { left: [1, 2, 3], right: [4, 5, 6] },
+    { left: [4, 5, 6], right: [1, 2, 3] },
+  );
+  expect(evidence).toMatchObject({
+    changes: [
+      { place: 'cache/left', observed: [1, 2, 3], serial: [4, 5, 6] },
+      { place: 'cache/right', observed: [4, 5, 6], serial: [1, 2, 3] },
+    ],
+  });
+});
