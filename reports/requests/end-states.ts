@@ -1,4 +1,6 @@
 /** Tables of end states for the terminal. */
+import { groupBy } from '../../sim/check/collections.ts';
+import { briefList } from '../../sim/web/end-states.ts';
 import type { Result } from '../result.ts';
 import { indented, type Style, wrapped } from '../style.ts';
 import type { EndStateGrid, EndStateRow } from '../words/end-states.ts';
@@ -7,6 +9,7 @@ import { endStateSummaries, standingSigns } from '../words/end-states.ts';
 /** The width for files and pipes. */
 const columnsDefault = 140;
 const gap = '   ';
+const placesMax = 6;
 
 /** A paragraph for each request whose work was followed. */
 export const endStateParagraphs = (result: Result, style: Style): string[] =>
@@ -19,7 +22,19 @@ export const endStateParagraphs = (result: Result, style: Style): string[] =>
     ].join('\n'),
   );
 
-/** If the columns do not fit side by side, each row only lists the places in which it differs from the first one. */
+/** A line for each text, with all the places that have it. */
+const cellTexts = (
+  cells: readonly { readonly name: string; readonly lines: readonly string[] }[],
+): string[] =>
+  [...groupBy(cells, ({ lines }) => lines.join('; '))].map(
+    ([text, alike]) =>
+      `${briefList(
+        alike.map(({ name }) => name),
+        placesMax,
+      )}: ${text}`,
+  );
+
+/** If the columns do not fit side by side, each row lists its places, beginning with those in which it differs from the first one. */
 export function gridLines(
   { columns, rows }: EndStateGrid,
   { palette, columns: most = columnsDefault }: Style,
@@ -43,16 +58,23 @@ export function gridLines(
         .join(gap)
         .trimEnd(),
     );
-  const below = (row: EndStateRow) =>
-    row.cells.flatMap(({ lines, isUnusual }, at) =>
-      at === 0 || isUnusual || row === rows[0] ? fold(`${columns[at]}: ${lines.join('; ')}`) : [],
-    );
+  const below = (row: EndStateRow) => {
+    const [told, ...places] = row.cells.map((cell, at) => ({ ...cell, name: columns[at]! }));
+    const unusual = places.filter(({ isUnusual, isEmpty }) => isUnusual || (row === rows[0] && !isEmpty));
+    // What is wrong with a state may be what it still has, such as the payment for a cancelled order.
+    const kept = row === rows[0] ? [] : places.filter(({ isUnusual, isEmpty }) => !isUnusual && !isEmpty);
+    const asUsual =
+      unusual.length === 0 && kept.length > 0
+        ? ['all data as usual']
+        : cellTexts(kept).map((text) => `${text} (as usual)`);
+    return [...cellTexts([told!]), ...cellTexts(unusual), ...asUsual].map(fold);
+  };
   const heading = fits
     ? columns
         .map((name, at) => name.padEnd(widths[at]!))
         .join(gap)
         .trimEnd()
-    : 'Each state lists what differs from the first one.';
+    : 'Each state begins with what differs from the first one.';
   return [
     margin + palette.faint(heading),
     ...rows.flatMap((row) => {

@@ -2,10 +2,11 @@
 
 import { distinctBy, groupBy } from '../../sim/check/collections.ts';
 import type { EndState, EndStateTable, EndVerdict, ShownEffect } from '../../sim/web/end-states.ts';
-import { endStateKind, hiddenValue, passes, stepFaultsText } from '../../sim/web/end-states.ts';
+import { briefList, endStateKind, hiddenValue, passes, stepFaultsText } from '../../sim/web/end-states.ts';
 import { progressIn } from '../../sim/web/races/progress.ts';
 import { counted, duration } from '../numbers.ts';
 import type { ReportedFinding, Result } from '../result.ts';
+import { isLog, logText, withShortLists } from './histories.ts';
 
 export interface EndStateGrid {
   /** What the client was told, and then each place. */
@@ -18,7 +19,12 @@ export interface EndStateRow {
   readonly standing: 'good' | 'open' | 'bad' | 'unjudged';
   readonly verdict: string;
   /** For each column, a line for each kind of row or call. */
-  readonly cells: readonly { readonly lines: readonly string[]; readonly isUnusual: boolean }[];
+  readonly cells: readonly {
+    readonly lines: readonly string[];
+    readonly isUnusual: boolean;
+    /** Whether the work has had no effect there. */
+    readonly isEmpty: boolean;
+  }[];
   /** The simplest faults that lead there. */
   readonly cause: string;
   /** The command that accepts it, if it is for the owner to judge. */
@@ -51,6 +57,7 @@ const verdictTexts: Readonly<Record<EndVerdict, string>> = {
 
 /** If no field differs between the states, this many say what a row is. */
 const fieldsMax = 2;
+const shownFieldsMax = 8;
 
 export function endStateSummaries({ sweep: { outcomes }, findings, scenario }: Result): EndStateSummary[] {
   const tables = outcomes
@@ -129,8 +136,9 @@ function withStanding(row: EndStateRow, state: EndState, findings: readonly Repo
   };
 }
 
-/** @param states the first one is the usual state */
-export function gridOf(states: readonly EndState[]): EndStateGrid {
+/** @param detailed the first one is the usual state */
+export function gridOf(detailed: readonly EndState[]): EndStateGrid {
+  const states = detailed.map((state) => ({ ...state, effects: state.effects.map(withShortLists) }));
   const byPlace = groupBy(
     states.flatMap(({ effects }) => effects),
     ({ place }) => place,
@@ -139,6 +147,7 @@ export function gridOf(states: readonly EndState[]): EndStateGrid {
     told,
     ...[...byPlace].map(([place, all]) => {
       const inPlace = (some: readonly ShownEffect[]) => some.filter((effect) => effect.place === place);
+      if (isLog(inPlace(effects))) return [logText(inPlace(effects), inPlace(states[0]!.effects))];
       const hasExtra = inPlace(effects).length > inPlace(states[0]!.effects).length * told.length;
       const here = inPlace(effects).map((effect) => effectText(effect, all, hasExtra));
       return here.length > 0
@@ -146,16 +155,27 @@ export function gridOf(states: readonly EndState[]): EndStateGrid {
         : [all.every(({ change }) => change === 'added') ? 'none' : 'unchanged'];
     }),
   ];
-  const usual = linesOf(states[0]!);
+  const places = [...byPlace.keys()];
+  // A summary may read the same for different data.
+  const contents = detailed.map(({ told, effects }) => [
+    told,
+    ...places.map((place) =>
+      effects.flatMap((effect) => (effect.place === place ? JSON.stringify(effect) : [])).sort(),
+    ),
+  ]);
   const rows = states.map(
-    (state): EndStateRow => ({
+    (state, row): EndStateRow => ({
       standing: passes(state.verdict) ? 'good' : 'bad',
       verdict: verdictTexts[state.verdict],
-      cells: linesOf(state).map((lines, at) => ({ lines, isUnusual: `${lines}` !== `${usual[at]}` })),
+      cells: linesOf(state).map((lines, at) => ({
+        lines,
+        isUnusual: `${contents[row]![at]}` !== `${contents[0]![at]}`,
+        isEmpty: contents[row]![at]!.length === 0,
+      })),
       cause: state.faults.length === 0 ? 'without a fault' : `if ${stepFaultsText(state.faults)}`,
     }),
   );
-  return { columns: ['the client gets', ...byPlace.keys()], rows };
+  return { columns: ['the client gets', ...places], rows };
 }
 
 /**
@@ -180,7 +200,8 @@ function effectText(
   // No run without a fault vouches for the amount of a refund, so its reader must see it.
   const telling = [...differing, ...(hasExtra ? plain.slice(0, 3 * fieldsMax) : brief)];
   const shown = known.filter((field) => telling.includes(field));
-  const values = shown.map(([name, value]) => `${name} ${value === hiddenValue ? 'set' : value}`).join(', ');
+  const texts = shown.map(([name, value]) => `${name} ${value === hiddenValue ? 'set' : value}`);
+  const values = texts.length > shownFieldsMax ? briefList(texts, shownFieldsMax) : texts.join(', ');
   const amount = `${count} ${count === 1 ? noun : noun === 'entry' ? 'entries' : `${noun}s`}${change === 'changed' ? ' changed' : ''}`;
   const text = values === '' ? amount : `${count > 1 ? `${count} × ` : ''}${values}`;
   return `${owner ? `${String.fromCharCode(64 + Math.min(owner, 26))}: ` : ''}${text}${change === 'removed' ? ' removed' : ''}`;

@@ -28,6 +28,8 @@ export interface StepFault {
   readonly nth: number;
   /** Set if the steps that change nothing count instead. */
   readonly isRead?: boolean | undefined;
+  /** For a commit: the tables that its transaction has changed. They only serve to describe the fault. */
+  readonly commits?: readonly string[] | undefined;
 }
 
 /**
@@ -125,8 +127,15 @@ export const detailsWithSuccess = (details: readonly string[]): string[] =>
 /** The name of the log event with which a fault shows in a trace. Its fields are the `StepFault`. */
 export const stepFaultEvent = 'step-fault';
 
+/** `orders and outbox`, or `orders, outbox and 3 more` if there are more than `most`. */
+export function briefList(names: readonly string[], most: number): string {
+  const parts =
+    names.length > most ? [...names.slice(0, most - 1), `${names.length - most + 1} more`] : names;
+  return [parts.slice(0, -1).join(', '), parts.at(-1)].filter(Boolean).join(' and ');
+}
+
 /** `orders crashes after PUT /charges/#`. */
-export function stepFaultText({ by, when, caller, callee, step: name, nth }: StepFault): string {
+export function stepFaultText({ by, when, caller, callee, step: name, nth, commits }: StepFault): string {
   if (when === 'idle')
     return by === 'reset' ? `an idle connection from ${caller} to ${callee} is reset` : `${caller} starts`;
   if (name === 'respond') return `${caller} crashes right after its response`;
@@ -134,7 +143,9 @@ export function stepFaultText({ by, when, caller, callee, step: name, nth }: Ste
     const fate = by === 'delay' ? 'stalls' : when === 'before' ? 'is refused' : 'is reset';
     return `a new connection from ${caller} to ${callee} ${fate}`;
   }
-  const step = `"${name.replace(/….*/, '…')}"${nth > 1 ? ` (no. ${nth})` : ''}`;
+  const step = commits
+    ? `"COMMIT" (${nth > 1 ? `no. ${nth}, ` : ''}of ${briefList(commits, 3)})`
+    : `"${name.replace(/….*/, '…')}"${nth > 1 ? ` (no. ${nth})` : ''}`;
   return {
     'caller-crash': `${caller} crashes ${when} ${step}`,
     'callee-crash': `${callee} goes down ${when} ${step}`,

@@ -66,12 +66,12 @@ test.each([
 test('each value is shown under its own key, even if that of another key is more like it', async () => {
   const { evidence } = await violationWith(
     { left: [1, 2, 3], right: [4, 5, 6] },
-    { left: [4, 5, 6], right: [1, 2, 3] },
+    { left: [4, 5], right: [1, 2] },
   );
   expect(evidence).toMatchObject({
     changes: [
-      { place: 'cache/left', observed: [1, 2, 3], serial: [4, 5, 6] },
-      { place: 'cache/right', observed: [4, 5, 6], serial: [1, 2, 3] },
+      { place: 'cache/left', observed: [1, 2, 3], serial: [4, 5] },
+      { place: 'cache/right', observed: [4, 5, 6], serial: [1, 2] },
     ],
   });
 });

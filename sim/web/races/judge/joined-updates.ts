@@ -1,6 +1,7 @@
 import { groupBy } from '../../../check/collections.ts';
 import type { Change } from '../../../engine/world/programs/changes.ts';
 import { isSql } from '../../../engine/world/programs/footprints.ts';
+import { qualifiedPlaceOf } from './result.ts';
 
 /** Joining takes quadratic time, so a table with more changed rows is left as it is. */
 const joinedRowsMax = 200;
@@ -12,7 +13,7 @@ const joinedRowsMax = 200;
 export function withJoinedUpdates(changes: readonly Change[]): Change[] {
   const keyless = changes.filter((change) => isSql(change) && change.key === undefined);
   const replaced = new Map<Change, Change[]>();
-  for (const rows of groupBy(keyless, ({ place }) => place).values()) {
+  for (const rows of groupBy(keyless, qualifiedPlaceOf).values()) {
     for (const removed of rows.length > joinedRowsMax
       ? []
       : rows.filter(({ after }) => after === undefined)) {

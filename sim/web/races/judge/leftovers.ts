@@ -8,7 +8,7 @@ import { statusOf } from '../observation.ts';
 import { expiresSoon } from './bookkeeping.ts';
 import { withJoinedUpdates } from './joined-updates.ts';
 import { leavesOf } from './noise.ts';
-import { changedPart, isIgnored, isPlainText, sidesOf } from './result.ts';
+import { changedPart, isChangeIgnored, isPlainText, sidesOf } from './result.ts';
 import { timeOf } from './times.ts';
 
 /**
@@ -39,7 +39,7 @@ export function leftoversOfError(
     (change) =>
       change.store !== 'call' &&
       !(
-        isIgnored(change.place, ignore) ||
+        isChangeIgnored(change, ignore) ||
         expiresSoon(change) ||
         isPlainText(change) ||
         isOnlyTouched(change)

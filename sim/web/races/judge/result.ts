@@ -98,6 +98,14 @@ export const isIgnored = (place: string, ignore: readonly string[]): boolean =>
       entry.includes('/') && (entry.endsWith('*') ? place.startsWith(entry.slice(0, -1)) : place === entry),
   );
 
+/** The place of a change with the schema of its table, such as `db/billing.record`. Accesses name tables without their schemas. */
+export const qualifiedPlaceOf = ({ place, schema }: Change): string =>
+  schema === undefined ? place : place.replace('/', () => `/${schema}.`);
+
+/** An entry may name a table with or without its schema. */
+export const isChangeIgnored = (change: Change, ignore: readonly string[]): boolean =>
+  isIgnored(change.place, ignore) || isIgnored(qualifiedPlaceOf(change), ignore);
+
 /** Whether an entry of `ignore` leaves out anything that was observed. */
 export function isIgnoreUsed(entry: string, seen: Observed): boolean {
   const partsOf = (ignore: readonly string[]) =>
@@ -105,7 +113,7 @@ export function isIgnoreUsed(entry: string, seen: Observed): boolean {
       [...callsOf(seen), ...seen.probes].map(({ operation: { f, output } }) =>
         withoutSelected(f, output, ignore),
       ),
-      seen.changes.map((change) => isIgnored(change.place, ignore) || sidesOf(change, ignore)),
+      seen.changes.map((change) => isChangeIgnored(change, ignore) || sidesOf(change, ignore)),
     ]);
   return partsOf([entry]) !== partsOf([]);
 }
@@ -135,7 +143,7 @@ export function sidesOf({ place, store, before, after }: Change, ignore: readonl
 /** Undefined if the scenario ignores all that has changed. */
 function entryOf(change: Change, ignore: readonly string[]): object | undefined {
   const { place } = change;
-  if (isIgnored(place, ignore)) return undefined;
+  if (isChangeIgnored(change, ignore)) return undefined;
   const name = place.slice(place.indexOf('/') + 1);
   const [before, after] = sidesOf(change, ignore);
   const key = isNamed(change) ? name : isSql(change) ? change.key : undefined;

@@ -6,6 +6,7 @@ import type { AdditionCounts, ChangedData, SerialEvidence, SerialRow } from '../
 import { serialEquivalenceCheck } from '../../evidence.ts';
 import type { Call, Observed } from '../observation.ts';
 import { callsOf, hasSucceeded, isTurnedAway, routeOf, routeTextOf, statusOf } from '../observation.ts';
+import { patternOf } from '../survey/routine.ts';
 import { conflictCountersIn } from './conflict-counters.ts';
 import type { Diagnosis } from './diagnosis.ts';
 import { dataIn, diagnose } from './diagnosis.ts';
@@ -242,10 +243,10 @@ function withoutNoise(wrong: WrongData, { omissions }: Fit): WrongData {
 }
 
 /** Whether both sides are about one row, key or file. New rows are, whatever their keys. */
-const isOneThing = ({ observed, serial, mismatches }: WrongData): boolean =>
+const isOneThing = ({ observed, serial }: WrongData): boolean =>
   observed !== undefined &&
   serial !== undefined &&
-  (observed.place === serial.place || mismatches.every(({ field }) => field[0] !== 'key')) &&
+  patternOf(observed.place) === patternOf(serial.place) &&
   JSON.stringify(observed.before) === JSON.stringify(serial.before);
 
 /** Of a row that is there on both sides, only the columns that differ. */

@@ -53,6 +53,10 @@ const stepFault = map({
     .boolean()
     .optional()
     .describe('Whether the steps that change nothing count, instead of those that do.'),
+  commits: z
+    .array(text(200))
+    .optional()
+    .describe('For a commit: the tables that it changes, as reports name them.'),
 });
 
 /** About as many runs as this are needed for one request. */

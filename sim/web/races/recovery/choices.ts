@@ -6,9 +6,10 @@
 import { distinctBy, groupBy, maxBy } from '../../../check/collections.ts';
 import type { Interruption } from '../../../engine/scenario/interruption.ts';
 import type { Machines } from '../../../engine/scenario/machines/spec.ts';
+import { isSql } from '../../../engine/world/programs/footprints.ts';
 import type { StepFault } from '../../end-states.ts';
 import type { WorkStep } from './steps.ts';
-import { isActivity, isInBackground, isVisible, nameKeyOf, stepNameOf } from './steps.ts';
+import { changedIn, isActivity, isInBackground, isVisible, nameKeyOf, stepNameOf } from './steps.ts';
 import type { FollowedWork } from './work.ts';
 
 /** Of the steps with one name, as in a loop, only this many are broken. */
@@ -75,6 +76,21 @@ function waysFor(step: WorkStep, earlier: readonly WorkStep[], { allowed, machin
   ];
 }
 
+/** The tables that the transaction of a `COMMIT` has changed. Empty for any other step. */
+function tablesCommittedBy(commit: WorkStep, steps: readonly WorkStep[]): string[] {
+  const { access, host, server, atUs } = commit;
+  if (!access?.isCommit || !isSql(access) || access.writes.length > 0) return [];
+  const earlier = steps
+    .slice(0, steps.indexOf(commit))
+    .filter((step) => step.host === host && step.server === server);
+  // Statements to SQLite take no time, so several transactions may end at the same moment.
+  const previous = earlier.findLastIndex((step) => step.access?.isCommit && step.atUs === atUs);
+  const places = earlier
+    .slice(previous + 1)
+    .flatMap((step) => (step.access?.committedUs === atUs ? changedIn(step.access) : []));
+  return distinctBy(places.map((place) => place.split('/').at(-1)!)).filter((table) => table !== '*');
+}
+
 /**
  * The faults for some steps of a run.
  * @param steps all steps since the last fault, since they decide the number of each
@@ -94,6 +110,7 @@ export function faultsFor(
       after: isRead ? 1 : alike.filter((other) => other.changes === changes).indexOf(step) + 1,
     };
     if (numbers.after > alikeMax) return [];
+    const commits = tablesCommittedBy(step, steps);
     return waysFor(step, chosen.slice(0, at), permissions).map(
       ([by, when]): StepFault => ({
         by,
@@ -103,6 +120,7 @@ export function faultsFor(
         step: step.step,
         nth: numbers[when],
         ...(isRead && when === 'after' && { isRead }),
+        ...(commits.length > 0 && { commits }),
       }),
     );
   });

@@ -4,7 +4,7 @@ import type { Change } from '../../../engine/world/programs/changes.ts';
 import { isSql } from '../../../engine/world/programs/footprints.ts';
 import type { ShownEffect } from '../../end-states.ts';
 import { isFields } from '../judge/noise.ts';
-import { answerIn, isPlainText, sidesOf } from '../judge/result.ts';
+import { answerIn, isPlainText, qualifiedPlaceOf, sidesOf } from '../judge/result.ts';
 import { isTime, timeOf } from '../judge/times.ts';
 import type { Call } from '../observation.ts';
 import { routeTextOf } from '../observation.ts';
@@ -32,6 +32,10 @@ export interface WorkEffect extends Pick<ShownEffect, 'place' | 'noun' | 'change
 export const effectKeyOf = ({ place, change, fields }: WorkEffect): string =>
   JSON.stringify([place, change, fields.map(({ name, role, value }) => [name, role, value])]);
 
+/** The place of an effect as steps name it, which is without the schema of a table. */
+export const accessedPlaceOf = ({ place, source }: WorkEffect): string =>
+  source?.schema ? source.place : place;
+
 export const fieldOf = ({ fields }: WorkEffect, { name, role }: Field): Field | undefined =>
   fields.find((other) => other.name === name && other.role === role);
 
@@ -47,7 +51,7 @@ export function without<T>(items: readonly T[], others: readonly T[], keyOf: (it
 
 export function effectsOfChange(source: Change, ignore: readonly string[]): WorkEffect[] {
   const { store, key = {} } = source;
-  const place = generalPlace(source.place, store);
+  const place = generalPlace(qualifiedPlaceOf(source), store);
   const [before, after] = sidesOf(source, ignore);
   if (store === 'call') {
     const { method, path = '', body } = Object(after);

@@ -5,7 +5,7 @@ import type { Cause, Violation } from '../../../check/index.ts';
 import { shownByOperations } from '../../../check/index.ts';
 import { hashText } from '../../../engine/kernel/choices.ts';
 import type { EndState, EndStateEvidence, EndVerdict, ShownEffect, StepFault } from '../../end-states.ts';
-import { endStateKind, hiddenValue, passes, stepFaultsText } from '../../end-states.ts';
+import { briefList, endStateKind, hiddenValue, passes, stepFaultsText } from '../../end-states.ts';
 import type { Route, WebBugKind } from '../../evidence.ts';
 import { routeText, serialEquivalenceCheck } from '../../evidence.ts';
 import { roughly } from '../judge/violation.ts';
@@ -40,7 +40,8 @@ const bugKinds: Partial<Record<EndVerdict, WebBugKind>> = {
   repeated: 'repeated effect',
 };
 
-const lengthsMax = { value: 40, line: 300 };
+/** With its title, a message or a name of this length fits on two lines of 120 columns. */
+const lengthsMax = { value: 40, line: 300, message: 210, name: 150 };
 
 /** Cuts a long text, but keeps it distinct. */
 const shortened = (text: string, most: number): string =>
@@ -152,7 +153,7 @@ export function causeOf(ending: WorkEnding): Cause | undefined {
     .join(', ');
   const whole = `${details.join('; ')}${extras && ` (${extras})`}`;
   return {
-    name: `${verdict === 'open' ? 'end state of' : `${bugKinds[verdict]} in`} ${routeText(route)}: ${shortened(whole, lengthsMax.line)}`,
+    name: `${verdict === 'open' ? 'end state of' : `${bugKinds[verdict]} in`} ${routeText(route)}: ${shortened(whole, lengthsMax.name)}`,
     identity: {
       kind: endStateKind,
       routes: [route],
@@ -195,21 +196,51 @@ export function violationOf(
     operations,
     steps: tellingSteps(ending, shown),
   };
-  const occasion = faults.length === 0 ? 'even without a fault' : `if ${stepFaultsText(faults)}`;
   return {
     check: serialEquivalenceCheck,
-    message: messageOf(ending, occasion, roughly(restUs)),
+    message: headlineOf(ending, faults, roughly(restUs)),
     about: shownByOperations(operations).about,
     evidence,
     cause: causeOf(ending),
   };
 }
 
-function messageOf(ending: WorkEnding, occasion: string, rest: string): string {
+/** The most detailed message that is short enough. The table of end states has all that it leaves out. */
+export function headlineOf(ending: WorkEnding, faults: readonly StepFault[], rest: string): string {
+  const { lines } = differencesOf(ending);
+  const { state, usual } = ending;
+  const unusual = [
+    ...without(state.effects, usual.effects, effectKeyOf),
+    ...without(usual.effects, state.effects, effectKeyOf),
+  ];
+  const places = distinctBy(unusual.map(({ place }) => place));
+  const accounts = [
+    lines.join(', and '),
+    ...[3, 2, 1]
+      .filter((count) => count < lines.length)
+      .map((count) => `${lines.slice(0, count).join(', and ')} (and ${lines.length - count} more)`),
+    ...(places.length > 0 ? [`the result differs in ${briefList(places, 2)}`] : []),
+  ];
+  const occasions =
+    faults.length === 0
+      ? ['even without a fault']
+      : [
+          `if ${stepFaultsText(faults)}`,
+          `after ${faults.length > 1 ? `${faults.length} faults` : 'a fault'}`,
+        ];
+  const messages = occasions.flatMap((occasion) =>
+    accounts.map((differences) => messageOf(ending, occasion, differences, rest)),
+  );
+  return (
+    messages.find(({ length }) => length <= lengthsMax.message) ??
+    `${messages.at(-1)!.slice(0, lengthsMax.message - 1)}…`
+  );
+}
+
+function messageOf(ending: WorkEnding, occasion: string, differences: string, rest: string): string {
   const { verdict, telling, recurring, state } = ending;
   const request =
     `${state.told.length > 1 ? 'one of two ' : ''}${routeText(ending.route)} ${ending.variant ?? ''}`.trimEnd();
-  const differences = differencesOf(ending).lines.slice(0, 4).join(', and ');
   switch (verdict) {
     case 'endless': {
       const loop = loopStepIn(recurring)!;
@@ -219,7 +250,7 @@ function messageOf(ending: WorkEnding, occasion: string, rest: string): string {
     case 'closed':
       return `${routeText(ending.route)} no longer works; ${occasion}, the same request still fails ${rest} later`;
     case 'repeated':
-      return `${request} takes effect more than once in ${distinctBy(telling.map(({ place }) => place)).join(' and ')}; ${occasion}, ${differences}`;
+      return `${request} takes effect more than once in ${briefList(distinctBy(telling.map(({ place }) => place)), 3)}; ${occasion}, ${differences}`;
     case 'lost':
       return `${request} succeeds, but its work is not done; ${occasion}, ${differences}, and nothing more happens for ${rest}`;
     case 'partial':
@@ -236,7 +267,7 @@ function unchangedTextOf({ state, usual }: WorkEnding): string {
   const places = distinctBy(usual.effects.map(({ place }) => place)).filter(
     (place) => keyIn(state, place) === keyIn(usual, place),
   );
-  return places.length === 0 ? '' : `, but the usual effect remains in ${places.slice(0, 3).join(' and ')}`;
+  return places.length === 0 ? '' : `, but the usual effect remains in ${briefList(places, 3)}`;
 }
 
 /** Of the steps with one signature, a report shows this many. */

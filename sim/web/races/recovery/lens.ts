@@ -10,12 +10,20 @@ import { hiddenValue, noSuccess, success } from '../../end-states.ts';
 import { expiresSoon } from '../judge/bookkeeping.ts';
 import type { OtherRequests } from '../judge/difference.ts';
 import { withJoinedUpdates } from '../judge/joined-updates.ts';
-import { changedPart, ignoreEntriesFor, isIgnored, isPlainText, sidesOf } from '../judge/result.ts';
+import {
+  changedPart,
+  ignoreEntriesFor,
+  isChangeIgnored,
+  isPlainText,
+  qualifiedPlaceOf,
+  sidesOf,
+} from '../judge/result.ts';
 import type { Call } from '../observation.ts';
 import { hasSucceeded, statusOf } from '../observation.ts';
 import type { Omission } from '../results.ts';
 import type { Field, WorkEffect } from './effects.ts';
 import {
+  accessedPlaceOf,
   effectKeyOf,
   effectsOfChange,
   effectsOfRead,
@@ -100,9 +108,9 @@ export class Lens {
     const masked = raw
       .map((effect) => this.#withoutRetryNotes(this.#masked(effect), usualEffects, progress))
       .map((effect) => this.#withUsualVersion(effect, usualEffects, progress));
-    const order = distinctBy(usual.steps.flatMap(({ access }) => (access ? changedIn(access) : [])));
+    const order = placesInOrder(usual);
     const rankOf = ({ source }: WorkEffect) =>
-      (source && order.indexOf(generalPlace(source.place, source.store)) + 1) || order.length + 1;
+      (source && order.indexOf(generalPlace(qualifiedPlaceOf(source), source.store)) + 1) || order.length + 1;
     const linked = withUnusualLinks(raw, withOwners(raw, masked, order), usualRaw, order);
     const effects = this.#withoutCopies(withLastWrites(linked), raw);
     return {
@@ -132,7 +140,7 @@ export class Lens {
       (change) =>
         change.after !== undefined &&
         expiresSoon(change) &&
-        !(isIgnored(change.place, this.#basis.ignore) || this.#isRoutine(change) || this.#libraryOf(change)),
+        !(isChangeIgnored(change, this.#basis.ignore) || this.#isRoutine(change) || this.#libraryOf(change)),
     );
   }
 
@@ -166,7 +174,7 @@ export class Lens {
   #effectsIn(progress: WorkSoFar): WorkEffect[] {
     const { ignore, reads } = this.#basis;
     const stored = withJoinedUpdates(progress.changes).flatMap((change) => {
-      if (isIgnored(change.place, ignore) || this.#isRoutine(change) || this.#isHistory(change, progress))
+      if (isChangeIgnored(change, ignore) || this.#isRoutine(change) || this.#isHistory(change, progress))
         return [];
       const library = this.#libraryOf(change);
       if (library !== undefined) this.#omit('library', library);
@@ -253,10 +261,11 @@ export class Lens {
     { steps }: WorkSoFar,
   ): WorkEffect {
     const { place, change, noun } = effect;
+    const table = accessedPlaceOf(effect);
     const usual = usualEffects.find((other) => other.place === place && other.change === change);
-    if (usual === undefined || change !== 'added' || noun !== 'row' || !this.#basis.idle.polled.has(place))
+    if (usual === undefined || change !== 'added' || noun !== 'row' || !this.#basis.idle.polled.has(table))
       return effect;
-    const writes = steps.filter((step) => step.changes && changedIn(step.access!).includes(place)).length;
+    const writes = steps.filter((step) => step.changes && changedIn(step.access!).includes(table)).length;
     const fields = effect.fields.map((field) => {
       const [{ value }, normal] = [field, fieldOf(usual, field)];
       const isCount =
@@ -287,6 +296,7 @@ export class Lens {
     progress: WorkSoFar,
   ): WorkEffect {
     const { place, change, noun, fields } = effect;
+    const table = accessedPlaceOf(effect);
     const [usual, another] = usualEffects.filter((other) => other.place === place && other.change === change);
     if (usual === undefined || another !== undefined || noun !== 'row') return effect;
     const [version, ...others] = fields.filter((field) => field.value !== fieldOf(usual, field)?.value);
@@ -299,19 +309,19 @@ export class Lens {
         ({ access }) =>
           access &&
           intersect(
-            access.writes.filter((name) => name !== place),
-            [place],
+            access.writes.filter((name) => name !== table),
+            [table],
           ),
       ).length;
     if (callsIn(progress) > callsIn(this.#basis.usual)) return effect;
 
     const statements = progress.steps.flatMap(
-      ({ access }) => (access?.writes.includes(place) && access.remote?.summary) || [],
+      ({ access }) => (access?.writes.includes(table) && access.remote?.summary) || [],
     );
     const updatesIn = ({ steps }: WorkSoFar) =>
       steps.filter(
         ({ access }) =>
-          access?.remote?.changed.includes(place) && /^\s*update\b/i.test(access.remote.summary),
+          access?.remote?.changed.includes(table) && /^\s*update\b/i.test(access.remote.summary),
       ).length;
     const [usualUpdates, growth] = [updatesIn(this.#basis.usual), version.value - normal.value];
     const isCount =
@@ -377,6 +387,20 @@ export class Lens {
   #omit(reason: Omission['reason'], ...path: string[]): void {
     this.#omissions.set(`${reason} ${path}`, { reason, path });
   }
+}
+
+/** The places in the order in which some work changes them. Of tables with one name, that whose schema a statement spells out comes first. */
+function placesInOrder({ steps, changes }: WorkSoFar): string[] {
+  const places = steps.flatMap(({ access }) =>
+    (access ? changedIn(access) : []).flatMap((place) => {
+      const namesakes = changes.filter((change) => change.place === place);
+      const spelt = namesakes.filter(
+        ({ schema }) => schema && access!.remote?.summary.replaceAll('"', '').includes(`${schema}.`),
+      );
+      return spelt.length > 0 ? spelt.map(qualifiedPlaceOf) : [place, ...namesakes.map(qualifiedPlaceOf)];
+    }),
+  );
+  return distinctBy(places);
 }
 
 /** The address whose state a PUT or a DELETE replaces. Undefined for any other effect. */

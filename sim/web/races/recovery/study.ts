@@ -17,7 +17,7 @@ import { courseOf } from '../survey/profiles.ts';
 import type { TestedSystem } from '../system.ts';
 import { withoutDrafts } from './drafts.ts';
 import type { WorkEffect } from './effects.ts';
-import { effectKeyOf, without } from './effects.ts';
+import { accessedPlaceOf, effectKeyOf, without } from './effects.ts';
 import type { WorkEnding } from './findings.ts';
 import type { IdleSystem } from './idle.ts';
 import { leaseUsOn, watchIdle } from './idle.ts';
@@ -363,7 +363,7 @@ export class Study {
 
   #hasReacted(work: WorkSoFar): boolean {
     const usual = new Set(this.usual.steps.filter(({ changes }) => changes).map(nameKeyOf));
-    const places = this.#stages.map(({ place }) => place);
+    const places = this.#stages.map(accessedPlaceOf);
     return this.workIn(work).some(
       (step) =>
         step.changes &&

@@ -400,7 +400,12 @@ describe('a search that is stopped', () => {
   });
 
   test('keeps a state that it had no time to confirm, but does not fail because of it', async () => {
-    const { outcome } = await seedOf('1', forgetful, crashing, /if api crashes after "write db\/order"/);
+    const { outcome } = await seedOf(
+      '1',
+      forgetful,
+      crashing,
+      /if api crashes after "write db\/order" \(no. 2/,
+    );
     const { endStates, progress } = outcome.methodResults!;
     expect(outcome.violations).toEqual([]);
     expect(progress!.unconfirmed).toEqual([endStates![0]!.states.at(-1)!.finding]);

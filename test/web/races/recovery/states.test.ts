@@ -3,11 +3,11 @@
 import { describe, expect, test } from 'vitest';
 import { gridOf } from '../../../../reports/words/end-states.ts';
 import type { Change } from '../../../../sim/engine/world/programs/changes.ts';
-import type { EndState } from '../../../../sim/web/end-states.ts';
+import { type EndState, stepFaultText } from '../../../../sim/web/end-states.ts';
 import type { Call } from '../../../../sim/web/races/observation.ts';
 import { addedSteps, faultsFor } from '../../../../sim/web/races/recovery/choices.ts';
 import { effectKeyOf } from '../../../../sim/web/races/recovery/effects.ts';
-import { causeOf } from '../../../../sim/web/races/recovery/findings.ts';
+import { causeOf, headlineOf } from '../../../../sim/web/races/recovery/findings.ts';
 import { idleSystemOf, leaseUsOn, librariesIn } from '../../../../sim/web/races/recovery/idle.ts';
 import { Lens } from '../../../../sim/web/races/recovery/lens.ts';
 import type { WorkStep } from '../../../../sim/web/races/recovery/steps.ts';
@@ -15,6 +15,7 @@ import { stepNameOf, stepOf } from '../../../../sim/web/races/recovery/steps.ts'
 import { judgeState } from '../../../../sim/web/races/recovery/verdicts.ts';
 import type { WorkSoFar } from '../../../../sim/web/races/recovery/work.ts';
 import { Routine } from '../../../../sim/web/races/survey/routine.ts';
+import { access } from '../observations.ts';
 
 const row = (table: string, id: number, fields: object): Change => ({
   store: 'postgres',
@@ -525,4 +526,48 @@ test('a double credit is a repeated effect in a table without a primary key, too
   ];
   const verdictOf = (amount: number) => judge(credit(amount), { usual: () => credit(10) }).verdict;
   expect([10, 20].map(verdictOf)).toEqual(['complete', 'repeated']);
+});
+
+test('tables with one name in several schemas are told apart', () => {
+  const record = (schema: string, id: number): Change => ({
+    ...row('record', id, { state: 'open' }),
+    schema,
+  });
+  const usual = (id: number) => [record('shop', id), record('billing', id), record('shipping', id)];
+  const { verdict, identity } = judge([record('shop', 1), record('billing', 1), record('billing', 2)], {
+    usual,
+  });
+  expect(verdict).toBe('repeated');
+  expect(identity!.details!.join()).toMatch(/db\/billing\.record.*db\/shipping\.record/);
+});
+
+test('a fault at a commit names the tables of its transaction', () => {
+  const accesses = [
+    access('w db/audit', 1),
+    access('t db/orders', 2),
+    access('t db/outbox', 3),
+    access('c', 99_000),
+  ];
+  const steps = accesses.map((each, at) => stepOf(each, { caller: 'api', callee: 'db', step: `${at}` }));
+  const [fault] = faultsFor(steps.slice(-1), steps, { allowed: () => ['kill'], machines: {} });
+  expect(fault!.commits).toEqual(['orders', 'outbox']);
+  expect(stepFaultText(fault!)).toContain('outbox');
+});
+
+test('a headline fits on two lines, however much is missing', () => {
+  const work = workOf(
+    [...'abcdefgh'].map((letter) => row(letter.repeat(40), 1, {})),
+    { ok: true },
+  );
+  const usual = lensFor(work, {}).stateOf(work);
+  const ending = {
+    usual,
+    state: { ...usual, effects: [] },
+    route: { name: 'POST /' },
+    telling: [],
+    recurring: [],
+  };
+  const headline = headlineOf({ ...ending, verdict: 'lost' }, [], '20m');
+  expect(headline.length).toBeLessThan(220);
+  expect(headline).toMatch(/db\/a+ .*20m$/);
 });

@@ -1,0 +1,48 @@
+/** What a row in a table of end states shows. */
+
+import { expect, test } from 'vitest';
+import { gridLines } from '../../reports/requests/end-states.ts';
+import { plainStyle } from '../../reports/style.ts';
+import { gridOf } from '../../reports/words/end-states.ts';
+import type { EndState, ShownEffect } from '../../sim/web/end-states.ts';
+
+const added = (
+  place: string,
+  fields: ShownEffect['fields'],
+  noun: ShownEffect['noun'] = 'row',
+): ShownEffect => ({ place, noun, change: 'added', count: 1, fields });
+const stateWith = (...effects: ShownEffect[]): EndState => ({
+  told: ['success'],
+  verdict: 'lost',
+  faults: [],
+  effects,
+});
+const cellOf = (...effects: ShownEffect[]) => gridOf([stateWith(...effects)]).rows[0]!.cells[1]!.lines;
+
+test('a narrow table still shows the payment for goods that never came', () => {
+  const payment = added('db/payment', { amount: '10' });
+  const grid = gridOf([
+    stateWith(payment, added('db/parcels_of_the_main_warehouse', {})),
+    stateWith(payment),
+  ]);
+  expect(
+    gridLines(grid, { ...plainStyle, columns: 70 })
+      .slice(-3, -1)
+      .map((line) => line.trim()),
+  ).toEqual(['db/parcels_of_the_main_warehouse: none', 'db/payment: amount 10 (as usual)']);
+});
+
+test('a stream is summarised by the kinds of its entries', () => {
+  const entries = ['created', 'charged', 'charged', 'shipped'].map((type, at) =>
+    added('cache/events', { id: '#', source: 'shop', type, number: `${at}` }, 'entry'),
+  );
+  expect(cellOf(...entries)).toEqual(['4 entries (created, 2 × charged, shipped)']);
+});
+
+test('a history in JSON is summarised by its steps and their results', () => {
+  const fields = {
+    ...{ 'log.0.step': 'reserve', 'log.0.result': 'done', 'log.0.at': '#' },
+    ...{ 'log.1.step': 'charge', 'log.1.result': 'failed', 'log.1.at': '#' },
+  };
+  expect(cellOf(added('db/saga', fields))).toEqual(['log 2 items (reserve done, charge failed)']);
+});
