@@ -202,6 +202,7 @@ export interface Omission {
    * - `unrecorded`: operations do not contain this part. The path is its name.
    * - `abandoned`: another check has ended one of a pair, so its other schedules were not tried.
    * - `too-many`: two requests have more interleavings than were tried.
+   * - `order-dependent`: the result of a burst with distinct values depends on the order of its requests.
    * - `worker-steps`: a job has more steps than were tried, its worker could not be kept from taking it, or the request needs another one after it.
    * - `unconfirmed`: an experiment went wrong during the search, but not from a fresh start.
    */
@@ -212,6 +213,7 @@ export interface Omission {
     | 'unrecorded'
     | 'abandoned'
     | 'too-many'
+    | 'order-dependent'
     | 'worker-steps'
     | 'unconfirmed';
   /** The name of a request or table, followed by its fields. `*` is any element of a list. */

@@ -1,7 +1,8 @@
 /** Compares a burst with the few serial orders that its interchangeable requests have. */
 
 import { isSql } from '../../../engine/world/programs/footprints.ts';
-import type { Observed } from '../observation.ts';
+import { callsOf, type Observed, statusOf } from '../observation.ts';
+import type { Omission } from '../results.ts';
 import { Comparison } from './comparison.ts';
 import {
   completeOrderOf,
@@ -13,7 +14,7 @@ import {
 import { changeOf } from './difference.ts';
 import type { Deviation, Fit } from './judge.ts';
 import { resultLike } from './result.ts';
-import type { SerialRuns } from './serial-runs.ts';
+import type { Order, SerialRuns } from './serial-runs.ts';
 import { serialRunsOf } from './serial-runs.ts';
 
 export class BurstComparison extends Comparison {
@@ -42,5 +43,29 @@ export class BurstComparison extends Comparison {
       return isRow && hasFailureWithFullEffect(seen) ? [{ ...wrong, severity: 'error' }] : [];
     });
     return { ...fit, deviations };
+  }
+}
+
+/**
+ * Copies with distinct values have too many orders to try. So a difference only counts if two further orders, the reverse and a rotation,
+ * show that the order does not matter.
+ */
+export class DistinctBurstComparison extends BurstComparison {
+  protected override async closestFit(seen: Observed): Promise<Fit> {
+    const fit = await super.closestFit(seen);
+    if (fit.deviations.length === 0 || (await this.#commute(completeOrderOf(seen)))) return fit;
+    const omission: Omission = { reason: 'order-dependent', path: [seen.calls[0]!.operation.f] };
+    return { ...fit, deviations: [], excused: [], omissions: [...fit.omissions, omission] };
+  }
+
+  async #commute(order: Order): Promise<boolean> {
+    const statusesIn = (run: Observed) => callsOf(run).map(statusOf).join();
+    for (const other of [order.toReversed(), [...order.slice(1), order[0]!]]) {
+      const run = await this.serial(other);
+      if (statusesIn(run) !== statusesIn(await this.serial(order))) return false;
+      if ((await this.closestAmong(run, [[order, this.awaitsBackground]])).deviations.length > 0)
+        return false;
+    }
+    return true;
   }
 }

@@ -7,7 +7,7 @@ import { distinctBy } from '../../../check/collections.ts';
 import { changedBy } from '../../../engine/world/programs/footprints.ts';
 import type { ListedRequest } from '../../serial-support.ts';
 import type { ClientMove, Round } from '../experiment.ts';
-import { duplicateOf, valuesOf, withValues } from '../moves.ts';
+import { duplicateOf, Moves, valuesOf, withValues } from '../moves.ts';
 import type { Call, Observed } from '../observation.ts';
 import { callsOf, hasSucceeded, statusOf } from '../observation.ts';
 import { type FieldPath, leavesOf, mapLeaves, mismatches, scalarsIn, Varying } from './noise.ts';
@@ -38,6 +38,41 @@ export function burstOf(
       ? withValues(copy, { uuid: uuid.valueAt(firstPosition + position) })
       : copy;
   });
+}
+
+/**
+ * Like `burstOf`, but each copy also has its own `{value}`, and its own value from each range, list of addresses or `{key}`. So no copy can
+ * make up for another that was lost. It has fewer copies than `size` if those lists are shorter.
+ */
+export function distinctBurstOf(
+  move: ClientMove,
+  size: number,
+  requests: readonly ListedRequest[],
+  stateLength: number,
+): Round {
+  const moves = new Moves(requests, 1);
+  const pools = moves
+    .poolsOf(move)
+    .filter(({ isAddress, isListed, values }) => values.length > 1 && (isAddress || !isListed));
+  const value = moves.requestOf(move)?.variables.find(({ name }) => name === 'value');
+  const available = pools.length > 0 ? Math.max(...pools.map(({ values }) => values.length)) : size;
+  return burstOf(move, Math.min(size, available), requests).map((copy, at) =>
+    withValues(
+      moves.shifted(copy, pools, at),
+      value?.source === 'fresh' ? { value: value.valueAt(stateLength + 1 + at) } : {},
+    ),
+  );
+}
+
+/** Whether the copies of a burst differ in more than their UUIDs. */
+export function areDistinct(round: Round, requests: readonly ListedRequest[]): boolean {
+  const variables = requests.find(({ name }) => name === round[0]!.f)?.variables ?? [];
+  return variables.some(
+    ({ name, source }) =>
+      name !== 'uuid' &&
+      source !== 'capture' &&
+      distinctBy(round, (move) => [valuesOf(move)[name]]).length > 1,
+  );
 }
 
 /** The UUIDs that tell the copies of a burst apart. */

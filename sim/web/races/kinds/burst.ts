@@ -16,8 +16,8 @@ import {
   type Round,
   sequenceOf,
 } from '../experiment.ts';
-import { BurstComparison } from '../judge/burst-comparison.ts';
-import { burstOf, sizeMax, uuidsOf } from '../judge/copies.ts';
+import { BurstComparison, DistinctBurstComparison } from '../judge/burst-comparison.ts';
+import { areDistinct, burstOf, distinctBurstOf, sizeMax, uuidsOf } from '../judge/copies.ts';
 import { SharedReferences } from '../judge/references.ts';
 import type { Bench, InTurn } from '../lab/bench.ts';
 import type { Stall } from '../lab/stalls.ts';
@@ -37,15 +37,26 @@ import type {
   Proposal,
   SearchContext,
   SurveyResult,
+  Suspect,
   TriedItem,
 } from './kind.ts';
-import { judgementOf, stillHolds, subjectLike, subjectOf, tryUntilRestored, workOf } from './kind.ts';
+import {
+  judgementOf,
+  nothingWrong,
+  stillHolds,
+  subjectLike,
+  subjectOf,
+  tryUntilRestored,
+  workOf,
+} from './kind.ts';
 import { endlessRefusalAfter } from './refusals.ts';
 import { disturbances } from './schedules.ts';
 import { judgeSerially, repairUs } from './serial.ts';
 
 /** A smaller burst that goes wrong in the same way is easier to read. */
 const smallSizes = [3, 6];
+/** The size of a burst that meets a program which has only just started. */
+const coldSize = 4;
 /** The most faults that are each repeated until they would have used up a limiter. */
 const faultsMax = 8;
 /** How long a program gets to carry out the requests that have failed. */
@@ -91,7 +102,11 @@ export const burst: ExperimentKind<Experiment, ObservedBurst> = {
 };
 
 const compareBurst = (experiment: Experiment, seen: Observed, context: JudgingContext) =>
-  judgeSerially(experiment, seen, context, { Method: BurstComparison });
+  judgeSerially(experiment, seen, context, {
+    Method: areDistinct(experiment.round, context.system.support.requests)
+      ? DistinctBurstComparison
+      : BurstComparison,
+  });
 
 async function play(experiment: Experiment, bench: Bench, inTurn?: InTurn): Promise<ObservedBurst> {
   const interchangeable = uuidsOf(experiment.round);
@@ -167,7 +182,87 @@ function propose({ meetings, profiler, moves }: SurveyResult): Proposal[] {
       { state: walk.slice(0, -1), round: walk.slice(-1), probes: [], situations: [situation], rank: 0 },
     ];
   });
-  return [...writes, ...reads].map((meeting) => proposedBurst(meeting, profiler, writes.includes(meeting)));
+  return [
+    ...[...writes, ...reads].map((meeting) => proposedBurst(meeting, profiler, writes.includes(meeting))),
+    ...firstUsersAmong(writes, profiler).map((meeting) => ({
+      item: coldBurstItem(subjectOf(meeting, profiler)),
+      rank: ranks.burst,
+      work: workOf.freshStart + 3 * coldSize * (accessCountOf(meeting) + workOf.request),
+    })),
+  ];
+}
+
+/**
+ * The writes that may meet something which a program sets up on demand. Each costs a fresh start, so these are only the simplest one for
+ * each connection between two machines, and those that do less when they are repeated.
+ */
+function firstUsersAmong(writes: readonly Meeting[], { profiles, lab }: Profiler): Meeting[] {
+  const uses = writes
+    .filter(({ situations }) => !situations[0]!.call.isInstant)
+    .sort((left, right) => left.state.length - right.state.length)
+    .flatMap((meeting) => {
+      const { footprint, operation } = meeting.situations[0]!.call;
+      const links = footprint.map(
+        ({ host, remote, store }) =>
+          `${lab.entries.get(host)} ${remote ? lab.entries.get(remote.server) : store}`,
+      );
+      return [...links, ...(profiles.get(operation.f)?.seemsCached ? [operation.f] : [])].map((use) => ({
+        use,
+        meeting,
+      }));
+    });
+  return [...new Set(distinctBy(uses, ({ use }) => use).map(({ meeting }) => meeting))];
+}
+
+/** A small burst with distinct values, for programs that have served nothing but the logins and its state. */
+function coldBurstItem({ name, subject }: ItemSubject): AgendaItem {
+  async function suspectsIn(
+    round: Round,
+    context: SearchContext,
+    tried: TriedItem,
+  ): Promise<readonly Suspect[]> {
+    const { lab } = context;
+    const experiment = { ...subject, kind: burst.name, round };
+    const compare = async (played: Experiment) => {
+      const seen = await lab.observe(played, undefined, 'cold');
+      return seen.hasHung
+        ? nothingWrong
+        : compareBurst(played, seen, { ...context, references: new SharedReferences(context) });
+    };
+    let judged = await compare(experiment);
+    // Those serial orders may have met a warm program, and workers need longer for several jobs than for one.
+    if (judged.suspects.length > 0)
+      judged = await lab.assumingMemoryOf(round, () =>
+        compare({ ...experiment, settleUs: subject.settleUs && repairUs }),
+      );
+    tried.experiments += 1;
+    tried.omissions.push(...judged.omissions);
+    return judged.suspects;
+  }
+  async function search(context: SearchContext): Promise<TriedItem> {
+    const { requests } = context.system.support;
+    const [move] = subject.round as [ClientMove];
+    const tried = await tryUntilRestored(
+      { name, subject },
+      context,
+      `sending a burst of ${name} just after the start`,
+      async (each) => {
+        each.suspects.push(
+          ...(await suspectsIn(
+            distinctBurstOf(move, coldSize, requests, subject.state.flat().length),
+            context,
+            each,
+          )),
+        );
+        if (each.omissions.some(({ reason }) => reason === 'order-dependent'))
+          each.suspects.push(...(await suspectsIn(burstOf(move, coldSize, requests), context, each)));
+        return true;
+      },
+    );
+    tried.endedBy = undefined;
+    return tried;
+  }
+  return { name, subject, search };
 }
 
 export function proposedBurst(
