@@ -24,7 +24,7 @@ export async function runScenario(
   seed: Seed,
   catalogue: Catalogue,
   pump: Pump,
-  options: RunControls & RunHooks,
+  options: RunControls & RunHooks & Pick<SingleRunOptions, 'watch'>,
 ): Promise<Outcome> {
   const { timescalesCache } = options;
   const runAside = (other: Scenario, base: string, more: SingleRunOptions) => {

@@ -2,6 +2,7 @@
 
 import type { Violation } from '../../check/verdict.ts';
 import type { Pump } from '../kernel/loop.ts';
+import type { Run } from '../run/build.ts';
 import type { RunControls, RunHooks } from '../run/options.ts';
 import type { Outcome } from '../run/outcome.ts';
 import type { Seed } from '../run/strategy.ts';
@@ -48,8 +49,8 @@ interface SeedRun {
   readonly catalogue: Catalogue;
   readonly pump: Pump;
   readonly options: RunControls & Omit<RunHooks, 'observer'>;
-  /** Runs the seed as random runs would, in a single world. */
-  runWorld(): Promise<Outcome>;
+  /** Runs the seed as random runs would, in a single world. `watch` gets its parts before the first event. */
+  runWorld(watch?: (run: Run) => void): Promise<Outcome>;
 }
 
 /** Chooses the seeds of a sweep from the outcomes so far. */

@@ -1,6 +1,7 @@
 /** Runs a seed that is given as text, with the search method of its scenario and the strategy that it names. */
 
 import type { Pump } from '../kernel/loop.ts';
+import type { Run } from '../run/build.ts';
 import type { RunControls, RunHooks } from '../run/options.ts';
 import type { Outcome } from '../run/outcome.ts';
 import { runScenario } from '../run/run.ts';
@@ -37,11 +38,17 @@ export async function simulate(
   { observe, ...options }: RunOptions = {},
 ): Promise<Outcome> {
   const parsed = parseSeed(seed);
-  const runWorld = () => {
+  const runWorld = (watch?: (run: Run) => void) => {
     const [played, chosen] =
       parsed.strategy === timing ? retimed(scenario, parsed, catalogue) : [scenario, parsed];
     const observer = observe && { observer: observers[observe] };
-    return runScenario(played, chosen, catalogue, pump, Object.assign(options, observer));
+    return runScenario(
+      played,
+      chosen,
+      catalogue,
+      pump,
+      Object.assign(watch ? { watch, ...options } : options, observer),
+    );
   };
   return methodOf({ scenario, catalogue }).run({ seed: parsed, catalogue, pump, options, runWorld });
 }

@@ -16,9 +16,11 @@ import { allowedIn } from './kinds/schedules.ts';
 import { type Concern, Lab } from './lab/lab.ts';
 import { forever } from './lab/retention.ts';
 import { Moves } from './moves.ts';
+import type { Observed } from './observation.ts';
 import { type Meeting, meetingsOf, titleOfRound } from './survey/pairs.ts';
 import { Profiler } from './survey/profiles.ts';
 import { SampledLogs } from './survey/sampled-logs.ts';
+import { shapesIn } from './survey/shapes.ts';
 import { slowDownRequests } from './survey/slow-requests.ts';
 import { ambientIn, othersIn, surveyedSystem } from './survey/surroundings.ts';
 import { RequestSurvey } from './survey/survey.ts';
@@ -38,6 +40,10 @@ export interface Agenda {
   /** The tables that only get a sample of the requests. */
   readonly sampled: readonly string[];
   readonly others: OtherRequests;
+  /** How long the work of some requests may go on in the background. */
+  settleUsOf(round: readonly ClientMove[]): number;
+  /** The traits of all answers that the survey has got; see `survey/shapes.ts`. */
+  readonly shapes: ReadonlySet<string>;
   /** For each write that has got a successful answer: whether it has also had an effect. */
   readonly writes: Readonly<Record<string, boolean>>;
   /** The writes for which no state was found in which they succeed. */
@@ -60,7 +66,12 @@ const partWork = 8_000;
 /** @throws WorldEnded the system cannot be simulated */
 export async function agendaOf(given: TestedSystem): Promise<Agenda> {
   const logs = new SampledLogs();
-  const system = surveyedSystem(given, logs);
+  const shapes = new Set<string>();
+  const onObserved = (seen: Observed) => {
+    for (const trait of shapesIn(seen)) shapes.add(trait);
+    given.onObserved?.(seen);
+  };
+  const system = surveyedSystem({ ...given, onObserved }, logs);
   const { targeted } = system;
   const { requests, isRead } = system.support;
   const moves = new Moves(requests, system.scenario.workload.clients);
@@ -128,6 +139,8 @@ export async function agendaOf(given: TestedSystem): Promise<Agenda> {
     ambient: ambientIn(profiler),
     sampled: logs.tables,
     others: othersIn(profiler),
+    shapes,
+    settleUsOf: (round) => profiler.settleUsOf(round),
     writes: Object.fromEntries(
       writes.map(([f, { hasEffect, idleFields }]) => [
         f,

@@ -1,11 +1,14 @@
 /** The race finder as a search method of the engine. */
 
+import type { Run } from '../../engine/run/build.ts';
 import { causeOf } from '../../engine/run/judging/causes.ts';
+import type { Outcome } from '../../engine/run/outcome.ts';
 import type { Scenario } from '../../engine/scenario/scenario.ts';
 import { isComparedSerially } from '../../engine/scenario/self-model.ts';
 import type { SearchMethod } from '../../engine/search/method.ts';
+import { undisturbedHistoryOf } from './odd-answers.ts';
 import { isUnfinished } from './progress.ts';
-import { runExperiments, withOneAtATime } from './run.ts';
+import { runExperiments, withOddAnswers, withOneAtATime } from './run.ts';
 import { AgendaPlan, hasAgenda, isExperiment, isJudgedSerially, isPartOfAgenda } from './sweep.ts';
 import { unprovenByExperiments } from './unproven.ts';
 import { hasRecoverySeed, isRecoverySeed, recoverySeed } from './without-model.ts';
@@ -15,8 +18,10 @@ export function raceMethodOf(scenario: Scenario): SearchMethod | undefined {
   const lacksModel = hasRecoverySeed(scenario);
   if (!isComparedSerially(scenario.workload) && !isJudgedSerially(scenario) && !lacksModel) return undefined;
   return {
-    async run({ seed, catalogue, pump, options, runWorld }) {
-      const outcome = await (runExperiments(scenario, seed, catalogue, pump, options) ?? runWorld());
+    async run(seedRun) {
+      const { seed, catalogue, pump, options } = seedRun;
+      const outcome = await (runExperiments(scenario, seed, catalogue, pump, options) ??
+        runRandomly(scenario, seedRun));
       return scenario.regression === undefined
         ? outcome
         : withOneAtATime(outcome, scenario, catalogue, pump, options);
@@ -30,4 +35,20 @@ export function raceMethodOf(scenario: Scenario): SearchMethod | undefined {
     ...(lacksModel && scenario.expect.verdict === 'passed' && { ownSeeds: [recoverySeed] }),
     ...(hasAgenda(scenario) && { plan: new AgendaPlan(scenario) }),
   };
+}
+
+/** An ordinary run. If it passes in a sweep with an agenda, its odd answers are pursued. */
+async function runRandomly(
+  scenario: Scenario,
+  { catalogue, pump, options, runWorld }: Parameters<SearchMethod['run']>[0],
+): Promise<Outcome> {
+  const isWhole = !options.driver && !options.isTrial && !options.isAlone && options.untilUs === undefined;
+  if (!hasAgenda(scenario) || scenario.planned || !isWhole) return runWorld();
+  let watched!: Run;
+  const outcome = await runWorld((run) => {
+    watched = run;
+  });
+  return outcome.verdict === 'passed'
+    ? withOddAnswers(outcome, undisturbedHistoryOf(watched), scenario, catalogue, pump, options)
+    : outcome;
 }

@@ -1,6 +1,7 @@
 /** What a seed means with `model: self`: the preview, a part of the agenda, the replay of an experiment, or all of its other schedules. */
 
 import { distinctBy } from '../../check/collections.ts';
+import type { History } from '../../check/index.ts';
 import { hashText } from '../../engine/kernel/choices.ts';
 import type { Pump } from '../../engine/kernel/loop.ts';
 import { guardHooksOf } from '../../engine/run/judging/guard-reports.ts';
@@ -11,7 +12,7 @@ import { plainSeed, type Seed } from '../../engine/run/strategy.ts';
 import type { Catalogue } from '../../engine/scenario/catalogue/catalogue.ts';
 import { workloadOf } from '../../engine/scenario/notation/workload-model.ts';
 import type { Scenario } from '../../engine/scenario/scenario.ts';
-import { agendaOf } from './agenda.ts';
+import { type Agenda, agendaOf } from './agenda.ts';
 import { type Experiment, sequenceOf } from './experiment.ts';
 import { failureScenarioOf } from './failure-scenario.ts';
 import { ControlRuns } from './judge/control-runs.ts';
@@ -27,6 +28,7 @@ import { forever } from './lab/retention.ts';
 import { Moves } from './moves.ts';
 import { Notes } from './notes.ts';
 import { callsOf, hasSucceeded } from './observation.ts';
+import { oddAnswerItem, oddAnswersIn } from './odd-answers.ts';
 import { countsOf, notComparedIn, onlyKinds, totalOf, totalTally, undecided } from './outcomes.ts';
 import { needsPremise, sendInTurn } from './premise.ts';
 import { Preview } from './preview.ts';
@@ -79,6 +81,25 @@ export function runExperiments(
       throw error;
     })
     .then((outcome) => ({ ...outcome, seed: seed.text, wallMs: pump.nowMs() - startMs }));
+}
+
+/** Adds the bugs behind the odd answers in the history of a random run to its outcome; see `odd-answers.ts`. */
+export async function withOddAnswers(
+  outcome: Outcome,
+  history: History,
+  scenario: Scenario,
+  catalogue: Catalogue,
+  pump: Pump,
+  options: Options,
+): Promise<Outcome> {
+  if (oddAnswersIn(history).length === 0) return outcome;
+  try {
+    return await new RaceRun(scenario, plainSeed('1'), catalogue, pump, options).pursue(outcome, history);
+  } catch (error) {
+    if (error instanceof WorldEnded) return { ...error.outcome, seed: outcome.seed };
+    if (error instanceof AskedToStop) return { ...outcome, isCutShort: true };
+    throw error;
+  }
 }
 
 /** Adds `oneAtATime` to the outcome of a regression test that needs it. */
@@ -296,11 +317,38 @@ class RaceRun {
     );
   }
 
+  async #agenda(): Promise<Agenda> {
+    const agenda = this.#options.agendas?.get(this.#scenario) ?? (await agendaOf(this.#system));
+    this.#options.agendas?.set(this.#scenario, agenda);
+    return agenda;
+  }
+
+  /** @param passed the outcome of the random run that has this history */
+  async pursue(passed: Outcome, history: History): Promise<Outcome> {
+    const { ambient, sampled, retentionsUs, others, shapes, settleUsOf } = await this.#agenda();
+    const steady = withIgnore(steadyScenario(this.#scenario), [
+      ...this.#system.ignore,
+      ...ambient,
+      ...sampled,
+    ]);
+    const system = this.#systemOf(steady);
+    const lab = new Lab(system, this.#seed, retentionsUs);
+    const search = this.#searchIn({ system, lab, allowed: allowedLike([]), others });
+    await search.workThrough(
+      oddAnswersIn(history, shapes).map((answer) => oddAnswerItem(answer, settleUsOf)),
+    );
+    const { findings, undecidedSuspects, omissions } = search;
+    if (search.tried.size === 0) return passed;
+    const outcome = withResults(passed, { notCompared: distinctBy(omissions), undecidedSuspects });
+    return findings.length === 0
+      ? outcome
+      : this.#shown(withFindings(outcome, findings), findings, undefined, steady);
+  }
+
   /** Seed n works through the n-th part of the agenda. After the last part, seeds begin again. */
   async part(): Promise<Outcome> {
     const scenario = this.#scenario;
-    const agenda = this.#options.agendas?.get(scenario) ?? (await agendaOf(this.#system));
-    this.#options.agendas?.set(scenario, agenda);
+    const agenda = await this.#agenda();
     const { parts, ambient, sampled, writes, idleFields, unreached } = agenda;
     const index =
       (/^[1-9]\d{0,14}$/.test(this.#seed) ? Number(this.#seed) - 1 : hashText(this.#seed) >>> 0) %

@@ -338,7 +338,10 @@ export class AgendaSearch {
       isDisturbed(round) && !round.some(isFaulty) && round.every(({ client }) => isClient(client));
     if (read === undefined || !isOverlap) return undefined;
     const warmUp = round.map(({ client }, at) => duplicateOf({ ...read, client }, `w${at}`));
-    return { ...experiment, state: [...state, warmUp] };
+    // If the state ends with a read and a wait, a later read would refresh the entry that has aged meanwhile.
+    const [last] = state.at(-1) ?? [];
+    const isAged = last?.restUs !== undefined && this.#context.system.support.isRead(last);
+    return { ...experiment, state: state.toSpliced(isAged ? -1 : state.length, 0, warmUp) };
   }
 
   async #confirmConcern(concern: Concern): Promise<void> {

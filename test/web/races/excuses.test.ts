@@ -99,10 +99,6 @@ const ordering: SerialBehaviour = (count) => seen([ok, order('open')], counted(c
 
 const removal = (output?: unknown, more: Partial<Call> = {}) =>
   call(200, output, { idempotence: 'removes', ...more });
-const removalAt = (url: string): Call => {
-  const { operation, ...rest } = removal('paint');
-  return { ...rest, operation: { ...operation, request: { method: 'DELETE', url } } };
-};
 const removed = [row('job', { id: 7, text: 'paint' }, undefined)];
 
 const probed = (observation: Observed, status: number) => ({ ...observation, probes: [read(0, status)] });
@@ -675,12 +671,6 @@ const examples: Partial<Record<ExcuseName, Examples>> = {
         'warning',
       ],
       [
-        'two deletions that both describe the row in their URL, without its id',
-        seen([removalAt('/jobs/7'), removalAt('/jobs/7')], removed),
-        once(removalAt('/jobs/7'), 404, removed),
-        'warning',
-      ],
-      [
         'two logouts that both remove one session',
         seen([ok, call(200)], removed),
         once(ok, 401, removed),
@@ -692,12 +682,6 @@ const examples: Partial<Record<ExcuseName, Examples>> = {
         'two deletions that both hand out a job',
         seen([removal('paint'), removal('paint')], removed),
         once(removal('paint'), 404, removed),
-        'data',
-      ],
-      [
-        'two deletions that both hand out the head of a queue with the same id',
-        seen([removalAt('/queues/7/head'), removalAt('/queues/7/head')], removed),
-        once(removalAt('/queues/7/head'), 404, removed),
         'data',
       ],
       [

@@ -7,7 +7,7 @@ import { violationOf } from '../../../sim/web/races/judge/violation.ts';
 import { ok } from './behaviours.ts';
 import { read, type Service, type Steps, send, sleep, spawn, until, write } from './memory/steps.ts';
 import { sweepOf } from './memory/sweep.ts';
-import { judged, seen } from './observations.ts';
+import { call, judged, row, seen, verdictOf } from './observations.ts';
 
 test('a race is shown with its second charge, although the queue drops the duplicate in the first schedule', async () => {
   const service: Service = () => {
@@ -74,4 +74,18 @@ test('each value is shown under its own key, even if that of another key is more
       { place: 'cache/right', observed: [4, 5, 6], serial: [1, 2] },
     ],
   });
+});
+
+test.each([
+  ['describe the row that their URL names', '/jobs/7', 'warning'],
+  ['hand out the head of a queue with the same id', '/queues/7/head', 'data'],
+])('two deletions that both %s (%s) have the severity %s', async (_, url, severity) => {
+  const removal = () => {
+    const { operation, ...rest } = call(200, { text: 'paint' }, { idempotence: 'removes' });
+    return { ...rest, operation: { ...operation, request: { method: 'DELETE', url } } };
+  };
+  const removed = [row('job', { id: 7, text: 'paint' }, undefined)];
+  expect(
+    await verdictOf(seen([removal(), removal()], removed), () => seen([removal(), call(404)], removed)),
+  ).toBe(severity);
 });

@@ -32,6 +32,7 @@ test.each<[string, string[][], string[][], string | undefined]>([
     [viaRedis, ['r cache/price'], ['r cache/price']],
     'db/price',
   ],
+  ['an entry that expires just after the first read', [[], load, load], [[], load, []], 'db/price'],
   ['one query for all', [load, [], []], [load, [], []], undefined],
   ['no cache', [load, load, load], [load, load, load], undefined],
   ['one query on each replica', [load, ['r db/price@api2'], []], [load, [], []], undefined],

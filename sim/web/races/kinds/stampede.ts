@@ -240,6 +240,16 @@ class StampedeSearch {
     return isSettled;
   }
 
+  /** A burst after all earlier ones of its read, at the same intervals. Any of those may have changed the age that a cache gives its entry. */
+  #asSeen(read: Watched, calls: readonly Call[]): Experiment {
+    const all = [read.cold, ...read.later];
+    const earlier = all.slice(0, all.indexOf(calls)).map((burst, at): Round => {
+      const [first, ...others] = this.#burstOf(read, burst.length, at + 1);
+      return [{ ...first!, restUs: beginUsOf(all[at + 1]!) - beginUsOf(burst) }, ...others];
+    });
+    return this.#experimentOf(this.#burstOf(read, calls.length), earlier);
+  }
+
   /**
    * Returns whether a burst has repeated a load.
    * @param restUs the time since the entry was filled, unless it is cold
@@ -247,9 +257,13 @@ class StampedeSearch {
   #suspect(read: Watched, calls: readonly Call[], restUs?: number): boolean {
     const loads = repeatedLoads(calls, read.hit).flat();
     const fill = restUs === undefined ? [] : [[{ ...duplicateOf(read.move, 'w'), restUs }]];
-    for (const size of loads.length === 0 ? [] : new Set([sizes.small, calls.length]))
+    const simple = [...new Set([sizes.small, calls.length])].map((size) =>
+      this.#experimentOf(this.#burstOf(read, size), fill),
+    );
+    const asSeen = restUs === undefined ? [] : [this.#asSeen(read, calls)];
+    for (const experiment of loads.length === 0 ? [] : [...simple, ...asSeen])
       this.tried.suspects.push({
-        experiment: this.#experimentOf(this.#burstOf(read, size), fill),
+        experiment,
         cause: stampedeCause(calls[0]!, loads, this.#context.lab.entries),
         culprit: read.move.f,
         mayFade: false,
@@ -273,7 +287,7 @@ export function stampedeViolation(
   const [calls, usual] = [callsOf(seen), callsOf(serial)];
   const countOf = (kind: string, among: readonly Call[]) =>
     among.flatMap(loadsOf).filter((load) => kindOfLoad(load) === kind).length;
-  const shared = hasSucceeded(hit) ? loadsBeyond(usual[0]!, hit).map(kindOfLoad) : [];
+  const shared = hasSucceeded(hit) ? usual.flatMap((call) => loadsBeyond(call, hit)).map(kindOfLoad) : [];
   const groups = repeatedLoads(calls, hit).filter(([load]) => {
     const kind = kindOfLoad(load!);
     const onHost = calls.filter(({ footprint }) => footprint.some(({ host }) => host === load!.host));
@@ -293,7 +307,7 @@ export function stampedeViolation(
   const sharers = usual.filter((call) => loadsBeyond(call, hit).length > 0).length;
   return {
     check: serialEquivalenceCheck,
-    message: `when ${namesOf(calls)} arrived together ${occasion}, ${host} ${store === 'call' ? 'called' : 'queried'} ${source} for ${loaders.length === calls.length ? 'each' : loaders.length} of them; one at a time, it only does so for ${sharers === 1 ? 'the first' : sharers}`,
+    message: `when ${namesOf(calls)} arrived together ${occasion}, ${host} ${store === 'call' ? 'called' : 'queried'} ${source} for ${loaders.length === calls.length ? 'each' : loaders.length} of them; one at a time, it only does so for ${sharers === 1 && loadsBeyond(usual[0]!, hit).length > 0 ? 'the first' : sharers}`,
     ...shownByOperations(culprits.map(({ operation }) => operation)),
     evidence: evidenceOf(
       [...seen.earlier, ...calls].flatMap(({ operation, isUnsent }) => (isUnsent ? [] : { operation })),

@@ -42,7 +42,7 @@ export async function watchClients(
   return histories;
 }
 
-const moveOf = ({ client, f, key, value }: Operation): ClientMove => ({
+export const moveOf = ({ client, f, key, value }: Operation): ClientMove => ({
   client: client!,
   f,
   ...(key !== undefined && { key }),
@@ -50,7 +50,7 @@ const moveOf = ({ client, f, key, value }: Operation): ClientMove => ({
 });
 
 /** Whether a move of a walk can be sent before the one at an index, because it uses no response from there on. */
-function isReadyAt(index: number, walk: MoveSequence, move: ClientMove): boolean {
+export function isReadyAt(index: number, walk: MoveSequence, move: ClientMove): boolean {
   const used = scalarsIn({ ...valuesOf(move), label: undefined });
   return walk.slice(index).every((later) => !used.includes(labelOf(later) as string));
 }

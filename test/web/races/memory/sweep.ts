@@ -2,6 +2,7 @@
 
 import { programClients } from '../../../../protocols/clients.ts';
 import { catalogue as builtIn } from '../../../../scenarios/catalogue.ts';
+import type { History } from '../../../../sim/check/index.ts';
 import type { Outcome, Scenario } from '../../../../sim/engine/index.ts';
 import { parseDraft, writeScenario } from '../../../../sim/engine/index.ts';
 import type { Pump } from '../../../../sim/engine/kernel/loop.ts';
@@ -10,9 +11,15 @@ import { readValue } from '../../../../sim/engine/scenario/notation/source.ts';
 import { parseSeed } from '../../../../sim/engine/search/seed.ts';
 import { clientOn } from '../../../../sim/web/http/client/on-machine.ts';
 import type { RaceControls } from '../../../../sim/web/races/options.ts';
+import { totalOf } from '../../../../sim/web/races/outcomes.ts';
 import { withPremiseOf } from '../../../../sim/web/races/premise.ts';
 import { raceCoveragesOf } from '../../../../sim/web/races/results.ts';
-import { runExperiments, testedSystem, withOneAtATime } from '../../../../sim/web/races/run.ts';
+import {
+  runExperiments,
+  testedSystem,
+  withOddAnswers,
+  withOneAtATime,
+} from '../../../../sim/web/races/run.ts';
 import type { TestedSystem } from '../../../../sim/web/races/system.ts';
 import { steadyScenario } from '../../../../sim/web/races/system.ts';
 import { unprovenByExperiments } from '../../../../sim/web/races/unproven.ts';
@@ -116,6 +123,14 @@ export async function sweepOf(service: Service, setting: Setting, controls: Race
     coverage: raceCoveragesOf(outcomes)[0]!,
     notCompared: outcomes.flatMap(({ methodResults }) => methodResults!.notCompared ?? []),
   };
+}
+
+/** The outcome of a random run that has passed all other checks with this history. */
+export function randomRunOf(history: History, service: Service, setting: Setting): Promise<Outcome> {
+  const { scenario, catalogue } = parsed(written(setting));
+  return withOddAnswers(totalOf('1+random', []), history, scenario, catalogue, pump, {
+    openBench: benchFor(service),
+  });
 }
 
 /** Runs one seed, and asks it to stop once it announces an activity that matches. Also returns all that it has announced. */

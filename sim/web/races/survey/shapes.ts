@@ -1,0 +1,32 @@
+/** The *shape* of an answer is its status, the names and types of its fields, and its flags. Other values are no part of it. */
+
+import { answerOf, type Operation } from '../../../check/index.ts';
+import { isFields } from '../judge/noise.ts';
+import { parsed } from '../judge/result.ts';
+import { callsOf, type Observed } from '../observation.ts';
+
+/** A field with a digit in its name is mostly an entry of a map from ids. */
+const isId = (name: string): boolean => /\d/.test(name);
+
+function traitsOf(data: unknown, path: string): string[] {
+  if (Array.isArray(data)) return [`${path} list`, ...data.flatMap((part) => traitsOf(part, `${path}.*`))];
+  if (!isFields(data)) return [`${path} ${data === null || typeof data === 'boolean' ? data : typeof data}`];
+  const names = Object.keys(data).sort();
+  return [
+    `${path} {${names.filter((name) => !isId(name))}}`,
+    ...names.flatMap((name) => traitsOf(data[name], `${path}.${isId(name) ? '*' : name}`)),
+  ];
+}
+
+/** The traits that make up the shape of an answer. Each names its request, so that those of all requests can share a set. */
+export const shapeOf = (operation: Operation): string[] => [
+  ...new Set(
+    traitsOf(
+      parsed(operation.output, false),
+      `${operation.f} ${operation.answer?.label ?? answerOf(operation)} $`,
+    ),
+  ),
+];
+
+export const shapesIn = (seen: Observed): string[] =>
+  [...callsOf(seen), ...seen.probes].flatMap(({ operation }) => shapeOf(operation));
