@@ -9,7 +9,7 @@ import { troubleLines } from '../../../reports/words/trouble.ts';
 import { missingHosts } from '../../init/draft/missing-hosts.ts';
 import { mockText } from '../../init/draft/mocks.ts';
 import type { RouteCoverage } from '../../init/learn/coverage.ts';
-import type { LearntRequest, ServiceKnowledge, SignIn } from '../../init/learn/knowledge.ts';
+import type { LearntRequest, MissingRow, ServiceKnowledge, SignIn } from '../../init/learn/knowledge.ts';
 import { sourceText } from '../../init/learn/recording/vocabulary.ts';
 import { isBrokenWrite } from '../../init/learn/requests/broken-writes.ts';
 import { featureName } from '../../init/learn/requests/names.ts';
@@ -202,8 +202,17 @@ export function accountLines(
     : [];
 }
 
+const lookupText = ({ table, key }: MissingRow): string =>
+  `a lookup in ${table}${key.length > 0 ? ` by ${key.join(' and ')}` : ''} found no row`;
+
+const missingRowLines = (row: MissingRow): string[] => [
+  `      ${lookupText(row)}. To insert one, adapt this step for "${row.stage}":`,
+  `      - sql: ${row.step.sql}`,
+  ...(row.step.service ? [`        service: ${row.step.service}`] : []),
+];
+
 function routeLines(
-  { routes: all, origins, obstacles, requests, bugs }: ServiceKnowledge,
+  { routes: all, origins, obstacles, setbacks, requests, bugs, signIn }: ServiceKnowledge,
   { working: accepted, leftOut, unsent }: RouteCoverage,
   palette: Palette,
   cut: (line: string) => string,
@@ -232,6 +241,9 @@ function routeLines(
   const shares = `${working.length} of ${counted(routes.length, 'route')} and ${workingWrites} of ${counted(writes!, 'write')} work`;
   return [
     `${workingWrites! > 0 ? palette.good('✓') : doubt} ${palette.strong(shares)} ${palette.faint(`(from ${new Intl.ListFormat('en-GB').format(origins)})`)}`,
+    ...(signIn?.addedRows ?? []).map(
+      (row) => `${palette.good('✓')} ${lookupText(row)}, so a step under "${row.stage}" now inserts one`,
+    ),
     ...(features.length > 0
       ? [
           cut(
@@ -283,9 +295,13 @@ function routeLines(
       .filter(({ kind, routes: some }) => kind !== 'no-data' && some.length > 0)
       .flatMap(({ kind, reason, routes: some }) => [
         `${doubt} ${some.length} left out because ${reason}${kind === 'time' ? `: ${budgetAdvice(requests.size)}` : some.length > shown ? ', such as' : ''}`,
-        ...some.slice(0, kind === 'time' ? 0 : shown).map((route) => {
+        ...some.slice(0, kind === 'time' ? 0 : shown).flatMap((route) => {
           const detail = obstacles.get(titleOf(route))?.detail;
-          return palette.faint(cut(`    ${titleOf(route)}${detail ? ` → ${detail}` : ''}`));
+          const row = setbacks.get(titleOf(route))?.missingRow;
+          return [
+            cut(`    ${titleOf(route)}${detail ? ` → ${detail}` : ''}`),
+            ...(row ? missingRowLines(row) : []),
+          ].map((line) => palette.faint(line));
         }),
       ]),
   ];

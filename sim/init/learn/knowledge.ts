@@ -1,5 +1,5 @@
 /** What has been learnt about a service. It is plain data, so learning can go on in another run or another worker. */
-import type { FullStep, SetUpStep } from '../../web/http/requests/notation.ts';
+import type { FullStep, SetUpStep, StatementStep } from '../../web/http/requests/notation.ts';
 import type { WorkingRequest } from '../../web/races/survey/preconditions.ts';
 import type { RouteLink, ServiceRoute } from '../../web/routes/route.ts';
 
@@ -81,6 +81,8 @@ export interface SignIn {
   roles?: readonly RoleAccount[];
   /** The column that would have been set for such users, had it not been in SQLite: `users.role`. */
   sqliteRole?: string | undefined;
+  /** The rows that steps of `setup` and `login` insert, because no request creates them. */
+  addedRows?: readonly MissingRow[];
   /** The last steps of `setup` or `login`, which start a new session for the same account. */
   renewal: LearntRequest[];
   /** A request that is refused without a session. */
@@ -115,6 +117,20 @@ export interface Setback extends Pick<LearntRequest, 'step' | 'fields'> {
   readonly offer: string;
   /** The attempts to prepare it that have failed, serialised. */
   readonly tried: Set<string>;
+  /** Set if its handler has looked for a row in vain. */
+  missingRow?: MissingRow | undefined;
+}
+
+/** A row that a handler needs. */
+export interface MissingRow {
+  readonly table: string;
+  /** The columns by which it is looked up. */
+  readonly key: readonly string[];
+  /** The step that inserts it. It belongs in `login` if each client needs a row of its own. */
+  readonly step: StatementStep;
+  readonly stage: 'setup' | 'login';
+  /** False if it refers to a row that a new run may lack at that stage. */
+  readonly isRepeatable: boolean;
 }
 
 /** A field that may refer to something. */

@@ -45,6 +45,7 @@ import { isRequestTo, routeOf, withSourceVariables } from './scenario/workload.t
 import { learntFrom, withCapture } from './sign-in/entry.ts';
 import { SessionGate, tokensIn } from './sign-in/gate.ts';
 import { fetchMail } from './sign-in/mail.ts';
+import { MissingRows } from './sign-in/missing-rows.ts';
 import { addRoleAccounts, sqliteRoleIn } from './sign-in/roles.ts';
 
 /** Requests that the learner has not found by itself. */
@@ -115,7 +116,8 @@ export class Learner {
             await this.#consider(route, stage === 'patient');
         }
         // Optional fields come once no more routes can be learnt without them, since they may refer to any other route.
-        if (requests.size <= known && (stage === 'patient' || !(await this.#explore()))) break;
+        if (requests.size > known) continue;
+        if (stage === 'patient' || !((await this.#explore()) || (await this.#addMissingRows(open)))) break;
       }
     }
     await this.#explore();
@@ -123,6 +125,36 @@ export class Learner {
     this.#session.knowledge.routes = routes.filter(
       (route) => !route.isAssumed || requests.has(titleOf(route)),
     );
+  }
+
+  /** As a last resort, inserts the rows that failed writes have looked for, and learns those routes again. Returns whether it has added any. */
+  async #addMissingRows(routes: readonly ServiceRoute[]): Promise<boolean> {
+    const session = this.#session;
+    const { setbacks } = session.knowledge;
+    const { addedRows } = session.signIn;
+    const missing = new MissingRows(session);
+    for (const route of routes.toSorted((left, right) => Number(isWrite(right)) - Number(isWrite(left))))
+      for (
+        let setback = setbacks.get(titleOf(route));
+        setback && !setback.missingRow;
+        setback = setbacks.get(titleOf(route))
+      ) {
+        const { emptyLookup } = (await this.#failureOf(route, setback)).seen;
+        if (emptyLookup === undefined) break;
+        session.onRoute(titleOf(route));
+        await session.save();
+        const seen = await session.attempt(setback);
+        session.undo();
+        const rows = await missing.behind(seen);
+        const isCuredAlready = session.signIn.addedRows?.some(
+          ({ table }) => emptyLookup.tables.includes(table) && !seen.emptyLookup?.tables.includes(table),
+        );
+        const isAdded = isWrite(route) && (await missing.add(rows, setback.step, seen));
+        setback.missingRow = rows[0];
+        if (isAdded || isCuredAlready) await this.#learn(route);
+        if (!isAdded) break;
+      }
+    return session.signIn.addedRows !== addedRows;
   }
 
   /** Learns the other behaviours of the routes that work. Returns whether there were any such routes. */

@@ -47,6 +47,19 @@ function statementOf(access: Access): string[] {
   ];
 }
 
+/** See `Reaction.emptyLookup`. */
+function emptyLookupIn(log: readonly Access[]): Reaction['emptyLookup'] {
+  const lookups = log.filter((access) => isSql(access) && access.reads.length > 0);
+  const empty = lookups.findLast(({ remote }) => remote?.missedKey);
+  return (
+    empty && {
+      tables: empty.reads.map((name) => name.split('/').at(-1)!),
+      key: empty.remote!.missedKey!,
+      isLast: empty === lookups.at(-1),
+    }
+  );
+}
+
 export function logAttempt(text: () => string): void {
   if (isLogged) unguarded(() => writeSync(2, masked(text())));
 }
@@ -74,6 +87,7 @@ export class WatchedService {
     this.#machine = machine;
     this.#target = target;
     this.#watcher = watcher;
+    world.run.world.programs.accesses.notesMisses = true;
   }
 
   async send(request: Outgoing, jar: CookieJar, timeoutMs?: number): Promise<Reaction> {
@@ -181,6 +195,7 @@ export class WatchedService {
     return {
       ...{ ...reads, response, error, printed, lacks, crash, bug },
       promise: promiseOf(log),
+      emptyLookup: emptyLookupIn(log),
       mayBlameMock: suspectMockIn(log, [...printed, response?.text].join(), isMock) !== undefined,
       statements: log.flatMap(statementOf).sort(),
       read: local(log.flatMap((access) => access.reads)),

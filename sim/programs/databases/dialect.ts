@@ -103,11 +103,15 @@ export interface Effect {
   /** Set if it commits a transaction: whether that has changed something. */
   isCommit?: boolean;
   error?: Access['error'];
+  /** As in `RemoteAccess`. */
+  missedKey?: Readonly<Record<string, string>>;
 }
 
 export interface StatementListener {
   /** Whether somebody reads the texts, parameters and results of statements. Otherwise they may be incomplete. */
   readonly isDetailed: boolean;
+  /** Whether somebody reads `Effect.missedKey`. */
+  readonly notesMisses?: boolean;
   /**
    * Who has sent the bytes that are being decoded.
    * @param key that of a `Claim`, if they make the server carry out a statement

@@ -52,6 +52,10 @@ export class ConnectionObserver implements StatementListener {
     this.#decoder = server.dialect.decoder(this);
   }
 
+  get notesMisses(): boolean {
+    return this.#server.world.programs.accesses.notesMisses;
+  }
+
   get session(): SessionState {
     return this.#decoder.session;
   }
@@ -117,6 +121,7 @@ export class ConnectionObserver implements StatementListener {
         server: host.id,
         summary,
         changed: changed.map(named),
+        missedKey: effect.missedKey,
         callers: world.programs.accesses.notesCallers ? origin.callers : undefined,
       },
     };

@@ -39,7 +39,7 @@ const note = "app.post('/notes', (req, res) => res.json({}));";
 
 describe.skipIf(!hasPackages)(`skerry init (${withoutPackages})`, { timeout: 120_000 }, () => {
   test.skipIf(!hasServers)(
-    'adds users and an administrator, and signs the claims that are read',
+    'adds users, their wallets and an administrator, and signs the claims that are read',
     async () => {
       const { out, workload } = await init(
         'secret',
@@ -48,17 +48,26 @@ describe.skipIf(!hasPackages)(`skerry init (${withoutPackages})`, { timeout: 120
         `import pg from 'pg';
       const db = new pg.Pool({ connectionString: process.env.DATABASE_URL });
       ${note}
+      app.post('/spend', async (req, res) => {
+        const [wallet] = (await db.query('select * from wallet where owner = $1', [req.user.id])).rows;
+        if (!wallet || wallet.coins < 1) return res.sendStatus(wallet ? 400 : 404);
+        await db.query('update wallet set coins = coins - 1 where owner = $1', [req.user.id]);
+        res.sendStatus(201);
+      });
       app.post('/rules', (req, res) => res.sendStatus(req.user.rank === 'admin' ? 201 : 403));`,
         {
           '.env.example': `${[...'ABCDE'].map((name) => `${name}_SECRET=${name}\n`).join('')}SIGNING_KEY=right\nISSUER=us`,
           'schema.sql': `create table member (id serial primary key, nick text not null unique, epoch int default 7,
-          rank varchar(9) check (rank is null or (epoch > 0 and rank in ('admin', 'helper'))))`,
+          rank varchar(9) check (rank is null or (epoch > 0 and rank in ('admin', 'helper'))));
+          create table wallet (owner int primary key references member, coins int default 0)`,
         },
       );
-      expect(out).toContain('2 of 2 writes work');
+      expect(out).toContain('3 of 3 writes work');
+      expect(out).toMatch(/wallet.*owner/);
       expect(workload.login).toMatchObject([
         { sql: `insert into member ("nick") values ('{client}') returning *` },
         { sign: { iss: 'us', memberId: '{user_id}', epoch: '{user_epoch}' }, secret: 'right' },
+        { sql: `insert into wallet ("owner", "coins") values ('{user_id}', 100) on conflict do nothing` },
       ]);
     },
   );

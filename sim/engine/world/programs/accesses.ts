@@ -222,6 +222,8 @@ interface RemoteAccess {
   readonly changed: readonly string[];
   /** Only while `Accesses.notesCallers` is set. */
   readonly callers?: AccessOrigin['callers'];
+  /** For a query or update in Postgres that has found no row: the values that it has looked for, by column. Only while `Accesses.notesMisses` is set. */
+  readonly missedKey?: Readonly<Record<string, string>> | undefined;
 }
 
 /** The result of an access, on its way to the program. */
@@ -244,6 +246,8 @@ export class Accesses {
   notesScripts = false;
   /** Whether origins have their `callers` although the run is not recorded. That is slow, and does not change the run. */
   notesCallers = false;
+  /** Whether statements that find no row tell what they have looked for. That does not change the run. */
+  notesMisses = false;
   /** In the order in which they were carried out. */
   readonly log: Access[] = [];
   /** For each operation: the machine that has answered its client, and whether it did so at the instant of its arrival. */

@@ -22,6 +22,14 @@ export interface Reaction extends Delivery, WatchedReads {
   readonly promise: number;
   /** Whether an error could be due to the answer of a mock; see `suspectMockIn`. */
   readonly mayBlameMock: boolean;
+  /** Its last statement to Postgres that has found no row, and whether it has read no table after that. */
+  readonly emptyLookup?:
+    | {
+        readonly tables: readonly string[];
+        readonly key: Readonly<Record<string, string>>;
+        readonly isLast: boolean;
+      }
+    | undefined;
   /** The errors of its statements. */
   readonly errors: readonly string[];
   /** What the program has printed or thrown. */

@@ -40,6 +40,8 @@ export class TrialSession {
   /** Whether a write has worked that no undo can take back. */
   #hasChangedMemory = false;
   #isStranger = false;
+  /** Whether an `sql` step has run since the saved state. The stores only notice what programs change. */
+  #hasRunSql = false;
   #count = 0;
   #keys = 0;
 
@@ -67,7 +69,8 @@ export class TrialSession {
   /** Makes the present state of the service and of this client the saved one. */
   async save(): Promise<void> {
     const { stores } = this.probe;
-    if (!stores.isAsSaved) await stores.save();
+    if (!stores.isAsSaved || this.#hasRunSql) await stores.save();
+    this.#hasRunSql = false;
     const [restoreClient, fresh, signedInMs] = [this.client.save(), [...this.#fresh], [...this.#signedInMs]];
     const { checked } = this.#waits;
     this.#restore = () => {
@@ -80,7 +83,8 @@ export class TrialSession {
   /** Returns to the saved state. If the service keeps its data in memory, the next request gets new resources instead. */
   undo(): void {
     const { stores } = this.probe;
-    if (!stores.isAsSaved) {
+    if (!stores.isAsSaved || this.#hasRunSql) {
+      this.#hasRunSql = false;
       stores.restore('saved');
       this.#restore();
     }
@@ -124,6 +128,7 @@ export class TrialSession {
     Object.assign(values, knowledge.signIn?.variables);
     for (const [name, [first]] of knowledge.pools) values[name] = first;
     this.#count += 1;
+    this.#hasRunSql ||= step.local?.kind === 'sql';
     if (!keepsKey && (variablesIn(step).includes('key') || !('key' in values)))
       values.key = keyOf(this.#keys++);
     values.uuid = `00000000-0000-4000-8000-${String(this.#count).padStart(12, '0')}`;

@@ -58,6 +58,8 @@ export async function addRoleAccounts(session: TrialSession): Promise<RoleAccoun
   const credential = Object.entries(signIn.headers).filter(([, value]) =>
     variablesIn(value).includes('token'),
   );
+  const renewalAt = signIn.login.findIndex(({ id }) => id === signIn.renewal[0]?.id);
+  const loginAt = renewalAt < 0 ? signIn.login.length : renewalAt;
   const others = new OtherUsers(session);
   const names = ['guest', ...(signIn.admin ? ['admin'] : [])];
   const accounts: RoleAccount[] = [];
@@ -71,9 +73,7 @@ export async function addRoleAccounts(session: TrialSession): Promise<RoleAccoun
     const assignment = `"${column.name}" = ${value}`;
     const sql = `update ${relation} set ${assignment} where "${keyName}" = '${key.template.replaceAll('{client}', name)}'`;
     const update = learntStep(asRequest({ sql, ...(service && { service }) }), name);
-    const steps = await others.send(
-      stepsFor(name, signIn.login).toSpliced(signIn.login.length - signIn.renewal.length, 0, update),
-    );
+    const steps = await others.send(stepsFor(name, signIn.login).toSpliced(loginAt, 0, update));
     if (steps === undefined) continue;
     accounts.push({
       assignment,

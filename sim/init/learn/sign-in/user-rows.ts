@@ -21,7 +21,7 @@ export function userTables(columns: readonly Column[]): string[] {
 }
 
 /** If several schemas have a table of this name, the one that needs no schema is meant. */
-const relationOf = (table: string, columns: readonly Column[]): string =>
+export const relationOf = (table: string, columns: readonly Column[]): string =>
   columns
     .flatMap((column) => (column.store === 'postgres' && column.table === table ? column.relation : []))
     .sort((left, right) => left.length - right.length)[0]!;
@@ -35,7 +35,8 @@ export function adminValue({ name, type, options }: Column): string | undefined 
   return (option ?? (name === 'role' && options.length < 2)) ? `'${option ?? 'admin'}'` : undefined;
 }
 
-function userValue(
+/** The SQL for a likely value in a row of the user `{client}`. Undefined if the column needs none. */
+export function userValue(
   { name, type, isRequired, references, options }: Column,
   columns: readonly Column[],
 ): string | undefined {
@@ -60,9 +61,17 @@ export function insertion(table: string, columns: readonly Column[], isAdmin: bo
       ((isAdmin && adminValue(column)) || userValue(column, columns));
     return value ? [{ name: `"${column.name}"`, value }] : [];
   });
+  return `${insertOf(relation, given)} returning *`;
+}
+
+/** @param given the columns and their values, both as SQL */
+export function insertOf(
+  relation: string,
+  given: readonly { readonly name: string; readonly value: string }[],
+): string {
   const [names, values] = [given.map(({ name }) => name), given.map(({ value }) => value)];
   const content = given.length > 0 ? `(${names.join(', ')}) values (${values.join(', ')})` : 'default values';
-  return `insert into ${relation} ${content} returning *`;
+  return `insert into ${relation} ${content}`;
 }
 
 /** The values of the variables whose names match, in the order of the rows. */

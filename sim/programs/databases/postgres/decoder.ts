@@ -128,7 +128,8 @@ export class PostgresDecoder implements Decoder {
     } else if (type === 'B') {
       const [portal, name] = [fields.text(), fields.text()];
       const prepared = this.#prepared.get(name) ?? this.#sentOf(`EXECUTE ${name}`);
-      this.#latest = this.#listener.isDetailed ? withParameters(prepared, fields) : prepared;
+      this.#latest =
+        this.#listener.isDetailed || this.#listener.notesMisses ? withParameters(prepared, fields) : prepared;
       this.#portals.set(portal, this.#latest);
     }
   }
@@ -159,6 +160,8 @@ export class PostgresDecoder implements Decoder {
       this.#isListening ||= tag === 'LISTEN';
       const step = footprintOf(first.sent.sql).steps[this.#results.length];
       if (type !== 'I') this.#transaction.completed(first.effect, tag, step);
+      if (this.#listener.notesMisses && ['SELECT 0', 'UPDATE 0'].includes(tag))
+        first.effect.missedKey = keyOf(first.sent);
       this.#results.push(resultOf(tag, this.#rows.splice(0)));
       if (first.type === 'execute') this.#finish(this.#pending.shift()!);
     } else if (this.#listener.isDetailed) {
@@ -247,6 +250,13 @@ function withParameters(prepared: Sent, fields: FieldReader): Sent {
   const parameters = fields.values().map(shown);
   return parameters.length === 0 ? prepared : { ...prepared, shown: { ...prepared.shown, parameters } };
 }
+
+const keyOf = (sent: Sent): Record<string, string> =>
+  Object.fromEntries(
+    valuesIn(sent.sql, sent.shown.parameters).flatMap(({ column, value }) =>
+      column ? [[column, value]] : [],
+    ),
+  );
 
 const shown = (value: Buffer | null): string => (value === null ? 'null' : shownValue(value));
 

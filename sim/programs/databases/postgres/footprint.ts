@@ -31,7 +31,7 @@ const unknown: SqlFootprint = { store: 'postgres', reads: [anything], writes: [a
 /** Programs that put values into their SQL have no end of texts. */
 const knownMax = 5000;
 const known = new Map<string, SqlFootprint>();
-/** Filled only by recorded runs, and forgotten with `known`. */
+/** Filled only on demand, and forgotten with `known`. */
 const trees = new WeakMap<SqlFootprint, object>();
 let parser: typeof import('libpg-query') | undefined;
 

@@ -1,4 +1,4 @@
-/** The values with which SQL picks or inserts rows, according to the parser of Postgres. Only recorded runs ask for them. */
+/** The values with which SQL picks or inserts rows, according to the parser of Postgres. Only recorded runs and `skerry init` ask for them. */
 import type { A_Const, A_Expr, InsertStmt, Node, NotifyStmt } from 'libpg-query';
 import type { NamedValue } from '../../../engine/world/events.ts';
 import { treeOf } from './footprint.ts';
