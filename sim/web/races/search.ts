@@ -186,13 +186,13 @@ export class AgendaSearch {
     const discovered: AgendaItem[] = [];
     let isDone = false;
     // Only one world runs at a time, so suspects wait for the end unless they have damaged data.
-    while (!isDone && !(this.#context.stopsAtDamage && this.#hasFoundDamage)) {
+    while (!isDone && !this.#shouldStop) {
       isDone = await this.#context.lab.during(async () => {
         do {
           const item: AgendaItem | undefined = discovered.shift() ?? (await items.next()).value;
           if (item === undefined) return true;
           discovered.unshift(...(await this.#try(item, this.#context)).next);
-        } while (!this.#hasUrgentSuspect);
+        } while (!this.#hasUrgentSuspect && !this.#shouldStop);
         return false;
       });
       await this.#confirmAll();
@@ -264,8 +264,8 @@ export class AgendaSearch {
     return tried;
   }
 
-  get #hasFoundDamage(): boolean {
-    return this.findings.some(({ violation }) => isDamage(violation));
+  get #shouldStop(): boolean {
+    return this.#context.stopsAtDamage === true && this.findings.some(({ violation }) => isDamage(violation));
   }
 
   get #hasUrgentSuspect(): boolean {

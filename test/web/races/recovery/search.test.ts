@@ -399,6 +399,18 @@ describe('a search that is stopped', () => {
     expect(table!.remaining).toEqual({ stage: 'once', faults: expect.toSatisfy((count) => count > 0) });
   });
 
+  test('at the first damage tries no further request', async () => {
+    const service: Service = (program) => {
+      const { handlers, start } = forgetful(program);
+      return { handlers: { ...handlers, reorder: handlers.order! }, start };
+    };
+    const { outcomes } = await sweepOf(service, {
+      ...crashing,
+      requests: { order: 'POST /', reorder: 'POST /again' },
+    });
+    expect(outcomes[0]!.methodResults!.endStates).toHaveLength(1);
+  });
+
   test('keeps a state that it had no time to confirm, but does not fail because of it', async () => {
     const { outcome } = await seedOf(
       '1',
