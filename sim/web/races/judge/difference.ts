@@ -6,7 +6,7 @@ import type { Call, Observed } from '../observation.ts';
 import { callsOf } from '../observation.ts';
 import type { ExcuseName, Omission } from '../results.ts';
 import type { Routine } from '../survey/routine.ts';
-import { type FieldPath, fieldsIn, type Mismatch, mismatches } from './noise.ts';
+import { type FieldPath, fieldsIn, isFields, type Mismatch, mismatches } from './noise.ts';
 import { type ComparedResult, type Declarations, parsed } from './result.ts';
 import type { SerialRuns } from './serial-runs.ts';
 
@@ -103,4 +103,15 @@ export const isQueried = (difference: DataDifference, evidence: ComparisonEviden
   intersect(
     changesOf(difference).map(({ place }) => kindOfData(place)),
     queriedBy(evidence).map(kindOfData),
+  );
+
+/** Whether both runs have left a plain number in the same key, as a sequence of job ids does. */
+export const isCounter = ({ observed, serial }: DataDifference): boolean =>
+  observed?.place === serial?.place &&
+  [observed!, serial!].every(
+    ({ store, after }) =>
+      store === 'redis' &&
+      isFields(after) &&
+      typeof after.value === 'string' &&
+      /^\d{1,9}$/.test(after.value),
   );

@@ -9,7 +9,7 @@ import type { Observed } from '../observation.ts';
 import { statusOf } from '../observation.ts';
 import type { Omission } from '../results.ts';
 import type { ComparisonEvidence, JudgeContext, SerialDifference } from './difference.ts';
-import { callsAt, changeOf, isQueried, isSurplus } from './difference.ts';
+import { callsAt, changeOf, isCounter, isQueried, isSurplus } from './difference.ts';
 import type { Excuse } from './excuses.ts';
 import { forksIn, repeatedIds } from './ids.ts';
 import { type FieldPath, leavesOf, type Mismatch, mismatches, unmatched } from './noise.ts';
@@ -59,14 +59,16 @@ export function fitOf(
   };
   for (const difference of [...answerDifferences(evidence), ...dataDifferences(evidence)]) weigh(difference);
 
+  // A counter may turn out to be a library's, and must then not have hidden anything.
+  const certain = () => deviations.filter((wrong) => wrong.part !== 'data' || !isCounter(wrong));
   // The template admits any value in a field that varies, but not all of them are possible.
-  if (deviations.every(({ severity }) => severity === 'warning'))
+  if (certain().every(({ severity }) => severity === 'warning'))
     for (const wrong of [
       ...repeatedIds(result, serial.results, serial.ids),
       ...forksIn(result, serial.results),
     ])
       deviations.push({ ...differenceAt(wrong, evidence), severity: 'data' });
-  if (deviations.every(({ severity }) => severity !== 'data'))
+  if (certain().every(({ severity }) => severity !== 'data'))
     for (const wrong of wrongTimes(seen, result, serial))
       weigh(differenceAt(wrong, evidence), { ...evidence, noise: [] });
   return { serial, deviations: deviations.sort(bySeverity), omissions, excused };

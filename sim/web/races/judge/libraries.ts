@@ -2,20 +2,8 @@
 
 import { bySeverity } from '../../../check/index.ts';
 import type { Change } from '../../../engine/world/programs/changes.ts';
-import { changesOf, type DataDifference } from './difference.ts';
+import { changesOf, isCounter } from './difference.ts';
 import type { Deviation, Fit } from './judge.ts';
-import { isFields } from './noise.ts';
-
-/** Whether both runs have left a plain number in the same key, as a sequence of job ids does. */
-const isCounter = ({ observed, serial }: DataDifference): boolean =>
-  observed?.place === serial?.place &&
-  [observed!, serial!].every(
-    ({ store, after }) =>
-      store === 'redis' &&
-      isFields(after) &&
-      typeof after.value === 'string' &&
-      /^\d{1,9}$/.test(after.value),
-  );
 
 /**
  * A library's data never counts as damaged, so the search goes on to look for real harm. A counter only gets a warning. Any other
