@@ -75,7 +75,7 @@ export class MissingRows {
 
   /**
    * Keeps the one of some rows with which a request gets furthest past its lookup, and adds its step to the way in which clients
-   * sign in. Returns whether there was one. It begins from the saved state.
+   * sign in. Returns whether there was one.
    */
   async add(rows: readonly MissingRow[], step: FullStep, failure: Reaction): Promise<boolean> {
     const session = this.#session;
@@ -86,6 +86,7 @@ export class MissingRows {
       addedRows.every((row) => row.table !== table) &&
       [...knowledge.requests.values(), ...signIn.login].some(({ changed }) => changed.includes(table));
     if (signIn.account === 'written' || addedRows.length >= rowsMax || rows.some(isCreated)) return false;
+    await session.save();
     const results: { readonly row: MissingRow; readonly seen: Reaction }[] = [];
     for (const row of rows.filter(({ isRepeatable }) => isRepeatable)) {
       if (hasWorked(await session.send(asRequest(row.step)))) {
