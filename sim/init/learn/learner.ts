@@ -129,32 +129,34 @@ export class Learner {
 
   /** As a last resort, inserts the rows that failed writes have looked for, and learns those routes again. Returns whether it has added any. */
   async #addMissingRows(routes: readonly ServiceRoute[]): Promise<boolean> {
-    const session = this.#session;
-    const { setbacks } = session.knowledge;
-    const { addedRows } = session.signIn;
-    const missing = new MissingRows(session);
+    const { signIn } = this.#session;
+    const { addedRows } = signIn;
+    // Reads come last, since they only profit from the rows of writes.
     for (const route of routes.toSorted((left, right) => Number(isWrite(right)) - Number(isWrite(left))))
-      for (
-        let setback = setbacks.get(titleOf(route));
-        setback && !setback.missingRow;
-        setback = setbacks.get(titleOf(route))
-      ) {
-        const { emptyLookup } = (await this.#failureOf(route, setback)).seen;
-        if (emptyLookup === undefined) break;
-        session.onRoute(titleOf(route));
-        await session.save();
-        const seen = await session.attempt(setback);
-        session.undo();
-        const rows = await missing.behind(seen);
-        const isCuredAlready = session.signIn.addedRows?.some(
-          ({ table }) => emptyLookup.tables.includes(table) && !seen.emptyLookup?.tables.includes(table),
-        );
-        const isAdded = isWrite(route) && (await missing.add(rows, setback.step, seen));
-        setback.missingRow = rows[0];
-        if (isAdded || isCuredAlready) await this.#learn(route);
-        if (!isAdded) break;
-      }
-    return session.signIn.addedRows !== addedRows;
+      await this.#addRowsFor(route);
+    return signIn.addedRows !== addedRows;
+  }
+
+  async #addRowsFor(route: ServiceRoute): Promise<void> {
+    const session = this.#session;
+    const setback = session.knowledge.setbacks.get(titleOf(route));
+    if (setback === undefined || setback.missingRow !== undefined) return;
+    const { emptyLookup } = (await this.#failureOf(route, setback)).seen;
+    if (emptyLookup === undefined) return;
+    session.onRoute(titleOf(route));
+    await session.save();
+    const seen = await session.attempt(setback);
+    session.undo();
+    const missing = new MissingRows(session);
+    const rows = await missing.behind(seen);
+    const hasRowByNow = session.signIn.addedRows?.some(
+      ({ table }) => emptyLookup.tables.includes(table) && !seen.emptyLookup?.tables.includes(table),
+    );
+    const isAdded = isWrite(route) && (await missing.add(rows, setback.step, seen));
+    setback.missingRow = rows[0];
+    if (isAdded || hasRowByNow) await this.#learn(route);
+    // The handler may now miss its next row.
+    if (isAdded) await this.#addRowsFor(route);
   }
 
   /** Learns the other behaviours of the routes that work. Returns whether there were any such routes. */

@@ -4,7 +4,7 @@ import { isMap } from '../../../check/plain.ts';
 import { guesses } from '../../../web/guesses.ts';
 import { asRequest } from '../../../web/http/requests/local-steps.ts';
 import type { FullStep } from '../../../web/http/requests/notation.ts';
-import { escapeTemplate, fillText } from '../../../web/http/template.ts';
+import { escapeTemplate, fillText, variablesIn } from '../../../web/http/template.ts';
 import type { MissingRow } from '../knowledge.ts';
 import { nounOf } from '../requests/names.ts';
 import { hasWorked, isUnauthorized, obstacleIn, progressOf, type Reaction } from '../requests/reaction.ts';
@@ -16,11 +16,12 @@ import { insertOf, relationOf, userTables, userValue } from './user-rows.ts';
 /** The balance or the stock that a row gets if its defaults are not enough. */
 const plenty = '100';
 const rowsMax = 12;
+const numberTypes = ['integer', 'bigint', 'numeric', 'double precision', 'real'];
 
 const quoted = (text: string): string => `'${escapeTemplate(text.replaceAll("'", "''"))}'`;
-const isOfClient = (sql: string): boolean => /\{(client|user_id)\}/.test(sql);
+const isOfClient = (sql: string): boolean => variablesIn(sql).length > 0;
 const isAmount = ({ name, type, references }: Column): boolean =>
-  /^(integer|bigint|numeric|double|real)/.test(type) && references === null && !guesses.id.test(name);
+  numberTypes.some((start) => type.startsWith(start)) && references === null && !guesses.id.test(name);
 
 const scoreOf = (seen: Reaction): number => progressOf(seen) + 10_000 * Number(hasWorked(seen));
 

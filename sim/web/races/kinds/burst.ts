@@ -37,7 +37,6 @@ import type {
   Proposal,
   SearchContext,
   SurveyResult,
-  Suspect,
   TriedItem,
 } from './kind.ts';
 import {
@@ -137,18 +136,27 @@ interface BurstSubject extends ItemSubject {
   readonly isCompared: boolean;
 }
 
-const burstItem = (item: BurstSubject): AgendaItem => ({
-  name: item.name,
-  subject: item.subject,
+const itemOf = (
+  { name, subject }: ItemSubject,
+  activity: string,
+  attempt: (context: SearchContext, tried: TriedItem) => Promise<boolean>,
+): AgendaItem => ({
+  name,
+  subject,
   async search(context) {
-    const tried = await tryUntilRestored(item, context, `sending a burst of ${item.name}`, (each) =>
-      new BurstSearch(item, context, each).run(),
+    const tried = await tryUntilRestored({ name, subject }, context, activity, (each) =>
+      attempt(context, each),
     );
     // A burst has no further schedules, so a violation that ends it does not hide any experiments.
     tried.endedBy = undefined;
     return tried;
   },
 });
+
+const burstItem = (item: BurstSubject): AgendaItem =>
+  itemOf(item, `sending a burst of ${item.name}`, (context, tried) =>
+    new BurstSearch(item, context, tried).run(),
+  );
 
 /** The item for a burst of the first move of an experiment, with at least `size` copies. */
 export const burstItemLike = (experiment: Experiment, size: number): AgendaItem =>
@@ -215,54 +223,37 @@ function firstUsersAmong(writes: readonly Meeting[], { profiles, lab }: Profiler
 }
 
 /** A small burst with distinct values, for programs that have served nothing but the logins and its state. */
-function coldBurstItem({ name, subject }: ItemSubject): AgendaItem {
-  async function suspectsIn(
-    round: Round,
-    context: SearchContext,
-    tried: TriedItem,
-  ): Promise<readonly Suspect[]> {
-    const { lab } = context;
-    const experiment = { ...subject, kind: burst.name, round };
-    const compare = async (played: Experiment) => {
-      const seen = await lab.observe(played, undefined, 'cold');
-      return seen.hasHung
-        ? nothingWrong
-        : compareBurst(played, seen, { ...context, references: new SharedReferences(context) });
-    };
-    let judged = await compare(experiment);
-    // Those serial orders may have met a warm program, and workers need longer for several jobs than for one.
-    if (judged.suspects.length > 0)
-      judged = await lab.assumingMemoryOf(round, () =>
-        compare({ ...experiment, settleUs: subject.settleUs && repairUs }),
-      );
-    tried.experiments += 1;
-    tried.omissions.push(...judged.omissions);
-    return judged.suspects;
-  }
-  async function search(context: SearchContext): Promise<TriedItem> {
+const coldBurstItem = (item: ItemSubject): AgendaItem =>
+  itemOf(item, `sending a burst of ${item.name} just after the start`, async (context, tried) => {
     const { requests } = context.system.support;
-    const [move] = subject.round as [ClientMove];
-    const tried = await tryUntilRestored(
-      { name, subject },
-      context,
-      `sending a burst of ${name} just after the start`,
-      async (each) => {
-        each.suspects.push(
-          ...(await suspectsIn(
-            distinctBurstOf(move, coldSize, requests, subject.state.flat().length),
-            context,
-            each,
-          )),
-        );
-        if (each.omissions.some(({ reason }) => reason === 'order-dependent'))
-          each.suspects.push(...(await suspectsIn(burstOf(move, coldSize, requests), context, each)));
-        return true;
-      },
+    const {
+      state,
+      round: [move],
+    } = item.subject;
+    const send = (round: Round) => tryCold({ ...item.subject, kind: burst.name, round }, context, tried);
+    await send(distinctBurstOf(move!, coldSize, requests, state.flat().length));
+    if (tried.omissions.some(({ reason }) => reason === 'order-dependent'))
+      await send(burstOf(move!, coldSize, requests));
+    return true;
+  });
+
+async function tryCold(experiment: Experiment, context: SearchContext, tried: TriedItem): Promise<void> {
+  const { lab } = context;
+  const compare = async (played: Experiment) => {
+    const seen = await lab.observe(played, undefined, 'cold');
+    return seen.hasHung
+      ? nothingWrong
+      : compareBurst(played, seen, { ...context, references: new SharedReferences(context) });
+  };
+  let judged = await compare(experiment);
+  // The serial orders may have met a warm program, and workers need longer for several jobs than for one.
+  if (judged.suspects.length > 0)
+    judged = await lab.assumingMemoryOf(experiment.round, () =>
+      compare({ ...experiment, settleUs: experiment.settleUs && repairUs }),
     );
-    tried.endedBy = undefined;
-    return tried;
-  }
-  return { name, subject, search };
+  tried.experiments += 1;
+  tried.omissions.push(...judged.omissions);
+  tried.suspects.push(...judged.suspects);
 }
 
 export function proposedBurst(

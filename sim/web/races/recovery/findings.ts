@@ -47,6 +47,12 @@ const lengthsMax = { value: 40, line: 300, message: 210, name: 150 };
 const shortened = (text: string, most: number): string =>
   text.length <= most ? text : `${text.slice(0, most - 5)}…${(hashText(text) >>> 16).toString(16)}`;
 
+/** Cuts a long name after a whole detail. Many states begin alike, so it takes a whole hash to keep them apart. */
+const shortName = (text: string): string =>
+  text.length <= lengthsMax.name
+    ? text
+    : `${text.slice(0, lengthsMax.name).replace(/;[^;]*$/, ';')} … (${(hashText(text) >>> 0).toString(36)})`;
+
 const valueTextOf = ({ role, value }: Field): string =>
   shortened(
     `${role === 'growth' && Number(value) > 0 ? '+' : ''}${value}`.replace(/\s+/g, ' '),
@@ -153,7 +159,7 @@ export function causeOf(ending: WorkEnding): Cause | undefined {
     .join(', ');
   const whole = `${details.join('; ')}${extras && ` (${extras})`}`;
   return {
-    name: `${verdict === 'open' ? 'end state of' : `${bugKinds[verdict]} in`} ${routeText(route)}: ${shortened(whole, lengthsMax.name)}`,
+    name: `${verdict === 'open' ? 'end state of' : `${bugKinds[verdict]} in`} ${routeText(route)}: ${shortName(whole)}`,
     identity: {
       kind: endStateKind,
       routes: [route],
