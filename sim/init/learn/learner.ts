@@ -45,6 +45,7 @@ import { isRequestTo, routeOf, withSourceVariables } from './scenario/workload.t
 import { learntFrom, withCapture } from './sign-in/entry.ts';
 import { SessionGate, tokensIn } from './sign-in/gate.ts';
 import { fetchMail } from './sign-in/mail.ts';
+import { MissingRows } from './sign-in/missing-rows.ts';
 import { addRoleAccounts, sqliteRoleIn } from './sign-in/roles.ts';
 
 /** Requests that the learner has not found by itself. */
@@ -115,7 +116,8 @@ export class Learner {
             await this.#consider(route, stage === 'patient');
         }
         // Optional fields come once no more routes can be learnt without them, since they may refer to any other route.
-        if (requests.size <= known && (stage === 'patient' || !(await this.#explore()))) break;
+        if (requests.size > known) continue;
+        if (stage === 'patient' || !((await this.#explore()) || (await this.#addMissingRows(open)))) break;
       }
     }
     await this.#explore();
@@ -123,6 +125,38 @@ export class Learner {
     this.#session.knowledge.routes = routes.filter(
       (route) => !route.isAssumed || requests.has(titleOf(route)),
     );
+  }
+
+  /** As a last resort, inserts the rows that failed writes have looked for, and learns those routes again. Returns whether it has added any. */
+  async #addMissingRows(routes: readonly ServiceRoute[]): Promise<boolean> {
+    const { signIn } = this.#session;
+    const { addedRows } = signIn;
+    // Reads come last, since they only profit from the rows of writes.
+    for (const route of routes.toSorted((left, right) => Number(isWrite(right)) - Number(isWrite(left))))
+      await this.#addRowsFor(route);
+    return signIn.addedRows !== addedRows;
+  }
+
+  async #addRowsFor(route: ServiceRoute): Promise<void> {
+    const session = this.#session;
+    const setback = session.knowledge.setbacks.get(titleOf(route));
+    if (setback === undefined || setback.missingRow !== undefined) return;
+    const { emptyLookup } = (await this.#failureOf(route, setback)).seen;
+    if (emptyLookup === undefined) return;
+    session.onRoute(titleOf(route));
+    await session.save();
+    const seen = await session.attempt(setback);
+    session.undo();
+    const missing = new MissingRows(session);
+    const rows = await missing.behind(seen);
+    const hasRowByNow = session.signIn.addedRows?.some(
+      ({ table }) => emptyLookup.tables.includes(table) && !seen.emptyLookup?.tables.includes(table),
+    );
+    const isAdded = isWrite(route) && (await missing.add(rows, setback.step, seen));
+    setback.missingRow = rows[0];
+    if (isAdded || hasRowByNow) await this.#learn(route);
+    // The handler may now miss its next row.
+    if (isAdded) await this.#addRowsFor(route);
   }
 
   /** Learns the other behaviours of the routes that work. Returns whether there were any such routes. */

@@ -2,7 +2,6 @@
 
 import { distinctBy } from '../../check/collections.ts';
 import type { Violation } from '../../check/index.ts';
-import { bySeverity } from '../../check/index.ts';
 import type { Outcome } from '../../engine/run/outcome.ts';
 import { isClient } from '../../engine/scenario/hosts.ts';
 import type { Scenario } from '../../engine/scenario/scenario.ts';
@@ -11,6 +10,7 @@ import { serialEquivalenceCheck } from '../evidence.ts';
 import type { Agenda } from './agenda.ts';
 import type { Experiment } from './experiment.ts';
 import { isDisturbed, isFaulty } from './experiment.ts';
+import { byHarm, leavesDamage } from './judge/harm.ts';
 import { kindOf } from './kinds/index.ts';
 import type { AgendaItem, SearchContext, Suspect, TriedItem } from './kinds/kind.ts';
 import { assumingMemory } from './kinds/kind.ts';
@@ -68,6 +68,8 @@ export function withFindings(passed: Outcome, findings: readonly ConfirmedBug[])
 type Replay = (experiment: Experiment, changes: ReplayChanges) => Promise<Replayed>;
 
 const isDamage = ({ cause }: Pick<Violation, 'cause'>): boolean => cause!.severity === 'data';
+const isWorse = (violation: Violation, known: Violation | undefined): boolean =>
+  known === undefined || byHarm(violation, known) < 0;
 const isWarning = ({ outcome }: Replayed): boolean => outcome.violations[0]?.cause?.severity === 'warning';
 
 export class AgendaSearch {
@@ -94,8 +96,12 @@ export class AgendaSearch {
 
   /** The confirmed bugs, the worst first. */
   get findings(): ConfirmedBug[] {
-    return [...this.#findings.values()].sort((left, right) =>
-      bySeverity(left.violation.cause!, right.violation.cause!),
+    const sorted = [...this.#findings.values()].sort((left, right) =>
+      byHarm(left.violation, right.violation),
+    );
+    // An end state may be reached again in a way that earns it a worse verdict.
+    return distinctBy(sorted, ({ violation: { cause, evidence } }) =>
+      evidence?.type === 'end-state' ? cause!.identity : cause!.name,
     );
   }
 
@@ -118,9 +124,12 @@ export class AgendaSearch {
     ];
   }
 
-  /** The tables of end states, without the states that a fresh start has not reached. */
+  /** The tables of end states, without the states that a fresh start has failed to reach. */
   get endStates(): EndStateTable[] {
-    const isShown = ({ finding }: EndState) => finding === undefined || this.#findings.has(finding);
+    const found = this.findings.map(({ violation }) => violation.cause!.name);
+    const isWaiting = (name: string) => !this.#confirmed.has(name) && !this.#replays.has(name);
+    const isShown = ({ finding }: EndState) =>
+      finding === undefined || found.includes(finding) || isWaiting(finding);
     return [...this.tried.values()]
       .flatMap(({ endStates }) => endStates)
       .map((table) => ({ ...table, states: table.states.filter(isShown) }));
@@ -177,13 +186,13 @@ export class AgendaSearch {
     const discovered: AgendaItem[] = [];
     let isDone = false;
     // Only one world runs at a time, so suspects wait for the end unless they have damaged data.
-    while (!isDone && !(this.#context.stopsAtDamage && this.#hasFoundDamage)) {
+    while (!isDone && !this.#shouldStop) {
       isDone = await this.#context.lab.during(async () => {
         do {
           const item: AgendaItem | undefined = discovered.shift() ?? (await items.next()).value;
           if (item === undefined) return true;
           discovered.unshift(...(await this.#try(item, this.#context)).next);
-        } while (!this.#hasUrgentSuspect);
+        } while (!this.#hasUrgentSuspect && !this.#shouldStop);
         return false;
       });
       await this.#confirmAll();
@@ -235,19 +244,33 @@ export class AgendaSearch {
   }
 
   async #try(item: AgendaItem, context: SearchContext): Promise<TriedItem> {
-    const tried = await item.search({ ...context, onAttempt: (attempt) => this.tried.set(item, attempt) });
+    const replayed = new Set<Suspect>();
+    const waiting = () => this.tried.get(item)!.suspects.filter((suspect) => !replayed.has(suspect));
+    const confirmSoFar = async () => {
+      const due = waiting().filter(({ cause }) => this.#mayReplay(cause.name));
+      if (due.length === 0 && !this.#hasUrgentSuspect) return;
+      for (const suspect of due) replayed.add(suspect);
+      this.#pending.unshift(...due);
+      await context.lab.close();
+      await this.#confirmAll();
+    };
+    const tried = await item.search({
+      ...context,
+      confirmSoFar,
+      onAttempt: (attempt) => this.tried.set(item, attempt),
+    });
     this.tried.set(item, tried);
-    this.#pending.push(...tried.suspects);
+    this.#pending.push(...waiting());
     return tried;
   }
 
-  get #hasFoundDamage(): boolean {
-    return this.findings.some(({ violation }) => isDamage(violation));
+  get #shouldStop(): boolean {
+    return this.#context.stopsAtDamage === true && this.findings.some(({ violation }) => isDamage(violation));
   }
 
   get #hasUrgentSuspect(): boolean {
     return (
-      this.#pending.some((suspect) => isDamage(suspect) && this.#mayReplay(suspect.cause.name)) ||
+      this.#pending.some((suspect) => isDamage(suspect) && this.#mayReplay(suspect.cause.name, suspect)) ||
       this.#context.lab.concerns.some(
         (concern) => concern.check === 'invariants' && this.#mayReplay(this.#bugNameOf(concern)),
       )
@@ -269,24 +292,24 @@ export class AgendaSearch {
     return `${(this.#context.isExhaustive && cause) || what} after ${experiment.round.at(-1)?.f ?? 'the set-up'}`;
   }
 
-  #mayReplay(name: string): boolean {
-    return !this.#confirmed.has(name) && (this.#replays.get(name) ?? 0) < replaysMax;
+  /** A bug that has been confirmed is only replayed again for a suspect that leaves damage where the confirmed schedule leaves none. */
+  #mayReplay(name: string, suspect?: Suspect): boolean {
+    const known = this.#confirmed.get(name);
+    const isNews =
+      known === undefined ||
+      (suspect?.evidence !== undefined && leavesDamage(suspect) && !leavesDamage(known));
+    return isNews && (this.#replays.get(name) ?? 0) < replaysMax;
   }
 
   async #confirmAll(): Promise<void> {
     const { concerns } = this.#context.lab;
     while (concerns.length > 0) await this.#confirmConcern(concerns.shift()!);
-    for (const suspect of this.#pending.splice(0)) await this.#confirmSuspect(suspect);
+    for (const suspect of this.#pending.splice(0).sort(byHarm)) await this.#confirmSuspect(suspect);
   }
 
-  async #confirmSuspect({
-    experiment,
-    cause: { name, severity },
-    mayFade,
-    routine,
-    closesService,
-    skipsInvariants,
-  }: Suspect): Promise<void> {
+  async #confirmSuspect(suspect: Suspect): Promise<void> {
+    const { experiment, cause, mayFade, routine, closesService, skipsInvariants } = suspect;
+    const { name, severity } = cause;
     const { scenario } = this.#context.system;
     // A fix may move some work to the background, so a failure file leaves time for that if it can.
     const changes = {
@@ -294,7 +317,7 @@ export class AgendaSearch {
       skipsInvariants,
       recoveryUs: Math.max(experiment.settleUs, mayFade ? quietUs : scenario.recoveryUs),
     };
-    await this.#confirm(name, async () => {
+    await this.#confirm(name, suspect, async () => {
       const first = await this.#replay(experiment, changes);
       // The search knows of requests that read the data, which a single experiment lacks.
       const strict =
@@ -304,7 +327,7 @@ export class AgendaSearch {
       return isWarning(strict) ? first : strict;
     });
     const warm = closesService ? undefined : this.#withWarmPool(experiment);
-    if (warm !== undefined) await this.#confirm(name, () => this.#replay(warm, changes));
+    if (warm !== undefined) await this.#confirm(name, suspect, () => this.#replay(warm, changes));
   }
 
   /** Sends a read from each client first, since two statements only overlap if the program has two connections open already. */
@@ -315,7 +338,10 @@ export class AgendaSearch {
       isDisturbed(round) && !round.some(isFaulty) && round.every(({ client }) => isClient(client));
     if (read === undefined || !isOverlap) return undefined;
     const warmUp = round.map(({ client }, at) => duplicateOf({ ...read, client }, `w${at}`));
-    return { ...experiment, state: [...state, warmUp] };
+    // If the state ends with a read and a wait, a later read would refresh the entry that has aged meanwhile.
+    const [last] = state.at(-1) ?? [];
+    const isAged = last?.restUs !== undefined && this.#context.system.support.isRead(last);
+    return { ...experiment, state: state.toSpliced(isAged ? -1 : state.length, 0, warmUp) };
   }
 
   async #confirmConcern(concern: Concern): Promise<void> {
@@ -341,12 +367,13 @@ export class AgendaSearch {
       const cold = await this.#replay({ ...experiment, state: [...state, ...copies] }, { check });
       return warm && cold.outcome.verdict === 'passed' ? this.#replay(warm, { check }) : cold;
     };
-    await this.#confirm(name, replay, true);
+    await this.#confirm(name, undefined, replay);
   }
 
-  /** @param isHint whether the search has seen no violation, but only a sign of one. Any violation then confirms it, and it gets fewer replays */
-  async #confirm(name: string, replay: () => Promise<Replayed>, isHint = false): Promise<void> {
-    if (!this.#mayReplay(name)) return;
+  /** @param suspect undefined if the search has seen no violation, but only a sign of one. Any violation then confirms it, and it gets fewer replays */
+  async #confirm(name: string, suspect: Suspect | undefined, replay: () => Promise<Replayed>): Promise<void> {
+    if (!this.#mayReplay(name, suspect)) return;
+    const isHint = suspect === undefined;
     this.#context.system.announce(`confirming from a fresh start: ${name}`);
     const replayed = await replay();
     const { violations, verdict, reasons } = replayed.outcome;
@@ -356,11 +383,11 @@ export class AgendaSearch {
         ? cause!.name === name
         : isHint || check === serialEquivalenceCheck || cause!.severity === 'data',
     );
-    if (confirming) this.#confirmed.set(name, confirming);
+    if (confirming && isWorse(confirming, this.#confirmed.get(name))) this.#confirmed.set(name, confirming);
     else this.#replays.set(name, (this.#replays.get(name) ?? 0) + (isHint ? 2 : 1));
     if (verdict === 'inconclusive') this.#undecided.set(name, { name, reasons });
     for (const violation of violations)
-      if (!this.#findings.has(violation.cause!.name))
+      if (isWorse(violation, this.#findings.get(violation.cause!.name)?.violation))
         this.#findings.set(violation.cause!.name, { ...replayed, violation });
   }
 }

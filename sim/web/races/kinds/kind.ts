@@ -99,6 +99,8 @@ export interface SearchContext extends SharedMeans {
   readonly isThorough?: boolean;
   /** Gets the record of each attempt at an item before that begins, since the search may be stopped in the middle. */
   onAttempt?(tried: TriedItem): void;
+  /** Confirms the item's suspects so far, so that a long search loses none if it is stopped. This may end the lab's present world. */
+  confirmSoFar?(): Promise<void>;
 }
 
 /** An experiment that has gone wrong during the search. It only counts once a fresh start has confirmed it. */
@@ -106,6 +108,8 @@ export interface Suspect {
   readonly experiment: Experiment;
   /** Names the bug. Similar suspects of one item share the cause of the first, so that the bug is only confirmed once. */
   readonly cause: Cause;
+  /** What the search has seen. It decides which suspect of a bug does the most harm. */
+  readonly evidence?: Violation['evidence'];
   /** The name of the request that is to blame, if one is. */
   readonly culprit?: string | undefined;
   /** Whether all that is wrong may be gone a little later: keys that expire, and what programs have in memory. */

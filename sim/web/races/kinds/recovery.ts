@@ -53,6 +53,10 @@ const stepFault = map({
     .boolean()
     .optional()
     .describe('Whether the steps that change nothing count, instead of those that do.'),
+  commits: z
+    .array(text(200))
+    .optional()
+    .describe('For a commit: the tables that it changes, as reports name them.'),
 });
 
 /** About as many runs as this are needed for one request. */
@@ -168,6 +172,7 @@ function recoveryItem(
   async function search(context: SearchContext): Promise<TriedItem> {
     const { system, lab, others } = context;
     const tried = new TriedItem();
+    context.onAttempt?.(tried);
     system.announce(`following ${name} until it is at rest`);
     const study = await unlessAbandoned(studyOf(experiment, system, lab, others));
     if (study === undefined) return tried.abandoned(name, lab);

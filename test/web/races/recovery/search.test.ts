@@ -5,7 +5,7 @@ import { passes } from '../../../../sim/web/end-states.ts';
 import { describePairs } from '../memory/pairs.ts';
 import type { Service, Steps } from '../memory/steps.ts';
 import { increment, read, send, sleep, spawn, update, write } from '../memory/steps.ts';
-import { sweepOf } from '../memory/sweep.ts';
+import { seedOf, sweepOf } from '../memory/sweep.ts';
 
 /** The service takes one order. Its worker looks at the status of that order, and goes on after any error unless it is fragile. */
 const shop =
@@ -383,4 +383,61 @@ test('a write without background work or calls is not followed', async () => {
   });
   const { outcomes, coverage } = await sweepOf(service, crashing);
   expect([outcomes[0]!.methodResults!.endStates, coverage.faults > 0]).toEqual([undefined, true]);
+});
+
+describe('a search that is stopped', () => {
+  const forgetful = shop(function* (status) {
+    if (status !== 'new') return;
+    for (const table of ['order', 'charge', 'parcel', 'receipt']) yield* write(`db/${table}`, 'done');
+  });
+
+  test('has confirmed the bad states so far, and says how many faults remain', async () => {
+    const { outcome } = await seedOf('1', forgetful, crashing, /if api crashes after "write db\/parcel"/);
+    const [table] = outcome.methodResults!.endStates!;
+    expect([outcome.verdict, outcome.isCutShort]).toEqual(['failed', true]);
+    expect(table!.states.map(({ finding }) => finding)).toContain(outcome.violations[0]!.cause!.name);
+    expect(table!.remaining).toEqual({ stage: 'once', faults: expect.toSatisfy((count) => count > 0) });
+  });
+
+  test('at the first damage tries no further request', async () => {
+    const service: Service = (program) => {
+      const { handlers, start } = forgetful(program);
+      return { handlers: { ...handlers, reorder: handlers.order! }, start };
+    };
+    const { outcomes } = await sweepOf(service, {
+      ...crashing,
+      requests: { order: 'POST /', reorder: 'POST /again' },
+    });
+    expect(outcomes[0]!.methodResults!.endStates).toHaveLength(1);
+  });
+
+  test('keeps a state that it had no time to confirm, but does not fail because of it', async () => {
+    const { outcome } = await seedOf(
+      '1',
+      forgetful,
+      crashing,
+      /if api crashes after "write db\/order" \(no. 2/,
+    );
+    const { endStates, progress } = outcome.methodResults!;
+    expect(outcome.violations).toEqual([]);
+    expect(progress!.unconfirmed).toEqual([endStates![0]!.states.at(-1)!.finding]);
+  });
+});
+
+test('the step with which a worker takes a job is broken even if its table is ignored', async () => {
+  const service = shop(function* (status) {
+    if (status !== 'new') return;
+    yield* write('db/order', 'taken');
+    yield* write('db/charge', 10);
+  });
+  const { findings } = await sweepOf(service, { ...crashing, ignore: ['db/order'] });
+  expect(findings[0]!.experiment).toMatchObject({ faults: [{ step: 'write db/order' }] });
+});
+
+test('work may keep changing a table that is ignored', async () => {
+  const service = shop(function* (status) {
+    if (status === 'new') yield* write('db/order', 'watched');
+    if (status) yield* increment('db/checks');
+  });
+  expect((await sweepOf(service, { ...crashing, ignore: ['db/checks'] })).verdict).toBe('passed');
 });
